@@ -8,7 +8,7 @@ namespace Eos.Tests.Architecture;
 public sealed class ActorUsageTests
 {
     [Fact]
-    public void No_source_file_breaks_a_rule_for_actors() =>
+    public void No_source_file_violates_an_Akka_analyzer_rule() =>
         Assert.Empty(
             from file in SourceTree.Of([.. SourceTree.Product, "Eos.Benchmarks", "Eos.Tests"])
             where file.Text.Contains("Actor", StringComparison.Ordinal)
@@ -22,7 +22,7 @@ public sealed class ActorUsageTests
     [InlineData("Context.System.ActorOf(props);", "AK1008")]
     [InlineData("Receive<int>(async _ => await Run());", "AK2003")]
     [InlineData("Command<int>(async _ => await Run());", "AK2003")]
-    public void A_violation_is_found(string statement, string rule) =>
+    public void Each_kind_of_violation_is_detected(string statement, string rule) =>
         Assert.StartsWith(rule, Assert.Single(ViolationsIn($"class A {{ A() {{ {statement} }} }}")));
 
     private static IEnumerable<string> ViolationsIn(string source) =>

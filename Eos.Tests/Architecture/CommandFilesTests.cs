@@ -18,7 +18,7 @@ public class CommandFilesTests
     ];
 
     [Fact]
-    public void A_command_from_the_command_line_to_the_directory_stands_in_seven_files() =>
+    public void A_simple_command_spans_seven_files_from_the_command_line_to_the_directory() =>
         Assert.Equal(
             [
                 "Eos.Actors/Api/Gateway/GatewayProtocol.Entries.cs", // the request: fields, names and encoding

@@ -15,7 +15,7 @@ public class DeployTests
     );
 
     [Fact]
-    public void The_configuration_of_a_node_is_read()
+    public void The_sample_node_configuration_yields_the_expected_settings()
     {
         var config = Node.SafeWithFallback(Settings.Reference);
         Assert.Equal("host1.example.org", HostSettings.From(new Settings(config, "eos.node")).Host);
@@ -28,7 +28,7 @@ public class DeployTests
     [Theory]
     [InlineData("deploy/eos.conf")]
     [InlineData("deploy/node1.conf")]
-    public void The_settings_have_no_mistake_with_their_examples_turned_on(string file)
+    public void Sample_configurations_are_valid_with_their_examples_uncommented(string file)
     {
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder.Of("eos.conf"), File.ReadAllText(RepositoryFile.Path(file)).Replace("# eos.", "eos."));
@@ -38,7 +38,7 @@ public class DeployTests
     }
 
     [Fact]
-    public void The_unit_starts_a_node_with_options_that_it_has()
+    public void The_systemd_unit_passes_valid_options_to_the_node()
     {
         var line = File.ReadAllLines(RepositoryFile.Path("deploy/eos@.service"))
             .Single(l => l.StartsWith("ExecStart=", StringComparison.Ordinal));

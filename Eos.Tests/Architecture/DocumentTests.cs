@@ -26,7 +26,7 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Lines_end_at_100_characters_and_in_quoted_code_at_120()
+    public void Lines_have_at_most_100_characters_and_120_in_code_blocks()
     {
         var tooLong = new List<string>();
         foreach (var (page, text) in Pages.Where(page => !Generated.Contains(page.Key)))
@@ -70,7 +70,7 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Files_and_folders_that_pages_name_exist() =>
+    public void Files_and_folders_mentioned_in_the_manual_exist() =>
         Assert.Empty(
             from page in Pages
             from code in CodeOf(page.Value)
@@ -79,7 +79,7 @@ public sealed partial class DocumentTests
         );
 
     [Fact]
-    public void Settings_that_pages_name_exist()
+    public void Settings_mentioned_in_the_manual_exist()
     {
         var settings = Settings.Reference.GetConfig("eos");
         var sections = settings.Root.GetObject().Items.Keys;
@@ -94,7 +94,7 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Types_that_the_pages_for_developers_name_exist()
+    public void Types_mentioned_in_the_developer_pages_exist()
     {
         var names = SourceTree
             .Of("Eos.Actors", "Eos.Hosting", "Eos.Host", "Eos.Cli", "Eos.Mount", "Eos.Program", "Eos.Tests")
@@ -113,7 +113,7 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void The_page_for_developers_lists_the_modules()
+    public void The_contributing_page_lists_every_module()
     {
         var folders = Directory
             .GetDirectories(Path.Combine(SourceTree.Root, "Eos.Actors"))
@@ -132,7 +132,7 @@ public sealed partial class DocumentTests
     [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "CommitAsync")]
     [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "UseStaticFiles")]
     [InlineData("guides/embed-a-cluster.md", "samples/three-nodes/Program.cs", "UseRaft")]
-    public void Quoted_code_is_that_of_the_example(string page, string file, string mark)
+    public void Quoted_code_matches_its_source_file(string page, string file, string mark)
     {
         var example = File.ReadAllLines(Path.Combine(SourceTree.Root, file)).Select(line => line.Trim()).ToHashSet();
         var quoted = QuotedCode()

@@ -117,7 +117,7 @@ public class FloorPlanTests
     private static readonly Lazy<IReadOnlyList<FolderUse>> Uses = new(() => Graph.Value.Uses);
 
     [Fact]
-    public void Every_module_has_its_place_in_the_order() =>
+    public void Every_module_is_listed_in_the_layer_order() =>
         Assert.Equal(
             Order.Order(StringComparer.Ordinal),
             SourceTree
@@ -132,7 +132,7 @@ public class FloorPlanTests
         Assert.Empty(Uses.Value.Where(use => LayerOf(use.Other) > LayerOf(use.Folder)).ToList());
 
     [Fact]
-    public void What_clients_need_loads_nothing_else() =>
+    public void The_client_API_and_the_command_line_use_only_their_listed_modules() =>
         Assert.Empty(
             from limit in Limits
             from use in Uses.Value

@@ -9,7 +9,7 @@ public class HouseTests
     private static readonly string[] Product = [.. SourceTree.Product, "Eos.Benchmarks"];
 
     [Fact]
-    public void The_actor_library_carries_its_reference_configuration()
+    public void The_actor_library_embeds_its_reference_configuration()
     {
         var names = System.Reflection.Assembly.Load("Eos.Actors").GetManifestResourceNames();
         Assert.Contains("eos.reference.conf", names);
@@ -23,7 +23,7 @@ public class HouseTests
         );
 
     [Fact]
-    public void Lines_end_at_120_characters() =>
+    public void Lines_have_at_most_120_characters() =>
         Assert.Empty(
             from file in SourceTree.Of([.. Product, "Eos.Tests"])
             from line in file.Text.Split('\n').Select((text, index) => (Text: text, Number: index + 1))
@@ -42,7 +42,7 @@ public class HouseTests
     }
 
     [Fact]
-    public void Nothing_is_left_for_later() =>
+    public void No_source_file_has_markers_of_unfinished_work_or_regions() =>
         Assert.Empty(
             SourceTree
                 .Of([.. Product, "Eos.Tests"])
@@ -52,7 +52,7 @@ public class HouseTests
         );
 
     [Fact]
-    public void Actors_and_rules_take_time_chance_and_ids_as_data_and_never_block() =>
+    public void Actors_and_rules_never_block_and_take_time_randomness_and_ids_as_inputs() =>
         Assert.Empty(
             SourceTree
                 .Lines(
@@ -91,7 +91,7 @@ public class HouseTests
     /// which allows for load. A test that measures real time or pauses nodes for seconds must run alone.
     /// </summary>
     [Fact]
-    public void Tests_beside_which_others_start_processes_measure_no_real_time_and_stop_no_nodes() =>
+    public void Process_tests_that_measure_real_time_or_pause_nodes_run_alone() =>
         Assert.Empty(
             SourceTree
                 .Of("Eos.Tests/Process", "Eos.Tests/Scenarios")
@@ -102,7 +102,7 @@ public class HouseTests
 
     /// <summary>Other HTTP clients would send signed capabilities to a proxy set in the environment.</summary>
     [Fact]
-    public void Every_HTTP_client_is_made_by_DirectHttp() =>
+    public void Every_HTTP_client_is_created_by_DirectHttp() =>
         Assert.Empty(
             SourceTree
                 .Lines(
@@ -119,7 +119,7 @@ public class HouseTests
         );
 
     [Fact]
-    public void Rules_and_states_know_nothing_of_actors_or_files() =>
+    public void Rules_and_states_do_not_use_actors_or_IO() =>
         Assert.Empty(
             SourceTree
                 .Of("Eos.Actors")
@@ -134,7 +134,7 @@ public class HouseTests
         || line.StartsWith("Eos.Actors/Client/", StringComparison.Ordinal);
 
     [Fact]
-    public void Ports_leave_claims_and_tickets_to_CallerResolver() =>
+    public void Endpoints_leave_claims_and_tickets_to_CallerResolver() =>
         Assert.Empty(
             SourceTree
                 .Lines(new Regex(@"SignedTicket\.Sign|\b(Ticket|Door) = "), "Eos.Hosting")

@@ -14,6 +14,6 @@ public sealed class SeedTests
         );
 
     [Fact]
-    public void No_property_chooses_a_seed_of_its_own() =>
+    public void No_property_test_chooses_its_own_seed() =>
         Assert.Empty(SourceTree.Lines(new Regex(@"new Random\(-?\d*\)|Random\.Shared|for \(var seed\b"), Folder));
 }

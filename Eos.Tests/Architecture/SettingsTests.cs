@@ -15,7 +15,7 @@ public class SettingsTests
     private readonly List<string> _reads = [];
 
     [Fact]
-    public void Every_key_is_read_and_every_read_has_a_key()
+    public void Every_key_is_read_and_every_setting_that_is_read_has_a_key()
     {
         Assert.Empty(SettingsCheck.OfValues(Config.Empty, _reads));
         string[] readAtStart = ["eos.instance", "eos.namespace.shards", "eos.namespace.role"];
@@ -26,7 +26,7 @@ public class SettingsTests
 
     /// <summary>Never remove a line from released-keys.txt: an unknown key prevents a node from starting.</summary>
     [Fact]
-    public void Every_key_that_a_release_had_is_still_known() =>
+    public void Every_released_key_is_still_recognized() =>
         Assert.Empty(
             File.ReadAllLines(RepositoryFile.Path("Eos.Tests/Golden/released-keys.txt"))
                 .Select(RenamedSettings.CurrentName)
@@ -37,7 +37,7 @@ public class SettingsTests
     public void Every_key_has_a_comment() => Assert.Empty(Keys().Where(k => !k.HasComment).Select(k => k.Key));
 
     [Fact]
-    public void A_setting_out_of_range_or_unreadable_is_refused_by_its_name()
+    public void An_invalid_or_out_of_range_setting_is_rejected_with_its_name()
     {
         var wrong = ConfigurationFactory.ParseString(
             "eos { views.offline-after = 1ms, namespace.file-mode = 9, gateway.replicas = 0, client.first-retry = "

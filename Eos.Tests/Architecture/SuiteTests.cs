@@ -17,7 +17,7 @@ public sealed class SuiteTests
     ];
 
     [Fact]
-    public async Task The_gate_and_the_suites_together_are_all_tests()
+    public async Task The_CI_gate_and_the_listed_suites_together_cover_all_tests()
     {
         var gate = await File.ReadAllTextAsync(RepositoryFile.Path(".ci/run"));
         var listed = await Child.RunAsync("bash", [RepositoryFile.Path("eos"), "test", "--suite"]);
@@ -30,7 +30,7 @@ public sealed class SuiteTests
     }
 
     [Fact]
-    public void Every_row_of_the_table_assigns_a_test() =>
+    public void Every_row_of_the_suite_table_matches_a_test() =>
         Assert.Empty(Suites.Rows.Except(AllTests.Select(test => test.Row)));
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class SuiteTests
     [InlineData(nameof(SkippedTests.NeedsProgram), false, false)]
     [InlineData(nameof(SkippedTests.NeedsProgram), true, true)]
     [InlineData(nameof(SkippedTests.NeedsProcessor), true, false)]
-    public async Task A_strict_run_fails_a_test_that_lacks_a_program(string method, bool isStrict, bool fails)
+    public async Task A_strict_run_fails_a_test_that_is_skipped_for_a_missing_program(string method, bool isStrict, bool fails)
     {
         var assembly = Reflector.Wrap(typeof(SuiteTests).Assembly);
         var sink = new NullMessageSink();

@@ -6,7 +6,7 @@ namespace Eos.Tests.Architecture;
 public class TestOrderTests
 {
     [Fact]
-    public void Clusters_begin_and_tests_that_start_processes_come_last_three_at_a_time()
+    public void Cluster_tests_run_first_and_process_tests_run_last_three_at_a_time()
     {
         Type[] wanted =
         [

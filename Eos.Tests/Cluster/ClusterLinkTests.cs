@@ -89,7 +89,7 @@ public sealed class ClusterLinkTests : IDisposable
         [.. (await client.AdministerAsync("whoami", "", [])).Lines];
 
     [Fact]
-    public async Task Messages_go_to_the_gateway_itself_once_it_is_known_and_repeated_ones_by_the_cluster_client()
+    public async Task Requests_go_directly_to_a_known_gateway_and_retries_go_through_the_cluster_client()
     {
         await using var cluster = await Nodes(1, isForgetful: false);
         await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0);
@@ -109,7 +109,7 @@ public sealed class ClusterLinkTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lost_request_is_repeated_and_answered()
+    public async Task A_lost_request_is_retried_and_succeeds()
     {
         await using var cluster = await Nodes(1);
         await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0);
@@ -121,7 +121,7 @@ public sealed class ClusterLinkTests : IDisposable
     }
 
     [Fact]
-    public async Task When_its_node_is_gone_the_client_goes_on_with_another()
+    public async Task The_client_fails_over_to_another_node_when_its_node_crashes()
     {
         await using var cluster = await Nodes(2);
         await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0, 1);
@@ -135,7 +135,7 @@ public sealed class ClusterLinkTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_reconnects_before_the_node_has_forgotten_its_connection_gets_answers()
+    public async Task A_client_that_reconnects_before_the_node_drops_the_old_connection_gets_responses()
     {
         await using var cluster = await Nodes(1, isForgetful: false);
         await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0);
@@ -153,7 +153,7 @@ public sealed class ClusterLinkTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_key_gets_no_answer()
+    public async Task A_client_with_the_wrong_key_gets_no_response()
     {
         await using var cluster = await Nodes(1);
         var other = Keytab.OpenOrCreate(_folder.Of("other"));

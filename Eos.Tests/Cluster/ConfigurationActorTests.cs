@@ -21,7 +21,7 @@ public sealed class ConfigurationActorTests : IDisposable
     [Theory]
     [InlineData(3)]
     [InlineData(130)] // a snapshot, followed by more changes
-    public async Task What_was_set_is_there_after_a_restart(int changes)
+    public async Task Configuration_changes_survive_a_restart(int changes)
     {
         await In(
             async (instance, _) =>
@@ -50,7 +50,7 @@ public sealed class ConfigurationActorTests : IDisposable
     }
 
     [Fact]
-    public async Task A_change_by_a_rule_that_saw_an_older_state_is_asked_for_again() =>
+    public async Task A_change_computed_from_a_stale_state_is_retried() =>
         await In(
             async (instance, other) =>
             {

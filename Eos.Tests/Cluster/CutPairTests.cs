@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 public sealed class CutPairTests
 {
     [Fact]
-    public async Task One_of_the_two_begins_again_and_is_back_when_it_reaches_all()
+    public async Task One_of_two_partitioned_nodes_restarts_and_rejoins_when_the_partition_heals()
     {
         await using var nodes = await HostedNodes.StartedAsync(
             3,

@@ -35,7 +35,7 @@ public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
     public Task DisposeAsync() => _system.Terminate();
 
     [Fact]
-    public async Task A_jump_stops_expiry_at_once_and_until_the_clock_is_set_back()
+    public async Task A_clock_jump_pauses_expiry_immediately_and_until_the_clock_is_set_back()
     {
         Assert.False(Pause.StopsExpiry);
 
@@ -49,7 +49,7 @@ public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_jump_while_the_node_was_stopped_is_noticed_at_its_start()
+    public async Task A_clock_jump_while_the_node_was_stopped_is_detected_at_startup()
     {
         await DisposeAsync();
         _daysAhead = 3;

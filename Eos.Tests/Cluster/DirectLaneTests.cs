@@ -18,7 +18,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _peers.DisposeAsync();
 
     [Fact]
-    public async Task They_arrive_in_order_with_their_sender_and_are_answered_on_the_same_connection()
+    public async Task Direct_messages_arrive_in_order_with_their_sender_and_replies_use_the_same_connection()
     {
         var here = Start("here");
         var there = Start("there");
@@ -39,7 +39,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task What_is_too_large_for_a_frame_or_finds_no_receiver_or_can_not_be_read_harms_nothing_else()
+    public async Task Oversized_undeliverable_and_malformed_messages_do_not_affect_later_ones()
     {
         var here = Start("here");
         var there = Start("there");
@@ -60,7 +60,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task They_keep_their_order_while_the_connection_opens()
+    public async Task Messages_stay_in_order_while_the_connection_opens()
     {
         var here = Start("here");
         var there = Start("there");
@@ -77,7 +77,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task They_keep_their_order_when_the_connection_is_full()
+    public async Task Messages_stay_in_order_when_the_connection_is_full()
     {
         var (receiver, heard) = await ConnectAsync();
         var large = new string('x', 50_000);
@@ -91,7 +91,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task They_do_not_overtake_messages_that_only_the_engine_can_send()
+    public async Task Direct_messages_do_not_overtake_messages_sent_through_Akka_Remote()
     {
         var (receiver, heard) = await ConnectAsync();
         List<object> messages = [.. Enumerable.Range(1, 1000).Select(i => i % 10 == 0 ? $"{i}" : (object)Numbered(i))];
@@ -103,7 +103,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_quarantined_system_is_not_heard_by_a_new_connection()
+    public async Task Messages_from_a_quarantined_system_are_not_delivered_over_a_new_connection()
     {
         var here = Start("here");
         var there = Start("there");
@@ -129,7 +129,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
 
     /// <summary>A quarantine closes connections by disassociating them, as this test does.</summary>
     [Fact]
-    public async Task A_connection_that_the_engine_has_ended_delivers_nothing_more()
+    public async Task A_connection_closed_by_Akka_Remote_delivers_no_further_messages()
     {
         var there = Start("there");
         var (engine, told) = Hearing.In(there);
@@ -156,7 +156,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_connection_whose_engine_reads_nothing_is_ended()
+    public async Task A_connection_is_closed_if_Akka_Remote_at_the_peer_reads_nothing()
     {
         var (here, there) = (Start("here"), Start("there"));
         var (engine, told) = Hearing.In(there);

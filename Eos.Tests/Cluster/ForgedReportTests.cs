@@ -15,7 +15,7 @@ namespace Eos.Tests.Cluster;
 public sealed class ForgedReportTests
 {
     [Fact]
-    public async Task A_report_that_a_client_publishes_is_not_believed()
+    public async Task A_report_published_by_a_client_is_ignored()
     {
         await using var cluster = await LoopbackCluster.Start(1, rest: EosSerializer.Bindings);
         var node = cluster[0];

@@ -19,7 +19,7 @@ public sealed class GatewayTests : ActorTest
         : base("akka.loglevel = INFO") => _eos = new EosInProcess(Sys, SystemClock.Instance, TestActor);
 
     [Fact]
-    public async Task It_serves_only_once_it_has_a_view_of_the_filesystems()
+    public async Task The_gateway_serves_only_once_it_has_a_view_of_the_filesystems()
     {
         await _eos.Client.StatAsync("/eos/dev");
         var views = CreateTestProbe();
@@ -40,7 +40,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task A_tree_is_made_filled_listed_and_removed()
+    public async Task A_tree_is_created_filled_listed_and_removed()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a/b", parents: true);
         for (var i = 0; i < 20; i++)
@@ -57,7 +57,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task Edits_of_rules_at_the_same_time_lose_nothing_and_survive_the_actors_stop()
+    public async Task Concurrent_ACL_edits_are_all_applied_and_survive_a_restart_of_the_directory_actor()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a");
         await Task.WhenAll(
@@ -77,7 +77,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task What_was_acknowledged_is_there_after_the_actors_stopped()
+    public async Task An_acknowledged_upload_survives_a_restart_of_the_directory_actor()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a");
         await _eos.PutAsync("/eos/dev/a/f");
@@ -90,7 +90,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task Who_is_told_that_a_file_is_stored_finds_what_it_replaced_among_the_versions()
+    public async Task The_replaced_file_is_listed_as_a_version_as_soon_as_the_upload_is_acknowledged()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a");
         await _eos.Client.SetAttributesAsync("/eos/dev/a", [new("sys.versioning", "2")]);
@@ -106,7 +106,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task A_removed_file_is_ordered_to_be_deleted_from_its_filesystem()
+    public async Task Removing_a_file_sends_a_delete_order_to_its_filesystem()
     {
         await _eos.PutAsync("/eos/dev/f");
         await _eos.Client.RemoveAsync("/eos/dev/f");
@@ -120,7 +120,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task Of_two_uploads_of_one_name_the_later_open_wins_and_the_other_is_told()
+    public async Task The_later_of_two_opens_of_one_name_wins_and_the_earlier_commit_fails_with_EBUSY()
     {
         var first = await _eos.Client.OpenWriteAsync("/eos/dev/f", new PutOptions());
         var second = await _eos.Client.OpenWriteAsync("/eos/dev/f", new PutOptions());
@@ -147,7 +147,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task Views_statistics_version_and_identity_are_answered_by_the_gateway()
+    public async Task The_gateway_answers_view_statistics_version_and_identity_requests()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/x");
         Assert.Equal("node1", Assert.Single((await _eos.Client.FilesystemsAsync()).Rows).Report.Identity.Host);
@@ -160,7 +160,7 @@ public sealed class GatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task A_path_that_is_wrong_is_an_exception_with_the_errno()
+    public async Task An_invalid_path_throws_an_exception_with_the_matching_errno()
     {
         var why = await Assert.ThrowsAsync<EosException>(() => _eos.Client.StatAsync("/eos/dev/none"));
         Assert.Equal(Errno.NoEntry, why.Why);

@@ -84,7 +84,7 @@ public sealed class HttpsTests : IAsyncLifetime
         _eos.Client.AdministerAsync("vid", "set", ["map", "-https", subject, "vuid:1001", "vgid:100"]);
 
     [Fact]
-    public async Task The_holder_of_a_certificate_is_who_a_rule_says()
+    public async Task A_client_certificate_authenticates_the_user_named_by_its_mapping_rule()
     {
         using var ann = _authority.Sign("CN=Ann Lee, DC=example, DC=org");
         Assert.Equal(HttpStatusCode.Forbidden, await MakeAsync("a", ann)); // no rule, so mapped to nobody
@@ -99,7 +99,7 @@ public sealed class HttpsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_certificate_of_strangers_or_for_servers_or_of_the_past_is_not_believed()
+    public async Task Untrusted_server_only_and_expired_client_certificates_are_rejected()
     {
         await MapAsync("/CN=Ann");
         using var others = new OwnAuthority();

@@ -55,7 +55,7 @@ public sealed class IndexReaderTests : ActorTest
     }
 
     [Fact]
-    public async Task A_node_reads_through_its_gateway_while_only_that_reaches_the_leader()
+    public async Task A_node_reads_through_its_gateway_while_only_the_gateway_reaches_the_leader()
     {
         var reader = new IndexReader((scan, _) => AnswerAsync((ScanIndex)scan, _nodeReachesLeader), _uplink.Actor);
 

@@ -14,7 +14,7 @@ public sealed class InstanceTests
     private readonly OpSource _ops = OpSource.Fresh();
 
     [Fact]
-    public async Task A_change_made_through_any_node_is_seen_on_all_and_survives_restarts()
+    public async Task A_change_made_through_any_node_is_visible_on_all_and_survives_restarts()
     {
         await using var nodes = await KvNodes.Start(members: 2, others: 1);
         var followers = nodes.All.Select(Follow).ToList();
@@ -34,7 +34,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task Changes_made_at_the_same_time_through_all_nodes_are_all_made_and_logged()
+    public async Task Concurrent_changes_through_all_nodes_are_all_applied_and_logged()
     {
         const int Each = 20;
         await using var nodes = await KvNodes.Start(members: 2, others: 1);
@@ -63,7 +63,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task A_change_that_is_asked_for_again_through_another_node_happens_once()
+    public async Task A_change_retried_through_another_node_is_applied_once()
     {
         await using var nodes = await KvNodes.Start(members: 1, others: 1);
         var change = new Change(_ops.Next(), now =>
@@ -79,7 +79,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task A_change_is_told_to_the_other_nodes_which_need_not_look_by_themselves()
+    public async Task A_change_is_published_to_the_other_nodes_without_polling()
     {
         await using var nodes = await KvNodes.Start(members: 1, others: 1);
         var mediator = nodes[0].System.ActorOf(Props.Create(() => new Mediator()));
@@ -91,7 +91,7 @@ public sealed class InstanceTests
     }
 
     [Fact]
-    public async Task A_change_of_everything_that_the_end_of_the_leader_cuts_is_made_as_a_whole_or_not_at_all()
+    public async Task A_bulk_change_interrupted_by_the_loss_of_the_leader_is_atomic()
     {
         const int Keys = 300;
         await using var nodes = await KvNodes.Start(members: 3);

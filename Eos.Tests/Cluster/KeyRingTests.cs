@@ -41,7 +41,7 @@ public sealed class KeyRingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task New_keys_leave_the_other_lines_of_the_file_and_a_link_to_it()
+    public async Task Storing_new_keys_preserves_the_other_lines_of_the_file_and_a_symlink_to_it()
     {
         await File.WriteAllTextAsync(_folder.Of("real"), $"{Keys("old")}\neos.resp.password = secret");
         var link = File.CreateSymbolicLink(_folder.Of("keytab"), _folder.Of("real")).FullName;
@@ -57,7 +57,7 @@ public sealed class KeyRingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_damaged_key_file_leaves_the_keys_as_they_were()
+    public async Task A_damaged_key_file_leaves_the_loaded_keys_unchanged()
     {
         await File.WriteAllTextAsync(_folder.Of("keytab"), Keys("old"));
         var ring = KeyRing.From(Keytab.ReadForClient(_folder.Of("keytab")))!;
@@ -68,7 +68,7 @@ public sealed class KeyRingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_without_levels_is_refused_and_a_client_without_them_is_served()
+    public async Task Without_a_protocol_level_a_node_is_rejected_but_a_client_is_served()
     {
         var node = _peers.Start("node", $"{Keys("key")}\n{NodeTransport.Hocon}");
         var heard = Peers.Events<Warning>(node);
@@ -96,7 +96,7 @@ public sealed class KeyRingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_node_that_starts_finds_the_members_without_levels()
+    public async Task A_starting_node_detects_the_members_that_have_no_protocol_level()
     {
         var ours = Peers.AddressOf(_peers.Start("node", $"{Keys("key")}\n{NodeTransport.Hocon}"));
         using var earlier = new TcpListener(IPAddress.Loopback, 0);

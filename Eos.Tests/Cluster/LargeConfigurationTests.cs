@@ -14,7 +14,7 @@ public sealed class LargeConfigurationTests
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task It_is_read_whole_and_as_of_one_moment()
+    public async Task A_large_configuration_is_read_completely_as_a_consistent_snapshot()
     {
         await using var nodes = await KvNodes.Start(members: 1, others: 1);
         var (writer, reader) = (nodes[0].Client, nodes[1].Client);
@@ -53,7 +53,7 @@ public sealed class LargeConfigurationTests
     }
 
     [Fact]
-    public void One_that_never_rests_is_given_up()
+    public void Reading_a_configuration_that_changes_constantly_ends_with_Unknown()
     {
         var (version, answer) = (0ul, default(IAnswer));
         var rows = ImmutableSortedDictionary<string, string>.Empty.Add("a", "b");

@@ -25,7 +25,7 @@ public sealed class LinkedViewTests : ActorTest
     }
 
     [Fact]
-    public async Task Unchanged_filesystems_stay_online_while_their_node_speaks_for_them()
+    public async Task Unchanged_filesystems_stay_online_while_their_node_keeps_reporting()
     {
         _views.Tell(new ViewProtocol.LinkReported("first", TestActor, [], [new FsId(2)]));
         Assert.Equal([1u, 2u], await OnlineAsync());
@@ -38,7 +38,7 @@ public sealed class LinkedViewTests : ActorTest
     }
 
     [Fact]
-    public async Task A_filesystem_whose_port_has_refused_returns_with_the_next_report_of_its_node()
+    public async Task A_filesystem_whose_port_refused_a_connection_is_online_again_after_the_next_report()
     {
         _views.Tell(new ViewProtocol.PortsRefuse([new FsId(1)]));
         Assert.Equal([2u], await OnlineAsync());
@@ -49,7 +49,7 @@ public sealed class LinkedViewTests : ActorTest
     }
 
     [Fact]
-    public async Task A_lost_node_returns_with_the_same_reports_and_the_loss_of_an_earlier_run_changes_nothing()
+    public async Task A_lost_node_recovers_with_unchanged_reports_and_the_loss_of_an_earlier_run_is_ignored()
     {
         _views.Tell(new ViewProtocol.LinkLost("first"));
         Assert.Empty(await OnlineAsync());

@@ -69,7 +69,7 @@ public sealed class LinksTests : IAsyncLifetime
     private Task<string> Last(int node) => _nodes[node].ActorSelection("/user/parrot").Ask<string>("last", Timeout);
 
     [Fact]
-    public async Task Nodes_talk_by_the_addresses_that_they_are_told()
+    public async Task Nodes_reach_each_other_at_their_assigned_addresses()
     {
         for (var a = 0; a < 3; a++)
         for (var b = 0; b < 3; b++)
@@ -78,7 +78,7 @@ public sealed class LinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_under_way_takes_its_time_in_each_direction()
+    public async Task A_slow_link_delays_messages_in_each_direction()
     {
         await Ask(0, 1, "warm");
         _links[0, 1].Slow(TimeSpan.FromMilliseconds(150), TimeSpan.FromMilliseconds(20));
@@ -92,7 +92,7 @@ public sealed class LinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cut_pair_does_not_hear_each_other_and_others_do()
+    public async Task A_cut_link_blocks_its_two_nodes_but_not_the_others()
     {
         await Ask(0, 1, "before");
         _links[0, 1].Cut();
@@ -109,7 +109,7 @@ public sealed class LinksTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_one_way_cut_lets_the_other_way_through()
+    public async Task A_one_way_cut_does_not_block_the_opposite_direction()
     {
         await Ask(0, 1, "before");
         _links[1, 0].Cut();

@@ -28,7 +28,7 @@ public sealed class LogTests : ActorTest
     }
 
     [Fact]
-    public async Task The_level_is_changed_while_it_runs_and_what_is_logged_then_is_read()
+    public async Task The_log_level_changes_at_run_time_and_rtlog_returns_the_lines_logged_afterwards()
     {
         Assert.Equal(["/eos/here:1 node1 := warning"], await Lines("debug", "get", "*"));
         Sys.Log.Info("a whisper before");
@@ -43,7 +43,7 @@ public sealed class LogTests : ActorTest
     }
 
     [Fact]
-    public async Task Wrong_words_and_nodes_are_refused()
+    public async Task Invalid_arguments_and_unknown_nodes_are_rejected()
     {
         Assert.Equal(Errno.Invalid, (await Assert.ThrowsAsync<EosException>(() => Lines("debug", "set", "loud"))).Why);
         Assert.Equal(

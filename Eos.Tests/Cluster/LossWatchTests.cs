@@ -18,7 +18,7 @@ public sealed class LossWatchTests() : ActorTest(LeaderThatWaits)
         """;
 
     [Fact]
-    public async Task Questions_are_repeated_as_soon_as_a_node_begins_to_leave()
+    public async Task Requests_are_retried_as_soon_as_a_node_begins_to_leave()
     {
         var cluster = AkkaCluster.Get(Sys);
         Sys.ActorOf(LossWatch.Props(TestActor, ActorRefs.Nobody));

@@ -49,7 +49,7 @@ public sealed class ManyNodesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_node_serves_everything_and_nothing_that_was_acknowledged_goes_with_a_node()
+    public async Task Every_node_serves_every_request_and_acknowledged_changes_survive_the_loss_of_a_node()
     {
         await Task.WhenAll(
             Enumerable

@@ -25,7 +25,7 @@ public sealed class MasterServicesTests
     ];
 
     [Fact]
-    public async Task The_orders_to_sweep_end_where_the_role_was_before_they_begin_where_it_goes()
+    public async Task The_sweep_service_stops_on_the_old_master_before_it_starts_on_the_new_one()
     {
         await using var nodes = await HostedNodes.StartedAsync(2, "qdb,mgm", Calm);
         var (at, orders) = await OrdersAsync(nodes);

@@ -13,7 +13,7 @@ public class NodeLoopTests
     private readonly Channel<ActorSystem> _started = Channel.CreateUnbounded<ActorSystem>();
 
     [Fact]
-    public async Task A_system_that_ends_unasked_is_followed_by_another()
+    public async Task An_actor_system_that_terminates_unexpectedly_is_restarted()
     {
         var loop = new NodeLoop(Start, Pause, _ => { });
         using var stop = new CancellationTokenSource();
@@ -29,7 +29,7 @@ public class NodeLoopTests
     }
 
     [Fact]
-    public async Task Asked_to_stop_it_ends_with_its_system()
+    public async Task Stopping_the_loop_shuts_down_its_actor_system()
     {
         var loop = new NodeLoop(Start, Pause, _ => { });
         using var stop = new CancellationTokenSource();
@@ -44,7 +44,7 @@ public class NodeLoopTests
     }
 
     [Fact]
-    public async Task A_node_that_never_ran_is_an_error_and_one_that_ran_is_tried_again()
+    public async Task A_failed_first_start_throws_and_a_failed_restart_is_retried()
     {
         await Assert.ThrowsAsync<InvalidOperationException>(() =>
             new NodeLoop(() => throw new InvalidOperationException("no"), Pause, _ => { }).Run(CancellationToken.None)

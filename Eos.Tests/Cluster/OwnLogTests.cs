@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 public sealed class OwnLogTests
 {
     [Fact]
-    public async Task A_member_waits_for_its_log_as_long_as_an_earlier_run_of_its_node_has_it()
+    public async Task A_member_waits_until_the_previous_run_releases_the_log()
     {
         using var folder = new TemporaryFolder();
         var file = Path.Combine(Directory.CreateDirectory(folder.Of("main")).FullName, "log.db");

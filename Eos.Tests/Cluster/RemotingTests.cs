@@ -28,7 +28,7 @@ public sealed class RemotingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_file_with_both_keys_and_one_with_the_client_key_alone_open_the_same_endpoint()
+    public async Task A_peer_with_only_the_client_key_connects_to_a_node_with_both_keys()
     {
         Keytab.OpenOrCreate(_folder.Of("keytab"));
         var whole = await File.ReadAllTextAsync(_folder.Of("keytab"));
@@ -46,7 +46,7 @@ public sealed class RemotingTests : IAsyncDisposable
     [Theory]
     [InlineData("", "this system has no key")]
     [InlineData(Key + "\"other\"", "it has another key")]
-    public async Task Without_the_key_nobody_gets_in_and_both_sides_log_why_and_go_on(string theirs, string atTheOther)
+    public async Task A_peer_without_the_right_key_is_rejected_and_both_sides_log_why_and_keep_running(string theirs, string atTheOther)
     {
         const string OrAtLeast = "does not accept this system's certificate"; // either side may reject first
         var node = Start("node", Key + "\"right\"");
@@ -72,7 +72,7 @@ public sealed class RemotingTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task With_a_certificate_file_the_authorities_in_it_decide()
+    public async Task With_a_certificate_file_only_peers_signed_by_its_authorities_are_accepted()
     {
         using var ours = new OwnAuthority();
         using var foreign = new OwnAuthority();
@@ -107,7 +107,7 @@ public sealed class RemotingTests : IAsyncDisposable
 
     /// <summary>Simulates the handshake of Eos 0.1. The reply uses its rejection format, whose text it logs.</summary>
     [Fact]
-    public async Task A_node_of_an_earlier_version_is_told_what_to_do()
+    public async Task A_node_of_an_earlier_version_is_rejected_with_upgrade_instructions()
     {
         var node = Start("node", Key + "\"right\"");
         var refusals = Peers.Events<Warning>(node);
@@ -128,7 +128,7 @@ public sealed class RemotingTests : IAsyncDisposable
 
     /// <summary>Akka.Remote leaks a connection if its owner stops while the connection is being opened.</summary>
     [Fact]
-    public async Task A_connection_that_the_engine_does_not_read_is_closed()
+    public async Task A_connection_that_Akka_Remote_never_reads_is_closed()
     {
         var node = Start("node", Key + "\"right\"");
         var caller = Start("caller", Key + "\"right\"\nakka.remote.dot-netty.tcp.connection-timeout = 1s");
@@ -146,7 +146,7 @@ public sealed class RemotingTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_node_that_only_closes_a_connection_has_refused_nobody(bool afterHandshake)
+    public async Task A_connection_that_is_merely_closed_is_not_reported_as_a_rejection(bool afterHandshake)
     {
         var config = ConfigurationFactory.ParseString(Key + "\"right\"");
         using var listener = new TcpListener(IPAddress.Loopback, 0);

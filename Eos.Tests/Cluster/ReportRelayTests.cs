@@ -12,7 +12,7 @@ namespace Eos.Tests.Cluster;
 public sealed class ReportRelayTests
 {
     [Fact]
-    public async Task A_view_whose_subscription_is_not_known_yet_gets_the_last_reports_and_those_of_new_filesystems()
+    public async Task A_view_gets_the_latest_reports_and_new_filesystems_before_its_subscription_has_spread()
     {
         var roles = ConfigurationFactory.ParseString("akka.cluster.roles = [mgm]");
         await using var cluster = await LoopbackCluster.Start(2, rest: roles.WithFallback(EosSerializer.Bindings));

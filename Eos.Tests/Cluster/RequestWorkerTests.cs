@@ -32,7 +32,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     /// <summary>Without backoff, the retries of thousands of requests would overwhelm a slow directory.</summary>
     [Fact]
-    public void What_stays_unanswered_is_asked_again_ever_more_slowly()
+    public void An_unanswered_query_is_retried_with_backoff()
     {
         var worker = Worker();
         var asked = ExpectMsg<DirectoryProtocol.IQuery>();
@@ -45,7 +45,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     /// <summary>Queries sent to the lost node are lost, and its directories restart on other nodes.</summary>
     [Fact]
-    public void When_a_node_is_gone_what_is_unanswered_is_asked_again_at_once_and_soon_again()
+    public void The_loss_of_a_node_triggers_an_immediate_retry_and_resets_the_backoff()
     {
         var worker = Worker();
         var asked = ExpectMsg<DirectoryProtocol.IQuery>();
@@ -58,7 +58,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     /// <summary>An access rule can redirect to another instance, which may have what this one lacks.</summary>
     [Fact]
-    public void What_is_refused_here_is_asked_again_where_a_rule_says_so_and_only_that()
+    public void A_failed_request_is_redirected_only_if_a_rule_matches_its_errno()
     {
         var to = new AccessRedirect("far", 1094, TimeSpan.Zero);
         foreach (var (named, isSent) in new[] { (Errno.NoEntry, true), (Errno.NoNetwork, false) })
@@ -81,7 +81,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     /// sender of their messages is therefore the worker.
     /// </summary>
     [Fact]
-    public void An_operation_goes_on_within_the_turns_of_its_worker()
+    public void An_operation_continues_in_the_context_of_its_worker_actor()
     {
         var worker = Worker(async context =>
         {
@@ -103,7 +103,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void A_fault_in_an_operation_is_its_workers_and_the_client_is_told_that_nobody_knows()
+    public void An_exception_in_an_operation_fails_its_worker_and_the_client_gets_Unknown()
     {
         var worker = Worker(async context =>
         {
@@ -118,7 +118,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void An_answer_counts_once_and_what_comes_later_is_passed_over()
+    public void Only_the_first_response_to_a_query_is_used()
     {
         var worker = Worker(async context =>
         {
@@ -138,7 +138,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void An_operation_without_timeout_goes_on_without_the_answer()
+    public void An_operation_continues_without_a_response_when_its_query_times_out()
     {
         var worker = Worker(async context =>
         {
@@ -157,7 +157,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void A_free_worker_takes_the_next_request_and_passes_over_what_comes_late_for_the_last()
+    public void An_idle_worker_takes_the_next_request_and_ignores_late_responses_to_the_previous_one()
     {
         var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
         var first = ExpectMsg<DirectoryProtocol.Lookup>();
@@ -183,7 +183,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public void The_next_request_of_a_worker_is_repeated_at_its_own_time(int repeats)
+    public void The_next_request_of_a_worker_is_retried_on_its_own_schedule(int repeats)
     {
         var moment = TimeSpan.FromMilliseconds(100);
         var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
@@ -203,7 +203,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     }
 
     [Fact]
-    public void A_request_is_given_up_at_its_deadline()
+    public void A_request_ends_with_Unknown_at_its_deadline()
     {
         var moment = TimeSpan.FromMilliseconds(100);
         var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
@@ -234,7 +234,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
 
     /// <summary>A late response without an operation id could be mistaken for the next request's.</summary>
     [Fact]
-    public void A_worker_that_may_hear_more_takes_no_other_request()
+    public void A_worker_that_may_still_receive_uncorrelated_responses_is_not_reused()
     {
         var worker = Worker(context => context.AskMasterAsync(new MasterProtocol.ClearLog()));
         ExpectMsg<MasterProtocol.ClearLog>();

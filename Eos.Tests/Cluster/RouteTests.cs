@@ -25,7 +25,7 @@ public sealed class RouteTests : ActorTest
     }
 
     [Fact]
-    public async Task Clients_are_sent_to_the_master_and_the_list_marks_it_and_what_is_offline()
+    public async Task Clients_are_redirected_to_the_master_and_the_list_marks_master_and_offline_endpoints()
     {
         await using var one = await Endpoints.StartAsync("up", "elsewhere");
         await using var two = await Endpoints.StartAsync("up", "here");

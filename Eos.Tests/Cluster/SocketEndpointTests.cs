@@ -55,7 +55,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     private EosClient Connect(Claim claim) => new(SocketLink.To(_endpoint.Path), claim, TimeSpan.FromSeconds(60));
 
     [Fact]
-    public async Task The_user_who_runs_the_node_is_root_at_its_socket_whatever_he_claims()
+    public async Task The_user_who_runs_the_node_is_root_on_its_socket_regardless_of_the_claimed_identity()
     {
         await using var client = Connect(new Claim(4711, 4711, "somebody", "far", "test"));
         var line = Assert.Single((await client.AdministerAsync("whoami", "", [])).Lines);
@@ -66,7 +66,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Names_are_made_listed_and_walked_through_the_socket_also_after_the_node_came_again()
+    public async Task Mkdir_list_and_find_work_through_the_socket_also_after_the_endpoint_restarts()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/all", mode: 0x1ff);
         await using var client = Connect(Claim.Nobody);
@@ -93,7 +93,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     /// namespace.
     /// </summary>
     [Fact]
-    public async Task A_command_goes_on_at_the_next_node_of_the_machine_when_one_is_silent_or_dies()
+    public async Task A_command_fails_over_to_the_next_local_node_when_one_hangs_or_stops()
     {
         using var silent = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         silent.Bind(new UnixDomainSocketEndPoint(_folder.Of("silent")));
@@ -124,7 +124,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task When_no_socket_answers_any_more_the_network_is_used()
+    public async Task The_client_falls_back_to_the_network_when_no_socket_responds()
     {
         var opened = 0;
         var transport = new FallbackTransport([_endpoint.Path], TimeSpan.FromSeconds(10), () =>
@@ -145,7 +145,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_request_without_the_own_ticket_goes_no_further()
+    public async Task A_request_without_the_ticket_of_its_connection_is_rejected()
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
@@ -192,7 +192,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
 
     /// <summary>Sends out-of-range lengths, unknown message names, malformed bodies and truncated frames.</summary>
     [Fact]
-    public async Task Whoever_sends_garbage_is_let_go_and_the_endpoint_stays_open()
+    public async Task A_client_that_sends_garbage_is_disconnected_and_the_endpoint_stays_open()
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         var random = new Random(7);
@@ -241,7 +241,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Where_no_socket_can_be_had_the_node_serves_without_it()
+    public void Open_returns_null_if_the_socket_is_disabled_or_its_path_is_unusable()
     {
         Assert.Null(Open(Reference with { Path = SocketSettings.Off }));
         Assert.Null(Open(Reference with { Path = _folder.Of(new string('x', 200)) }));
@@ -249,7 +249,7 @@ public sealed class SocketEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_user_with_too_many_connections_is_told_so()
+    public async Task A_user_with_too_many_connections_gets_an_error_that_names_the_limit()
     {
         var budget = new ConnectionBudget(2);
         using var other = budget.Admit("uid 0");

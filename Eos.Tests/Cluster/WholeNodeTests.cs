@@ -104,7 +104,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_put_is_got_by_client_and_by_HTTP()
+    public async Task An_uploaded_file_can_be_downloaded_with_the_client_and_over_HTTP()
     {
         var bytes = Bytes(3_000_000);
         var stored = await _eos.Client.PutAsync("/eos/dev/a b?", new MemoryStream(bytes));
@@ -120,7 +120,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_file_travels_with_its_open_and_outlives_a_repetition_of_that()
+    public async Task A_small_file_is_sent_with_its_open_request_and_survives_a_retry_of_that_request()
     {
         var bytes = Bytes(Capability.SmallBytes);
         var op = new OpId(Guid.NewGuid(), 1);
@@ -150,7 +150,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_file_that_is_replaced_or_removed_leaves_no_bytes()
+    public async Task The_data_of_a_replaced_or_removed_file_is_deleted()
     {
         await _eos.Client.PutAsync("/eos/dev/x", new MemoryStream(Bytes(1000)));
         await _eos.Client.PutAsync("/eos/dev/x", new MemoryStream(Bytes(2000)));
@@ -164,7 +164,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Parts_of_a_file_are_changed_by_HTTP_and_it_stays_the_same_file()
+    public async Task HTTP_range_updates_change_a_file_in_place_and_keep_its_id()
     {
         var stored = await _eos.Client.PutAsync("/eos/dev/x", new MemoryStream("0123456789"u8.ToArray()));
         await ChangeAsync(HttpMethod.Patch, "X-Update-Range", "bytes=2-3", "ab", "01ab456789");
@@ -221,7 +221,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_change_of_a_version_that_is_gone_is_refused_and_changes_nothing()
+    public async Task A_write_or_delete_with_a_stale_If_Match_is_rejected_and_changes_nothing()
     {
         Assert.Null(await TagAfterAsync("version 1", "*", HttpStatusCode.PreconditionFailed));
         var old = await TagAfterAsync("version 1", null, HttpStatusCode.Created);
@@ -253,7 +253,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Of_two_uploads_of_one_new_name_one_wins_and_the_other_is_told()
+    public async Task The_later_of_two_uploads_to_a_new_name_wins_and_the_earlier_gets_a_conflict()
     {
         var first = await _eos.Client.OpenWriteAsync("/eos/dev/x", new PutOptions(9));
         var second = await _eos.Client.OpenWriteAsync("/eos/dev/x", new PutOptions(9));
@@ -267,7 +267,7 @@ public sealed class WholeNodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_upload_that_breaks_off_leaves_neither_name_nor_bytes()
+    public async Task An_interrupted_upload_leaves_no_entry_and_no_data()
     {
         var open = await _eos.Client.OpenWriteAsync("/eos/dev/x", new PutOptions(1_000_000));
         using (var raw = await RawHttp.ConnectAsync(_data.FstPort))

@@ -18,7 +18,7 @@ public sealed class AdminMessageTests
     private sealed record Holder(object Anything);
 
     [Fact]
-    public void What_is_written_is_read()
+    public void Every_admin_message_survives_a_round_trip()
     {
         foreach (var type in AdminMessages.All)
         foreach (var seed in Enumerable.Range(0, 25))
@@ -43,7 +43,7 @@ public sealed class AdminMessageTests
     }
 
     [Fact]
-    public void A_field_that_one_version_lacks_is_skipped_or_empty()
+    public void An_unknown_field_is_skipped_and_a_missing_field_gets_its_default()
     {
         var codec = new HyperionCodec([typeof(Version1), typeof(Version2)]);
         var earlier = Renamed(codec.Write(new Version1("a", 7)), nameof(Version1), nameof(Version2));
@@ -54,7 +54,7 @@ public sealed class AdminMessageTests
     }
 
     [Fact]
-    public void A_type_that_is_not_listed_is_neither_written_nor_created()
+    public void An_unlisted_type_is_neither_serialized_nor_deserialized()
     {
         var generous = new HyperionCodec([typeof(Holder), typeof(Version1)]);
         var strict = new HyperionCodec([typeof(Holder)]);

@@ -12,11 +12,11 @@ public class CommandReferenceTests
     /// After changing a command, regenerate the page: <c>EOS_ACCEPT=1 dotnet test --filter CommandReference</c>.
     /// </summary>
     [Fact]
-    public void The_reference_of_the_command_line_is_that_of_its_commands() =>
+    public void The_command_line_reference_matches_the_commands() =>
         RepositoryFile.MustEqual("docs/reference/cli.md", CommandReference.Write(new CommandLine(NewSession()).Root));
 
     [Fact]
-    public void A_command_that_is_named_first_is_built_alone()
+    public void Only_the_command_named_by_the_first_argument_is_built()
     {
         var session = NewSession();
         foreach (var name in Nouns.All(session).Select(command => command.Name))

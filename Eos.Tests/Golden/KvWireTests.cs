@@ -10,7 +10,7 @@ public class KvWireTests
 {
     /// <summary>Each line of kv.txt has a type and its bytes in hex. Lines may be added, but never changed.</summary>
     [Fact]
-    public void Every_kind_of_entry_question_and_answer_has_its_bytes_for_ever()
+    public void Every_kind_of_entry_query_and_response_keeps_its_encoding()
     {
         RepositoryFile.MustEqual(
             "Eos.Tests/Golden/kv.txt",
@@ -28,7 +28,7 @@ public class KvWireTests
     }
 
     [Fact]
-    public void Every_entry_question_and_answer_has_a_kind()
+    public void Every_entry_query_and_response_type_has_a_manifest()
     {
         var types = typeof(SystemProtocol)
             .GetNestedTypes()
@@ -45,7 +45,7 @@ public class KvWireTests
     }
 
     [Fact]
-    public void What_a_later_release_wrote_stops_the_reader()
+    public void Decoding_a_kind_from_a_later_release_throws()
     {
         Assert.Equal(200u, Assert.Throws<UnknownKindException>(() => KvWire.DecodeEntry(new byte[] { 0xc8, 1 })).Kind);
         Assert.Throws<UnknownKindException>(() => KvWire.DecodeEntry(new byte[] { 0 }));
@@ -55,7 +55,7 @@ public class KvWireTests
     }
 
     [Fact]
-    public void A_write_is_encoded_into_one_buffer_and_its_words_share_the_bytes_when_read()
+    public void A_write_is_encoded_into_one_buffer_and_decoded_without_copying_its_arguments()
     {
         var entry = new UserCommands([
             Request.FromWords("set", "key", new string('x', 100_000)),

@@ -7,7 +7,7 @@ namespace Eos.Tests.Golden;
 public class WireContractTests
 {
     [Fact]
-    public void The_fields_of_every_message_are_those_of_the_contract() =>
+    public void The_fields_of_every_message_match_the_wire_contract() =>
         RepositoryFile.MustEqual("Eos.Actors/Wire/wire.contract.txt", WireContract.Write(Manifests.All));
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class AdminEncodingTests
 {
     [Fact]
-    public async Task A_node_answers_by_Hyperion_and_by_protobuf_where_the_caller_has_no_level_for_that()
+    public async Task A_node_replies_with_Hyperion_or_with_protobuf_if_the_caller_protocol_level_is_too_low()
     {
         await using var node = await EosProcess.StartedAsync();
         await using var peers = new Peers();

@@ -24,7 +24,7 @@ public sealed class ClosedInstanceTests
     ];
 
     [Fact]
-    public async Task A_new_instance_wants_the_password_in_its_keytab_also_from_this_machine()
+    public async Task A_new_instance_requires_the_Redis_password_from_its_keytab_even_locally()
     {
         await using var node = await EosProcess.StartedAsync(Reachable);
 
@@ -33,7 +33,7 @@ public sealed class ClosedInstanceTests
     }
 
     [Fact]
-    public async Task A_stored_instance_stays_open_until_it_gets_the_line_that_health_names()
+    public async Task An_existing_instance_needs_no_Redis_password_until_the_line_suggested_by_health_is_added()
     {
         await using var node = new EosProcess();
         Directory.CreateDirectory(node.Data, (UnixFileMode)0x1ed);

@@ -37,7 +37,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_tree_goes_in_and_comes_out_with_its_bytes_and_names()
+    public async Task A_tree_is_uploaded_and_downloaded_with_its_contents_and_names_intact()
     {
         var source = Node.Scratch("tree");
         var back = Node.Scratch("back");
@@ -70,7 +70,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_proxy_in_the_environment_gets_no_transfer()
+    public async Task A_proxy_set_in_the_environment_is_not_used_for_transfers()
     {
         using var proxy = new TcpListener(IPAddress.Loopback, 0);
         proxy.Start();
@@ -98,7 +98,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_dash_is_standard_input_and_output()
+    public async Task A_dash_stands_for_standard_input_or_output()
     {
         var stored = await Child.RunAsync(
             "eos-cli.dll",
@@ -112,7 +112,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Parts_appended_bytes_and_patterns_come_out_as_they_went_in()
+    public async Task Parallel_streams_appends_and_wildcards_copy_the_bytes_unchanged()
     {
         var one = Bytes(9_000_001);
         var two = Bytes(77);
@@ -146,7 +146,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Refusals_have_the_exit_codes_of_their_errnos()
+    public async Task Failed_commands_exit_with_their_errno()
     {
         await Cli(0, "mkdir", "-p", "/eos/dev/codes/full");
         await Cli(0, "cp", Script(), "/eos/dev/codes/full/x");
@@ -169,7 +169,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task The_owner_is_who_the_holder_of_the_key_says_and_mode_bits_decide()
+    public async Task A_key_holder_can_act_as_another_user_and_mode_bits_apply_to_that_user()
     {
         await Cli(0, "-r", "4001", "5001", "mkdir", "/eos/dev/own");
         Assert.Contains("uid=4001 (4001) gid=5001 (5001)", await Cli(0, "-r", "4001", "5001", "whoami"));
@@ -190,7 +190,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_shell_that_is_fed_by_a_pipe_shares_one_connection()
+    public async Task A_shell_reading_from_a_pipe_runs_all_commands_over_one_connection()
     {
         var shell = await Child.RunAsync(
             "eos-cli.dll",
@@ -203,7 +203,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task An_endpoint_that_is_dead_is_passed_over()
+    public async Task An_unreachable_endpoint_is_skipped()
     {
         var found = await Node.ProgramAsync("--mgm", $"localhost:1,{Node.Status.Remoting}", "ls", "/eos");
         Assert.Equal(0, found.Code);
@@ -211,7 +211,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task No_node_within_the_timeout_is_64()
+    public async Task The_exit_code_is_64_if_no_node_responds_within_the_timeout()
     {
         var refusal = Node.ProgramAsync("--mgm", "localhost:1", "--timeout", "5", "ls", "/eos");
         var none = await Node.ProgramAsync("--mgm", "localhost:1", "--timeout", "1", "ls", "/eos");
@@ -225,7 +225,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_client_with_another_key_or_none_is_told_so()
+    public async Task A_client_with_a_wrong_or_missing_key_gets_a_clear_error()
     {
         var keytab = Node.Scratch("other-keytab");
         await File.WriteAllTextAsync(keytab, "akka.remote.embedded.client-key = \"0000\"\n");

@@ -79,7 +79,7 @@ public sealed class DavProgramsTests : IDisposable
     }
 
     [FuseFact("/usr/sbin/mount.davfs", "curl")]
-    public async Task Appends_and_a_rename_on_a_mount_of_davfs2_arrive()
+    public async Task Appends_and_a_rename_on_a_davfs2_mount_reach_the_server()
     {
         await using var nodes = await EosNodes.StartedAsync(3);
 

@@ -17,7 +17,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_locked_file_is_read_by_all_and_changed_only_with_the_token()
+    public async Task A_locked_file_is_readable_by_all_and_writable_only_with_the_lock_token()
     {
         await _dav.MustAsync(201, "PUT", "locked", "first");
         var held = await _dav.LockAsync(200, "locked", "Timeout: Infinite");
@@ -38,7 +38,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_lock_ends_with_its_time_or_when_root_breaks_it()
+    public async Task A_lock_ends_when_it_expires_or_root_breaks_it()
     {
         await _dav.LockAsync(201, "brief", "Timeout: Second-2");
         await _dav.MustAsync(201, "MKCOL", "broken");
@@ -52,7 +52,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_deep_lock_covers_old_and_new_directories_and_stays_when_one_moves_out()
+    public async Task A_deep_lock_covers_existing_and_new_directories_but_not_one_that_is_moved_out()
     {
         await _dav.MustAsync(201, "MKCOL", "deep");
         await _dav.MustAsync(201, "MKCOL", "deep/old");
@@ -79,7 +79,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task The_holder_of_a_lock_makes_versions_and_uses_the_recycle_bin()
+    public async Task Versioning_and_the_recycle_bin_work_for_the_holder_of_a_lock()
     {
         await _dav.MustAsync(201, "MKCOL", "kept");
         await MustAsync("attr set sys.versioning=1 /eos/dev/kept", "recycle config --add-bin /eos/dev/kept");
@@ -102,7 +102,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_front_end_acts_for_users_only_with_its_key_and_as_a_sudoer()
+    public async Task A_front_end_can_act_for_users_only_with_its_key_and_sudo_rights()
     {
         string[] forDaemon = ["X-Gateway-Authorization: front", "Remote-User: daemon@EXAMPLE.ORG"];
         await MustAsync("vid set map -https key:front vuid:48 vgid:48");
@@ -127,7 +127,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task Who_may_not_write_neither_locks_nor_sets_properties_nor_loses_a_destination()
+    public async Task Without_permission_LOCK_PROPPATCH_COPY_and_MOVE_fail_and_keep_the_destination()
     {
         await MustAsync(
             "mkdir /eos/dev/closed /eos/dev/secret",
@@ -149,7 +149,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task Nothing_is_copied_or_moved_over_what_it_lies_in_also_by_a_link()
+    public async Task Copy_or_move_onto_an_ancestor_or_descendant_is_rejected_even_through_a_symlink()
     {
         await _dav.MustAsync(201, "MKCOL", "top");
         await _dav.MustAsync(201, "MKCOL", "top/in");
@@ -170,7 +170,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_move_that_is_refused_late_leaves_the_tree_at_its_destination_and_its_source()
+    public async Task A_move_that_fails_late_leaves_both_its_source_and_its_destination_intact()
     {
         foreach (var path in (string[])["late", "late/node", "late/plain", "late/old", "late/old/in"])
             await _dav.MustAsync(201, "MKCOL", path);
@@ -190,7 +190,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_copy_that_may_not_overwrite_changes_nothing_and_a_list_has_neither_versions_nor_parts()
+    public async Task A_copy_without_overwrite_changes_nothing_and_listings_hide_versions_and_upload_parts()
     {
         await _dav.MustAsync(201, "MKCOL", "shown");
         await MustAsync("attr set sys.versioning=2 /eos/dev/shown");
@@ -206,7 +206,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [XRootDFact]
-    public async Task A_lock_holds_against_clients_of_root()
+    public async Task A_WebDAV_lock_also_blocks_XRootD_clients()
     {
         var tools = new XRootDTools(one.Node.Status.Values["root"]);
         await _dav.MustAsync(201, "PUT", "held", "first");
@@ -223,7 +223,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task The_port_that_redirects_removes_a_tree_only_when_it_is_asked_to()
+    public async Task The_redirecting_port_deletes_a_tree_only_with_Depth_infinity()
     {
         await _http.MustAsync(201, "MKCOL", "tree");
         await _http.MustAsync(405, "MKCOL", "tree");
@@ -237,7 +237,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task Composed_and_decomposed_names_find_each_other()
+    public async Task Composed_and_decomposed_Unicode_names_refer_to_the_same_entry()
     {
         await _dav.MustAsync(201, "MKCOL", "M\u00e4rz");
         await _dav.MustAsync(201, "PUT", "Ma\u0308rz/u\u0308", "first");
@@ -249,7 +249,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task Names_stay_text_in_pages_and_in_XML()
+    public async Task Names_are_escaped_in_HTML_and_XML()
     {
         string[] names = ["\u0001", "\"><script>alert(1)<", "%2F +;?#&amp;", "javascript:alert(1)"];
         await _dav.MustAsync(201, "MKCOL", "<b>");
@@ -264,7 +264,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_file_is_saved_as_macOS_and_Windows_do_it()
+    public async Task The_save_sequences_of_macOS_and_Windows_work()
     {
         await _dav.MustAsync(207, "PROPFIND", "../..", null, "Depth: 0");
         var free = await _dav.MustAsync(
@@ -326,7 +326,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task Parts_of_ownCloud_become_one_file_with_its_time_if_the_checksum_is_right()
+    public async Task OwnCloud_chunks_are_joined_into_one_file_with_its_mtime_if_the_checksum_matches()
     {
         var sum = $"OC-Checksum: SHA1:{Convert.ToHexStringLower(SHA1.HashData("abcde"u8))}";
         string[] headers = ["OC-Chunked: 1", "OC-Total-Length: 5", "X-OC-Mtime: 1000000000", sum];
@@ -350,7 +350,7 @@ public sealed class DavTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task XML_beyond_the_limits_is_refused_and_a_refused_change_is_not_made_in_part()
+    public async Task XML_beyond_the_limits_is_rejected_and_a_rejected_change_is_not_partly_applied()
     {
         await _dav.MustAsync(201, "PUT", "props", "");
         var nested = string.Concat(Enumerable.Repeat("<a>", 70)) + string.Concat(Enumerable.Repeat("</a>", 70));

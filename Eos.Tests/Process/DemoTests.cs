@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class DemoTests
 {
     [Fact]
-    public async Task The_demo_keeps_its_files_tells_a_short_story_and_cleans_up()
+    public async Task The_demo_loses_no_files_prints_a_short_report_and_cleans_up()
     {
         using var script = StartScript.OfThisBuild();
         script["EOS_CHECKOUT"] = "";

@@ -39,7 +39,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nodes_with_disks_only_serve_through_two_gateways_whichever_node_is_killed()
+    public async Task Disk_only_nodes_serve_through_two_gateways_whichever_node_is_killed()
     {
         EosProcess[] gateways = [Add("qdb,mgm"), Add("mgm"), Add("mgm")];
         EosProcess[] disks = [Add("fst"), Add("fst")];
@@ -63,7 +63,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_with_disks_only_is_a_member_while_a_gateway_knows_no_uplinks()
+    public async Task A_disk_only_node_joins_the_cluster_while_a_gateway_does_not_support_uplinks()
     {
         using var programs = new TemporaryFolder();
         var (_, disk, old) = (Add("qdb,mgm"), Add("fst"), Add("mgm"));
@@ -84,7 +84,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stripes_on_a_node_with_disks_only_are_repaired_and_outlive_its_only_gateway()
+    public async Task Stripes_on_a_disk_only_node_are_repaired_and_survive_a_restart_of_its_only_gateway()
     {
         var (_, disk) = (Add("qdb,mgm"), Add("fst"));
         _more = ["eos.fst.filesystems=6", "eos.namespace.stripe-interval=1s"];

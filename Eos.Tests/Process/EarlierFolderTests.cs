@@ -38,7 +38,7 @@ public sealed class EarlierFolderTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(4)]
-    public async Task An_earlier_folder_has_its_files_attributes_quota_and_keys_and_gets_packs_on_command(int format)
+    public async Task An_older_folder_keeps_its_files_attributes_quota_and_keys_and_uses_packs_after_the_upgrade(int format)
     {
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, format);
@@ -81,7 +81,7 @@ public sealed class EarlierFolderTests
 
     /// <summary>Release 0.4.0 created this instance and was then killed. The credentials are only examples.</summary>
     [Fact]
-    public async Task A_folder_of_format_5_has_its_files_users_teams_acls_and_bucket()
+    public async Task A_folder_of_format_5_keeps_its_files_users_teams_acls_and_bucket()
     {
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, 5, "--set", "eos.fst.filesystems=3");

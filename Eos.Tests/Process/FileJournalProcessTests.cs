@@ -13,7 +13,7 @@ public sealed class FileJournalProcessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Kill_9_loses_no_event_that_an_actor_was_told_is_stored()
+    public async Task Kill_9_loses_no_acknowledged_event()
     {
         var file = _folder.Of("journal.db");
         var told = new Dictionary<string, long>();
@@ -34,7 +34,7 @@ public sealed class FileJournalProcessTests : IDisposable
 
     /// <summary>As for filesystems, an actor whose write fails stops and recovers from its stored events.</summary>
     [ThinDiskFact]
-    public async Task Without_room_writes_are_refused_and_what_was_told_before_is_there()
+    public async Task On_a_full_disk_writes_fail_and_acknowledged_events_are_kept()
     {
         using var disk = new ThinDisk(40);
         var file = Path.Combine(disk.Path, "journal.db");
@@ -52,7 +52,7 @@ public sealed class FileJournalProcessTests : IDisposable
     }
 
     [CompilerFact]
-    public async Task When_fsync_fails_nobody_is_told_that_his_event_is_stored()
+    public async Task No_event_is_acknowledged_when_fsync_fails()
     {
         using var faults = await SyncFaults.MadeAsync();
         var file = _folder.Of("journal.db");

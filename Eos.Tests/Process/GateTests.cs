@@ -19,5 +19,5 @@ public sealed class GateTests
     }
 
     [Fact]
-    public void A_test_that_starts_processes_keeps_the_others_waiting() => Assert.True(SuiteRunner.IsProcessLaneTaken);
+    public void A_test_that_starts_processes_holds_the_process_lane() => Assert.True(SuiteRunner.IsProcessLaneTaken);
 }

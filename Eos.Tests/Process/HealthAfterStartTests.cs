@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class HealthAfterStartTests
 {
     [Fact]
-    public async Task Health_is_OK_right_after_a_start_only_if_the_disk_has_its_files()
+    public async Task Health_is_OK_right_after_startup_only_if_the_disk_still_has_its_files()
     {
         await using var node = await EosProcess.StartedAsync();
         await File.WriteAllBytesAsync(node.Scratch("f"), HttpFiles.Bytes(1, 300_000));

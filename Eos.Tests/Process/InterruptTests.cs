@@ -11,7 +11,7 @@ public class InterruptTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(120);
 
     [Fact]
-    public async Task A_removal_shows_progress_ends_at_control_c_and_is_completed_by_another()
+    public async Task A_removal_shows_progress_stops_on_Ctrl_C_and_is_completed_by_a_second_run()
     {
         // Walk one directory at a time, so that the removal lasts long enough to interrupt.
         await using var node = await EosProcess.StartedAsync(

@@ -16,7 +16,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task An_upload_and_a_download_are_reported_and_counted_also_after_a_restart()
+    public async Task An_upload_and_a_download_are_reported_and_counted_and_the_totals_survive_a_restart()
     {
         const string path = "/eos/dev/counted/f";
         using var listener = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
@@ -56,7 +56,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [XRootDPeerFact]
-    public async Task The_calls_of_a_root_client_are_counted_as_it_has_made_them()
+    public async Task The_calls_of_an_XRootD_client_are_counted_exactly()
     {
         const string program = """
             import sys
@@ -78,7 +78,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [Fact]
-    public async Task A_limit_holds_its_application_until_it_is_removed()
+    public async Task A_rate_limit_throttles_its_application_until_it_is_removed()
     {
         var bytes = HttpFiles.Bytes(2, 3_000_000);
         await _http.PutAsync(Http, "/eos/dev/shaped", bytes);
@@ -113,7 +113,7 @@ public sealed class IoTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     [InlineData("shaping ls --window 0")]
     [InlineData("stat --si 0")]
     [InlineData("enable --udp nowhere")]
-    public async Task Wrong_words_are_refused(string args) =>
+    public async Task Invalid_arguments_are_rejected(string args) =>
         Assert.Equal((int)Errno.Invalid, (await one.Node.CliAsync(["io", .. args.Split(' ')])).Code);
 
     private async Task<long> TotalAsync(string counter) =>

@@ -17,7 +17,7 @@ public sealed class JoiningTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_with_disks_only_joins_and_knows_its_disks_wherever_they_are_mounted()
+    public async Task A_disk_only_node_joins_and_recognizes_its_disks_at_any_mount_point()
     {
         await SucceedsAsync(_first, "server", "--init", "--host", "host1", "--set", "eos.instance=site");
         await _first.StartAsync();
@@ -80,7 +80,7 @@ public sealed class JoiningTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Backups_are_made_by_the_schedule_the_newest_stay_and_damage_and_failure_are_told()
+    public async Task Backups_run_on_schedule_the_newest_are_kept_and_damage_and_failures_are_reported()
     {
         var folder = _first.Of("/backup");
         Directory.CreateDirectory(Path.Combine(folder, "host1-notes"));

@@ -10,7 +10,7 @@ namespace Eos.Tests.Processes;
 public sealed class KeyRotationTests
 {
     [Fact]
-    public async Task Keys_change_without_a_failed_request_while_a_node_is_away_and_the_old_ones_end()
+    public async Task Keys_are_rotated_and_retired_without_a_failed_request_while_a_node_is_offline()
     {
         await using var nodes = await EosNodes.StartedOnFixedPortsAsync(3, "--set", "eos.http.encrypt-contents=on");
         await using var bySocket = new CommandLineInProcess(SocketLink.To(Path.Combine(nodes[0].Data, "socket")));
@@ -64,7 +64,7 @@ public sealed class KeyRotationTests
     }
 
     [Fact]
-    public async Task A_client_that_has_the_new_key_goes_on_when_its_connection_of_the_old_one_is_closed()
+    public async Task A_client_with_the_new_key_continues_after_its_old_key_connection_is_closed()
     {
         await using var node = await EosProcess.StartedAsync();
         File.Copy(node.Keytab, node.Scratch("old.keytab"));

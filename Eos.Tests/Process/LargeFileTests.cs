@@ -13,7 +13,7 @@ public sealed class LargeFileTests(ITestOutputHelper output)
     private const int Blocks = 1024;
 
     [LinuxFact]
-    public async Task Memory_does_not_grow_with_the_file()
+    public async Task Memory_use_does_not_grow_with_the_file_size()
     {
         await using var node = await EosProcess.StartedAsync();
         using var http = new HttpFiles();

@@ -23,7 +23,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_comes_further_is_waited_for_longer_than_the_timeout()
+    public async Task Up_waits_beyond_the_timeout_for_a_node_that_makes_progress()
     {
         await UpAsync(
             $"for i in $(seq {TimeoutSeconds + 2}); do says starting applied=$i/100; sleep 1; done; says up; idles"
@@ -32,7 +32,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_does_not_is_reported_after_the_timeout_also_when_it_begins_again_and_again()
+    public async Task A_node_that_makes_no_progress_times_out_even_if_it_keeps_restarting()
     {
         var failure = await Assert.ThrowsAsync<EosException>(() =>
             UpAsync("while sleep 0.5; do says starting; sleep 0.5; says waiting-for-group applied=5/100; done")
@@ -41,14 +41,14 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_ends_is_reported_with_its_last_words()
+    public async Task A_node_that_exits_is_reported_with_its_last_output()
     {
         await Assert.ThrowsAsync<EosException>(() => UpAsync("echo no such setting; exit 22"));
         Assert.Contains("no such setting", _notices.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_node_that_has_lost_the_note_of_its_remoting_port_keeps_that_port()
+    public async Task A_node_keeps_its_remoting_port_after_the_port_file_is_deleted()
     {
         const string Life = "says up remoting=127.0.0.1:$(cat $folder/remoting.port); idles";
         await UpAsync(Life);
@@ -63,7 +63,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_is_not_missed_in_the_moment_in_which_its_process_becomes_another_program()
+    public async Task A_node_is_still_found_while_its_process_execs_another_program()
     {
         await UpAsync(
             """
@@ -80,7 +80,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
     }
 
     [CompilerFact]
-    public async Task A_node_has_not_stopped_while_one_of_its_threads_is_left()
+    public async Task A_node_is_not_considered_stopped_while_one_of_its_threads_still_runs()
     {
         const string Source = """
             #include <pthread.h>

@@ -15,7 +15,7 @@ public sealed class MetadataSizeTests(ITestOutputHelper output)
     private static readonly int[] Sizes = [100, 100, 100, 100, 1600];
 
     [Fact]
-    public async Task An_uploaded_file_takes_200_bytes_once_its_directory_rests_and_is_there_after_a_restart()
+    public async Task An_uploaded_file_takes_at_most_200_bytes_in_an_idle_directory_and_survives_a_restart()
     {
         using var copies = new TemporaryFolder();
         await using var nodes = new QdbProcesses(

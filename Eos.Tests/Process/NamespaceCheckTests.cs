@@ -8,7 +8,7 @@ namespace Eos.Tests.Processes;
 public sealed class NamespaceCheckTests
 {
     [Fact]
-    public async Task After_kill_9_of_check_and_node_the_next_check_goes_on_and_ranges_add_up()
+    public async Task A_check_resumes_after_it_and_its_node_are_killed_and_slot_ranges_add_up()
     {
         await using var node = await EosProcess.StartedAsync("--set", "eos.gateway.walk-pause=10ms");
         var made = await Task.WhenAll(
@@ -47,7 +47,7 @@ public sealed class NamespaceCheckTests
     }
 
     [Fact]
-    public async Task Beside_users_who_rename_and_remove_it_finds_no_difference()
+    public async Task A_check_finds_no_differences_during_concurrent_renames_and_removals()
     {
         await using var node = await EosProcess.StartedAsync();
         var rounds = 0;

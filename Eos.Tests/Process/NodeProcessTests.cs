@@ -13,7 +13,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
         Child.RunAsync("curl", ["-sS", "--noproxy", "*", "--max-time", "60", .. args]);
 
     [CurlFact]
-    public async Task Curl_as_the_readme_shows_it()
+    public async Task The_curl_examples_in_the_readme_work()
     {
         var file = Node.Scratch("file");
         var back = Node.Scratch("back");
@@ -55,7 +55,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task Of_two_writers_of_a_new_name_one_wins_and_the_other_is_told()
+    public async Task When_two_writers_create_the_same_name_one_wins_and_the_other_gets_an_error()
     {
         using var http = new HttpFiles();
         for (var i = 0; i < 10; i++)
@@ -77,7 +77,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_client_that_dies_in_the_middle_leaves_no_name_and_no_bytes()
+    public async Task A_client_that_dies_during_an_upload_leaves_no_entry_and_no_data()
     {
         using var http = new HttpFiles();
         using var namespaceEndpoint = await RawHttp.ConnectAsync(PortOf(Node.Status.Http));
@@ -109,7 +109,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public void Its_own_journal_runs_on_Akka_Persistence_Sql()
+    public void The_local_journal_runs_on_Akka_Persistence_Sql()
     {
         var mapped = File.ReadAllText($"/proc/{Node.Pid}/maps");
         string[] libraries = ["Akka.Persistence.Sql.dll", "linq2db.dll", "Microsoft.Data.Sqlite.dll"];
@@ -117,7 +117,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_second_process_on_the_same_folder_is_refused()
+    public async Task A_second_process_on_the_same_data_directory_is_rejected()
     {
         var second = await Child.RunAsync("Eos.Host.dll", ["--data", Node.Data]);
         Assert.Equal(22, second.Code);
@@ -128,7 +128,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     /// An upgrade requires stopping all nodes first. An operator who forgets must be able to restart the old version.
     /// </summary>
     [Fact]
-    public async Task Among_nodes_of_an_earlier_version_it_says_so_ends_and_leaves_its_folder_as_it_was()
+    public async Task A_node_among_older_nodes_reports_them_exits_and_leaves_its_data_directory_unchanged()
     {
         using var earlier = new TcpListener(IPAddress.Loopback, 0);
         earlier.Start();
@@ -176,7 +176,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     [InlineData("--set needs KEY=VALUE", "--set", "nothing", "--data", "DATA")]
     [InlineData("eos.node.restart-pause", "--set", "eos.node.restart-pause=soon", "--data", "DATA")]
     [InlineData("nosuch.conf", "--config", "DATA/nosuch.conf", "--data", "DATA")]
-    public async Task Wrong_options_are_named_and_end_with_22(string text, params string[] args)
+    public async Task Invalid_options_are_named_in_the_error_and_exit_with_22(string text, params string[] args)
     {
         using var folder = new TemporaryFolder();
         var outcome = await Child.RunAsync("Eos.Host.dll", args.Select(w => w.Replace("DATA", folder.Path)));
@@ -186,7 +186,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_node_that_is_asked_to_end_leaves_in_order_and_has_all_when_it_comes_back()
+    public async Task A_stopped_node_shuts_down_gracefully_and_has_all_files_after_a_restart()
     {
         await using var node = await EosProcess.StartedAsync();
         using var http = new HttpFiles();
@@ -209,7 +209,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task A_status_that_can_not_be_written_ends_no_node_and_is_written_later()
+    public async Task An_unwritable_status_file_does_not_stop_the_node_and_is_written_later()
     {
         await using var node = new EosProcess();
         var inTheWay = Path.Combine(node.Data, "node.status.part");

@@ -23,7 +23,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     public async Task DisposeAsync() => await _root.DisposeAsync();
 
     [Fact]
-    public async Task A_handle_creates_its_file_follows_it_and_shares_it_with_another_writer()
+    public async Task A_handle_creates_its_file_follows_a_rename_and_shares_the_file_with_another_writer()
     {
         const string first = "/eos/dev/made/for/it",
             second = "/eos/dev/made/moved";
@@ -47,7 +47,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     }
 
     [Fact]
-    public async Task A_replacement_shows_at_its_first_sync_and_a_removed_file_is_stale()
+    public async Task A_replacement_becomes_visible_at_its_first_sync_and_a_removed_file_is_stale()
     {
         const string path = "/eos/dev/replaced";
         await _root.PutAsync(path, new MemoryStream("old"u8.ToArray()));
@@ -63,7 +63,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     }
 
     [Fact]
-    public async Task Who_may_only_create_writes_on_after_a_sync_and_nobody_else_gets_his_handle()
+    public async Task A_create_only_user_can_keep_writing_after_a_sync_and_cannot_use_another_handle()
     {
         var folder = await FolderAsync("once");
         await one.Node.CliAsync("attr", "set", $"sys.acl=u:{User}:rwx!u", folder);
@@ -90,7 +90,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     [Theory]
     [InlineData("immutable", 1235u, "attr set sys.acl=z:i /eos/dev/immutable")]
     [InlineData("banned", 1236u, "access ban user 1236")]
-    public async Task An_upload_that_runs_is_not_committed_after(string name, uint uid, string command)
+    public async Task A_running_upload_is_not_committed_after_its_permission_is_revoked(string name, uint uid, string command)
     {
         var path = $"{await FolderAsync(name)}/f";
         var bytes = new Pipe();

@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class PartJoinTests
 {
     [FullDiskFact(NeedsXfs = true)]
-    public async Task XFS_joins_parts_without_writing_them_again()
+    public async Task XFS_joins_parts_without_rewriting_them()
     {
         using var disk = TinyMount.Xfs();
         await using var node = new EosProcess();
@@ -36,7 +36,7 @@ public sealed class PartJoinTests
     }
 
     [Fact]
-    public async Task Stripes_are_joined_by_their_server_and_a_damaged_part_by_its_other_replica()
+    public async Task Striped_parts_are_joined_and_a_damaged_part_is_read_from_its_other_replica()
     {
         await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
         var node = nodes[0];

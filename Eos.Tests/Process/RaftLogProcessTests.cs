@@ -13,7 +13,7 @@ public sealed class RaftLogProcessTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Kill_9_loses_nothing_acknowledged()
+    public async Task Kill_9_loses_no_acknowledged_entry()
     {
         var acknowledged = 0ul;
         for (var life = 0; life < 3; life++)
@@ -31,7 +31,7 @@ public sealed class RaftLogProcessTests : IDisposable
     }
 
     [CompilerFact]
-    public async Task What_is_acknowledged_after_fsync_has_failed_survives_as_well()
+    public async Task Entries_acknowledged_after_an_fsync_failure_also_survive()
     {
         using var faults = await SyncFaults.MadeAsync();
         await using (
@@ -57,7 +57,7 @@ public sealed class RaftLogProcessTests : IDisposable
     }
 
     [ThinDiskFact]
-    public async Task What_is_acknowledged_is_on_a_disk_that_had_no_room_for_a_while()
+    public async Task Acknowledged_entries_survive_on_a_disk_that_was_temporarily_full()
     {
         using var disk = new ThinDisk(40);
         var file = Path.Combine(disk.Path, "log.db");

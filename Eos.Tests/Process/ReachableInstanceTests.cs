@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class ReachableInstanceTests
 {
     [Fact]
-    public async Task A_new_instance_is_closed_and_redundant_and_an_open_one_is_warned_about()
+    public async Task A_new_instance_denies_anonymous_writes_is_redundant_and_warns_if_opened_to_everyone()
     {
         using var script = StartScript.OfThisBuild();
         script["EOS_QUIET"] = "1";

@@ -68,7 +68,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     private EosProcess Node => secured.Node;
 
     [Fact]
-    public async Task The_bearer_of_a_token_may_do_what_it_says_and_others_are_nobody()
+    public async Task A_token_grants_its_permissions_and_callers_without_it_are_anonymous()
     {
         await AdministerAsync("mkdir -p /eos/dev/bearer");
         var issued = await AdministerAsync("token --path /eos/dev/bearer/ --permission rwx --expires 4000000000");
@@ -78,7 +78,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [Fact]
-    public async Task The_holder_of_a_certificate_is_the_user_of_its_rule_and_a_foreign_one_is_refused()
+    public async Task A_certificate_is_mapped_to_its_user_and_one_from_an_unknown_CA_is_rejected()
     {
         await AdministerAsync("mkdir -p /eos/dev/ann");
         await AdministerAsync("chown 4711:4711 /eos/dev/ann");
@@ -91,7 +91,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [Fact]
-    public async Task A_certificate_logs_in_to_the_console_and_the_metrics_say_when_that_of_the_node_expires()
+    public async Task A_certificate_logs_in_to_the_console_and_metrics_show_the_node_certificate_expiry()
     {
         await AdministerAsync("vid set map -https /DC=org/DC=example/CN=bob vuid:games");
         var bob = secured.Authority.Sign("bob");
@@ -113,7 +113,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [KerberosFact]
-    public async Task A_principal_of_Kerberos_is_its_user()
+    public async Task A_Kerberos_principal_is_mapped_to_its_user()
     {
         await AdministerAsync("vid enable krb5");
         await AdministerAsync("mkdir -p /eos/dev/games");
@@ -124,7 +124,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [FuseFact(KerberosRealm.Server, "kinit", "xrdcp")]
-    public async Task On_a_mount_each_process_is_the_principal_of_its_own_ticket_cache()
+    public async Task On_a_mount_each_process_authenticates_with_its_own_ticket_cache()
     {
         await AdministerAsync("vid enable krb5");
         await AdministerAsync("mkdir -p /eos/dev/mounted");
@@ -160,11 +160,11 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [Fact]
-    public async Task A_node_that_no_known_authority_has_signed_is_told_nothing() =>
+    public async Task A_client_rejects_a_node_whose_certificate_has_no_trusted_CA() =>
         (await UserAsync("whoami", ("SSL_CERT_DIR", null))).MustBe(Errno.AccessDenied, "SSL_CERT_FILE");
 
     [Fact]
-    public async Task Who_claims_to_be_root_is_nobody_and_the_next_node_is_asked_when_one_is_down()
+    public async Task A_client_claiming_to_be_root_is_anonymous_and_fails_over_when_a_node_is_down()
     {
         Uri[] nodes = [new($"http://127.0.0.1:{FreePort.Take(1)[0]}"), new($"http://{Node.Status.Http}")];
         await using var line = new CommandLineInProcess(HttpLink.To(nodes, []));
@@ -175,7 +175,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [Fact]
-    public async Task A_request_without_the_ticket_of_its_connection_is_refused()
+    public async Task A_request_without_the_ticket_of_its_connection_is_rejected()
     {
         await using var link = HttpLink.To([new($"http://{Node.Status.Http}")], []);
         var proved = await link.ProveAsync(GatewayProtocol.Claim.Nobody, default);
@@ -192,7 +192,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [Fact]
-    public async Task Contents_are_refused_in_the_clear_and_other_programs_see_the_certificate()
+    public async Task Plaintext_transfers_are_rejected_and_other_HTTP_clients_get_the_configured_certificate()
     {
         await File.WriteAllTextAsync(Node.Scratch("public"), "hello");
         await AdministerAsync($"cp {Node.Scratch("public")} /eos/dev/public");
@@ -213,7 +213,7 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
     }
 
     [XRootDFact]
-    public async Task Xrdcp_goes_on_by_TLS_at_the_data_port_where_a_login_in_the_clear_is_refused()
+    public async Task Xrdcp_uses_TLS_on_the_data_port_where_a_plaintext_login_is_rejected()
     {
         Assert.Equal("99", await XRootDTools.UploadAsync(Node, "by-tls", ("X509_CERT_DIR", secured.Authorities)));
 

@@ -110,7 +110,7 @@ public sealed class ReplicaProcessTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Files_survive_a_killed_node_writes_go_on_and_what_is_missing_is_made_again()
+    public async Task Files_survive_a_killed_node_writes_continue_and_missing_replicas_are_recreated()
     {
         for (var i = 0; i < 5; i++)
             await _client.MakeDirectoryAsync($"/eos/dev/d{i}");

@@ -7,7 +7,7 @@ public sealed class ShardCountTests
     private const int Directories = 8;
 
     [Fact]
-    public async Task Another_number_of_shards_counts_only_when_all_nodes_have_stopped_and_loses_nothing()
+    public async Task A_new_shard_count_takes_effect_only_after_all_nodes_have_stopped_and_loses_nothing()
     {
         using var folder = new TemporaryFolder();
         var settings = folder.Of("shards.conf");

@@ -18,7 +18,7 @@ public sealed class SmallFileTests
     private const int OwnCommitsASecond = 30;
 
     [CompilerFact]
-    public async Task A_file_takes_one_commit_and_two_syncs_and_with_many_clients_a_part_of_one()
+    public async Task A_file_takes_one_commit_and_two_syncs_and_concurrent_files_share_syncs()
     {
         using var syncs = await SyncFaults.MadeAsync();
         await using var node = new EosProcess { Environment = syncs.Environment };
@@ -47,7 +47,7 @@ public sealed class SmallFileTests
     }
 
     [CompilerFact]
-    public async Task No_file_is_answered_whose_sync_has_failed_and_all_others_outlast_a_kill()
+    public async Task A_file_whose_sync_fails_is_not_acknowledged_and_all_others_survive_a_kill()
     {
         using var faults = await SyncFaults.MadeAsync();
         await using var node = new EosProcess { Environment = faults.Environment };
@@ -74,7 +74,7 @@ public sealed class SmallFileTests
     }
 
     [Fact]
-    public async Task The_port_for_names_serves_the_small_files_of_xrdcp_also_when_it_comes_back()
+    public async Task The_namespace_port_serves_small_files_to_xrdcp_even_when_it_reconnects()
     {
         await using var node = await EosProcess.StartedAsync();
         var port = int.Parse(node.Status.Values["root"].Split(':')[^1]);

@@ -16,7 +16,7 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_says_how_to_start_an_instance_when_there_is_none_and_when_it_is_stopped()
+    public async Task A_client_explains_how_to_start_an_instance_that_is_missing_or_stopped()
     {
         var none = await _script.RunAsync("./eos --timeout 3 ls /eos");
         Assert.Equal(64, none.Code);
@@ -39,7 +39,7 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_starts_although_outgoing_connections_use_the_ports_that_it_had()
+    public async Task A_node_starts_although_outgoing_connections_use_its_previous_ports()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
@@ -86,7 +86,7 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_command_does_not_know_is_refused_in_one_line_and_the_instance_runs_on()
+    public async Task Unknown_arguments_are_rejected_in_one_line_and_the_instance_keeps_running()
     {
         Assert.Equal(0, (await _script.RunAsync("./eos up --data data")).Code);
         string[] lines =
@@ -126,7 +126,7 @@ public sealed class StartScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Every_command_explains_itself_and_does_nothing_else()
+    public async Task Help_for_every_command_prints_its_usage_and_has_no_side_effects()
     {
         foreach (
             var command in (string[])

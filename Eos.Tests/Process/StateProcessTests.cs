@@ -31,7 +31,7 @@ public sealed class StateProcessTests : IDisposable
     }
 
     [ThinDiskFact]
-    public async Task What_the_log_need_not_keep_is_on_a_disk_that_had_no_room_for_a_while()
+    public async Task Entries_reported_as_durable_survive_on_a_disk_that_was_temporarily_full()
     {
         using var disk = new ThinDisk(40);
         var file = Path.Combine(disk.Path, "state.db");

@@ -10,7 +10,7 @@ public sealed class StripeProcessTests
     private const string Path = "/eos/dev/e/f";
 
     [Fact]
-    public async Task Raid6_looks_as_in_EOS_and_a_dropped_stripe_comes_back_by_itself()
+    public async Task Raid6_is_displayed_as_in_EOS_and_a_dropped_stripe_is_rebuilt_automatically()
     {
         await using var nodes = await EosNodes.StartedAsync(
             1,
@@ -61,7 +61,7 @@ public sealed class StripeProcessTests
     }
 
     [Fact]
-    public async Task An_upload_goes_on_without_a_killed_node_and_its_stripes_are_made_when_it_is_back()
+    public async Task An_upload_continues_without_a_killed_node_and_missing_stripes_are_built_when_it_returns()
     {
         await using var nodes = await EosNodes.StartedAsync(
             3,

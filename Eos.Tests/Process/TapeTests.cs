@@ -25,7 +25,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
     }
 
     [Fact]
-    public async Task A_file_is_evicted_only_in_the_version_that_is_on_tape_and_comes_back_as_it_was()
+    public async Task A_file_is_evicted_only_if_its_current_version_is_on_tape_and_is_retrieved_unchanged()
     {
         var path = await ArchivedAsync("versions");
         var version = (await one.CliAsync("attr", "get", "sys.archive.copy", path)).Split('"')[1];
@@ -58,7 +58,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
     }
 
     [Fact]
-    public async Task The_tape_forgets_a_copy_when_its_file_is_overwritten_or_removed()
+    public async Task A_tape_copy_is_deleted_when_its_file_is_overwritten_or_removed()
     {
         var path = await ArchivedAsync("forgotten");
         var first = await CopyOnTapeAsync();
@@ -77,7 +77,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
     }
 
     [XRootDPeerFact]
-    public async Task Requests_by_root_wait_together_and_the_last_one_tells_the_tape_system()
+    public async Task XRootD_prepare_requests_share_one_retrieval_and_only_the_last_abort_cancels_it()
     {
         var tools = new XRootDTools(one.Node.Status.Values["root"]);
         var path = await ArchivedAsync("prepared");
@@ -103,7 +103,7 @@ public sealed class TapeTests(WorkflowNode one) : IClassFixture<WorkflowNode>, I
     }
 
     [Fact]
-    public async Task The_rest_api_stages_tells_and_releases()
+    public async Task The_tape_REST_API_stages_files_reports_their_status_and_releases_them()
     {
         var path = await ArchivedAsync("rest");
         var (paths, files) = (

@@ -20,7 +20,7 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Directories_of_a_killed_node_answer_elsewhere_and_any_two_of_three_killed_nodes_serve_again()
+    public async Task Directories_of_a_killed_node_fail_over_and_any_two_of_three_killed_nodes_serve_again()
     {
         await using var nodes = await EosNodes.StartedAsync(3);
         await MakeDirectoriesAsync(nodes);
@@ -56,7 +56,7 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task The_master_role_goes_where_it_is_wanted_and_every_node_tells_the_same()
+    public async Task The_master_role_moves_to_the_requested_node_and_all_nodes_report_the_same_state()
     {
         await using var nodes = await EosNodes.StartedAsync(3);
         for (var to = 0; to < 3; to++)

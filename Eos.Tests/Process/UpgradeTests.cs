@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class UpgradeTests(ITestOutputHelper output)
 {
     [Fact]
-    public async Task Three_nodes_are_upgraded_and_one_goes_back_while_no_request_fails()
+    public async Task Three_nodes_are_upgraded_and_one_is_rolled_back_while_no_request_fails()
     {
         using var folder = new TemporaryFolder();
         var faults = await UpgradeChaos.RunAsync(

@@ -18,7 +18,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task A_program_runs_once_for_an_upload_and_gets_any_name_as_one_word()
+    public async Task A_program_runs_once_per_upload_and_receives_any_file_name_as_one_argument()
     {
         var log = one.Node.Scratch("noted");
         var folder = await one.FolderAsync(
@@ -50,7 +50,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     }
 
     [Fact]
-    public async Task A_retry_outlasts_the_node_and_what_may_have_run_is_not_run_again_unasked()
+    public async Task A_retry_survives_a_node_crash_and_an_interrupted_action_without_retries_is_not_rerun()
     {
         var (retried, once) = (one.Node.Scratch("retried"), one.Node.Scratch("once"));
         var first = await one.FolderAsync(
@@ -83,7 +83,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     }
 
     [Fact]
-    public async Task The_failure_of_a_synchronous_action_is_the_clients()
+    public async Task A_failed_synchronous_action_fails_the_client_request()
     {
         var code = one.Node.Scratch("code");
         var folder = await one.FolderAsync(
@@ -112,7 +112,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     }
 
     [Fact]
-    public async Task A_reader_causes_the_events_of_its_open_and_its_close()
+    public async Task A_read_triggers_open_and_close_events()
     {
         var log = one.Node.Scratch("read");
         var action = $"bash:note:{log} <eos::wfe::event> <eos::wfe::ruid> <eos::wfe::sec.app>";
@@ -132,14 +132,14 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
     [InlineData("closew.default=notify:http|ftp://nowhere|||")]
     [InlineData("closew.default.retry.max=many")]
     [InlineData("closew=mail:a@b.org")]
-    public async Task An_action_that_says_nothing_is_refused(string attribute) =>
+    public async Task A_malformed_action_is_rejected(string attribute) =>
         Assert.Equal(
             (int)Errno.Invalid,
             (await one.Node.CliAsync("attr", "set", $"sys.workflow.{attribute}", "/eos/dev")).Code
         );
 
     [Fact]
-    public async Task The_audit_log_has_what_has_succeeded()
+    public async Task The_audit_log_records_only_successful_operations()
     {
         var folder = await one.FolderAsync("audited");
         await _http.PutAsync(Http, $"{folder}/a.pdf", Bytes);

@@ -13,7 +13,7 @@ public sealed class WrongPortTests(OneNode one)
     [InlineData("http://", "root", Errno.NotSupported, "a port of root://")]
     [InlineData("https://", "root", Errno.NotSupported, "a port of root://")]
     [InlineData("http://", "remoting", Errno.NotSupported, "expects TLS")]
-    public async Task The_error_says_what_is_wrong(string scheme, string port, Errno code, string text)
+    public async Task The_error_explains_the_protocol_mismatch(string scheme, string port, Errno code, string text)
     {
         var outcome = await Child.RunAsync(
             "eos-cli.dll",

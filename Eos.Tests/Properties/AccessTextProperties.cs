@@ -18,7 +18,7 @@ public class AccessTextProperties
     private static readonly PolicyCaller Ann = new(2001, "ann", ["lab"]);
 
     [Fact]
-    public void An_ACL_is_whole_again_from_what_is_stored_and_the_mode() => Seeds.ForAll(500, random =>
+    public void An_ACL_is_reconstructed_from_its_stored_text_and_the_mode() => Seeds.ForAll(500, random =>
         {
             var named = Enumerable
                 .Range(0, random.Next(1, 6))
@@ -29,14 +29,14 @@ public class AccessTextProperties
         });
 
     [Fact]
-    public void Any_text_is_an_ACL_that_reads_back_or_none() => Seeds.ForAll(3000, random =>
+    public void Any_text_is_rejected_or_parses_to_an_ACL_that_round_trips() => Seeds.ForAll(3000, random =>
         {
             var acl = PosixAcl.Parse(Mutated(random, "u::rwx,u:7:r-x,g::r--,m::rwx,o::---"));
             Assert.Equal($"{acl}", $"{PosixAcl.Parse($"{acl}")}");
         });
 
     [Fact]
-    public void Patterns_match_as_regular_expressions_do() => Seeds.ForAll(5000, random =>
+    public void Patterns_match_like_the_equivalent_regular_expressions() => Seeds.ForAll(5000, random =>
         {
             var (pattern, text) = (Text(random, "ab/*?"), Text(random, "ab/"));
             var fits = Regex.IsMatch(text, $"^{pattern.Replace("?", ".").Replace("*", ".*")}$");
@@ -45,7 +45,7 @@ public class AccessTextProperties
         });
 
     [Fact]
-    public void A_damaged_policy_is_refused_with_EINVAL_or_can_be_evaluated() => Seeds.ForAll(3000, random =>
+    public void A_corrupt_policy_is_rejected_with_EINVAL_or_can_be_evaluated() => Seeds.ForAll(3000, random =>
         {
             var failure = Record.Exception(() =>
                 PolicyParser.Parse(Mutated(random, Policy), "b").Evaluate(Ann, Get("k", "10.0.0.1"))
@@ -57,14 +57,14 @@ public class AccessTextProperties
     [InlineData("ann", "10.1.2.3", true)]
     [InlineData("ann", "11.1.2.3", false)]
     [InlineData("bob", "10.1.2.3", false)]
-    public void A_statement_needs_its_principal_and_its_conditions(string user, string address, bool isAllowed) =>
+    public void A_statement_applies_only_if_its_principal_and_conditions_match(string user, string address, bool isAllowed) =>
         Assert.Equal(
             isAllowed ? PolicyEffect.Allow : PolicyEffect.None,
             PolicyParser.Parse(Policy, "b").Evaluate(Ann with { Name = user }, Get("k", address))
         );
 
     [Fact]
-    public void A_Deny_wins_wherever_it_stands() => Seeds.ForAll(200, random =>
+    public void A_Deny_wins_at_any_position() => Seeds.ForAll(200, random =>
         {
             var allow = PolicyParser.Parse(Policy, "b").Statements[0];
             var statements = Enumerable.Repeat(allow, random.Next(4)).ToImmutableArray();
@@ -75,7 +75,7 @@ public class AccessTextProperties
         });
 
     [Fact]
-    public void The_limits_of_a_key_read_back() => Seeds.ForAll(500, random =>
+    public void A_key_scope_round_trips() => Seeds.ForAll(500, random =>
         {
             var scope = new KeyScope(Text(random, "ab. "), Text(random, "a/ %ä"), random.Next(2) == 0, random.Next(3));
             Assert.Equal(scope, KeyScope.Parse(scope.Write().Split(' ')));

@@ -12,7 +12,7 @@ public class CapabilityProperties
     private static readonly CapabilityKeys Keys = new(Young, Old);
 
     [Fact]
-    public void What_is_signed_is_what_is_opened()
+    public void A_signed_capability_opens_to_the_same_value()
     {
         Seeds.ForAll(500, first: 0, random =>
         {
@@ -27,7 +27,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void Any_changed_lost_or_added_character_is_refused()
+    public void Any_changed_removed_or_added_character_is_rejected()
     {
         const string alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.=%/+ ~";
         Seeds.ForAll(1, first: 5, random =>
@@ -52,7 +52,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void Garbage_is_refused_and_never_throws()
+    public void Garbage_is_rejected_without_an_exception()
     {
         Seeds.ForAll(1, first: 6, random =>
         {
@@ -67,7 +67,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void It_ends_when_it_says()
+    public void A_capability_expires_exactly_at_its_expiry_time()
     {
         Seeds.ForAll(1, first: 9, random =>
         {
@@ -81,7 +81,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void A_key_that_has_been_replaced_twice_opens_nothing()
+    public void A_capability_is_rejected_after_two_key_rotations()
     {
         Seeds.ForAll(1, first: 10, random =>
         {
@@ -95,7 +95,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void It_serves_only_its_operation()
+    public void A_capability_allows_only_its_operation()
     {
         Seeds.ForAll(1, first: 11, random =>
         {
@@ -106,7 +106,7 @@ public class CapabilityProperties
     }
 
     [Fact]
-    public void It_needs_no_escaping_in_a_URL()
+    public void A_capability_needs_no_escaping_in_a_URL()
     {
         Seeds.ForAll(50, first: 0, random =>
         {

@@ -26,7 +26,7 @@ public class ChecksumProperties
     ];
 
     [Fact]
-    public void How_a_stream_is_cut_does_not_change_the_value()
+    public void A_checksum_does_not_depend_on_how_the_stream_is_split()
     {
         Seeds.ForAll(1, random =>
         {
@@ -50,7 +50,7 @@ public class ChecksumProperties
     }
 
     [Fact]
-    public void Checksums_of_parts_join_to_that_of_the_whole()
+    public void Checksums_of_parts_combine_to_the_checksum_of_the_whole()
     {
         Seeds.ForAll(1, first: 3, random =>
         {
@@ -77,7 +77,7 @@ public class ChecksumProperties
     }
 
     [Fact]
-    public void Adler_equals_its_definition_also_where_sums_are_largest()
+    public void Adler32_matches_its_definition_even_for_worst_case_input()
     {
         Seeds.ForAll(1, first: 2, random =>
         {
@@ -98,7 +98,7 @@ public class ChecksumProperties
     }
 
     [Fact]
-    public void Cyclic_sums_equal_their_bit_by_bit_definitions()
+    public void CRCs_match_their_bit_by_bit_definitions()
     {
         Seeds.ForAll(1, first: 4, random =>
         {

@@ -16,7 +16,7 @@ public class ClearProperties
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(30, law);
 
     [Fact]
-    public void Parts_are_bounded_leave_whole_keys_and_come_to_the_digest_of_a_clear_at_once() =>
+    public void Clear_steps_are_bounded_keep_keys_consistent_and_reach_the_digest_of_a_single_clear() =>
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();
@@ -58,7 +58,7 @@ public class ClearProperties
         });
 
     [Fact]
-    public void What_is_written_between_two_parts_is_kept_behind_and_goes_before_them()
+    public void A_write_between_two_steps_is_kept_behind_the_cursor_and_removed_ahead_of_it()
     {
         var machine = new KvMachine(new MemoryStore());
         Apply(machine, 1, KvBench.Together("mset a 1 b 2 c 3", "hset d 1 x 2 x 3 x 4 x"));
@@ -71,7 +71,7 @@ public class ClearProperties
     }
 
     [Fact]
-    public void A_part_without_bounds_removes_something_all_the_same()
+    public void A_step_with_zero_limits_still_removes_something()
     {
         var machine = new KvMachine(new MemoryStore());
         Apply(machine, 1, KvBench.Together("mset a 1 b 2"));

@@ -15,7 +15,7 @@ public sealed class DavProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void An_If_header_is_read_as_it_was_written(int seed)
+    public void An_If_header_round_trips(int seed)
     {
         var chance = new Random(seed);
         for (var round = 0; round < 200; round++)
@@ -45,7 +45,7 @@ public sealed class DavProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void A_lock_is_read_as_it_was_written_and_damaged_XML_is_refused(int seed)
+    public void A_lock_round_trips_and_corrupt_XML_is_parsed_or_rejected(int seed)
     {
         const string xml =
             "<?xml version='1.0' encoding='utf-8'?><a xmlns='DAV:' xmlns:b='x'><b:c d='&amp;'>&#228;</b:c></a>";

@@ -26,7 +26,7 @@ public class DirectoryProperties
         });
 
     [Fact]
-    public void A_state_restored_from_a_snapshot_goes_on_as_the_live_one() =>
+    public void A_state_restored_from_a_snapshot_evolves_like_the_live_state() =>
         ForAllSeeds(random =>
         {
             var model = DirectoryModel.Begun();
@@ -43,7 +43,7 @@ public class DirectoryProperties
         });
 
     [Fact]
-    public void A_repeated_command_changes_nothing_and_is_answered_alike() =>
+    public void A_repeated_command_changes_nothing_and_gets_the_same_reply() =>
         ForAllSeeds(random =>
         {
             var model = DirectoryModel.Begun();
@@ -92,7 +92,7 @@ public class DirectoryProperties
         });
 
     [Fact]
-    public void A_removed_file_is_detached_as_long_as_a_filesystem_has_not_confirmed() =>
+    public void A_removed_file_stays_detached_until_every_filesystem_confirms_the_deletion() =>
         ForAllSeeds(random =>
         {
             var model = DirectoryModel.Begun();
@@ -127,7 +127,7 @@ public class DirectoryProperties
         });
 
     [Fact]
-    public void Rows_of_the_indexes_equal_what_the_directory_has() =>
+    public void Index_rows_match_the_directory_state() =>
         ForAllSeeds(random =>
         {
             var model = DirectoryModel.Begun();
@@ -180,7 +180,7 @@ public class DirectoryProperties
         });
 
     [Fact]
-    public void Entries_with_long_attributes_are_answered_and_read_some_at_a_time()
+    public void Entries_with_long_attributes_are_returned_and_loaded_in_small_batches()
     {
         var longest = ImmutableSortedDictionary<string, string>.Empty.Add(
             "sys.acl",
@@ -213,7 +213,7 @@ public class DirectoryProperties
     }
 
     [Fact]
-    public void Names_are_ordered_as_the_bytes_of_their_text() =>
+    public void Names_are_ordered_by_their_UTF8_bytes() =>
         ForAllSeeds(random =>
         {
             var a = Name(random);

@@ -24,7 +24,7 @@ public sealed class GridProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void A_further_caveat_never_allows_more(int seed)
+    public void An_additional_caveat_never_allows_more(int seed)
     {
         var chance = new Random(seed);
         var narrowed = 0;
@@ -48,7 +48,7 @@ public sealed class GridProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void A_damaged_macaroon_allows_the_same_or_nothing(int seed)
+    public void A_corrupt_macaroon_allows_the_same_or_nothing(int seed)
     {
         var chance = new Random(seed);
         var macaroon = Issue("/eos/a").With("activity:LIST").With("path:/eos/a/b c");
@@ -73,7 +73,7 @@ public sealed class GridProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void No_scope_leaves_the_directory_of_its_issuer(int seed)
+    public void No_scope_escapes_the_directory_of_its_issuer(int seed)
     {
         var chance = new Random(seed);
         for (var round = 0; round < Rounds; round++)
@@ -88,7 +88,7 @@ public sealed class GridProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void Damaged_requests_for_macaroons_and_copies_are_read_or_refused(int seed)
+    public void Corrupt_macaroon_and_copy_requests_are_parsed_or_rejected(int seed)
     {
         var chance = new Random(seed);
         for (var round = 0; round < Rounds; round++)
@@ -116,7 +116,7 @@ public sealed class GridProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void A_damaged_token_of_Negotiate_is_read_or_refused(int seed)
+    public void A_corrupt_Negotiate_token_is_parsed_or_rejected(int seed)
     {
         // A SPNEGO token with a mechanism list and a Kerberos token whose request is the bytes 1, 2, 3.
         var token = Convert.FromHexString(

@@ -18,7 +18,7 @@ public class HandoverProperties
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
-    public void A_replaced_file_is_in_exactly_one_place_whatever_is_lost() =>
+    public void A_replaced_file_is_in_exactly_one_place_despite_lost_messages_and_crashes() =>
         ForAllSeeds(random =>
         {
             var world = new World(random);

@@ -21,7 +21,7 @@ public sealed class IndexFormProperties
     [Theory]
     [InlineData(0)]
     [InlineData(300)]
-    public void Scans_give_the_same_rows_whenever_the_format_is_raised(int raisedAt)
+    public void Scans_return_the_same_rows_regardless_of_when_the_format_is_raised(int raisedAt)
     {
         Seeds.ForAll(10, first: 0, random =>
         {
@@ -46,7 +46,7 @@ public sealed class IndexFormProperties
     }
 
     [Fact]
-    public void Short_rows_are_written_from_format_4_on_and_their_bytes_stay()
+    public void Compact_rows_are_written_from_format_4_on_and_their_encoding_is_stable()
     {
         var machine = new Machine();
         var file = new IndexOp("files", Convert.FromHexString("0000000000010002"), IndexChange.Set, Spot(), 0);

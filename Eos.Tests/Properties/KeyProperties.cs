@@ -34,7 +34,7 @@ public sealed class KeyProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void A_bucket_lists_and_finds_what_was_stored_and_is_empty_again_in_the_end(int seed)
+    public void A_bucket_lists_and_finds_what_was_stored_and_is_empty_after_all_versions_are_deleted(int seed)
     {
         var chance = new Random(seed);
         var keys = Enumerable.Range(0, 25).Select(_ => KeyOf(chance)).ToList();

@@ -28,7 +28,7 @@ public class KvProperties
         });
 
     [Fact]
-    public void The_digest_is_that_of_the_rows_and_no_command_leaves_the_user_space() =>
+    public void The_digest_matches_the_rows_and_no_command_escapes_the_user_key_space() =>
         ForAllSeeds(random =>
         {
             var store = new MemoryStore();
@@ -67,7 +67,7 @@ public class KvProperties
         });
 
     [Fact]
-    public void A_reply_survives_being_stored() =>
+    public void A_reply_round_trips_through_its_stored_bytes() =>
         ForAllSeeds(random =>
         {
             var machine = new KvMachine(new MemoryStore());

@@ -15,7 +15,7 @@ public class MoveProperties
     private const int Renamings = 24;
 
     [Fact]
-    public void Renamings_that_are_cut_and_mixed_lose_nothing_and_make_no_circle() =>
+    public void Interrupted_and_interleaved_renames_lose_nothing_and_create_no_cycle() =>
         Seeds.ForAll(200, random => Law(random));
 
     /// <summary>When the recycle bin keeps replaced files, no file ever disappears.</summary>

@@ -8,7 +8,7 @@ namespace Eos.Tests.Properties;
 public sealed class NameBytesProperties
 {
     [Fact]
-    public Task Every_name_comes_back_in_both_directions() =>
+    public Task Every_name_round_trips_between_bytes_and_text() =>
         Seeds.RunAsync(seed =>
         {
             var random = new Random(seed);

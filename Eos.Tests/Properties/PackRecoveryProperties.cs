@@ -7,7 +7,7 @@ namespace Eos.Tests.Properties;
 public class PackRecoveryProperties
 {
     [Fact]
-    public void A_file_with_an_intact_item_stays_readable_whatever_has_happened_to_packs_and_index() =>
+    public void A_file_with_an_intact_item_stays_readable_after_any_damage_to_packs_and_index() =>
         Seeds.ForAll(40, random =>
         {
             using var run = new Run(random);

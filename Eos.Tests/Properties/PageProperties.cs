@@ -8,7 +8,7 @@ namespace Eos.Tests.Properties;
 public class PageProperties
 {
     [Fact]
-    public void Pages_survive_their_way_at_any_offset()
+    public void Pages_round_trip_at_any_offset()
     {
         Seeds.ForAll(500, first: 0, random =>
         {
@@ -22,7 +22,7 @@ public class PageProperties
     }
 
     [Fact]
-    public void A_changed_bit_is_found_in_its_page_alone()
+    public void A_flipped_bit_is_detected_only_in_its_own_page()
     {
         Seeds.ForAll(500, first: 0, random =>
         {
@@ -38,7 +38,7 @@ public class PageProperties
     }
 
     [Fact]
-    public async Task Requests_survive_any_split_of_their_bytes()
+    public async Task Requests_are_parsed_correctly_however_their_bytes_are_split()
     {
         await Seeds.ForAllAsync(200, async seed =>
         {
@@ -58,7 +58,7 @@ public class PageProperties
     }
 
     [Fact]
-    public async Task Garbage_is_a_request_or_refused_and_nothing_else()
+    public async Task Garbage_is_either_parsed_as_a_request_or_rejected()
     {
         await Seeds.ForAllAsync(2000, async seed =>
         {

@@ -18,7 +18,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
     private const int Films = 30;
 
     [Fact]
-    public async Task A_directory_that_is_read_page_by_page_and_dies_anywhere_answers_as_one_in_memory()
+    public async Task A_paged_directory_that_crashes_at_any_point_replies_like_an_in_memory_one()
     {
         var deaths = 0;
         var reads = 0;

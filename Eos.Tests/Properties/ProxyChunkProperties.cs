@@ -8,7 +8,7 @@ namespace Eos.Tests.Properties;
 public class ProxyChunkProperties
 {
     [Fact]
-    public void Exactly_the_messages_of_which_no_chunk_is_lost_arrive_whatever_lies_between_them() =>
+    public void A_message_arrives_exactly_when_none_of_its_chunks_is_lost_despite_noise_between_messages() =>
         Seeds.ForAll(50, random =>
         {
             var receiver = new ProxyChunks();

@@ -9,7 +9,7 @@ public class RespProperties
     private static readonly RespLimits Limits = new(20_000, 50, 200_000, 2000, 200_000);
 
     [Fact]
-    public void Commands_survive_any_split_of_their_bytes()
+    public void Commands_are_parsed_correctly_however_their_bytes_are_split()
     {
         Seeds.ForAll(300, first: 0, random =>
         {
@@ -30,7 +30,7 @@ public class RespProperties
     }
 
     [Fact]
-    public void Garbage_is_a_protocol_error_or_a_command_and_nothing_else()
+    public void Garbage_yields_either_a_protocol_error_or_a_command()
     {
         string[] pieces =
         [

@@ -20,7 +20,7 @@ public sealed class S3Properties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public async Task Chunks_give_their_bytes_and_damaged_ones_give_no_others(int seed)
+    public async Task Chunked_bodies_decode_to_their_bytes_and_corrupt_ones_never_yield_other_bytes(int seed)
     {
         var chance = new Random(seed);
         for (var round = 0; round < 200; round++)
@@ -48,7 +48,7 @@ public sealed class S3Properties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public async Task A_presigned_URL_counts_for_its_own_request_alone(int seed)
+    public async Task A_presigned_URL_is_valid_only_for_its_own_request(int seed)
     {
         var chance = new Random(seed);
         using var sdk = new AmazonS3Client(
@@ -84,7 +84,7 @@ public sealed class S3Properties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public async Task Damaged_signatures_policies_rules_and_attributes_are_read_or_refused(int seed)
+    public async Task Corrupt_signatures_policies_rules_and_attributes_are_parsed_or_rejected(int seed)
     {
         var chance = new Random(seed);
         var now = DateTimeOffset.UtcNow;
@@ -150,7 +150,7 @@ public sealed class S3Properties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void Tags_and_sizes_of_parts_are_read_as_they_were_written(int seed)
+    public void Tags_and_part_sizes_round_trip(int seed)
     {
         var chance = new Random(seed);
         var file = (FileRecord)Samples.Of(typeof(FileRecord), chance);
@@ -181,7 +181,7 @@ public sealed class S3Properties
     [InlineData("CRC32", "y/Q5Jg==")]
     [InlineData("CRC32C", "4waSgw==")]
     [InlineData("CRC64NVME", "rosUhgp5mIg=")]
-    public void The_CRC_of_an_object_follows_from_those_of_its_parts(string kind, string ofAllDigits)
+    public void The_CRC_of_an_object_is_computed_from_the_CRCs_of_its_parts(string kind, string ofAllDigits)
     {
         var sum = ObjectChecksum.ForParts(kind, "FULL_OBJECT")!;
         for (var cut = 0; cut <= 9; cut++)
@@ -200,7 +200,7 @@ public sealed class S3Properties
     [InlineData("photos.s3.example.org:8003", "/a/b", "photos", "a/b")]
     [InlineData("s3.example.org", "/photos//a+b%2B", "photos", "/a+b+")]
     [InlineData("127.0.0.1:8003", "/photos/", "photos", "")]
-    public void The_bucket_is_in_the_host_or_in_the_path(string host, string target, string bucket, string key)
+    public void The_bucket_is_taken_from_the_host_or_from_the_path(string host, string target, string bucket, string key)
     {
         var request = new S3Request("GET", target, [("Host", host)], ["s3.example.org", "example.org"]);
 

@@ -37,7 +37,7 @@ public sealed class SerializationProperties : IAsyncLifetime
         );
 
     [Fact]
-    public void Every_string_of_whole_characters_comes_back() =>
+    public void Every_string_without_surrogates_round_trips() =>
         ComesBack(
             ArbMap.Default.ArbFor<UnicodeString>(),
             s => s.Get,
@@ -45,13 +45,13 @@ public sealed class SerializationProperties : IAsyncLifetime
         );
 
     [Fact]
-    public void Every_int_comes_back() => ComesBack(ArbMap.Default.ArbFor<int>(), i => i);
+    public void Every_int_round_trips() => ComesBack(ArbMap.Default.ArbFor<int>(), i => i);
 
     [Fact]
-    public void Every_long_comes_back() => ComesBack(ArbMap.Default.ArbFor<DoNotSize<long>>(), i => i.Item);
+    public void Every_long_round_trips() => ComesBack(ArbMap.Default.ArbFor<DoNotSize<long>>(), i => i.Item);
 
     [Fact]
-    public void Every_identity_question_comes_back() => ComesBack(ArbMap.Default.ArbFor<int>(), id => new Identify(id));
+    public void Every_Identify_message_round_trips() => ComesBack(ArbMap.Default.ArbFor<int>(), id => new Identify(id));
 
     [Fact]
     public void Every_failure_keeps_its_message() =>

@@ -14,7 +14,7 @@ public class StateProperties
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(20, law);
 
     [Fact]
-    public void Rows_and_ranges_are_those_of_the_table_in_memory_also_after_it_was_opened_again() =>
+    public void Rows_and_ranges_match_the_in_memory_table_even_after_reopening() =>
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();
@@ -45,7 +45,7 @@ public class StateProperties
         });
 
     [Fact]
-    public void After_a_crash_at_any_moment_the_rows_are_those_of_the_mark() =>
+    public void After_a_crash_at_any_moment_the_rows_match_the_stored_mark() =>
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();

@@ -12,7 +12,7 @@ public class SystemProperties
     private static void ForAllSeeds(Action<Random> law) => Seeds.ForAll(100, law);
 
     [Fact]
-    public void Machines_with_the_same_log_agree_whether_they_restart_and_whether_they_read_the_bytes() =>
+    public void Machines_with_the_same_log_agree_regardless_of_restarts_and_serialization() =>
         ForAllSeeds(random =>
         {
             var log = new SystemLog(random);
@@ -46,7 +46,7 @@ public class SystemProperties
         });
 
     [Fact]
-    public void No_command_of_a_user_sees_or_changes_what_is_the_systems() =>
+    public void No_user_command_reads_or_changes_system_keys() =>
         ForAllSeeds(random =>
         {
             var log = new SystemLog(random);
@@ -107,7 +107,7 @@ public class SystemProperties
         });
 
     [Fact]
-    public void A_journal_is_a_list_whose_end_never_goes_back() =>
+    public void A_journal_behaves_like_a_list_whose_highest_sequence_number_never_decreases() =>
         ForAllSeeds(random =>
         {
             var log = new SystemLog(random);
@@ -123,7 +123,7 @@ public class SystemProperties
         });
 
     [Fact]
-    public void An_operation_has_one_outcome_whatever_is_repeated_or_restarted() =>
+    public void An_operation_has_one_outcome_despite_retries_and_restarts() =>
         ForAllSeeds(random =>
         {
             var store = new MemoryStore();

@@ -57,7 +57,7 @@ public sealed class UrlProperties : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_path_survives_its_URL()
+    public void A_path_round_trips_through_its_URL()
     {
         Seeds.ForAll(2000, first: 0, random =>
         {

@@ -22,7 +22,7 @@ public sealed class ViewIndexProperties
 
     [Theory]
     [MemberData(nameof(SeedRows))]
-    public void After_any_reports_losses_and_silences(int seed)
+    public void Indexes_match_a_full_scan_after_any_reports_losses_and_timeouts(int seed)
     {
         var random = new Random(seed);
         var absences = new Absences([], (_, _) => { });
@@ -49,7 +49,7 @@ public sealed class ViewIndexProperties
     }
 
     [Fact]
-    public void Disks_of_linked_nodes_that_are_well_need_no_look()
+    public void Healthy_disks_of_linked_nodes_need_no_individual_check()
     {
         foreach (var pulse in _pulses)
             pulse.Renew(_now, TimeSpan.Zero, FsSystem.None);

@@ -8,7 +8,7 @@ public class WireProperties
     public static TheoryData<string> Names => [.. Manifests.All.Select(m => m.Name)];
 
     [Theory, MemberData(nameof(Names))]
-    public void What_is_written_is_read(string name)
+    public void Every_message_round_trips(string name)
     {
         var manifest = Manifests.Named(name)!;
         Seeds.ForAll(25, first: 0, random =>
@@ -47,7 +47,7 @@ public class WireProperties
     }
 
     [Theory, MemberData(nameof(Names))]
-    public void The_bytes_are_protobuf_to_Googles_reader(string name)
+    public void Encoded_messages_are_valid_for_the_Google_protobuf_reader(string name)
     {
         var manifest = Manifests.Named(name)!;
         Seeds.ForAll(1, first: 2, random =>
@@ -60,7 +60,7 @@ public class WireProperties
     }
 
     [Fact]
-    public void Malformed_bytes_are_refused_and_never_read_beyond()
+    public void Malformed_bytes_are_rejected_without_reading_out_of_bounds()
     {
         Seeds.ForAll(1, first: 3, random =>
         {

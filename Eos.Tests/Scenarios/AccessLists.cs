@@ -7,7 +7,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     private const string Daemon = "-r 6 6"; // Not daemon (uid 2), which may read everything.
 
     [Fact]
-    public async Task E64_There_must_be_a_directory_and_a_list()
+    public async Task E64_The_acl_command_fails_for_a_missing_directory_or_a_missing_ACL()
     {
         await Fails("acl u:6=!x /eos/dev/none");
         await Fails("acl -R u:6=!x /eos/dev/none");
@@ -15,7 +15,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E66_A_denied_x_closes_a_directory()
+    public async Task E66_Denying_x_blocks_access_to_a_directory()
     {
         await Ok($"chmod 755 {D}");
         await Ok($"acl u:6=!x {D}");
@@ -26,7 +26,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E67_A_list_opens_a_closed_directory_and_one_of_a_file_the_file()
+    public async Task E67_A_directory_ACL_grants_access_to_a_private_directory_and_a_file_ACL_to_the_file()
     {
         await Ok($"chown 2:2 {D}");
         await Up(OneK, $"{D}/f");
@@ -42,7 +42,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E69_Without_deletion_only_own_files_go()
+    public async Task E69_A_user_who_is_denied_deletion_can_delete_only_their_own_files()
     {
         await Up(OneK, $"{D}/roots");
         await Ok($"chmod 700 {D}");
@@ -53,7 +53,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E71_Without_update_files_are_made_but_not_changed()
+    public async Task E71_A_user_who_is_denied_updates_can_create_files_but_not_overwrite_them()
     {
         await Ok($"chmod 700 {D}");
         await Ok($"attr set sys.acl=u:99:rwx!u {D}");
@@ -62,7 +62,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E72_A_users_list_counts_where_it_is_wanted()
+    public async Task E72_A_user_ACL_applies_only_where_it_is_enabled()
     {
         await Ok($"mkdir {D}/own");
         await Ok($"chmod 700 {D}/own");
@@ -80,7 +80,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E74_A_list_takes_rights_from_the_owner()
+    public async Task E74_An_ACL_can_deny_permissions_to_the_owner()
     {
         await Ok($"mkdir {D}/own");
         await Ok($"chown 99:99 {D}/own");
@@ -93,7 +93,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E76_An_overwritten_file_loses_its_lists_unless_they_are_to_stay()
+    public async Task E76_An_overwritten_file_loses_its_ACLs_unless_sys_eval_useracl_is_set()
     {
         foreach (var kept in new[] { false, true })
         {
@@ -110,7 +110,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E77_A_list_of_a_file_opens_that_file()
+    public async Task E77_A_file_ACL_grants_access_to_that_file()
     {
         await Up(OneK, $"{D}/f");
         await Ok($"chmod 700 {D}");
@@ -123,7 +123,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E79_A_space_adds_its_list_to_those_of_directories()
+    public async Task E79_The_ACL_of_a_space_is_combined_with_directory_ACLs()
     {
         await Ok("space define acls 0 0");
         await Ok($"attr set sys.forced.space=acls {D}");
@@ -157,7 +157,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E81_Edits_of_one_tree_at_once_lose_nothing()
+    public async Task E81_Concurrent_ACL_edits_of_one_tree_lose_no_update()
     {
         const int editors = 8,
             directories = 50;
@@ -172,7 +172,7 @@ public sealed class AccessLists(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task E82_The_public_sees_so_many_levels()
+    public async Task E82_The_public_access_level_limits_the_depth_that_anonymous_users_can_reach()
     {
         await Ok($"chmod 777 {D}");
         await Ok($"mkdir {D}/below");

@@ -7,10 +7,10 @@ namespace Eos.Tests.Scenarios;
 public sealed class AfterTheScenarios
 {
     [Fact]
-    public Task All_that_the_namespace_says_of_itself_fits_together() => HasNoDifferencesAsync(new ScenarioInstance());
+    public Task The_namespace_is_consistent_after_the_scenarios() => HasNoDifferencesAsync(new ScenarioInstance());
 
     [Fact]
-    public Task It_does_so_too_when_one_node_was_lost() => HasNoDifferencesAsync(new ScenarioInstanceWithoutOne());
+    public Task The_namespace_is_consistent_after_the_scenarios_with_one_node_lost() => HasNoDifferencesAsync(new ScenarioInstanceWithoutOne());
 
     /// <summary>Asserts that no differences were found. Starts the instance if it ran no scenarios.</summary>
     private static async Task HasNoDifferencesAsync(ScenarioInstance instance)

@@ -8,7 +8,7 @@ namespace Eos.Tests.Scenarios;
 public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
-    public async Task C44_The_default_of_replicas_is_a_set_of_attributes()
+    public async Task C44_The_replica_default_sets_several_attributes_that_subdirectories_inherit()
     {
         await Ok($"attr set default=replica {D}");
         Assert.Equal(
@@ -21,7 +21,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C46_What_is_not_set_is_no_data()
+    public async Task C46_A_missing_attribute_fails_with_ENODATA_and_an_exclusive_set_with_EEXIST()
     {
         await Ok($"attr set user.k=v {D}");
         await Ok($"attr rm user.k {D}");
@@ -32,7 +32,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C47_Values_survive_as_they_are()
+    public async Task C47_Values_with_special_characters_are_preserved()
     {
         await Ok($"touch {D}/f");
         foreach (var value in new[] { "value\"quote", "v1&v2", "a=b", "ünï", "{\"x\":[1,2]}" })
@@ -47,7 +47,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task A_value_of_64_KiB_is_kept_and_taken_over_and_a_longer_one_is_refused()
+    public async Task A_value_of_64_KiB_is_stored_and_inherited_and_a_longer_one_is_rejected()
     {
         var rules = string.Join(',', Enumerable.Range(10_000, 5_957).Select(i => $"u:{i}:rx")) + ",u:30000:r";
         await Ok("attr", "set", $"sys.acl={rules}", D);
@@ -60,7 +60,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C48_A_tree_is_given_an_attribute()
+    public async Task C48_An_attribute_is_set_and_removed_recursively()
     {
         await Ok($"mkdir -p {D}/a/b");
         await Ok($"attr -r set user.tag=all {D}");
@@ -71,11 +71,11 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C49_An_ACL_that_says_nothing_is_refused() =>
+    public async Task C49_A_malformed_ACL_is_rejected() =>
         await Fails(Errno.Invalid, $"attr set sys.acl=illegal {D}");
 
     [Fact]
-    public async Task C51_A_lock_lets_its_owner_through_and_nobody_else()
+    public async Task C51_A_lock_allows_access_only_to_its_holder()
     {
         await Ok($"chmod 777 {D}");
         var f = $"{D}/f";
@@ -108,7 +108,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C52_Files_are_as_large_as_the_directory_allows()
+    public async Task C52_The_min_and_max_file_sizes_of_a_directory_are_enforced()
     {
         await Ok($"attr set sys.forced.minsize=1000000 {D}");
         await UpFails(OneK, $"{D}/small");
@@ -122,7 +122,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C54_An_owner_by_authentication_is_the_whole_name()
+    public async Task C54_The_sys_owner_auth_attribute_must_match_the_whole_name()
     {
         await Ok($"chown 5:5 {D}");
         await Ok($"chmod 777 {D}");

@@ -8,7 +8,7 @@ namespace Eos.Tests.Scenarios;
 public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
-    public async Task A01_An_upload_needs_the_right_to_write()
+    public async Task A01_An_upload_needs_write_permission()
     {
         await Ok($"chmod 755 {D}");
         await UpFails(Passwd, $"{D}/passwd", "-r 2 2");
@@ -16,7 +16,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A02_With_it_the_upload_is_there_and_stat_tells_what_is_not()
+    public async Task A02_An_upload_with_write_permission_succeeds_and_stat_fails_for_a_missing_file()
     {
         await Ok($"chmod 777 {D}");
         await Up(Passwd, $"{D}/passwd", "-r 2 2");
@@ -26,7 +26,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A04_The_logical_name_of_the_query_is_what_is_read()
+    public async Task A04_The_eos_lfn_query_parameter_selects_the_file_to_read()
     {
         await Up(Passwd, $"{D}/passwd");
         Assert.Equal(Passwd, await Down($"{D}/enoent?eos.lfn={D}/passwd"));
@@ -34,7 +34,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A06_Find_counts_the_files_below()
+    public async Task A06_Find_counts_the_files_in_a_tree()
     {
         await Ok($"mkdir -p {D}/a/b");
         await Up(Passwd, $"{D}/a/b/passwd");
@@ -42,7 +42,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A07_A_slash_behind_a_file_is_no_file()
+    public async Task A07_A_file_path_with_a_trailing_slash_is_rejected()
     {
         await Up(Passwd, $"{D}/passwd");
         await Fails($"stat {D}/passwd/");
@@ -50,7 +50,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A09_Renaming_needs_the_right_to_write()
+    public async Task A09_Renaming_needs_write_permission()
     {
         await Up(Passwd, $"{D}/passwd");
         await Ok($"chmod 755 {D}");
@@ -78,14 +78,14 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A12_Ids_that_are_none_are_refused()
+    public async Task A12_Invalid_ids_are_rejected()
     {
         foreach (var id in new[] { "fxid:invalid", "cxid:999999999", "fid:abc", "cid:0x1", "fid:18446744073709551615" })
             await Fails($"file rename {id} {D}/x");
     }
 
     [Fact]
-    public async Task A14_A_link_points_to_the_file_of_an_id()
+    public async Task A14_A_symlink_target_can_be_given_as_a_file_id()
     {
         await Up(Passwd, $"{D}/passwd");
         await Ok($"file symlink {D}/l.txt fxid:{await Info($"{D}/passwd", "fxid")}");
@@ -94,14 +94,14 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A16_A_directory_is_made_once()
+    public async Task A16_Creating_an_existing_directory_fails()
     {
         await Ok($"mkdir {D}/x");
         await Fails(Errno.Exists, $"mkdir {D}/x");
     }
 
     [Fact]
-    public async Task A26_A_removed_file_is_detached_until_its_replicas_are_deleted_or_forgotten()
+    public async Task A26_A_removed_file_is_detached_until_its_replicas_are_deleted_or_dropped()
     {
         var ids = new List<string>();
         foreach (var name in new[] { "f", "g" })
@@ -126,7 +126,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A26_The_replicas_of_a_removed_file_go_by_themselves()
+    public async Task A26_The_replicas_of_a_removed_file_are_deleted_automatically()
     {
         await Up(OneK, $"{D}/f");
         var id = await Info($"{D}/f", "fxid");
@@ -137,7 +137,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     [Fact]
-    public async Task A27_A_removed_file_says_so()
+    public async Task A27_Fileinfo_shows_a_removed_file_as_detached()
     {
         await Up(OneK, $"{D}/f");
         await Ok($"file tag {D}/f +{Silent}");
@@ -168,7 +168,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
         );
 
     [Fact]
-    public async Task A17_What_is_not_there_is_not_listed()
+    public async Task A17_Cd_and_ls_fail_for_a_missing_path()
     {
         Assert.NotEqual(0, (await Instance.RunAsync([], "cd /__none\n")).Code);
         await Fails("ls /__none");

@@ -22,7 +22,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     public override Task DisposeAsync() => Child.RunAsync("rm", ["-rf", _tree]);
 
     [Fact]
-    public async Task A_pipe_a_socket_and_a_device_do_not_hold_up_the_copy()
+    public async Task A_pipe_a_socket_and_a_device_are_reported_and_do_not_block_the_copy()
     {
         await Child.RunAsync("mkfifo", [Path.Combine(_tree, "sub/pipe")]);
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -32,7 +32,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task Links_that_lead_nowhere_to_themselves_or_to_a_directory_are_named_and_those_to_files_are_followed()
+    public async Task Dangling_looping_and_directory_links_are_reported_and_links_to_files_are_followed()
     {
         File.CreateSymbolicLink(Path.Combine(_tree, "dangling"), "nowhere");
         File.CreateSymbolicLink(Path.Combine(_tree, "itself"), "itself");
@@ -48,7 +48,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A_file_that_can_not_be_read_and_names_that_are_no_text_are_named()
+    public async Task Unreadable_files_and_names_that_are_not_valid_UTF8_are_reported()
     {
         File.CreateSymbolicLink(Path.Combine(_tree, "unreadable"), "/proc/self/mem"); // Unreadable even for root.
         await Child.RunAsync("bash", ["-c", "cd \"$0\"; touch $'bad\\377'; mkdir $'folder\\377'", _tree]);
@@ -62,7 +62,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A_folder_whose_path_is_too_long_is_named()
+    public async Task A_directory_whose_path_is_too_long_is_reported()
     {
         await Child.RunAsync(
             "bash",
@@ -76,7 +76,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task Where_a_directory_can_not_be_made_only_what_is_below_it_is_missing()
+    public async Task If_a_directory_cannot_be_created_only_its_subtree_is_skipped()
     {
         Write("taken/below/x", "3");
         Write("taken/y", "4");
@@ -87,7 +87,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task Of_several_sources_those_that_are_there_are_copied()
+    public async Task Existing_sources_are_copied_even_if_another_source_is_missing()
     {
         var outcome = await Instance.RunAsync(
             ["cp", "-r", $"{_tree}/good", $"{_tree}/missing", $"{_tree}/sub", $"{D}/"],
@@ -100,7 +100,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A_file_without_a_length_and_a_pipe_that_is_asked_for_are_read_to_their_end()
+    public async Task A_file_of_unknown_length_and_an_explicitly_named_pipe_are_read_to_the_end()
     {
         await Ok("cp", "/proc/version", $"{D}/version");
         Assert.Equal(await File.ReadAllBytesAsync("/proc/version"), await Down($"{D}/version"));
@@ -114,7 +114,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task What_can_not_be_stored_on_this_machine_is_named_and_the_rest_comes()
+    public async Task Entries_that_cannot_be_stored_locally_are_reported_and_the_rest_is_downloaded()
     {
         var longest = new string('n', 255);
         var target = Instance.LocalName();
@@ -138,7 +138,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A_directory_of_the_namespace_that_may_not_be_read_is_named_and_the_rest_comes()
+    public async Task An_unreadable_remote_directory_is_reported_and_the_rest_is_downloaded()
     {
         await Ok($"mkdir -p {D}/t/closed");
         await Up(OneK, $"{D}/t/good");

@@ -8,7 +8,7 @@ namespace Eos.Tests.Scenarios;
 public sealed class Finding(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
-    public async Task I106_By_mode_and_owner()
+    public async Task I106_Find_filters_by_mode_and_owner()
     {
         foreach (var name in new[] { "a", "b", "c" })
         {
@@ -33,7 +33,7 @@ public sealed class Finding(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task I107_By_attribute_and_with_links()
+    public async Task I107_Find_filters_by_attribute_and_shows_link_targets()
     {
         await Up(OneK, $"{D}/one");
         await Up(OneK, $"{D}/two");
@@ -44,7 +44,7 @@ public sealed class Finding(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task I108_Names_depths_and_counts()
+    public async Task I108_Find_filters_by_name_and_depth_and_counts_entries()
     {
         await Ok($"mkdir -p {D}/a/b/c");
         await Up(OneK, $"{D}/a/b/needle.txt");
@@ -56,7 +56,7 @@ public sealed class Finding(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task I109_Information_of_all_that_is_found()
+    public async Task I109_Find_prints_file_info_for_every_match()
     {
         foreach (var name in new[] { "a&b", "c#and#d", "plain" })
             await Up(OneK, $"{D}/{name}");

@@ -7,7 +7,7 @@ namespace Eos.Tests.Scenarios;
 public sealed class Listing(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
-    public async Task A19_Sizes_for_people_begin_at_ten_thousand()
+    public async Task A19_Human_readable_sizes_use_units_from_ten_thousand_bytes_on()
     {
         foreach (var (size, shown) in new[] { (2_000_000, "2.00 M"), (15_000, "15.00 k"), (5_000, "5000") })
         {
@@ -19,7 +19,7 @@ public sealed class Listing(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A21_Every_option_of_ls_shows_what_it_says()
+    public async Task A21_Every_ls_option_has_its_documented_effect()
     {
         await Ok($"mkdir {D}/subdir");
         await Up(Passwd, $"{D}/.hidden");
@@ -39,7 +39,7 @@ public sealed class Listing(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A22_A_pattern_stands_for_the_names_that_fit()
+    public async Task A22_A_pattern_expands_to_the_matching_names()
     {
         foreach (var name in new[] { "fic1.txt", "fic2.txt", "fic3.txt", "fact.txt" })
             await Up(Passwd, $"{D}/{name}");
@@ -50,7 +50,7 @@ public sealed class Listing(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A24_Brackets_are_a_pattern_unless_they_are_not()
+    public async Task A24_Rm_handles_brackets_both_as_literal_names_and_as_patterns()
     {
         await Up(Passwd, $"{D}/Perso[2ou52].pdf");
         await Ok("rm", $"{D}/Perso[2ou52].pdf");
@@ -65,7 +65,7 @@ public sealed class Listing(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A29_A_loop_of_links_is_made_and_leads_nowhere()
+    public async Task A29_A_symlink_loop_can_be_created_but_not_followed()
     {
         await Ok($"ln {D}/fwd {D}/bwd");
         await Ok($"ln {D}/bwd {D}/fwd");

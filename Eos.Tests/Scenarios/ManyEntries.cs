@@ -31,7 +31,7 @@ public sealed class ManyEntries(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task A_large_directory_is_removed_at_once()
+    public async Task A_large_directory_is_removed_by_one_command()
     {
         await Ok($"mkdir {D}/t");
         await Each(i => Ok($"touch {D}/t/f{i}"));

@@ -17,7 +17,7 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
     private int _run;
 
     [Fact]
-    public void The_namespace_behaves_like_a_tree_in_memory() =>
+    public void The_namespace_matches_an_in_memory_tree() =>
         Seeds.Check(
             Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shorter), RunAsync),
             Config.QuickThrowOnFailure.WithMaxTest(Sequences).WithStartSize(Commands).WithEndSize(Commands)
@@ -26,7 +26,7 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
     [Theory]
     [InlineData("/c")]
     [InlineData("/a/missing")]
-    public Task A_link_in_a_closed_directory_is_not_followed(string target) =>
+    public Task A_link_in_an_inaccessible_directory_is_not_followed(string target) =>
         RunAsync([
             new(TreeVerb.MakeDirectory, 0, "/b", "", ""),
             new(TreeVerb.Touch, 4007, "/c", "", ""),

@@ -7,7 +7,7 @@ namespace Eos.Tests.Scenarios;
 public sealed class OwnersAndTrees(ScenarioInstance instance) : Scenario(instance)
 {
     [Fact]
-    public async Task A31_Chown_of_a_link_and_of_a_tree_with_links()
+    public async Task A31_Chown_changes_a_link_itself_only_with_the_h_option()
     {
         await Ok($"mkdir {D}/dir");
         await Ok($"touch {D}/dir/file");
@@ -59,7 +59,7 @@ public sealed class OwnersAndTrees(ScenarioInstance instance) : Scenario(instanc
     }
 
     [Fact]
-    public async Task A36_Sums_of_trees_follow_when_directories_move_at_once()
+    public async Task A36_Tree_totals_are_correct_after_concurrent_directory_moves()
     {
         const int count = 6;
         await Ok($"mkdir {D}/source");
@@ -92,7 +92,7 @@ public sealed class OwnersAndTrees(ScenarioInstance instance) : Scenario(instanc
     }
 
     [Fact]
-    public async Task A37_The_time_of_the_tree_moves_when_names_come_and_go()
+    public async Task A37_The_tree_mtime_advances_when_entries_are_created_or_renamed()
     {
         await Ok($"attr set sys.mtime.propagation=1 {D}");
         await Ok($"mkdir {D}/a");

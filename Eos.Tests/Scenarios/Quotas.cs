@@ -20,7 +20,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F84_A_limit_needs_its_path()
+    public async Task F84_Setting_a_quota_requires_an_existing_path()
     {
         await Ok($"quota set -u 99 -p {D} -v 1T -i 1M");
         await Ok($"quota set -u 99 {D} -v 1T");
@@ -30,7 +30,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F86_What_is_used_is_shown_changed_and_counted_again()
+    public async Task F86_Usage_is_shown_overridden_and_recomputed()
     {
         await Ok($"attr set sys.forced.layout=plain {D}");
         await Ok($"quota set -u 3 -p {D} -v 1T -i 1M");
@@ -53,7 +53,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F87_A_project_counts_everybody()
+    public async Task F87_A_project_quota_counts_all_users()
     {
         await Ok($"mkdir {D}/proj");
         await Ok($"chmod 777 {D}/proj");
@@ -63,7 +63,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F89_Beyond_the_limit_and_without_one_nothing_is_stored()
+    public async Task F89_Uploads_are_rejected_over_the_quota_and_without_a_quota()
     {
         await Ok($"quota set -u 99 -p {D} -v 1000 -i 1M");
         await UpFails(OneM, $"{D}/f", Nobody);
@@ -73,7 +73,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F90_So_many_files_and_one_more()
+    public async Task F90_Uploads_are_rejected_once_the_file_limit_is_exceeded()
     {
         await Ok($"quota set -u 99 -p {D} -v 1T -i 2");
         for (var i = 0; i < 3; i++)
@@ -86,7 +86,7 @@ public sealed class Quotas(ScenarioInstance instance) : Scenario(instance)
     }
 
     [Fact]
-    public async Task F91_A_space_that_is_to_be_no_larger_takes_sudoers_only()
+    public async Task F91_A_space_at_its_nominal_size_accepts_uploads_only_from_sudoers()
     {
         try
         {

@@ -21,7 +21,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G93_A_removed_tree_is_one_entry_and_comes_back()
+    public async Task G93_A_removed_tree_is_one_bin_entry_and_can_be_restored()
     {
         await Bin();
         await Ok($"-r 3 4 mkdir -p {D}/tree/a/b");
@@ -33,7 +33,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G94_A_name_that_is_taken_is_given_back_by_force_only()
+    public async Task G94_Restoring_over_an_existing_name_requires_force()
     {
         await Bin();
         await Up(OneK, $"{D}/f", "-r 3 4");
@@ -48,7 +48,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G96_Only_root_configures_and_not_every_value_makes_sense()
+    public async Task G96_Only_root_can_configure_the_bin_and_invalid_values_are_rejected()
     {
         await Ok("recycle config --lifetime 2d");
         await Settles(
@@ -63,7 +63,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G98_What_is_purged_is_gone()
+    public async Task G98_A_purged_file_is_removed_from_the_bin()
     {
         await Bin();
         await Up(OneK, $"{D}/f", "-r 3 4");
@@ -73,7 +73,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G99_Root_goes_round_the_bin()
+    public async Task G99_Root_can_bypass_the_bin()
     {
         await Bin();
         await Up(OneK, $"{D}/f");
@@ -82,7 +82,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task G99_A_bin_without_quota_takes_nothing()
+    public async Task G99_A_removal_fails_when_the_bin_has_no_quota_left()
     {
         await Bin();
         await Up(OneK, $"{D}/f", "-r 3 4");
@@ -99,7 +99,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task H101_So_many_versions_are_kept()
+    public async Task H101_Only_the_configured_number_of_versions_is_kept()
     {
         await Ok($"attr set sys.versioning=3 {D}");
         for (var i = 0; i < 4; i++)
@@ -117,7 +117,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task H102_Versions_go_with_their_file_and_are_purged_by_find()
+    public async Task H102_Versions_are_removed_with_their_file_and_purged_by_find()
     {
         await Ok($"attr set sys.versioning=3 {D}");
         for (var i = 0; i < 4; i++)
@@ -136,7 +136,7 @@ public abstract class RecycleAndVersions(ScenarioInstance instance) : Scenario(i
     }
 
     [Fact]
-    public async Task H103_An_older_version_comes_back()
+    public async Task H103_An_older_version_can_be_restored()
     {
         await Ok($"attr set sys.versioning=3 {D}");
         await Up(OneK, $"{D}/f");

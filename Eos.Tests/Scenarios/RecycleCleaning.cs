@@ -10,7 +10,7 @@ public sealed class RecycleCleaning(ScenarioInstance instance) : Scenario(instan
     private readonly DateTime _today = DateTime.UtcNow;
 
     [Fact]
-    public async Task G97_What_was_removed_months_ago_goes_and_what_was_removed_lately_stays()
+    public async Task G97_Expired_recycle_bin_entries_are_purged_and_recent_ones_are_kept()
     {
         await Ok($"chmod 777 {D}");
         await Ok($"recycle config --add-bin {D}");

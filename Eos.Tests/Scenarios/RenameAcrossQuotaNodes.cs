@@ -17,7 +17,7 @@ public abstract class RenameAcrossQuotaNodes(ScenarioInstance instance) : Scenar
     }
 
     [Fact]
-    public async Task B39_A_missing_source_and_an_empty_target()
+    public async Task B39_Move_fails_for_a_missing_source_and_replaces_an_empty_target_directory()
     {
         await Fails($"mv {From}/missing {To}/");
         await Ok($"mkdir {From}/d1");
@@ -29,7 +29,7 @@ public abstract class RenameAcrossQuotaNodes(ScenarioInstance instance) : Scenar
     }
 
     [Fact]
-    public async Task B40_A_target_that_is_not_empty_stays()
+    public async Task B40_Move_onto_a_non_empty_directory_fails_and_changes_nothing()
     {
         await Ok($"mkdir -p {From}/d3");
         await Ok($"mkdir -p {To}/d3/full");
@@ -39,7 +39,7 @@ public abstract class RenameAcrossQuotaNodes(ScenarioInstance instance) : Scenar
     }
 
     [Fact]
-    public async Task B41_Into_a_directory_and_to_a_new_name()
+    public async Task B41_A_directory_can_be_moved_into_another_directory_or_to_a_new_name()
     {
         await Ok($"mkdir -p {From}/d2/sub");
         await Ok($"mkdir {To}/d1");
@@ -61,7 +61,7 @@ public abstract class RenameAcrossQuotaNodes(ScenarioInstance instance) : Scenar
     }
 
     [Fact]
-    public async Task B43_A_directory_does_not_move_below_itself_and_a_quota_node_not_at_all()
+    public async Task B43_Moving_a_directory_below_itself_or_renaming_a_quota_node_fails()
     {
         await Ok($"mkdir -p {From}/d6/below");
         await Fails(Eos.Kernel.Errno.Invalid, $"file rename {From}/d6 {From}/d6/below/d6");
@@ -69,7 +69,7 @@ public abstract class RenameAcrossQuotaNodes(ScenarioInstance instance) : Scenar
     }
 
     [Fact]
-    public async Task B44_What_moves_is_charged_to_the_other_node()
+    public async Task B44_Moved_files_are_charged_to_the_target_quota_node()
     {
         await Ok($"mkdir {From}/d7");
         await Up(OneK, $"{From}/d7/f");

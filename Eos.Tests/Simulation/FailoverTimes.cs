@@ -11,7 +11,7 @@ public class FailoverTimes
     [Theory]
     [InlineData("default", 1.9)]
     [InlineData("tight", 0.4)]
-    public void One_round_of_an_election_is_nearly_always_enough(string preset, double seconds)
+    public void Failover_almost_always_takes_a_single_election_round(string preset, double seconds)
     {
         var settings = LeaderLoss.SettingsOf(preset);
         var times = LeaderLoss.Times(settings, kills: 300);
@@ -20,7 +20,7 @@ public class FailoverTimes
     }
 
     [Fact]
-    public void A_leader_that_is_asked_to_stop_is_followed_at_once()
+    public void A_leader_that_stops_gracefully_is_replaced_immediately()
     {
         var settings = LeaderLoss.SettingsOf("default");
         var times = LeaderLoss.Times(settings, kills: 300, asked: true);

@@ -9,7 +9,7 @@ namespace Eos.Tests.Simulation;
 public class FencingSimulation
 {
     [Fact]
-    public void No_two_activations_of_an_entity_both_write_and_nothing_acknowledged_is_lost()
+    public void Only_one_activation_of_an_entity_can_write_and_no_acknowledged_event_is_lost()
     {
         var activations = 0;
         var fenced = 0;
@@ -31,7 +31,7 @@ public class FencingSimulation
     }
 
     [Theory, InlineData(1), InlineData(2), InlineData(3), InlineData(4)]
-    public void A_rule_that_is_forgotten_is_noticed(int forgotten)
+    public void The_simulation_detects_a_disabled_fencing_rule(int forgotten)
     {
         for (ulong seed = 1; seed <= 100; seed++)
             if (Record.Exception(() => Show(seed, (Forgotten)forgotten)) is Violation)

@@ -13,7 +13,7 @@ public sealed class FormationSimulation
     [InlineData(1, 400, 2)]
     [InlineData(2, 400, 3)]
     [InlineData(3, 200, 5)]
-    public void Nodes_become_one_cluster_whatever_dies_on_the_way(int firstSeed, int seeds, int nodes)
+    public void Nodes_form_a_single_cluster_despite_crashes_and_pauses(int firstSeed, int seeds, int nodes)
     {
         for (var seed = firstSeed * 10_000; seed < firstSeed * 10_000 + seeds; seed++)
             new World(seed, nodes).Run();
@@ -23,7 +23,7 @@ public sealed class FormationSimulation
     [Theory]
     [InlineData(4, 40, 3)]
     [InlineData(5, 20, 5)]
-    public void Of_two_members_that_do_not_hear_each_other_one_stays_out(int firstSeed, int seeds, int nodes)
+    public void A_partition_between_two_members_excludes_exactly_one_of_them(int firstSeed, int seeds, int nodes)
     {
         for (var seed = firstSeed * 10_000; seed < firstSeed * 10_000 + seeds; seed++)
             new World(seed, nodes).RunCut();

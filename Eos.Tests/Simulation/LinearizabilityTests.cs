@@ -9,22 +9,22 @@ public class LinearizabilityTests
     private static Call Read(long value, long start, long end) => new(false, value, start, end);
 
     [Fact]
-    public void A_value_that_comes_back_is_noticed() =>
+    public void A_read_of_an_overwritten_value_is_a_violation() =>
         Assert.False(Linearizability.Holds([Write(1, 0, 1), Write(2, 2, 3), Read(2, 4, 5), Read(1, 6, 7)]));
 
     [Fact]
-    public void A_lost_write_is_noticed() => Assert.False(Linearizability.Holds([Write(1, 0, 1), Read(0, 2, 3)]));
+    public void A_lost_write_is_a_violation() => Assert.False(Linearizability.Holds([Write(1, 0, 1), Read(0, 2, 3)]));
 
     [Fact]
-    public void A_value_from_nowhere_is_noticed() =>
+    public void A_read_of_a_value_that_was_never_written_is_a_violation() =>
         Assert.False(Linearizability.Holds([Write(1, 0, 1), Read(7, 2, 3)]));
 
     [Fact]
-    public void A_value_read_before_it_was_written_is_noticed() =>
+    public void A_read_of_a_value_before_it_was_written_is_a_violation() =>
         Assert.False(Linearizability.Holds([Read(1, 0, 1), Write(1, 2, 3)]));
 
     [Fact]
-    public void A_write_without_an_answer_may_happen_late_or_never()
+    public void An_unacknowledged_write_may_take_effect_late_or_never()
     {
         Assert.True(Linearizability.Holds([Write(1, 0), Write(2, 1, 2), Read(2, 3, 4), Read(1, 5, 6)]));
         Assert.True(Linearizability.Holds([Write(1, 0), Write(2, 1, 2), Read(2, 3, 4), Read(2, 5, 6)]));
@@ -33,7 +33,7 @@ public class LinearizabilityTests
 
     /// <summary>Compares the checker with an exhaustive search on short random histories, valid and invalid.</summary>
     [Fact]
-    public void It_agrees_with_wing_and_gong()
+    public void The_checker_agrees_with_the_Wing_and_Gong_algorithm()
     {
         var right = 0;
         var wrong = 0;

@@ -5,7 +5,7 @@ namespace Eos.Tests.Simulation;
 public class OpenFilesSimulation
 {
     [Fact]
-    public void Every_copy_of_every_file_has_what_was_answered_whatever_fails()
+    public void Every_copy_holds_the_acknowledged_data_despite_faults()
     {
         var commits = 0;
         var services = new HashSet<string>();
@@ -27,10 +27,10 @@ public class OpenFilesSimulation
     [InlineData(1378ul)] // A rename replaces a file under update with one that needs repair.
     [InlineData(2509ul)] // A write begins while the draft is being committed for another writer.
     [InlineData(2585ul)] // A crash leaves a copy beside an item; the file is deleted before the sweep.
-    public void A_rare_story_ends_well(ulong seed) => Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
+    public void Seeds_that_hit_rare_races_run_without_a_violation(ulong seed) => Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
 
     [Fact]
-    public void A_seed_tells_the_same_story_again()
+    public void The_same_seed_produces_the_same_trace()
     {
         for (var seed = 1ul; seed <= 4; seed++)
             Assert.Equal(Tell(seed), Tell(seed));

@@ -10,7 +10,7 @@ namespace Eos.Tests.Simulation;
 public class PackSimulation
 {
     [Fact]
-    public void What_was_answered_stays_what_was_deleted_goes_and_the_packs_alone_tell_the_same()
+    public void Commits_and_deletions_survive_crashes_and_can_be_recovered_from_the_packs_alone()
     {
         var compacted = 0;
         for (var seed = 1ul; seed <= 150; seed++)
@@ -29,7 +29,7 @@ public class PackSimulation
     }
 
     [Fact]
-    public void A_disk_without_a_free_byte_deletes_and_gets_its_space_back() => new Run(1).EmptyWhenFull();
+    public void A_completely_full_disk_can_delete_files_and_reclaim_their_space() => new Run(1).EmptyWhenFull();
 
     private sealed class Run
     {

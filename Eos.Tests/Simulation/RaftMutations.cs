@@ -250,7 +250,7 @@ public class RaftMutations
     /// Uses the seeds of <see cref="RaftSimulation"/>, which shows that they pass with the real rules.
     /// </summary>
     [Theory, MemberData(nameof(All))]
-    public void The_simulator_notices_when_a_rule_is_switched_off(string mutation)
+    public void The_simulator_detects_a_disabled_safety_rule(string mutation)
     {
         var type = typeof(RaftMutations).GetNestedType(mutation, System.Reflection.BindingFlags.NonPublic)!;
         var film = Double().Film;

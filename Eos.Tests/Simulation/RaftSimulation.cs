@@ -18,11 +18,11 @@ public class RaftSimulation
         Assert.Null(Films.Show(Films.Seeds(1, SeedsOfAPlot), of: Film.Alone));
 
     [Fact]
-    public void Members_whose_clocks_differ_much_stay_safe() =>
+    public void A_group_with_large_clock_drift_stays_safe() =>
         Assert.Null(Films.Show(Films.Seeds(1, SeedsOfAPlot), of: Film.OfClocks));
 
     [Fact]
-    public void The_group_gets_work_done_between_the_faults()
+    public void The_group_makes_progress_between_faults()
     {
         var answered = Enumerable
             .Range(1, 20)
@@ -34,7 +34,7 @@ public class RaftSimulation
     }
 
     [Fact]
-    public void After_the_faults_one_leads_and_all_agree()
+    public void After_the_faults_there_is_one_leader_and_all_voters_have_the_same_state()
     {
         for (ulong seed = 1; seed <= 50; seed++)
         {

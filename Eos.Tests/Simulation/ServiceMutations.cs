@@ -14,25 +14,25 @@ public class ServiceMutations(ITestOutputHelper output)
     private const ulong MaxSeeds = 2000;
 
     [Fact]
-    public void A_drop_without_reading_the_copies_that_stay_is_noticed() =>
+    public void Dropping_a_copy_without_verifying_the_remaining_ones_is_detected() =>
         Notices("good copies of", firstSeed: 530, message =>
             message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
         );
 
     [Fact]
-    public void A_copy_that_counts_whatever_other_masters_have_done_is_noticed() =>
+    public void Attaching_a_copy_regardless_of_changes_by_other_masters_is_detected() =>
         Notices("twice", firstSeed: 514, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
         );
 
     [Fact]
-    public void A_late_attachment_that_counts_after_a_drop_is_noticed() =>
+    public void Accepting_a_late_attachment_after_a_drop_is_detected() =>
         Notices("has not the bytes", firstSeed: 294, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Drops = null } : message
         );
 
     [Fact]
-    public void A_removal_that_does_not_yield_to_writers_is_noticed() =>
+    public void A_removal_that_ignores_concurrent_writes_is_detected() =>
         Notices("undoes a write", firstSeed: 442, message =>
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );

@@ -16,7 +16,7 @@ public sealed partial class TotalsSimulation
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Totals_equal_a_recount_when_all_is_quiet(int part)
+    public void Totals_match_a_recount_once_the_tree_has_settled(int part)
     {
         for (var seed = part * 1000; seed < part * 1000 + 40; seed++)
         {
@@ -29,7 +29,7 @@ public sealed partial class TotalsSimulation
 
     /// <summary>One event covers the reports of all children of a directory.</summary>
     [Fact]
-    public void A_busy_tree_costs_each_directory_an_event_and_a_report_an_interval()
+    public void A_busy_tree_costs_each_directory_at_most_one_event_and_one_report_per_interval()
     {
         var world = new World(7);
         world.Grow(width: 200);

@@ -37,7 +37,7 @@ public class AdjustmentTests
         Adjustment.Plan(new AdjustmentRequest(Of(locations), Of(serving), Layout(2), 10, 3), nodes).Refusal!.Why;
 
     [Fact]
-    public void A_file_that_is_as_it_should_be_is_left_alone()
+    public void A_file_with_the_right_number_of_replicas_needs_no_changes()
     {
         var plan = Plan([1, 2], [2, 1], 2);
         Assert.Empty(plan.Restorations);
@@ -45,7 +45,7 @@ public class AdjustmentTests
     }
 
     [Fact]
-    public void A_lost_replica_is_made_on_a_node_that_never_had_one_and_takes_over_its_place()
+    public void A_lost_replica_is_replaced_by_one_on_a_new_node()
     {
         for (ulong turn = 0; turn < 20; turn++)
         {
@@ -58,7 +58,7 @@ public class AdjustmentTests
     }
 
     [Fact]
-    public void What_is_too_much_is_given_up_the_lost_ones_first()
+    public void Excess_replicas_are_dropped_starting_with_the_lost_ones()
     {
         Assert.Equal([new FsId(2), new FsId(4)], Plan([1, 2, 3, 4], [1, 3, 4], 2).Drops.ToArray());
         Assert.Equal(new FsId(2), Assert.Single(Plan([1, 2, 3], [1, 3], 2).Drops));
@@ -66,14 +66,14 @@ public class AdjustmentTests
     }
 
     [Fact]
-    public void As_many_are_made_as_there_is_place_for()
+    public void Replicas_are_created_up_to_the_number_of_available_nodes()
     {
         Assert.Equal(3, Plan([1], [1], 5).Restorations.Select(r => r.Target).Distinct().Count());
         Assert.Equal(Errno.NoSpace, Refused([1], [1], [Nodes[0]]));
     }
 
     [Fact]
-    public void Without_a_source_nothing_can_be_done()
+    public void Adjustment_fails_without_a_source_replica()
     {
         Assert.Equal(Errno.NetworkUnreachable, Refused([1, 2], [], Nodes));
         Assert.Equal(Errno.NoDevice, Refused([], [], Nodes));

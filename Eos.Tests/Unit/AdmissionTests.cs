@@ -10,7 +10,7 @@ public class AdmissionTests
     private static OpId Op(ulong number) => new(default, number);
 
     [Fact]
-    public void What_is_over_the_limit_waits_and_runs_in_its_turn()
+    public void Requests_over_the_limit_wait_and_run_in_order()
     {
         var admission = new Admission<int>(2, 2, 10);
         Assert.True(admission.Enter(Op(1), "a", 1));
@@ -24,7 +24,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void What_is_not_wanted_any_more_does_not_get_its_turn()
+    public void A_cancelled_waiting_request_is_not_admitted()
     {
         var admission = new Admission<int>(1, 1, 10);
         Assert.True(admission.Enter(Op(1), "a", 1));
@@ -36,7 +36,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void One_client_does_not_keep_out_others()
+    public void One_client_does_not_block_other_clients()
     {
         var admission = new Admission<int>(10, 1, 10);
         Assert.True(admission.Enter(Op(1), "a", 1));
@@ -46,7 +46,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void A_repetition_that_waits_takes_no_second_place_and_the_queue_is_bounded()
+    public void A_retry_replaces_its_queued_request_and_the_queue_is_bounded()
     {
         var admission = new Admission<int>(1, 1, 1);
         Assert.True(admission.Enter(Op(1), "a", 1));
@@ -58,7 +58,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void Statistics_count_windows_and_times()
+    public void Statistics_report_counts_per_time_window_and_durations()
     {
         var statistics = new CommandStatistics();
         for (var second = 0; second < 100; second++)
@@ -75,7 +75,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void Statistics_know_users_groups_and_applications_and_forget_when_they_are_told()
+    public void Statistics_are_grouped_by_user_group_and_application_and_can_be_cleared()
     {
         var statistics = new CommandStatistics();
         for (var second = 0; second < 100; second++)
@@ -109,7 +109,7 @@ public class AdmissionTests
     }
 
     [Fact]
-    public void Reserved_numbers_are_passed_over()
+    public void Reserved_ids_are_skipped()
     {
         var stock = new NumberStock(10);
         var ops = OpSource.Fresh();

@@ -31,7 +31,7 @@ public sealed class BodyLimitTests
 
     [Theory]
     [MemberData(nameof(BodyKinds))]
-    public void Xml_of_a_hostile_shape_is_refused_with_little_memory(string kind)
+    public void Malicious_xml_is_rejected_with_little_memory_use(string kind)
     {
         foreach (var encoding in new[] { Encoding.UTF8, Encoding.BigEndianUnicode, Encoding.UTF32 })
         {
@@ -46,7 +46,7 @@ public sealed class BodyLimitTests
     }
 
     [Fact]
-    public void The_longest_lists_and_texts_of_clients_are_read()
+    public void The_largest_lists_and_texts_that_clients_send_are_accepted()
     {
         const string part = "\n <Part>\n  <PartNumber>1</PartNumber>\n  <ETag>&quot;a&quot;</ETag>\n </Part>";
         var text = new string('t', 200_000);
@@ -57,7 +57,7 @@ public sealed class BodyLimitTests
     }
 
     [Fact]
-    public void Json_is_counted_before_objects_are_made()
+    public void Json_with_too_many_tokens_is_rejected_before_deserialization()
     {
         Assert.Equal([1, 2], Parse("\uFEFF[1,2]"));
         Assert.ThrowsAny<JsonException>(() => Parse("[1,2,3]"));
@@ -67,7 +67,7 @@ public sealed class BodyLimitTests
     }
 
     [Fact]
-    public void Neither_a_user_nor_all_anonymous_callers_take_the_whole_budget()
+    public void Neither_one_user_nor_all_anonymous_callers_can_use_the_whole_budget()
     {
         var budget = new BodyBudget(1600);
         var first = budget.OpenForAnonymous("first");

@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit;
 public class BootClockTests
 {
     [Fact]
-    public void It_tells_the_time_since_the_machine_was_started()
+    public void The_clock_returns_the_time_since_boot()
     {
         var before = Uptime();
         var told = BootClock.Instance.Now - Instant.Epoch;
@@ -14,7 +14,7 @@ public class BootClockTests
     }
 
     [Fact]
-    public void It_never_goes_back()
+    public void The_clock_is_monotonic()
     {
         var last = BootClock.Instance.Now;
         for (var i = 0; i < 100_000; i++)

@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit;
 public sealed class CastagnoliTests
 {
     [Fact]
-    public void Each_way_gives_the_sum_of_byte_after_byte_for_any_length_place_and_start()
+    public void Each_implementation_matches_the_bytewise_CRC_for_any_length_offset_and_seed()
     {
         var random = new Random(1);
         var all = new byte[100_000];

@@ -11,7 +11,7 @@ public class ClientLaneTests
     private readonly DeafLink _link = new();
 
     [Fact]
-    public async Task One_operation_after_the_other_says_that_the_one_before_was_answered_also_for_somebody_else()
+    public async Task Each_operation_acknowledges_the_previous_response_even_under_another_identity()
     {
         await using var client = new EosClient(_link, Claim.Nobody);
         await client.MakeDirectoryAsync("/a");
@@ -23,7 +23,7 @@ public class ClientLaneTests
     }
 
     [Fact]
-    public async Task An_operation_that_was_given_up_is_never_said_to_be_answered()
+    public async Task A_cancelled_operation_is_never_acknowledged_as_answered()
     {
         await using var client = new EosClient(_link, Claim.Nobody);
         _link.Answers = false;

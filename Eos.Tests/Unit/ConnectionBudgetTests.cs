@@ -12,7 +12,7 @@ namespace Eos.Tests.Unit;
 public sealed class ConnectionBudgetTests
 {
     [Fact]
-    public void Each_caller_gets_half_of_what_is_left_until_the_node_is_full()
+    public void Each_caller_gets_half_of_the_remaining_connections_until_the_node_is_full()
     {
         var budget = new ConnectionBudget(16);
 
@@ -21,7 +21,7 @@ public sealed class ConnectionBudgetTests
     }
 
     [Fact]
-    public void Ports_share_the_budget_of_the_node_and_give_back_what_is_closed()
+    public void Ports_share_the_node_budget_and_closed_connections_are_returned_to_it()
     {
         var node = new ConnectionBudget(16);
         var atPort = Fill(new ConnectionBudget(6, within: node), "a");
@@ -32,7 +32,7 @@ public sealed class ConnectionBudgetTests
     }
 
     [Fact]
-    public void A_user_has_one_share_from_all_machines_and_leaves_theirs_to_others()
+    public void A_user_has_one_share_across_all_hosts_and_does_not_use_up_a_host_share()
     {
         var budget = new ConnectionBudget(8);
         var ann = new ClientIdentity(Proof.Kerberos, "ann") { User = (1000, 1000) };
@@ -48,7 +48,7 @@ public sealed class ConnectionBudgetTests
     }
 
     [Fact]
-    public void Only_a_few_refused_connections_stay_open()
+    public void Only_a_limited_number_of_rejected_connections_stay_open()
     {
         var budget = new ConnectionBudget(0);
         var refused = Enumerable.Range(0, ConnectionBudget.MaxRefusals).Select(_ => budget.Admit("a")!).ToList();
@@ -59,7 +59,7 @@ public sealed class ConnectionBudgetTests
     }
 
     [Fact]
-    public async Task An_address_past_its_share_is_told_so_at_each_port_and_served_when_it_has_closed_some()
+    public async Task An_address_over_its_share_is_rejected_on_every_port_until_it_closes_connections()
     {
         const int stat = 3017;
         var budget = new ConnectionBudget(4);
@@ -87,7 +87,7 @@ public sealed class ConnectionBudgetTests
     }
 
     [Fact]
-    public async Task A_port_accepts_again_after_the_process_had_too_many_open_files()
+    public async Task A_port_resumes_accepting_after_a_too_many_open_files_error()
     {
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
         var warnings = new List<string>();

@@ -31,7 +31,7 @@ public class ConversionTests
         );
 
     [Fact]
-    public void A_file_with_too_few_stripes_is_listed_until_it_has_all()
+    public void A_file_with_missing_stripes_is_listed_as_incomplete_until_all_are_attached()
     {
         var open = _directory
             .Ask<FileOpened>(new OpenFile(DirectoryModel.Id, _directory.Call(), "f", true, DirectoryModel.Striped(10)))
@@ -51,7 +51,7 @@ public class ConversionTests
     }
 
     [Fact]
-    public void A_conversion_to_where_old_bytes_wait_is_refused_and_their_deletion_is_ordered_again()
+    public void A_conversion_onto_an_unlinked_replica_is_rejected_and_the_deletion_is_resent()
     {
         var open = _directory
             .Ask<FileOpened>(new OpenFile(DirectoryModel.Id, _directory.Call(), "f", true, DirectoryModel.Striped(10)))
@@ -66,7 +66,7 @@ public class ConversionTests
     }
 
     [Fact]
-    public void The_new_places_take_over_at_once_and_the_old_bytes_go()
+    public void Committing_a_conversion_switches_the_layout_and_locations_atomically()
     {
         _directory.Put("f", 10);
         var before = File;
@@ -84,7 +84,7 @@ public class ConversionTests
     }
 
     [Fact]
-    public void Whoever_writes_the_file_meanwhile_wins()
+    public void A_concurrent_write_takes_precedence_over_a_conversion()
     {
         _directory.Put("f", 10);
         var open = _directory.Ask<FileOpened>(Conversion()).Open;
@@ -98,7 +98,7 @@ public class ConversionTests
     }
 
     [Fact]
-    public void Bytes_of_a_conversion_that_came_to_nothing_go_and_the_files_own_stay()
+    public void An_abandoned_conversion_discards_its_data_and_keeps_the_original()
     {
         _directory.Put("f", 10);
         var open = _directory.Ask<FileOpened>(Conversion()).Open;

@@ -17,7 +17,7 @@ public sealed class DataFolderTests : IDisposable
     [Theory]
     [InlineData("755", "700", true)]
     [InlineData("1777", "1777", false)]
-    public void A_data_folder_is_closed_unless_it_is_everybodys(string before, string after, bool isPrivate)
+    public void A_data_folder_is_made_private_unless_it_is_a_shared_sticky_directory(string before, string after, bool isPrivate)
     {
         SetMode(before);
 
@@ -27,7 +27,7 @@ public sealed class DataFolderTests : IDisposable
     }
 
     [Fact]
-    public void The_folder_of_a_filesystem_is_closed_and_one_that_is_refused_stays_as_it_was()
+    public void A_filesystem_folder_is_made_private_unless_attaching_it_fails()
     {
         var disk = new FolderDisk(_folder.Path);
         foreach (var isLabelled in new[] { false, true })
@@ -45,7 +45,7 @@ public sealed class DataFolderTests : IDisposable
     [Theory]
     [InlineData("99\n", Errno.NotSupported)]
     [InlineData("soon", Errno.BadMessage)]
-    public void A_folder_of_an_unknown_format_is_refused_and_left_as_it_was(string format, Errno why)
+    public void A_folder_with_an_unknown_format_is_rejected_and_left_unchanged(string format, Errno why)
     {
         File.WriteAllText(_folder.Of("format"), format);
 

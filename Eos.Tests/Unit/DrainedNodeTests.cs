@@ -15,7 +15,7 @@ public sealed class DrainedNodeTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void A_change_leaves_the_drained_replica_out_if_two_others_are_there()
+    public void An_update_skips_the_drained_replica_if_two_others_are_available()
     {
         Store(replicas: 3);
         Drain();
@@ -24,7 +24,7 @@ public sealed class DrainedNodeTests
     }
 
     [Fact]
-    public void A_change_of_two_replicas_waits_for_a_new_one_elsewhere()
+    public void An_update_of_a_file_with_two_replicas_waits_for_a_new_replica_on_another_node()
     {
         Store(replicas: 2);
         _eos.AddFilesystem(3);
@@ -39,7 +39,7 @@ public sealed class DrainedNodeTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Who_needs_the_node_uses_it_while_it_runs_and_waits_for_it_until_it_is_resumed(uint replicas)
+    public void Requests_that_need_a_drained_node_use_it_while_online_and_wait_while_it_is_offline(uint replicas)
     {
         Store(replicas);
         Drain();

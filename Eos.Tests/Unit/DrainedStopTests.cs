@@ -21,7 +21,7 @@ public sealed class DrainedStopTests : IAsyncLifetime
     public Task DisposeAsync() => _system.Terminate();
 
     [Fact]
-    public async Task A_drained_node_answers_it_first()
+    public async Task A_drained_node_answers_pending_requests_before_it_stops()
     {
         var (gateway, answer) = Ask(isDrained: true);
         var request = await gateway.Next<MakeDirectory>();
@@ -37,7 +37,7 @@ public sealed class DrainedStopTests : IAsyncLifetime
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]
-    public async Task A_node_that_is_not_drained_or_was_downed_does_not_wait(bool isDrained, bool isDowned)
+    public async Task A_node_that_is_not_drained_or_was_downed_stops_without_waiting(bool isDrained, bool isDowned)
     {
         var (gateway, answer) = Ask(isDrained);
         await gateway.Next<MakeDirectory>();

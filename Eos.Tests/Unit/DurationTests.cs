@@ -14,14 +14,14 @@ public class DurationTests
     [InlineData("2minutes", 120_000)]
     [InlineData("3000000000ms", 3_000_000_000)]
     [InlineData("7", 7)]
-    public void Durations_are_read_in_every_form_of_hocon(string text, long milliseconds) =>
+    public void Durations_are_parsed_in_every_HOCON_format(string text, long milliseconds) =>
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), Read(text));
 
     [Theory]
     [InlineData("s")]
     [InlineData("-7s")]
     [InlineData("7xs")]
-    public void What_is_no_duration_is_refused_with_its_key(string text) =>
+    public void An_invalid_duration_is_rejected_with_an_error_that_names_the_key(string text) =>
         Assert.Contains("my.wait", Assert.Throws<ConfigurationException>(() => Read(text)).Message);
 
     private static TimeSpan Read(string text) =>

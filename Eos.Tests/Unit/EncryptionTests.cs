@@ -13,7 +13,7 @@ public sealed class EncryptionTests
     [InlineData("sys.file.obfuscate", "1")]
     [InlineData("user.obfuscate.key", "k")]
     [InlineData("user.encrypted.fp", "1")]
-    public void Its_attributes_are_set_neither_on_a_directory_nor_for_a_space(string key, string value)
+    public void Encryption_attributes_are_rejected_on_directories_and_spaces(string key, string value)
     {
         var set = NoOptions.Add(key, value);
         Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new ChangeAttributes(h, "/eos/dev", set, "", false)));
@@ -26,7 +26,7 @@ public sealed class EncryptionTests
     [Theory]
     [InlineData("eos.key", "secret")]
     [InlineData("eos.obfuscate", "1")]
-    public void Its_keys_in_a_url_open_no_file(string key, string value)
+    public void Opening_a_file_with_encryption_options_is_rejected(string key, string value)
     {
         _eos.Put("/eos/dev/f");
         var options = NoOptions.Add(key, value);
@@ -38,7 +38,7 @@ public sealed class EncryptionTests
     }
 
     [Fact]
-    public void A_directory_that_has_the_attribute_from_an_earlier_release_takes_no_bytes_until_it_is_removed()
+    public void An_encryption_attribute_from_an_earlier_release_blocks_writes_until_it_is_removed()
     {
         const string key = "sys.file.obfuscate";
         _eos.Put("/eos/dev/f");
@@ -56,7 +56,7 @@ public sealed class EncryptionTests
     }
 
     [Fact]
-    public void It_can_be_switched_off()
+    public void Explicitly_disabling_obfuscation_is_accepted()
     {
         _eos.Must(h => new ChangeAttributes(h, "/eos/dev", NoOptions.Add("sys.file.obfuscate", "0"), "", false));
         var options = NoOptions.Add("eos.obfuscate", "0");

@@ -9,7 +9,7 @@ public class FormationSettingsTests
     [Theory]
     [InlineData(0)]
     [InlineData(65537)]
-    public void A_number_of_shards_out_of_range_is_refused(int shards)
+    public void A_shard_count_out_of_range_is_rejected(int shards)
     {
         var config = ConfigurationFactory
             .ParseString($"eos.namespace.shards = {shards}")

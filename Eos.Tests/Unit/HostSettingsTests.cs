@@ -11,14 +11,14 @@ public class HostSettingsTests
     [InlineData("node3", 3, new uint[] { 3, 103, 203 })]
     [InlineData("atlas", 2, new uint[] { 1, 101 })]
     [InlineData("fst2026", 1, new uint[] { 2026 })]
-    public void Filesystems_of_a_node_are_numbered_in_steps_from_its_own_number(
+    public void Filesystem_ids_increase_in_steps_from_the_node_number(
         string node,
         int count,
         uint[] expected
     ) => Assert.Equal(expected, Of("").FilesystemsOf(node, count));
 
     [Fact]
-    public void Filesystems_whose_numbers_could_be_those_of_other_nodes_are_refused()
+    public void Filesystem_ids_that_could_collide_with_those_of_other_nodes_are_rejected()
     {
         Assert.Contains(
             "filesystem-step",
@@ -37,7 +37,7 @@ public class HostSettingsTests
     [Theory]
     [InlineData("500ms")]
     [InlineData("2h")]
-    public void A_time_to_trim_out_of_range_is_refused_and_0_is_none(string time)
+    public void Trim_after_is_rejected_if_out_of_range_and_zero_disables_trimming(string time)
     {
         Assert.Contains("trim-after", Assert.Throws<ConfigurationException>(() => Of($"trim-after = {time}")).Message);
         Assert.Null(MemoryTrimmer.Start(Of("trim-after = 0s").TrimAfter));

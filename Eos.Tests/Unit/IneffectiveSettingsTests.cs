@@ -40,7 +40,7 @@ public sealed class IneffectiveSettingsTests
     [InlineData("space config default space.bandwidth:r.app:x=5", null)]
     [InlineData("fs config 1 headroom=1M", null)]
     [InlineData("service config repair ntx=5", null)]
-    public void A_key_of_the_configuration_without_effect_is_stored_with_a_warning(string line, string? key)
+    public void A_configuration_key_without_effect_is_stored_with_a_warning(string line, string? key)
     {
         var args = line.Split(' ');
         var report = _eos.Do(h => new Administer(h, args[0], args[1], [.. args[2..]], NoOptions));
@@ -48,7 +48,7 @@ public sealed class IneffectiveSettingsTests
     }
 
     [Fact]
-    public async Task An_option_without_effect_warns_and_the_command_runs()
+    public async Task An_option_without_effect_prints_a_warning_and_the_command_still_runs()
     {
         var run = new Run(new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/f", 1));
         Assert.Equal(0, await run.Line("ls", "-t", "/eos/dev/d"));
@@ -56,7 +56,7 @@ public sealed class IneffectiveSettingsTests
     }
 
     [Fact]
-    public void A_node_warns_of_the_variables_of_cerns_daemons()
+    public void A_node_warns_about_environment_variables_of_CERNs_daemons()
     {
         string[] names = ["EOS_GEOTAG", "EOS_MGM_URL", "EOS_DATA"];
         Assert.Equal(["warning: EOS_GEOTAG has no effect here"], IneffectiveVariables.WarningsFor("server", names));

@@ -26,7 +26,7 @@ public sealed class IoPolicyTests
         );
 
     [Fact]
-    public void Each_authority_is_over_the_one_before()
+    public void A_more_specific_policy_overrides_a_more_general_one()
     {
         Assert.Equal(IoPlan.None, Plan());
         var before = 0u;
@@ -50,7 +50,7 @@ public sealed class IoPolicyTests
     }
 
     [Fact]
-    public void A_word_for_others_or_for_the_other_way_counts_for_nothing()
+    public void A_policy_for_other_callers_or_the_other_direction_does_not_apply()
     {
         (
             _space["bandwidth:r.user:otto"],
@@ -73,11 +73,11 @@ public sealed class IoPolicyTests
     [InlineData("iopriority", "idle", true)]
     [InlineData("schedule", "2", false)]
     [InlineData("layout", "anything", true)]
-    public void Values_that_say_nothing_are_refused(string name, string value, bool isGood) =>
+    public void Invalid_policy_values_are_rejected(string name, string value, bool isGood) =>
         Assert.Equal(isGood ? null : Errno.Invalid, IoPolicy.Check(name, value)?.Why);
 
     [Fact]
-    public void A_bucket_lets_a_burst_go_and_then_holds_to_the_rate()
+    public void A_token_bucket_allows_a_burst_and_then_enforces_the_rate()
     {
         var bucket = TokenBucket.Full(1000, TimeSpan.FromSeconds(1), TimeSpan.Zero);
         (bucket, var wait) = bucket.Take(1000, TimeSpan.Zero);

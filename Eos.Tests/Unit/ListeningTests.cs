@@ -49,7 +49,7 @@ public sealed class ListeningTests : IDisposable
     [InlineData("eos.node.host = 127.0.1.1", "127.0.1.1", "0.0.0.0", "0.0.0.0")]
     [InlineData("eos { node.host = host1, http.bind = 127.0.0.1 }", All, "127.0.0.1", All)]
     [InlineData(FirstOffered, All, All, All)]
-    public void A_node_listens_for_others_once_it_has_a_name_for_them(
+    public void A_node_listens_on_external_interfaces_once_its_host_name_is_set(
         string text,
         string remoting,
         string http,
@@ -77,7 +77,7 @@ public sealed class ListeningTests : IDisposable
     [InlineData("", "127.0.0.1:2552 host2.example.org:2552", true)]
     [InlineData("host = 127.0.0.1", "10.0.0.2:2552", true)]
     [InlineData("host = host1.example.org", "host1.example.org:2552 host2.example.org:2552", false)]
-    public void A_node_that_its_group_can_not_reach_says_which_setting_opens_it(
+    public void A_node_that_its_group_cannot_reach_names_the_setting_to_change(
         string node,
         string members,
         bool isIsolated

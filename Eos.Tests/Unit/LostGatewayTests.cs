@@ -40,7 +40,7 @@ public sealed class LostGatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task A_find_finds_everything_once_and_in_order_however_often_its_gateway_is_lost()
+    public async Task Find_returns_every_entry_once_and_in_order_however_often_its_gateway_is_lost()
     {
         var all = new List<string>();
         await _client.FindAsync("/eos/dev/t", FindQuery.Everything, Add(all)).WaitAsync(Limit);
@@ -58,7 +58,7 @@ public sealed class LostGatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task A_removal_a_change_of_modes_and_one_of_attributes_are_complete_after_it()
+    public async Task Recursive_removal_chmod_and_attribute_changes_complete_despite_lost_gateways()
     {
         _gateways.Lose(20, 50);
         await _client.ChangeModeOfTreeAsync("/eos/dev/t", 0x1c0).WaitAsync(Limit);
@@ -84,7 +84,7 @@ public sealed class LostGatewayTests : ActorTest
     }
 
     [Fact]
-    public async Task Whoever_gives_up_tells_the_gateway_even_before_it_has_answered()
+    public async Task A_client_that_cancels_notifies_the_gateway_even_before_its_first_reply()
     {
         using var stop = new CancellationTokenSource();
         _gateways.Lose([.. Enumerable.Repeat(0, 1000)]);

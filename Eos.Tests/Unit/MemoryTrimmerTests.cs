@@ -10,7 +10,7 @@ public class MemoryTrimmerTests
     private readonly MemoryTrimmer _trimmer = new(TimeSpan.FromSeconds(3));
 
     [Fact]
-    public void The_heap_is_compacted_once_after_each_busy_time_and_never_during_one()
+    public void The_heap_is_compacted_once_after_each_busy_period_and_never_during_one()
     {
         long[] allocated = [100, 101, 102, 200, 300, 301];
         Assert.Equal(

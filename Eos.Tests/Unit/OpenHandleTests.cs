@@ -42,7 +42,7 @@ public sealed class OpenHandleTests : IDisposable
     [InlineData("sys.acl", "u:8:rwx!u")]
     [InlineData("sys.acl", "u:8:rwox")]
     [InlineData("sys.forced.minsize", "3")]
-    public async Task Who_may_create_a_file_may_write_all_of_it(string key, string value)
+    public async Task The_creator_of_a_file_can_keep_writing_despite_write_once_ACLs_or_a_min_size(string key, string value)
     {
         Set(key, value);
         var file = await CreateAsync("he");
@@ -54,7 +54,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_stays_open_for_days_and_has_the_time_of_its_last_write()
+    public async Task A_file_can_stay_open_for_days_and_gets_the_mtime_of_its_last_write()
     {
         var file = await CreateAsync("a");
         await PauseAsync(TimeSpan.FromDays(3));
@@ -69,7 +69,7 @@ public sealed class OpenHandleTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Of_two_writers_of_one_byte_the_later_wins_though_it_closes_first(bool truncates)
+    public async Task The_later_of_two_overlapping_writes_wins_even_if_its_handle_closes_first(bool truncates)
     {
         var first = await CreateAsync("abc");
         var second = await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
@@ -86,7 +86,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_draft_fails_its_own_writer_and_not_the_next()
+    public async Task A_corrupt_draft_fails_its_own_writer_but_not_the_next_writer()
     {
         var first = await CreateAsync(new string('a', 1000));
         var draft = Draft.NameOf(SignedCapability.Peek(_capability)!.Open);
@@ -113,7 +113,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_chmod_leaves_a_file_open_and_the_immutable_flag_ends_it()
+    public async Task An_open_file_stays_writable_after_chmod_but_not_after_the_immutable_flag_is_set()
     {
         var file = await CreateAsync("a");
         Eos.Must(h => new ChangeMode(h, Folder, 0x1c0));
@@ -126,7 +126,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_replaced_keeps_its_bytes_until_the_first_commit_and_becomes_a_version()
+    public async Task An_overwritten_file_stays_readable_until_the_first_commit_then_becomes_a_version()
     {
         Set("sys.versioning", "3");
         await (await CreateAsync("old")).CloseAsync(default);
@@ -139,7 +139,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_checkpoint_counts_whole_or_not_at_all()
+    public async Task A_checkpoint_is_applied_completely_or_not_at_all()
     {
         var file = await CreateAsync("a");
         foreach (var (text, counts) in new[] { ("b", false), ("c", true) })
@@ -156,7 +156,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task All_or_nothing_waits_for_its_client_and_then_leaves_nothing()
+    public async Task An_abandoned_all_or_nothing_upload_is_discarded_after_the_resume_timeout()
     {
         await _handles.LeaveAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
         await _handles.SweepAsync(Gate);
@@ -175,7 +175,7 @@ public sealed class OpenHandleTests : IDisposable
     [InlineData(Errno.NoEntry)]
     [InlineData(Errno.Exists)]
     [InlineData(Errno.NoSpace)]
-    public async Task What_a_server_refuses_for_a_client_that_is_gone_is_committed_later(Errno why)
+    public async Task A_rejected_commit_for_a_disconnected_client_is_retried_by_a_later_sweep(Errno why)
     {
         var file = await CreateAsync("a");
         _servers.Loss = why;
@@ -192,7 +192,7 @@ public sealed class OpenHandleTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_server_that_comes_back_does_not_undo_what_was_written_meanwhile(bool replaces)
+    public async Task A_restarted_server_does_not_overwrite_newer_data_with_an_old_draft(bool replaces)
     {
         await (await CreateAsync("old")).CloseAsync(default);
         await OpenAndWriteAsync("dead");
@@ -216,7 +216,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task A_draft_outlasts_a_disk_that_fails_for_a_while()
+    public async Task A_draft_survives_temporary_disk_errors()
     {
         await CreateAsync("a");
         var restarted = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout);
@@ -234,7 +234,7 @@ public sealed class OpenHandleTests : IDisposable
     [Theory]
     [InlineData(".part")]
     [InlineData(".rec")]
-    public async Task A_commit_whose_fsync_fails_is_sent_again_and_survives_a_power_cut(string synced)
+    public async Task A_commit_is_retried_after_a_failed_fsync_and_survives_a_power_failure(string synced)
     {
         var file = await CreateAsync("old");
         Assert.Null(await file.SyncAsync(default));
@@ -248,7 +248,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task While_every_fsync_fails_a_commit_is_refused_for_good_and_the_file_stays()
+    public async Task A_commit_fails_permanently_and_keeps_the_old_contents_if_every_fsync_fails()
     {
         var file = await CreateAsync("old");
         Assert.Null(await file.SyncAsync(default));
@@ -263,7 +263,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public async Task An_expired_capability_opens_nothing_and_no_endpoint_asks_with_it()
+    public async Task An_expired_capability_cannot_open_a_file_and_endpoints_cannot_use_it_to_reopen()
     {
         await (await CreateAsync("a")).CloseAsync(default);
         await PauseAsync(TimeSpan.FromDays(1));
@@ -279,7 +279,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public void A_client_and_a_user_leave_open_files_to_others()
+    public void Open_files_are_limited_per_client_per_user_and_per_node()
     {
         var budget = new OpenFileBudget(8, 1 << 30);
         var first = budget.Take(1, "a", 4, 0);
@@ -296,7 +296,7 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Fact]
-    public void Open_files_share_the_memory_too()
+    public void Memory_for_open_files_is_limited_per_client_and_per_node()
     {
         var budget = new OpenFileBudget(1000, 8 << 20);
         var first = budget.Take(1, "a", 1, 4 << 20);

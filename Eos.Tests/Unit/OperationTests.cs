@@ -11,7 +11,7 @@ public class OperationTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void A_directory_is_made_once_and_found()
+    public void Mkdir_creates_a_directory_once_and_creates_parents_only_on_request()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a", false, null));
         Assert.Equal(Errno.Exists, _eos.Refusal(h => new MakeDirectory(h, "/eos/dev/a", false, null)));
@@ -23,7 +23,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Children_take_over_the_mode_and_a_given_mode_keeps_inheritance()
+    public void Subdirectories_inherit_the_mode_and_an_explicit_mode_keeps_the_setgid_bit()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a/b", true, 0x1c0), 7);
         var info = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, "/eos/dev/a/b"), 7));
@@ -36,7 +36,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Mode_bits_decide_and_root_may_all()
+    public void Mode_bits_restrict_other_users_but_not_root()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/mine", false, 0x1c0), 7);
         _eos.Put("/eos/dev/mine/f", 7);
@@ -49,7 +49,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_file_is_listed_only_after_its_commit_and_carries_what_was_committed()
+    public void A_file_is_listed_only_after_its_commit_and_has_the_committed_size()
     {
         var open = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, "/eos/dev/f", null, true, null)));
         Assert.Equal(("node1", 8001), (open.Host, open.Port));
@@ -62,7 +62,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_directory_says_how_its_files_are_stored_and_its_children_take_that_over()
+    public void Directory_attributes_set_the_file_layout_and_are_inherited_by_subdirectories()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var two = ImmutableSortedDictionary<string, string>
@@ -109,7 +109,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_replica_that_is_excluded_or_offline_is_passed_over()
+    public void An_excluded_filesystem_is_skipped_for_reads_and_writes()
     {
         _eos.AddFilesystem(2);
         _eos.Must(h => new ChangeAttributes(
@@ -138,7 +138,7 @@ public class OperationTests
 
     /// <summary>Covers a node that has crashed but is still online in the view.</summary>
     [Fact]
-    public void A_server_that_refuses_connections_is_passed_over_and_waited_for_where_nobody_can_replace_it()
+    public void A_server_that_refuses_connections_is_skipped_or_yields_Unknown_if_it_is_required()
     {
         foreach (var number in new uint[] { 2, 3 })
             _eos.AddFilesystem(number);
@@ -163,7 +163,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void What_only_a_lost_node_has_is_asked_for_again_for_a_while_and_then_refused()
+    public void Requests_that_need_a_lost_node_return_Unknown_until_the_loss_timeout_then_fail()
     {
         _eos.Put("/eos/dev/f");
         _eos.View = _eos.View.WithLost([new FsId(1)], _eos.Now);
@@ -181,7 +181,7 @@ public class OperationTests
     /// Filesystem reports may still be pending. A client that excludes every location fails immediately.
     /// </summary>
     [Fact]
-    public void A_file_on_filesystems_that_a_gateway_has_not_heard_of_yet_is_asked_for_again()
+    public void A_read_returns_Unknown_while_a_new_gateway_has_no_report_of_the_filesystem()
     {
         _eos.Put("/eos/dev/f");
         var known = _eos.View;
@@ -200,7 +200,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_name_of_another_kind_is_refused_with_the_right_number()
+    public void Operations_on_the_wrong_kind_of_entry_fail_with_the_matching_errno()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         _eos.Put("/eos/dev/f");
@@ -215,7 +215,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Without_room_or_filesystems_an_upload_is_refused()
+    public void An_upload_is_rejected_without_free_space_or_online_filesystems()
     {
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/f", 5000, true, null)));
         _eos.Now += TimeSpan.FromMinutes(2);
@@ -225,7 +225,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Renaming_replaces_only_when_told()
+    public void Rename_replaces_an_existing_entry_only_on_request()
     {
         _eos.Put("/eos/dev/a");
         _eos.Put("/eos/dev/b");
@@ -240,7 +240,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void Only_an_empty_directory_is_removed_and_a_new_one_may_take_its_name()
+    public void Only_an_empty_directory_can_be_removed_and_its_name_can_be_reused()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         _eos.Put("/eos/dev/d/f");
@@ -253,7 +253,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_tree_is_removed_with_all_below_and_says_how_much()
+    public void Recursive_removal_deletes_the_whole_tree_and_reports_the_counts()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/a/b", true, null));
         for (var i = 0; i < 300; i++)
@@ -267,7 +267,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_removal_cut_short_anywhere_is_completed_by_a_repetition()
+    public void An_rmdir_interrupted_at_any_step_is_completed_by_a_retry()
     {
         for (var cut = 0; cut < 6; cut++)
         {
@@ -281,7 +281,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_removal_cut_short_and_never_repeated_is_undone_or_done_but_not_half()
+    public void An_interrupted_rmdir_without_a_retry_is_either_completed_or_rolled_back()
     {
         for (var cut = 0; cut < 6; cut++)
         {
@@ -304,7 +304,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_birth_cut_short_is_completed_by_whoever_comes_next()
+    public void An_interrupted_mkdir_is_completed_by_the_next_request_for_the_directory()
     {
         var request = new MakeDirectory(_eos.Head(), "/eos/dev/d", false, null);
         _eos.DoUntil(request, 1); // The parent has the entry, but the child is not initialized.
@@ -315,7 +315,7 @@ public class OperationTests
     }
 
     [Fact]
-    public void A_long_listing_comes_in_pages_that_join()
+    public void A_paged_listing_returns_every_entry_once_and_in_order()
     {
         for (var i = 0; i < 600; i++)
             _eos.Must(h => new MakeDirectory(h, $"/eos/dev/d{i:d4}", false, null));
@@ -331,7 +331,7 @@ public class OperationTests
 
     /// <summary>Each round is a network round trip: one for each directory on the path and one for each page.</summary>
     [Fact]
-    public void A_listing_of_a_thousand_entries_takes_few_rounds()
+    public void Listing_1000_entries_takes_at_most_7_round_trips()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/many", false, null));
         for (var i = 0; i < 1000; i++)
@@ -351,7 +351,7 @@ public class OperationTests
 
     /// <summary>Covers a directory whose node is lost while its subdirectories run on other nodes.</summary>
     [Fact]
-    public void A_directory_on_the_way_that_does_not_answer_is_passed_by_what_it_said_last()
+    public void Path_resolution_uses_cached_data_for_an_unresponsive_ancestor_directory()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a", false, null));
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a/f", false, null));

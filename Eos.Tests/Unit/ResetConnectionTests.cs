@@ -8,7 +8,7 @@ public sealed class ResetConnectionTests
 {
     /// <summary>Simulates a killed server. Callers treat any other exception type as a local fault.</summary>
     [Fact]
-    public async Task A_connection_that_is_reset_at_once_is_a_failed_request()
+    public async Task An_immediate_connection_reset_throws_HttpRequestException()
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();

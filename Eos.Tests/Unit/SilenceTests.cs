@@ -12,7 +12,7 @@ public class SilenceTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task A_reason_is_told_within_two_seconds_and_only_once()
+    public async Task A_connection_problem_is_reported_within_two_seconds_and_only_once()
     {
         var clock = new StoppedClock();
         var questions = 0;
@@ -40,7 +40,7 @@ public class SilenceTests
     }
 
     [Fact]
-    public void Long_work_of_a_gateway_that_gives_signs_of_life_is_no_silence()
+    public void A_slow_gateway_that_answers_liveness_probes_is_not_reported_as_unresponsive()
     {
         var clock = new StoppedClock();
         SilenceWatch watch = null!;
@@ -58,7 +58,7 @@ public class SilenceTests
     }
 
     [Fact]
-    public async Task A_refusal_ends_what_waits_and_what_is_asked_later()
+    public async Task A_permanent_connection_error_fails_pending_and_later_requests()
     {
         await using var link = Link(new DeafTransport(new LinkProblem("h:1 refuses this key", IsFinal: true)));
         await using var client = new EosClient(link, Claim.Nobody);
@@ -69,7 +69,7 @@ public class SilenceTests
     }
 
     [Fact]
-    public async Task A_reason_that_may_pass_is_told_while_the_request_waits_on()
+    public async Task A_transient_connection_error_is_reported_while_the_request_keeps_waiting()
     {
         var told = new TaskCompletionSource<string>();
         var transport = new DeafTransport(new LinkProblem("h:1: Connection refused"));
@@ -82,7 +82,7 @@ public class SilenceTests
     }
 
     [Fact]
-    public async Task A_caller_that_is_banned_is_told_so_and_ends_and_one_that_is_stalled_is_told_and_waits()
+    public async Task A_stalled_caller_is_notified_and_waits_but_a_banned_caller_gets_an_error()
     {
         var told = new TaskCompletionSource<string>();
         var transport = new DeafTransport(null)

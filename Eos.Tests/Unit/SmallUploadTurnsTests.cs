@@ -8,7 +8,7 @@ public class SmallUploadTurnsTests
     [Theory]
     [InlineData(500, 500)]
     [InlineData(5000, 10)]
-    public void Uploads_share_their_turns_only_while_they_come_thick(int perSecond, int turnsOfASecond)
+    public void Small_uploads_share_a_placement_turn_only_at_a_high_upload_rate(int perSecond, int turnsOfASecond)
     {
         var turns = new SmallUploadTurns();
         var taken = Enumerable

@@ -10,7 +10,7 @@ public sealed class StableStorageTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_file_gets_new_bytes_and_nothing_stays_beside_it()
+    public void WriteFile_replaces_the_contents_and_leaves_no_temporary_file()
     {
         StableStorage.WriteFile(_folder.Of("file"), "first"u8);
         StableStorage.WriteFile(_folder.Of("file"), "2nd"u8);
@@ -19,7 +19,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_can_not_be_replaced_keeps_its_bytes_and_nothing_stays_beside_it()
+    public void A_failed_WriteFile_leaves_no_temporary_file()
     {
         Directory.CreateDirectory(_folder.Of("taken/below"));
         Assert.ThrowsAny<Exception>(() => StableStorage.WriteFile(_folder.Of("taken"), "bytes"u8));
@@ -27,7 +27,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [Fact]
-    public void Bytes_that_are_written_again_are_the_same()
+    public void WriteAgain_does_not_change_the_contents()
     {
         var bytes = HttpFiles.Bytes(1, 3_000_001);
         File.WriteAllBytes(_folder.Of("file"), bytes);
@@ -36,7 +36,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [ThinDiskFact]
-    public void After_a_failed_sync_what_was_synced_is_read_and_what_was_lost_is_zero()
+    public void After_a_failed_sync_synced_data_is_intact_and_lost_data_reads_as_zeros()
     {
         using var disk = new ThinDisk(40);
         var path = Path.Combine(disk.Path, "file");
@@ -54,7 +54,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [Fact]
-    public void Bytes_that_wait_for_their_first_sync_are_not_taken_for_lost()
+    public void Data_that_has_not_been_synced_yet_is_not_treated_as_lost()
     {
         var bytes = HttpFiles.Bytes(1, 100_000);
         using var file = File.OpenHandle(_folder.Of("file"), FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite);
@@ -64,7 +64,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [Fact]
-    public void A_folder_is_made_with_those_above_it_and_may_be_there()
+    public void CreateFolder_creates_missing_parents_and_accepts_an_existing_folder()
     {
         for (var i = 0; i < 2; i++)
             StableStorage.CreateFolder(_folder.Of("a/b/c/"));
@@ -73,7 +73,7 @@ public sealed class StableStorageTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_folder_that_is_not_there_can_not_be_synced()
+    public void Syncing_a_missing_folder_fails_with_ENOENT()
     {
         Assert.Equal(
             (int)Errno.NoEntry,

@@ -8,7 +8,7 @@ public sealed class ThrottleTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(32)]
-    public void Workers_together_take_a_quarter_of_the_time(int workers)
+    public void All_workers_together_are_busy_for_a_quarter_of_the_time(int workers)
     {
         var throttle = new Throttle();
         var piece = TimeSpan.FromMilliseconds(10);
@@ -24,7 +24,7 @@ public sealed class ThrottleTests
     }
 
     [Fact]
-    public void No_pause_is_longer_than_two_seconds_and_none_is_owed_afterwards()
+    public void A_pause_is_capped_at_two_seconds_and_the_excess_is_not_carried_over()
     {
         var throttle = new Throttle();
         var minute = TimeSpan.FromMinutes(1);

@@ -21,7 +21,7 @@ public sealed class TicklessSchedulerTests : IDisposable
     public void Dispose() => _scheduler.Dispose();
 
     [Fact]
-    public void A_node_selects_this_scheduler()
+    public void Nodes_are_configured_to_use_the_tickless_scheduler()
     {
         using var folder = new TemporaryFolder();
         using var data = DataFolder.Take(folder.Of("data"));
@@ -66,7 +66,7 @@ public sealed class TicklessSchedulerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_failed_action_ends_only_its_own_timer()
+    public async Task An_action_that_throws_stops_only_its_own_timer()
     {
         var count = 0;
         Actions.ScheduleRepeatedly(Soon, Soon, () => throw new InvalidOperationException($"failure {++count}"));

@@ -28,7 +28,7 @@ public sealed class TimerHeapTests
     }
 
     [Fact]
-    public void Timers_of_one_instant_fire_in_the_order_in_which_they_were_added()
+    public void Timers_with_the_same_due_time_fire_in_insertion_order()
     {
         var entries = Enumerable.Range(0, 100).Select(_ => Once()).ToList();
         entries.ForEach(entry => _timers.Add(entry, Ms(1), Ms(20)));
@@ -39,7 +39,7 @@ public sealed class TimerHeapTests
     [InlineData(25, new[] { 30, 60, 80, 110, 130 })]
     [InlineData(100, new[] { 110, 250, 350, 450, 550 })]
     [InlineData(520, new[] { 550, 1050, 1600, 2100, 2650 })]
-    public void A_periodic_timer_keeps_its_rate_on_the_grid(int interval, int[] expected)
+    public void A_periodic_timer_keeps_its_average_rate_despite_rounding(int interval, int[] expected)
     {
         _timers.Add(Periodic(interval), Ms(3), Ms(interval));
         Assert.Equal(expected.Select(Ms), expected.Select(_ => FireNext()).ToList());
@@ -88,7 +88,7 @@ public sealed class TimerHeapTests
     }
 
     [Fact]
-    public void A_periodic_timer_skips_the_periods_of_a_pause()
+    public void A_periodic_timer_skips_the_periods_missed_during_a_pause()
     {
         _timers.Add(Periodic(100), Ms(0), Ms(100));
         _timers.Repeat(_timers.TakeDue(Ms(5020))!, Ms(5020));

@@ -17,7 +17,7 @@ public class TrafficTests
     [InlineData(1000, 0, 0, 1, 1)]
     [InlineData(10_000, 0, 0, 0, 1)]
     [InlineData(100_000, 0, 0, 0, 0)]
-    public void Counts_leave_the_windows_and_stay_in_the_total(int age, params int[] inWindows)
+    public void Counts_expire_from_the_time_windows_but_stay_in_the_total(int age, params int[] inWindows)
     {
         var ledger = new IoLedger();
         ledger.Add([Batch], Read(1), Start);
@@ -33,7 +33,7 @@ public class TrafficTests
     }
 
     [Fact]
-    public void Clients_do_not_fill_the_memory_with_names_of_applications()
+    public void The_number_of_tracked_application_names_is_limited()
     {
         var ledger = new IoLedger();
         for (var i = 0; i < 30_000; i++)
@@ -44,7 +44,7 @@ public class TrafficTests
     }
 
     [Fact]
-    public async Task A_report_has_calls_and_seeks_and_stays_one_line_whatever_the_path()
+    public async Task An_IO_report_includes_calls_and_seeks_and_escapes_the_path()
     {
         var meter = new TrafficMeter(SystemClock.Instance);
         using var account = meter.Begin(Facts("/eos/a&ruid=0\n%b"), hearsCalls: false);
@@ -70,11 +70,11 @@ public class TrafficTests
     [InlineData("::1", "localhost")]
     [InlineData("192.0.2.77", "192.0.2.0/24")]
     [InlineData("2001:db8:1:2:3::4", "2001:db8:1:2::/64")]
-    public void A_domain_is_that_of_a_name_or_the_network_of_an_address(string host, string domain) =>
+    public void The_client_domain_is_the_DNS_domain_of_a_name_or_the_network_of_an_address(string host, string domain) =>
         Assert.Equal(domain, new TransferClient("", host, "", "").Domain);
 
     [Fact]
-    public void Nodes_share_a_limit_by_their_transfers()
+    public void Nodes_share_a_rate_limit_in_proportion_to_their_transfers()
     {
         var policies = Policies(ShapingPolicy.None with { ReadLimit = (ulong)(8 * Mega) });
 
@@ -93,7 +93,7 @@ public class TrafficTests
     [Theory]
     [InlineData(1000, 60)]
     [InlineData(5, 5)]
-    public void Others_yield_to_a_reservation_only_as_far_as_it_is_used(double wanted, double expected)
+    public void Other_traffic_is_throttled_only_as_far_as_a_reservation_is_used(double wanted, double expected)
     {
         var policies = Policies(ShapingPolicy.None with { ReadReserve = (ulong)(60 * Mega) });
         var others = Flow.Unreserved(isWrite: false);
@@ -123,7 +123,7 @@ public class TrafficTests
     [InlineData("shaping.reservations", "off", true, 0)]
     [InlineData("shaping.controller-min-limit", "9000000", true, 9)]
     [InlineData("shaping.io-pressure-threshold", "0.9", true, 0)]
-    public void The_settings_of_shaping_decide_who_is_slowed(string key, string value, bool isLimited, int ofOthers)
+    public void The_shaping_settings_determine_which_flows_are_throttled(string key, string value, bool isLimited, int ofOthers)
     {
         var policy = ShapingPolicy.None with { ReadLimit = 90_000_000, ReadReserve = 60_000_000 };
         var configuration = new IoConfiguration(
@@ -142,7 +142,7 @@ public class TrafficTests
     }
 
     [Fact]
-    public void A_debt_outlasts_a_new_plan_and_holds_only_its_own_flow()
+    public void A_rate_limit_debt_survives_a_new_plan_and_delays_only_its_own_flow()
     {
         var shaper = new Shaper(TimeProvider.System);
         var plan = new ShapingPlan(ImmutableDictionary<Flow, double>.Empty.Add(Reads, Mega), []);

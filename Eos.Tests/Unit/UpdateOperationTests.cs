@@ -15,7 +15,7 @@ public class UpdateOperationTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void An_update_changes_size_checksum_and_time_and_nothing_else()
+    public void An_update_changes_size_and_generation_but_keeps_id_owner_mode_and_locations()
     {
         _eos.Put(Path, 7, size: 5);
         var before = Info();
@@ -33,7 +33,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void Of_two_updates_the_later_one_counts_and_one_of_older_bytes_never_does()
+    public void The_later_of_two_updates_wins_and_an_update_of_a_replaced_file_is_rejected()
     {
         _eos.Put(Path);
         var first = Open();
@@ -50,7 +50,7 @@ public class UpdateOperationTests
 
     /// <summary>A node failed before the first response arrived, and its replica was recreated elsewhere.</summary>
     [Fact]
-    public void A_repeated_open_whose_file_has_got_another_replica_is_busy_and_a_new_one_commits()
+    public void A_retried_open_fails_with_Busy_if_a_replica_was_added_but_a_new_open_can_commit()
     {
         _eos.Put(Path);
         _eos.AddFilesystem(2);
@@ -68,7 +68,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void An_open_that_meets_a_repair_is_tried_again()
+    public void An_open_that_races_with_a_repair_returns_Unknown_and_succeeds_on_retry()
     {
         _eos.Put(Path);
         _eos.AddFilesystem(2);
@@ -99,7 +99,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void A_service_removes_no_file_that_is_being_written_or_was_written_since_it_looked()
+    public void A_service_cannot_remove_a_file_that_is_being_updated_or_changed_since_it_was_checked()
     {
         _eos.Put(Path);
         var judged = Info().Open;
@@ -119,7 +119,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void Changes_of_a_removed_file_are_given_up_while_its_replicas_wait_to_be_deleted()
+    public void An_update_of_a_removed_file_is_abandoned_while_its_replicas_await_deletion()
     {
         _eos.Put(Path);
         var held = new FstProtocol.Held(Info().Id, new OpenId(_eos.Head().Op)) { IsUpdate = true };
@@ -131,7 +131,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void A_file_that_takes_the_version_found_on_its_disks_has_nothing_deleted()
+    public void Adopting_the_version_found_on_disk_does_not_unlink_any_replica()
     {
         _eos.Put(Path);
         var file = Info();
@@ -144,7 +144,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void Who_syncs_and_goes_on_has_an_open_of_what_was_synced()
+    public void A_sync_commits_the_update_and_continues_with_a_new_open()
     {
         _eos.Put(Path);
         var open = Open();
@@ -157,7 +157,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void A_filesystem_that_has_changes_is_told_whether_they_count()
+    public void The_directory_reports_whether_an_update_is_pending_committed_or_abandoned()
     {
         _eos.Put(Path);
         var open = Open();
@@ -173,7 +173,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void A_replica_that_was_lost_just_now_is_waited_for()
+    public void An_update_waits_for_a_replica_that_has_just_become_unreachable()
     {
         _eos.AddFilesystem(2);
         _eos.Must(h => new ChangeAttributes(
@@ -190,7 +190,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void An_update_leaves_a_replica_behind_that_is_down_which_is_deleted_and_made_again()
+    public void An_update_skips_an_offline_replica_unlinks_it_and_marks_the_file_incomplete()
     {
         PutReplicas(3, filesystems: 3);
         StopThird();
@@ -202,7 +202,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void With_one_replica_left_another_is_made_first()
+    public void An_update_with_only_one_online_replica_first_orders_another_copy()
     {
         PutReplicas(2, filesystems: 3, excluded: "1");
         StopThird();
@@ -213,7 +213,7 @@ public class UpdateOperationTests
     }
 
     [Fact]
-    public void What_can_not_be_changed_is_refused()
+    public void Updating_a_missing_file_a_directory_or_a_protected_file_fails()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new OpenUpdate(h, Path)));
@@ -226,7 +226,7 @@ public class UpdateOperationTests
     [Theory]
     [InlineData(0x1db, true)] // 0733
     [InlineData(0x1ff, false)]
-    public void Who_may_only_write_gets_no_right_to_read_by_opening_for_update(uint mode, bool isWriteOnly)
+    public void Opening_for_update_does_not_grant_read_access_to_a_write_only_user(uint mode, bool isWriteOnly)
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/box", false, mode));
         _eos.Put("/eos/dev/box/f");

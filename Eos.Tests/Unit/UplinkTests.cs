@@ -35,7 +35,7 @@ public sealed class UplinkTests
         };
 
     [Fact]
-    public void Only_filesystems_that_have_changed_are_sent_and_only_their_health_is_urgent()
+    public void Only_changed_filesystems_are_sent_and_only_health_changes_are_urgent()
     {
         Assert.True(Hear(1) & Hear(2) & Hear(3));
         var known = _disks.Ledger.Last;
@@ -51,7 +51,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_drained_node_sends_every_report()
+    public void A_drained_node_sends_reports_even_if_they_are_unchanged()
     {
         Hear(1);
         var known = _disks.Ledger.Last;
@@ -62,7 +62,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_filesystem_that_hangs_is_named_silent_until_it_reports()
+    public void A_hung_filesystem_is_listed_as_silent_until_it_reports_again()
     {
         Hear(1);
         _now += 4 * Interval;
@@ -76,7 +76,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_copy_that_is_up_to_date_has_all_reports_whatever_was_lost_repeated_or_overtaken()
+    public void An_up_to_date_ledger_copy_has_all_reports_despite_loss_duplication_and_reordering()
     {
         var random = new Random(1);
         DiskLedger[] all = [new(Node), new(Node), new(Node), new(Node)];
@@ -99,7 +99,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void Nodes_spread_over_the_gateways()
+    public void Nodes_are_spread_evenly_over_the_gateways()
     {
         var chosen = Enumerable.Range(0, 1000).SelectMany(node => ChoiceOf($"disks{node}:2552").Chosen);
 
@@ -107,7 +107,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void Requests_leave_a_silent_gateway_after_one_heartbeat_and_the_node_after_two()
+    public void A_gateway_loses_its_requests_after_one_missed_heartbeat_and_is_replaced_after_two()
     {
         var choice = ChoiceOf(Node.Place);
         var (first, second) = (choice.Chosen[0], choice.Chosen[1]);
@@ -131,7 +131,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_node_gets_the_common_rows_and_its_own_and_nothing_again_for_those_of_others()
+    public void A_node_receives_only_shared_rows_and_its_own_and_other_rows_do_not_change_its_digest()
     {
         Hear(1);
         string[] wanted =
@@ -165,7 +165,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_node_is_told_the_sum_of_the_demands_of_the_others_while_they_last()
+    public void A_node_receives_the_summed_demand_of_the_other_nodes_until_their_reports_expire()
     {
         var sums = new DemandSums();
         sums.Hear(DemandOf("a", 1), _now);
@@ -184,7 +184,7 @@ public sealed class UplinkTests
     }
 
     [Fact]
-    public void A_gateway_that_has_just_started_calls_no_linked_node_away()
+    public void A_newly_started_gateway_does_not_report_uplink_nodes_as_offline()
     {
         var info = NodeInfo.Parse($"{new NodeInfo(Node, "disks", "", Levels.OfThisBuild) { HasUplink = true }}")!;
         var roster = new RosterState(1, [info], []);

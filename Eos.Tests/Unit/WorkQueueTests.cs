@@ -9,7 +9,7 @@ public class WorkQueueTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public async Task All_work_is_done_once_from_whatever_thread_it_comes(int threads)
+    public async Task Every_work_item_runs_exactly_once_regardless_of_the_submitting_thread(int threads)
     {
         var queue = new WorkQueue(threads);
         var done = 0;
@@ -30,7 +30,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task Requests_on_one_thread_all_end_and_leave_no_context_to_other_work()
+    public async Task Requests_in_a_OneThreadContext_all_complete_and_do_not_leak_it_to_other_work()
     {
         var queue = new WorkQueue(mostThreads: 2);
         var context = new OneThreadContext(queue);
@@ -50,7 +50,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task Work_that_blocks_until_its_own_successor_is_done_goes_on()
+    public async Task Work_that_blocks_on_a_later_work_item_does_not_deadlock()
     {
         var queue = new WorkQueue(mostThreads: 1);
         Assert.True(await BlockAsync(depth: 3));
@@ -66,7 +66,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task Work_goes_on_at_once_while_its_thread_waits_for_a_disk()
+    public async Task Other_work_runs_immediately_while_a_thread_waits_for_the_disk()
     {
         var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
         for (var round = 0; round < 100; round++) // A wrong thread count would stall the next round.
@@ -85,7 +85,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task Who_waits_for_a_request_goes_on_in_its_last_thread()
+    public async Task The_caller_of_a_request_continues_on_the_thread_that_completed_it()
     {
         var context = new OneThreadContext(new WorkQueue(mostThreads: 2));
         for (var round = 0; round < 100; round++)
@@ -113,7 +113,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task Work_of_an_actor_begins_after_its_turn_and_gives_its_result_or_its_failure()
+    public async Task RunLaterAsync_starts_after_the_current_work_item_and_returns_its_result_or_exception()
     {
         var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
         var context = new OneThreadContext(queue);
@@ -128,7 +128,7 @@ public class WorkQueueTests
     }
 
     [Fact]
-    public async Task A_request_that_hangs_does_not_do_so_on_the_thread_that_another_has_lent()
+    public async Task A_blocking_request_does_not_run_on_a_thread_borrowed_from_another_request()
     {
         var queue = new WorkQueue(mostThreads: 2);
         // Repeat, because a thread is lent only while the whole process is idle.

@@ -24,7 +24,7 @@ public sealed class WorkflowActionTests : IDisposable
     public void Dispose() => _server.Dispose();
 
     [Fact]
-    public void Any_text_is_an_action_or_is_refused()
+    public void Random_text_is_either_a_valid_action_or_rejected_as_invalid()
     {
         string[] pieces =
         [
@@ -56,7 +56,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("<eos::wfe::path> <eos::wfe::fxid>", "/eos/d/<eos::wfe::fid> 0000002a")]
     [InlineData("<eos::wfe::base64:cxattr:k><eos::wfe::cxattr:base64:k>", "dg==dg==")]
     [InlineData("<eos::wfe::size> <eos::wfe::fxattr:k> <eos::wfe::other>", "UNDEF UNDEF <eos::wfe::other>")]
-    public void Placeholders_are_filled_once(string text, string filled) =>
+    public void Placeholders_are_expanded_only_once(string text, string filled) =>
         Assert.Equal(filled, Job("proto").Fill(text));
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("bash:x", 1, 0, "2", "f")]
     [InlineData("proto", 1, 24, "", "e")]
     [InlineData("proto", 1, 25, "", "f")]
-    public void Retries_are_as_the_directory_allows(string action, int code, uint retries, string max, string queue)
+    public void Failed_actions_are_retried_up_to_the_limit_set_on_the_directory(string action, int code, uint retries, string max, string queue)
     {
         var attributes = GatewayProtocol.NoOptions.SetItem($"{Key}.retry.max", max);
         Assert.Equal(queue, RetryRules.After(new WorkflowOutcome(code, ""), action, retries, Key, attributes).Queue);
@@ -81,7 +81,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("activemq|127.0.0.1|{0}|events|60000", "CONNECTED\n\n\0RECEIPT\n\n\0", "destination:/queue/events", 0)]
     [InlineData("http|http://127.0.0.1/hook|{0}||60000", "HTTP/1.1 204 No Content\r\n\r\n", "POST /hook", 0)]
     [InlineData("http|http://127.0.0.1:{0}/|||60000", "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n", "POST /", 11)]
-    public async Task A_notice_is_done_when_it_was_taken(string notice, string answer, string expected, int code)
+    public async Task A_notification_succeeds_only_if_the_receiver_accepts_it(string notice, string answer, string expected, int code)
     {
         var run = RunAsync("notify:" + notice.Replace("{0}", $"{Port}"));
         using var peer = await _server.AcceptTcpClientAsync();
@@ -97,7 +97,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("00000000020801", 0)]
     [InlineData("0000000000", 11)]
     [InlineData("000000000108", 11)]
-    public async Task A_gRPC_notice_is_done_only_if_the_response_reports_success(string frame, int code)
+    public async Task A_gRPC_notification_succeeds_only_if_the_response_reports_success(string frame, int code)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder
@@ -124,7 +124,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("<eos::wfe::vpath::fxattr:sys.x>1", false)]
     [InlineData(@"a\n\0074eos::wfe::path::\0146x\141\x74\u0074r\072sys.x>1", false)]
     [InlineData("<a>\n\\2024", true)]
-    public void A_program_sets_attributes_only_if_no_text_of_a_user_could_be_that_line(string text, bool isSet)
+    public void Program_output_sets_attributes_only_if_user_input_could_not_have_injected_the_line(string text, bool isSet)
     {
         var plain = Job("proto").Event;
         plain = plain with { Attributes = plain.Attributes.Add(Key, "bash:x:<eos::wfe::fxattr:k>") };
@@ -157,11 +157,11 @@ public sealed class WorkflowActionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_silent_receiver_is_given_up() =>
+    public async Task A_notification_to_an_unresponsive_receiver_times_out() =>
         Assert.Equal((int)Errno.TimedOut, (await RunAsync($"notify:redis|127.0.0.1|{Port}|c|50")).Code);
 
     [Fact]
-    public async Task A_mail_goes_to_the_server_of_the_settings()
+    public async Task Mail_is_sent_to_the_configured_SMTP_server()
     {
         var run = RunAsync("mail:owner@example.org: file <eos::wfe::fxid>");
         using var peer = await _server.AcceptTcpClientAsync();

@@ -24,7 +24,7 @@ public sealed class ClientTests(SharedInstance instance)
     private EosClient Files => instance.Files;
 
     [Fact]
-    public async Task A_client_from_the_configuration_works_with_its_token_and_is_healthy()
+    public async Task A_client_created_from_configuration_uses_its_token_and_is_healthy()
     {
         var path = $"{await instance.NewDirectoryAsync()}/file";
         using var host = await StartClientAsync(
@@ -42,7 +42,7 @@ public sealed class ClientTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task The_health_check_fails_for_a_wrong_token_and_without_a_node()
+    public async Task The_health_check_fails_for_an_invalid_token_or_an_unreachable_node()
     {
         using var forged = await StartClientAsync(
             ("Endpoints:0", $"{instance.Eos.Endpoint}"),
@@ -64,11 +64,11 @@ public sealed class ClientTests(SharedInstance instance)
     [InlineData("Endpoints:0", "host:8000", "is none of")]
     [InlineData("Endpoints:0", "akka.tcp://host:2552", "need a Keytab")]
     [InlineData("Endpoint", "http://host", "'Endpoint'")]
-    public async Task Wrong_options_keep_the_host_from_starting(string key, string value, string error) =>
+    public async Task Invalid_options_prevent_the_host_from_starting(string key, string value, string error) =>
         Assert.Contains(error, (await Assert.ThrowsAnyAsync<Exception>(() => StartClientAsync((key, value)))).Message);
 
     [Fact]
-    public async Task A_client_outlives_a_refusal_by_its_only_endpoint()
+    public async Task A_client_recovers_after_its_only_endpoint_rejects_the_connection()
     {
         using var notFound = Web(_ => { });
         await notFound.StartAsync();
@@ -97,7 +97,7 @@ public sealed class ClientTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task Every_null_argument_throws_before_a_node_is_asked()
+    public async Task Every_null_argument_throws_before_a_request_is_sent()
     {
         await using var client = EosClient.Connect(new EosClientOptions { Endpoints = [new("http://127.0.0.1:1")] });
         const BindingFlags own =
@@ -151,7 +151,7 @@ public sealed class ClientTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task Static_files_are_served_with_ranges_and_ETags_and_nothing_outside_their_directory()
+    public async Task Static_files_support_ranges_and_ETags_and_are_confined_to_their_directory()
     {
         var top = await instance.NewDirectoryAsync();
         var bytes = SharedInstance.Bytes(1 << 20);
@@ -203,7 +203,7 @@ public sealed class ClientTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task The_file_provider_serves_a_hard_link_whose_other_name_is_elsewhere()
+    public async Task The_file_provider_serves_a_hard_link_to_a_file_outside_its_root()
     {
         var top = await instance.NewDirectoryAsync();
         await Files.MakeDirectoryAsync($"{top}/site");

@@ -13,7 +13,7 @@ namespace Eos.Tests.Cluster;
 public sealed class ComponentsTests
 {
     [Fact]
-    public async Task An_application_with_an_actor_system_of_its_own_stores_and_reads_files()
+    public async Task An_application_with_its_own_actor_system_stores_and_reads_files()
     {
         using var folder = new TemporaryFolder();
 

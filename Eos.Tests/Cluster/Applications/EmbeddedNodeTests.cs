@@ -24,7 +24,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task With_options_it_has_several_disks_every_protocol_the_console_and_a_socket(bool raft)
+    public async Task Options_enable_several_disks_every_protocol_the_console_and_a_socket(bool raft)
     {
         var options = new EosOptions(_folder.Of("data"))
         {
@@ -99,7 +99,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task It_opens_no_port_that_it_was_not_asked_for_and_keeps_its_kind_of_store()
+    public async Task A_node_opens_only_the_requested_ports_and_rejects_a_change_of_store_type()
     {
         await File.WriteAllTextAsync(_folder.Of("letter"), "no socket");
         var options = new EosOptions(_folder.Of("raft")) { SocketPath = _folder.Of("letter") };
@@ -131,7 +131,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task Three_nodes_form_one_instance_that_a_proxy_and_a_cluster_client_use_while_one_is_away()
+    public async Task A_proxy_and_a_cluster_client_can_use_a_three_node_instance_while_one_node_is_offline()
     {
         await using var one = await StartAsync(akka =>
             Storage(akka.WithClustering(new ClusterOptions { Roles = ["storage"] }), "one")
@@ -187,7 +187,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task A_slow_writer_keeps_its_upload_and_a_stalled_one_is_told_why_it_has_lost_it()
+    public async Task A_slow_writer_keeps_its_upload_and_a_stalled_writer_gets_an_explanatory_error()
     {
         const string settings = "eos { http.client-timeout = 8s, client.transfer { replay = 0, timeout = 7s } }";
         await using var application = await StartAsync(akka =>
@@ -217,7 +217,7 @@ public sealed class EmbeddedNodeTests : IDisposable
     }
 
     [Fact]
-    public async Task The_application_and_its_client_outlive_a_restart_of_the_node()
+    public async Task The_application_and_its_client_survive_a_restart_of_the_node()
     {
         var options = new EosOptions(_folder.Of("data"));
         options.UseRaft(voters: 1);

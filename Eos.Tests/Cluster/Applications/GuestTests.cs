@@ -26,7 +26,7 @@ public sealed class GuestTests : IDisposable
     [Theory]
     [InlineData(false, "service-requests-done service-stop before-cluster-shutdown")]
     [InlineData(true, "service-requests-done cluster-sharding-shutdown-region before-actor-system-terminate")]
-    public async Task Eos_serves_from_before_the_first_hosted_service_until_after_the_shutdown_phases(
+    public async Task Eos_is_available_to_the_first_hosted_service_and_during_the_shutdown_phases(
         bool raft,
         string phases
     )
@@ -61,7 +61,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
-    public async Task The_names_and_global_settings_of_the_application_are_its_own()
+    public async Task The_actor_names_and_global_settings_of_the_application_do_not_conflict_with_Eos()
     {
         string[] actors =
         [
@@ -102,7 +102,7 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
-    public async Task A_name_that_released_versions_need_is_one_clear_error()
+    public async Task Conflicts_with_reserved_actor_and_shard_names_are_reported_in_one_error()
     {
         var shared = new SharedStores(
             "akka.persistence.journal.inmem",

@@ -29,7 +29,7 @@ public sealed class HostingTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Eos_and_the_application_share_a_system_whoever_is_configured_first(bool eosFirst)
+    public async Task Eos_and_the_application_share_an_actor_system_in_either_configuration_order(bool eosFirst)
     {
         await using (var application = await StartAsync(Compose))
         {
@@ -60,7 +60,7 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_wrong_keeps_the_application_from_starting_and_is_said()
+    public async Task A_configuration_error_prevents_startup_with_a_clear_message()
     {
         await using var first = await StartAsync(akka => akka.WithEos(Data));
         var port = (await first.Files.FilesystemsAsync()).Rows[0].Report.Identity.Port;
@@ -85,7 +85,7 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
-    public async Task Nodes_of_a_cluster_are_one_instance_when_they_share_their_stores_and_else_the_second_ends()
+    public async Task Cluster_nodes_form_one_instance_with_shared_stores_and_otherwise_the_second_node_stops()
     {
         await using var alone = await StartAsync(akka => akka.WithEos(Data));
         await using var second = await StartAsync(akka => Join(akka, alone).WithEos(_folder.Of("data2")));
@@ -143,7 +143,7 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
-    public async Task A_lost_journal_is_refused_an_old_one_reuses_no_id_and_a_renamed_folder_keeps_its_filesystem()
+    public async Task A_lost_journal_is_rejected_an_old_one_reuses_no_id_and_a_renamed_folder_keeps_its_fsid()
     {
         await using (var first = await StartAsync(akka => akka.WithEos(Data)))
         {

@@ -23,7 +23,7 @@ public sealed class StreamTests(SharedInstance instance)
     private EosClient Files => instance.Files;
 
     [Fact]
-    public Task Writes_of_any_size_and_reads_after_any_seek_agree_with_a_memory_stream() =>
+    public Task Random_writes_seeks_and_reads_match_a_MemoryStream() =>
         Seeds.RunAsync(async seed =>
         {
             var random = new Random(seed);
@@ -108,7 +108,7 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task The_write_that_starts_an_upload_waits_for_its_open()
+    public async Task The_write_that_starts_an_upload_throws_if_the_open_fails()
     {
         var folder = await instance.NewDirectoryAsync();
         await using var output = await Files.CreateAsync($"{folder}/file");
@@ -118,7 +118,7 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task A_file_that_may_not_be_created_is_refused_at_once()
+    public async Task CreateAsync_fails_immediately_if_the_file_cannot_be_created()
     {
         var folder = await instance.NewDirectoryAsync();
         await Application.WriteTextAsync(Files, $"{folder}/taken", "text");
@@ -142,7 +142,7 @@ public sealed class StreamTests(SharedInstance instance)
     [InlineData("update", "none")]
     [InlineData("append", "adler")]
     [InlineData("remove", "adler")]
-    public async Task A_reader_gets_its_own_version_or_ESTALE(string change, string checksum)
+    public async Task A_reader_gets_the_version_that_it_opened_or_ESTALE(string change, string checksum)
     {
         var folder = await instance.NewDirectoryAsync();
         await Files.SetAttributesAsync(folder, [new("sys.forced.checksum", checksum)]);
@@ -182,7 +182,7 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task A_library_that_uses_streams_synchronously_writes_and_reads_an_archive()
+    public async Task ZipArchive_writes_and_reads_through_the_synchronous_stream_methods()
     {
         var path = $"{await instance.NewDirectoryAsync()}/archive.zip";
         await using var output = await Files.CreateAsync(path);
@@ -208,7 +208,7 @@ public sealed class StreamTests(SharedInstance instance)
     [InlineData(5, 6)]
     [InlineData(3 * Mebibyte, 2 * Mebibyte)]
     [InlineData((2 * Mebibyte) + 1, 3 * Mebibyte)]
-    public async Task A_wrong_size_is_the_fault_of_the_caller(int announced, int actual)
+    public async Task A_wrong_announced_size_fails_with_EINVAL_and_marks_no_node_as_suspect(int announced, int actual)
     {
         var path = $"{await instance.NewDirectoryAsync()}/file";
         var options = new PutOptions((ulong)announced);
@@ -238,7 +238,7 @@ public sealed class StreamTests(SharedInstance instance)
     [InlineData(typeof(HttpRequestException))]
     [InlineData(typeof(TaskCanceledException))]
     [InlineData(typeof(InvalidOperationException))]
-    public async Task An_error_of_the_callers_stream_comes_back_as_it_is(Type kind)
+    public async Task An_exception_from_the_callers_stream_is_rethrown_unchanged(Type kind)
     {
         var path = $"{await instance.NewDirectoryAsync()}/file";
         var error = (Exception)Activator.CreateInstance(kind)!;
@@ -281,7 +281,7 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task A_source_of_changes_goes_on_from_its_cursor()
+    public async Task A_change_source_resumes_from_its_cursor()
     {
         using var system = ActorSystem.Create("changes");
         var folder = await instance.NewDirectoryAsync();
@@ -306,7 +306,7 @@ public sealed class StreamTests(SharedInstance instance)
     }
 
     [Fact]
-    public async Task A_writer_waits_for_an_upload_that_takes_nothing()
+    public async Task A_write_waits_when_the_buffer_of_a_stalled_upload_is_full()
     {
         var nowhere = new Uri($"http://127.0.0.1:1");
         await using var client = EosClient.Connect(new EosClientOptions { Endpoints = [nowhere] });

@@ -72,7 +72,7 @@ public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<Replic
     }
 
     [Fact]
-    public async Task A_handle_takes_nothing_more_after_a_failed_write_or_an_abort()
+    public async Task A_handle_rejects_further_calls_after_a_failed_write_or_an_abort()
     {
         await using (var file = await Client.OpenAsync(_path, OpenIntent.Replace))
         {

@@ -26,7 +26,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     [InlineData("repair", false)]
     [InlineData("commit", true)]
     [InlineData("correct", true)]
-    public async Task A_call_ends_with_its_actor_and_is_in_doubt_only_if_it_may_have_reached_a_directory(
+    public async Task A_call_fails_when_its_actor_stops_and_is_in_doubt_only_if_it_may_have_reached_a_directory(
         string call,
         bool asksDirectory
     )
@@ -45,7 +45,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     [InlineData("hold", "did not answer in time; try again")]
     [InlineData("commit", "did not answer in time; the outcome is not known")]
     [InlineData("correct", "did not answer in time; the outcome is not known")]
-    public async Task A_call_to_a_silent_actor_ends_in_time(string call, string text)
+    public async Task A_call_to_an_unresponsive_actor_times_out(string call, string text)
     {
         _gate = CreateGate(TimeSpan.FromMilliseconds(20));
         var refusal = await RefusalOfAsync(call).WaitAsync(Eventually.Timeout);
@@ -53,7 +53,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_ends_when_its_caller_gives_up()
+    public async Task A_call_ends_when_its_caller_cancels()
     {
         using var caller = new CancellationTokenSource();
         var waiting = _gate.BeginAsync(Upload, caller.Token);

@@ -58,7 +58,7 @@ public sealed class DamagedReplicaTests(ReplicaNodes nodes) : IClassFixture<Repl
     }
 
     [Fact]
-    public async Task A_damaged_replica_is_moved_from_the_good_one()
+    public async Task Moving_a_damaged_replica_copies_from_the_good_one()
     {
         var (file, bad, good) = await StoreAndDamageAsync(0);
         var third = nodes.Members.Select(m => new FsId((uint)m.Number)).Single(fs => fs != bad && fs != good);

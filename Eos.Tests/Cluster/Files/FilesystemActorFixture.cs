@@ -66,7 +66,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     /// requests itself, to control the order.
     /// </summary>
     [Fact]
-    public async Task A_replica_that_is_wanted_while_its_deletion_is_not_noted_is_attached_once_it_is()
+    public async Task A_restored_replica_is_attached_only_after_its_earlier_deletion_is_acknowledged()
     {
         await KeptAsync(5);
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(5)]));

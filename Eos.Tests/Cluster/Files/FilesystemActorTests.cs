@@ -13,7 +13,7 @@ namespace Eos.Tests.Cluster;
 public sealed class FilesystemActorTests : FilesystemActorFixture
 {
     [Fact]
-    public async Task It_boots_reports_and_goes_on_reporting()
+    public async Task The_filesystem_boots_and_reports_periodically()
     {
         var first = await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         Assert.Equal((FilesystemCase.Identity, ConfigStatus.ReadWrite), (first.Identity, first.Status));
@@ -40,7 +40,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task An_upload_is_gone_when_the_directory_refuses_it()
+    public async Task An_upload_is_deleted_when_the_directory_rejects_it()
     {
         var (transfer, record) = await StoreAsync(FilesystemCase.Capability(5));
         var answer = Gate.CommitAsync(new Finish(transfer, record));
@@ -52,7 +52,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task A_filesystem_whose_node_stops_says_so_and_has_left_when_its_transfers_have_ended()
+    public async Task A_leaving_filesystem_reports_Down_and_confirms_only_after_its_transfers_end()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         var read = FilesystemCase.Capability(5, CapabilityOperation.Read);
@@ -85,7 +85,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task The_next_actor_boots_when_the_disk_has_done_what_a_failed_one_has_ordered()
+    public async Task A_restarted_actor_boots_only_after_the_disk_jobs_of_the_failed_actor_finish()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Timeout);
@@ -105,7 +105,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task An_order_to_delete_survives_a_restart_until_it_is_noted()
+    public async Task A_delete_order_survives_restarts_until_the_directory_acknowledges_the_deletion()
     {
         await KeptAsync(5);
         await ReportUntil(report => report.Usage.Replicas == 1);
@@ -128,7 +128,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task A_mount_that_is_not_mounted_any_more_is_refused_until_it_is()
+    public async Task An_unmounted_filesystem_fails_to_boot_until_it_is_mounted_again()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         await Actors.Terminate();

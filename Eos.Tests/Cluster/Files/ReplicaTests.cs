@@ -102,7 +102,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task What_is_changed_in_place_counts_on_both_replicas_when_it_is_synced()
+    public async Task In_place_writes_take_effect_on_both_replicas_when_synced()
     {
         var before = await InfoAsync();
         var changed = (byte[])Bytes.Clone();
@@ -170,7 +170,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         Eventually.Is(() => FaultsAsync(fs), wanted, "the report tells it");
 
     [Fact]
-    public async Task A_file_has_its_replicas_on_two_nodes_and_all_go_with_it()
+    public async Task A_file_has_replicas_on_two_nodes_and_removing_it_deletes_both()
     {
         var places = await WholeAsync();
         Assert.Equal(2, places.Distinct().Count());
@@ -183,7 +183,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_flipped_bit_is_reported_and_made_good_by_the_read_that_met_it()
+    public async Task A_flipped_bit_is_reported_and_repaired_once_it_is_read()
     {
         var fs = (await WholeAsync())[0];
         var before = await FaultsAsync(fs);
@@ -198,7 +198,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task What_one_replica_has_can_be_made_to_count_and_the_other_follows()
+    public async Task Verify_can_adopt_the_size_and_checksum_of_one_replica_and_the_other_is_updated()
     {
         var fs = (await WholeAsync())[1];
         var file = (await InfoAsync()).File.Id;
@@ -226,7 +226,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_missing_replica_is_seen_by_check_and_made_again_by_adjustreplica()
+    public async Task A_missing_replica_is_detected_by_check_and_recreated_by_adjustreplica()
     {
         var places = await WholeAsync();
         var before = await FaultsAsync(places[1]);
@@ -245,7 +245,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_dropped_replica_goes_and_another_is_made_in_its_place()
+    public async Task A_dropped_replica_is_deleted_and_adjustreplica_creates_a_replacement()
     {
         var file = (await InfoAsync()).File.Id;
 
@@ -263,7 +263,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_replica_is_made_on_a_third_filesystem_and_another_takes_it_over()
+    public async Task A_replica_can_be_copied_and_moved_to_another_filesystem()
     {
         var places = await WholeAsync();
         var third = Members.Select(m => new FsId((uint)m.Number)).First(fs => !places.Contains(fs));
@@ -288,7 +288,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task A_layout_with_more_replicas_is_made_true_by_adjustreplica()
+    public async Task Adjustreplica_adds_a_replica_after_the_layout_is_changed_to_require_more()
     {
         await WholeAsync();
         await Client.ChangeLayoutAsync(Path, stripes: 3);
@@ -302,7 +302,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     [Fact]
-    public async Task The_place_of_a_lost_node_is_taken_over_by_another()
+    public async Task The_replica_on_a_lost_node_is_recreated_on_another_node()
     {
         _own = new ReplicaNodes();
         await _own.InitializeAsync();

@@ -33,7 +33,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     public Task DisposeAsync() => _eos.DisposeAsync().AsTask();
 
     [Fact]
-    public async Task Two_servers_may_fail_and_the_third_is_a_prompt_error()
+    public async Task Reads_survive_two_failed_servers_and_fail_promptly_with_three()
     {
         var content = (await InfoAsync()).File.Content;
         Assert.Equal((Raid6, 6), (content.Layout, content.Locations.Distinct().Count()));
@@ -49,7 +49,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lost_stripe_and_a_damaged_one_are_made_again()
+    public async Task A_lost_stripe_and_a_damaged_stripe_are_rebuilt()
     {
         var info = await InfoAsync();
         var places = info.File.Content.Locations;
@@ -64,7 +64,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_stripe_of_a_lost_filesystem_is_made_on_another_and_one_can_be_moved_back()
+    public async Task The_stripe_of_a_lost_filesystem_is_rebuilt_elsewhere_and_a_stripe_can_be_moved_back()
     {
         var info = await InfoAsync();
         var places = info.File.Content.Locations;
@@ -86,7 +86,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     [InlineData(0, false)]
     [InlineData(0, true)]
     [InlineData(1, false)]
-    public async Task A_stripe_is_moved_to_where_a_crash_left_one_unattached(int left, bool isDamaged)
+    public async Task A_stripe_can_be_moved_to_a_filesystem_where_a_crash_left_an_unattached_one(int left, bool isDamaged)
     {
         var file = (await InfoAsync()).File;
         var places = file.Content.Locations;
@@ -101,7 +101,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_late_move_whose_commit_is_repeated_leaves_its_target_the_stripe_that_it_has()
+    public async Task A_stale_move_with_a_retried_commit_does_not_replace_the_stripe_on_its_target()
     {
         var seen = await InfoAsync();
         var (file, places) = (seen.File.Id, seen.File.Content.Locations);
@@ -119,7 +119,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_replica_is_moved_to_where_a_crash_left_one_unattached(bool isDamaged)
+    public async Task A_replica_can_be_moved_to_a_filesystem_where_a_crash_left_an_unattached_one(bool isDamaged)
     {
         await Client.RemoveAsync(Path);
         await Client.SetAttributesAsync("/eos/dev/e", [new("sys.forced.layout", "plain")]);
@@ -135,7 +135,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Another_layout_leaves_the_file_what_it_is_and_no_bytes_behind()
+    public async Task A_layout_conversion_preserves_the_file_metadata_and_deletes_the_old_copies()
     {
         var before = (await InfoAsync()).File;
         var two = LayoutId.Create(LayoutType.Replica, 2, ChecksumType.Adler32);
@@ -157,7 +157,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Too_few_filesystems_are_ENOSPC_and_leave_no_entry()
+    public async Task An_upload_with_too_few_filesystems_fails_with_ENOSPC_and_leaves_no_entry()
     {
         await _eos.ConfigureAsync(new FsId(1), "ro");
         await _eos.ConfigureAsync(new FsId(2), "ro");

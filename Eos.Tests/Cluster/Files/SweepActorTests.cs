@@ -11,7 +11,7 @@ namespace Eos.Tests.Cluster;
 public sealed class SweepActorTests : FilesystemActorFixture
 {
     [Fact]
-    public async Task After_a_crash_owned_uploads_are_kept_and_all_else_goes()
+    public async Task After_a_crash_owned_uploads_are_kept_and_all_other_files_are_deleted()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         await Actors.Terminate();
@@ -50,7 +50,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task After_a_crash_an_upload_whose_file_was_renamed_away_is_kept_by_the_word_of_its_new_directory()
+    public async Task After_a_crash_an_upload_whose_file_was_moved_is_kept_if_its_new_directory_owns_it()
     {
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         await Actors.Terminate();
@@ -72,7 +72,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task A_replica_that_was_lost_before_the_sweep_counts_when_it_is_made_again()
+    public async Task A_replica_lost_before_the_sweep_is_counted_again_after_it_is_restored()
     {
         await KeptAsync(5);
         await Actors.Terminate();
@@ -91,7 +91,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     }
 
     [Fact]
-    public async Task Replicas_of_an_earlier_version_get_checksums_of_their_blocks()
+    public async Task Replicas_written_by_an_earlier_version_get_block_checksums()
     {
         for (var file = 1ul; file <= 3; file++)
         {

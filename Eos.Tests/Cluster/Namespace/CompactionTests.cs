@@ -30,7 +30,7 @@ public sealed class CompactionTests
     ];
 
     [Fact]
-    public async Task Directories_that_sleep_store_their_states_and_are_as_they_were()
+    public async Task Compaction_snapshots_passivated_directories_and_preserves_their_entries()
     {
         await using var nodes = await HostedNodes.StartedAsync(1, "qdb,mgm", Calm);
         var gateway = await Eventually.Is(

@@ -37,7 +37,7 @@ public sealed class DetachedFileTests : ActorTest
     }
 
     [Fact]
-    public async Task The_record_of_a_removed_file_goes_when_its_filesystem_has_deleted_it()
+    public async Task The_record_of_a_removed_file_is_dropped_after_its_filesystem_deletes_the_replica()
     {
         var file = await Removed("x");
         var order = await _filesystem.Next<FstProtocol.DropReplicas>();
@@ -58,7 +58,7 @@ public sealed class DetachedFileTests : ActorTest
     }
 
     [Fact]
-    public async Task A_filesystem_that_was_taken_out_keeps_no_record()
+    public async Task The_record_of_a_removed_file_is_dropped_if_its_filesystem_is_unregistered()
     {
         var instance = new InstanceInMemory();
         foreach (

@@ -52,7 +52,7 @@ public sealed class DirectoryActorTests : ActorTest
     }
 
     [Fact]
-    public void Nothing_is_answered_before_it_is_stored_not_even_a_question()
+    public void Commands_and_queries_get_no_response_until_pending_events_are_stored()
     {
         HoldJournal();
         Tell(Make("a"));
@@ -66,7 +66,7 @@ public sealed class DirectoryActorTests : ActorTest
     [Theory]
     [InlineData("fail")]
     [InlineData("reject")]
-    public void A_write_that_does_not_succeed_stops_the_directory_and_is_unknown_to_all_who_wait(string name)
+    public void A_failed_write_stops_the_directory_and_answers_waiting_requests_with_Unknown(string name)
     {
         Watch(_directory);
         HoldJournal();
@@ -95,7 +95,7 @@ public sealed class DirectoryActorTests : ActorTest
 
     /// <summary>By default the supervisor would restart the actor while a write is still in progress.</summary>
     [Fact]
-    public void A_fault_ends_the_directory_and_is_unknown_to_all_who_wait()
+    public void An_exception_stops_the_directory_and_answers_waiting_requests_with_Unknown()
     {
         Watch(_directory);
         HoldJournal();
@@ -110,7 +110,7 @@ public sealed class DirectoryActorTests : ActorTest
     private sealed record Strange(DirectoryId Directory) : IForDirectory;
 
     [Fact]
-    public void The_stop_message_lets_what_is_under_way_be_answered_first()
+    public void Stop_waits_until_pending_requests_are_answered()
     {
         Watch(_directory);
         HoldJournal();
@@ -124,7 +124,7 @@ public sealed class DirectoryActorTests : ActorTest
     }
 
     [Fact]
-    public void A_directory_restored_from_a_snapshot_and_later_events_is_as_it_was()
+    public void A_directory_recovers_its_entries_from_a_snapshot_and_later_events()
     {
         for (var i = 0; i < 25; i++)
         {
@@ -144,7 +144,7 @@ public sealed class DirectoryActorTests : ActorTest
     [Theory]
     [InlineData(5)]
     [InlineData(21)]
-    public async Task A_directory_that_is_sent_to_sleep_keeps_its_last_snapshot_and_no_older_one(int children)
+    public async Task A_passivated_directory_keeps_only_its_latest_snapshot(int children)
     {
         for (var i = 0; i < children; i++)
         {
@@ -173,7 +173,7 @@ public sealed class DirectoryActorTests : ActorTest
     }
 
     [Fact]
-    public async Task A_directory_stores_its_state_when_it_is_told_to_and_is_as_it_was()
+    public async Task Condense_stores_a_snapshot_from_which_the_directory_recovers()
     {
         for (var i = 0; i < 3; i++)
         {
@@ -209,7 +209,7 @@ public sealed class DirectoryActorTests : ActorTest
     /// moved to another node.
     /// </summary>
     [Fact]
-    public void Nothing_is_answered_once_the_nodes_session_has_run_out()
+    public void All_requests_get_Unknown_once_the_node_session_has_expired()
     {
         Tell(Make("before"));
         ExpectMsg<ChildMade>(Soon);
@@ -224,7 +224,7 @@ public sealed class DirectoryActorTests : ActorTest
     }
 
     [Fact]
-    public void A_session_that_runs_out_during_a_write_makes_it_unknown()
+    public void A_write_gets_Unknown_if_the_session_expires_while_it_is_in_progress()
     {
         HoldJournal();
         var make = Make("a");

@@ -12,7 +12,7 @@ public sealed class DirectoryMemoryTests() : ActorTest(FusedDisk.Config)
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void Those_that_were_not_used_for_longest_go_to_sleep_until_there_is_room()
+    public void The_least_recently_used_directories_are_passivated_until_usage_is_below_the_limit()
     {
         var keeper = Sys.ActorOf(DirectoryMemory.Props(1000));
         var directories = Enumerable.Range(0, 4).Select(i => CreateTestProbe($"d{i}")).ToList();
@@ -30,7 +30,7 @@ public sealed class DirectoryMemoryTests() : ActorTest(FusedDisk.Config)
     }
 
     [Fact]
-    public void A_directory_that_is_sent_to_sleep_asks_its_shard_to_stop_it()
+    public void A_directory_that_receives_Sleep_asks_its_shard_to_passivate_it()
     {
         new FusedDisk(new Random(1)).In(Sys);
         var parts = new DirectoryParts(

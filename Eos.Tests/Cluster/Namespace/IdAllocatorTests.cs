@@ -11,7 +11,7 @@ namespace Eos.Tests.Cluster;
 public sealed class IdAllocatorTests() : ActorTest(FusedDisk.Config)
 {
     [Fact]
-    public async Task A_repeated_question_gets_its_block_again_and_no_number_is_given_to_two()
+    public async Task A_retried_request_gets_the_same_block_and_no_id_is_allocated_twice()
     {
         var disk = new FusedDisk(new Random(1));
         disk.In(Sys);
@@ -41,7 +41,7 @@ public sealed class IdAllocatorTests() : ActorTest(FusedDisk.Config)
     [InlineData(14)]
     [InlineData(700)]
     [InlineData(5_000)]
-    public void As_many_numbers_are_used_up_as_files_are_created_and_at_most_one_block_and_a_half_more(
+    public void At_most_one_and_a_half_blocks_of_ids_are_allocated_beyond_those_used(
         int createsPerAnswer
     )
     {

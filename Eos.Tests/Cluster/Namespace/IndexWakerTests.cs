@@ -14,7 +14,7 @@ public sealed class IndexWakerTests : ActorTest
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void Directories_with_deletions_that_wait_are_woken_page_by_page_and_again()
+    public void Directories_with_pending_deletions_are_woken_page_by_page_in_every_scan()
     {
         var group = CreateTestProbe();
         var directories = CreateTestProbe();

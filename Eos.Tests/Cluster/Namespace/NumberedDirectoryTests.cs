@@ -62,7 +62,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     }
 
     [Fact]
-    public async Task Questions_about_all_files_read_each_page_once()
+    public async Task Ownership_queries_for_all_files_read_each_page_once()
     {
         _pages.Open();
         var questions = Enumerable.Range(1, Files).Select(i => (ulong)i).Chunk(Batch).ToList();
@@ -77,7 +77,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     }
 
     [Fact]
-    public async Task A_list_is_answered_and_files_are_removed_and_made_while_pages_are_read_for_a_question()
+    public async Task Listing_removal_and_rename_proceed_while_pages_are_read_for_an_ownership_query()
     {
         Ask([.. Enumerable.Range(1, Batch).Select(i => (ulong)i)]);
 
@@ -95,7 +95,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     }
 
     [Fact]
-    public async Task Sizes_are_counted_again_while_files_come_and_go()
+    public async Task A_recount_is_correct_while_entries_are_added_and_removed()
     {
         _directory.Tell(new QuotaProtocol.RecountTotals(DirectoryModel.Id, Call()), _answers.Ref);
         for (var i = 1; i <= 3; i++)
@@ -113,7 +113,7 @@ public sealed class NumberedDirectoryTests : ActorTest
     }
 
     [Fact]
-    public async Task Who_waits_for_pages_that_cannot_be_read_is_told_that_nobody_knows()
+    public async Task A_failed_page_read_answers_waiting_requests_with_Unknown()
     {
         _pages.Open(new TimeoutException("the store is slow"));
         _directory.Tell(new AskRemoved(DirectoryModel.Id, Call(), new DirectoryId(5), default), _answers.Ref);

@@ -21,7 +21,7 @@ public sealed class RecycleCleanerTests : ActorTest
     private IActorRef _cleaner = ActorRefs.Nobody;
 
     [Fact]
-    public void It_looks_and_removes_what_it_found_at_the_intervals_of_the_policy()
+    public void The_cleaner_counts_and_removes_entries_at_the_intervals_of_the_policy()
     {
         Start();
         Answer(Ordered(isCount: true), files: 2);
@@ -33,7 +33,7 @@ public sealed class RecycleCleanerTests : ActorTest
     }
 
     [Fact]
-    public void An_order_without_an_answer_is_repeated_under_its_number_and_one_that_was_refused_is_given_again()
+    public void An_unanswered_request_is_retried_with_the_same_id_and_a_rejected_one_with_a_new_id()
     {
         Start();
         var first = Ordered(isCount: true);
@@ -43,7 +43,7 @@ public sealed class RecycleCleanerTests : ActorTest
     }
 
     [Fact]
-    public void A_node_whose_session_is_over_orders_nothing()
+    public void A_node_whose_session_has_expired_sends_no_requests()
     {
         _holds = false;
         Start();

@@ -14,7 +14,7 @@ public sealed class ShardedNamespaceTests
     private const string Top = "/eos/dev/t";
 
     [Fact]
-    public async Task A_walk_wakes_no_directory_and_shows_what_is_stored()
+    public async Task A_tree_walk_returns_the_stored_entries_without_waking_any_directory()
     {
         const int count = 20;
         await using var nodes = await ShardedNodes.StartedAsync(2);
@@ -55,7 +55,7 @@ public sealed class ShardedNamespaceTests
     }
 
     [Fact]
-    public async Task Two_directories_that_are_moved_into_each_other_at_once_make_no_circle()
+    public async Task Concurrently_moving_two_directories_into_each_other_creates_no_cycle()
     {
         await using var nodes = await ShardedNodes.StartedAsync(2);
         for (var round = 0; round < 10; round++)
@@ -78,7 +78,7 @@ public sealed class ShardedNamespaceTests
     }
 
     [Fact]
-    public async Task Directories_that_are_moved_while_the_node_that_moves_them_dies_are_in_one_place()
+    public async Task Each_moved_directory_has_exactly_one_path_after_the_mover_node_crashes()
     {
         const int count = 30;
         await using var nodes = await ShardedNodes.StartedAsync(3);
@@ -120,7 +120,7 @@ public sealed class ShardedNamespaceTests
 
     /// <summary>These nodes have no Raft group, so one node hosts the configuration actor.</summary>
     [Fact]
-    public async Task What_is_configured_through_one_node_is_followed_by_the_others_and_survives_the_node_that_keeps_it()
+    public async Task A_configuration_change_reaches_the_other_node_and_survives_a_crash_of_its_host_node()
     {
         await using var nodes = await ShardedNodes.StartedAsync(2);
         await nodes.Client(0).AdministerAsync("map", "link", ["/store/", "/eos/dev/s/"]);

@@ -28,7 +28,7 @@ public sealed class StoredDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task In_the_group()
+    public async Task A_directory_in_the_Raft_store_is_readable_while_passivated_and_recovers_unchanged()
     {
         var system = ActorSystem.Create(
             "stored",
@@ -48,7 +48,7 @@ public sealed class StoredDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task In_a_node_of_its_own()
+    public async Task A_directory_in_a_local_journal_is_readable_while_passivated_and_recovers_unchanged()
     {
         SQLitePCL.Batteries_V2.Init();
         var system = ActorSystem.Create(

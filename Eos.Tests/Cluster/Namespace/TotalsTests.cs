@@ -26,7 +26,7 @@ public sealed class TotalsTests : ActorTest
         );
 
     [Fact]
-    public async Task What_lies_deep_is_counted_up_to_the_root_also_after_the_actors_stopped()
+    public async Task Totals_propagate_to_the_root_also_after_the_directory_actors_restart()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a/b/c", parents: true);
         for (var i = 0; i < 10; i++)
@@ -41,7 +41,7 @@ public sealed class TotalsTests : ActorTest
     }
 
     [Fact]
-    public async Task A_change_of_names_goes_up_as_long_as_directories_pass_it_on()
+    public async Task A_namespace_change_updates_the_tree_mtime_of_ancestors_that_enable_propagation()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/p");
         await _eos.Client.SetAttributesAsync("/eos/dev/p", [new(DirectoryState.Propagation, "1")]);

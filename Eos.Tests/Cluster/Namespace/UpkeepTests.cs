@@ -36,7 +36,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task Compaction_is_ordered_happens_and_tells_what_it_saved()
+    public async Task Compaction_runs_on_request_and_reports_its_ratio_or_failure()
     {
         Assert.Equal("status=off waitstart=0 interval=0 ratio=1.0:1", await Line("compact status"));
         Assert.StartsWith("success: configured online compaction", await Line("compact", "on"));
@@ -59,7 +59,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task Directories_are_condensed_first_a_few_at_a_time_wherever_they_are()
+    public async Task Compaction_first_snapshots_the_directories_a_few_at_a_time()
     {
         _long = after => after.Length == 0 ? new LongJournals(Ids(1, 5), "more") : new LongJournals(Ids(6, 2), "");
         await Line("compact", "on");
@@ -86,7 +86,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task A_compaction_that_is_switched_off_tells_no_further_directory()
+    public async Task Turning_compaction_off_stops_further_snapshot_requests()
     {
         var compacted = false;
         _long = _ => new LongJournals(Ids(1, 100), "");
@@ -129,14 +129,14 @@ public sealed class UpkeepTests : ActorTest
     [InlineData("drain sideways", Errno.Invalid)]
     [InlineData("tracker list", Errno.NotSupported)]
     [InlineData("behaviour list", Errno.NotSupported)]
-    public async Task Nonsense_and_what_has_no_meaning_is_refused(string line, Errno why) =>
+    public async Task Invalid_and_unsupported_commands_are_rejected(string line, Errno why) =>
         Assert.Equal(
             why,
             (await Assert.ThrowsAsync<EosException>(() => Line(line.Split(' ')[0], line.Split(' ')[1..]))).Why
         );
 
     [Fact]
-    public async Task Reserved_ids_are_not_given()
+    public async Task Reserved_ids_are_not_allocated()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/before");
         await Line("reserve-ids", "100000", "200000");
@@ -148,7 +148,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task The_cache_is_sized_and_dropped()
+    public async Task The_cache_can_be_resized_and_dropped()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a");
         var set = await _eos.Client.AdministerAsync(
@@ -173,7 +173,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task Counters_are_read_by_owner_and_reset()
+    public async Task Counters_are_listed_per_user_and_can_be_reset()
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a");
         await Eventually.Is(
@@ -188,7 +188,7 @@ public sealed class UpkeepTests : ActorTest
     }
 
     [Fact]
-    public async Task Who_is_held_up_by_a_limit_is_listed_with_the_limit_until_the_counters_are_reset()
+    public async Task A_stalled_user_is_listed_with_its_limit_and_a_reset_clears_the_stall_counters()
     {
         await _eos.Client.AdministerAsync("access", "set", ["limit", "1", "threads:4711"]);
         await _eos.Client.AdministerAsync("access", "set", ["stall", "3600", "w"]);

@@ -91,7 +91,7 @@ public sealed class FilePluginTests : IDisposable
     }
 
     [Fact]
-    public async Task What_earlier_releases_stored_is_read_and_what_is_stored_they_can_read()
+    public async Task The_journal_file_is_compatible_with_earlier_releases_in_both_directions()
     {
         var file = _folder.Of("journal.db");
         var earlier = SqlitePlugins.Hocon(file) + Quiet;
@@ -104,7 +104,7 @@ public sealed class FilePluginTests : IDisposable
     }
 
     [Fact]
-    public async Task Events_and_snapshots_that_were_deleted_here_are_gone_for_earlier_releases_too()
+    public async Task Earlier_releases_recover_from_a_snapshot_whose_events_were_deleted()
     {
         var file = _folder.Of("journal.db");
         var today = FilePlugins.Hocon(file) + Quiet;
@@ -115,7 +115,7 @@ public sealed class FilePluginTests : IDisposable
     }
 
     [Fact]
-    public async Task The_classes_of_the_last_release_lead_to_the_same_file()
+    public async Task The_plugin_classes_of_the_last_release_use_the_same_file()
     {
         var file = _folder.Of("a; b.db");
         await SayAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "a");
@@ -125,7 +125,7 @@ public sealed class FilePluginTests : IDisposable
     }
 
     [Fact]
-    public async Task The_connections_of_the_library_sync_each_commit()
+    public async Task Journal_connections_sync_each_commit()
     {
         const long full = 2;
         await SayAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
@@ -147,14 +147,14 @@ public sealed class FilePluginTests : IDisposable
 
     /// <summary>SQLite records WAL mode in bytes 18 and 19 of the file header.</summary>
     [Fact]
-    public async Task The_file_is_written_ahead()
+    public async Task The_journal_file_uses_write_ahead_logging()
     {
         await SayAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
         Assert.Equal([2, 2], File.ReadAllBytes(_folder.Of("journal.db"))[18..20]);
     }
 
     [Fact]
-    public void What_is_no_database_is_refused_by_name_and_left_as_it_is()
+    public void A_file_that_is_not_a_database_is_rejected_with_its_path_and_left_unchanged()
     {
         var path = _folder.Of("journal.db");
         File.WriteAllText(path, new string('x', 5000));

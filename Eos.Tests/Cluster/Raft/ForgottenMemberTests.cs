@@ -10,7 +10,7 @@ namespace Eos.Tests.Cluster;
 public class ForgottenMemberTests
 {
     [Fact]
-    public async Task A_voter_that_lost_its_folder_takes_no_part_until_it_is_removed_and_added_again()
+    public async Task A_voter_that_lost_its_folder_is_excluded_until_it_is_removed_and_added_again()
     {
         await using var group = await TestGroup.Start(3);
         await group.Write("a=1");
@@ -51,7 +51,7 @@ public class ForgottenMemberTests
     }
 
     [Fact]
-    public async Task An_old_copy_of_a_folder_is_noticed_by_its_log()
+    public async Task A_member_restored_from_an_old_copy_of_its_folder_is_detected_by_its_log()
     {
         await using var group = await TestGroup.Start(3);
         await group.Write("a=1");

@@ -9,7 +9,7 @@ namespace Eos.Tests.Cluster;
 public class HandOverTests
 {
     [Fact]
-    public async Task A_leader_that_is_to_stop_hands_over_while_it_lives()
+    public async Task A_retiring_leader_transfers_leadership_before_it_stops()
     {
         await using var group = await TestGroup.Start(3);
         // Find the leader on each attempt, because it may change on a busy machine.
@@ -22,7 +22,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public async Task A_leader_without_others_goes_on_until_it_ends()
+    public async Task A_leader_with_no_successor_keeps_serving()
     {
         await using var group = await TestGroup.Start(1);
         Assert.Equal("no other full node can lead now", await group[0].Change(new Retire()));
@@ -30,7 +30,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public async Task Every_write_is_answered_when_the_system_of_the_leader_ends_in_good_order()
+    public async Task Every_write_is_answered_when_the_leader_shuts_down_gracefully()
     {
         await using var group = await TestGroup.Start(3);
         var leader = await group.Leader();
@@ -47,7 +47,7 @@ public class HandOverTests
     }
 
     [Fact]
-    public async Task A_member_that_has_ended_refuses_at_once()
+    public async Task A_member_that_has_shut_down_rejects_requests_immediately()
     {
         await using var group = await TestGroup.Start(1);
         var before = group[0].Submit("a=1");

@@ -33,7 +33,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task What_comes_before_the_group_is_known_waits()
+    public async Task Requests_wait_until_the_members_of_the_group_are_known()
     {
         var answer = _client.DoAsync(new TakeNumbers("c", 1));
         Serve();
@@ -44,7 +44,7 @@ public sealed class KvClientTests : ActorTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task What_was_not_answered_is_sent_again_under_the_same_number(bool isRefused)
+    public async Task A_rejected_or_unknown_request_is_retried_with_the_same_operation_id(bool isRefused)
     {
         Serve();
         var answer = _client.DoAsync(new TakeNumbers("c", 1));
@@ -60,7 +60,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task What_waits_is_sent_together_and_no_more_than_a_window_is_under_way()
+    public async Task Waiting_requests_are_batched_and_at_most_one_window_is_in_flight()
     {
         const int Many = 3 * CallWindow.Size;
         var answers = Enumerable.Range(0, Many).Select(_ => _client.DoAsync(new TakeNumbers("c", 1))).ToList();
@@ -84,7 +84,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task The_answer_is_unknown_when_the_callers_time_is_up()
+    public async Task A_request_returns_Unknown_when_the_caller_timeout_expires()
     {
         Serve();
         var given = _client.DoAsync(new TakeNumbers("c", 1), TimeSpan.FromMilliseconds(100));
@@ -99,7 +99,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task Questions_are_asked_again_until_they_are_answered()
+    public async Task Queries_are_retried_until_they_are_answered()
     {
         Serve();
         var answer = _client.LookAsync(new LookAtLeases(""));
@@ -110,7 +110,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task What_can_never_be_stored_is_refused_before_it_is_sent()
+    public async Task An_invalid_request_is_rejected_before_it_is_sent()
     {
         Serve();
         var refused = Assert.IsType<Refused>(await _client.DoAsync(new TakeNumbers("", 1)).WaitAsync(Soon));
@@ -118,7 +118,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task When_the_client_ends_all_that_is_under_way_is_unknown()
+    public async Task Requests_in_flight_return_Unknown_when_the_client_stops()
     {
         Serve();
         var entry = _client.DoAsync(new TakeNumbers("c", 1));
@@ -130,7 +130,7 @@ public sealed class KvClientTests : ActorTest
     }
 
     [Fact]
-    public async Task What_the_client_never_took_up_before_it_ended_is_unknown_too()
+    public async Task Requests_that_the_client_had_not_received_when_it_stopped_return_Unknown()
     {
         _actor.Tell(PoisonPill.Instance);
         Assert.IsType<KvClient.Unknown>(await _client.DoAsync(new TakeNumbers("c", 1)).WaitAsync(Soon));

@@ -15,7 +15,7 @@ public sealed class KvExactlyOnceTests
     /// Allocates numbers one by one while leaders step down and stop, then checks that none is skipped or repeated.
     /// </summary>
     [Fact]
-    public async Task Every_entry_happens_once_while_leaders_come_and_go()
+    public async Task Every_entry_is_applied_exactly_once_across_leader_changes()
     {
         await using var nodes = await KvNodes.Start(members: 3, others: 1);
         await nodes.Leader();

@@ -30,7 +30,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void It_is_held_from_the_moment_at_which_it_was_asked_for()
+    public void The_session_duration_counts_from_when_the_request_was_sent()
     {
         var asked = Asked<AcquireLease>();
         Assert.Equal(
@@ -46,7 +46,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void A_first_grant_that_comes_too_late_is_no_loss_but_asked_for_again()
+    public void A_first_grant_that_arrives_too_late_is_requested_again_without_ending_the_session()
     {
         var asked = Asked<AcquireLease>();
         _clock.Advance(TimeSpan.FromSeconds(4));
@@ -60,7 +60,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void A_renewal_counts_from_its_sending_however_late_the_answer_is()
+    public void A_renewal_counts_from_when_it_was_sent_even_if_the_response_is_late()
     {
         Grant(Asked<AcquireLease>());
         var renewal = Asked<RenewLease>();
@@ -73,7 +73,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void An_older_renewal_that_is_answered_later_takes_nothing_back()
+    public void A_late_response_to_an_older_renewal_does_not_shorten_the_session()
     {
         Grant(Asked<AcquireLease>());
         var older = Asked<RenewLease>();
@@ -85,7 +85,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void A_renewal_that_nobody_answers_is_no_loss()
+    public void An_unanswered_renewal_does_not_end_the_session()
     {
         Grant(Asked<AcquireLease>());
         Asked<RenewLease>().Answer(new KvClient.Unknown("no leader"));
@@ -97,7 +97,7 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     [Fact]
-    public void A_refused_renewal_is_the_end()
+    public void A_rejected_renewal_ends_the_session()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeSessionLost));
         Grant(Asked<AcquireLease>());

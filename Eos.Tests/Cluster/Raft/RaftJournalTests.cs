@@ -18,7 +18,7 @@ public sealed class RaftJournalTests
     private const string LongSession = "eos.journal.session.duration = 60s";
 
     [Fact]
-    public async Task What_the_former_activation_writes_after_the_new_one_has_recovered_is_refused()
+    public async Task Writes_of_the_previous_activation_are_rejected_after_the_new_one_has_recovered()
     {
         await using var nodes = await KvNodes.Start(members: 2, hocon: LongSession);
         var before = new Writer(nodes[0], "x");
@@ -61,7 +61,7 @@ public sealed class RaftJournalTests
     }
 
     [Fact]
-    public async Task Leases_of_a_node_end_with_its_session_and_their_owners_are_told()
+    public async Task Leases_of_a_node_end_with_its_session_and_their_owners_are_notified()
     {
         await using var nodes = await KvNodes.Start(members: 2, hocon: LongSession);
         var mine = LeaseOf(nodes[0], "shard-1");
@@ -83,7 +83,7 @@ public sealed class RaftJournalTests
     }
 
     [Fact]
-    public async Task Leases_of_a_node_that_ended_are_free_when_its_session_has_run_out()
+    public async Task Leases_of_a_stopped_node_are_free_when_its_session_expires()
     {
         await using var nodes = await KvNodes.Start(members: 1, others: 1);
         Assert.True(await LeaseOf(nodes[1], "shard-1").Acquire());
@@ -101,7 +101,7 @@ public sealed class RaftJournalTests
     /// A shard whose lease request timed out may start on another node, which a late grant must not prevent.
     /// </summary>
     [Fact]
-    public async Task A_lease_that_is_granted_to_nobody_any_more_is_given_back()
+    public async Task A_lease_granted_after_its_request_timed_out_becomes_available_to_another_node()
     {
         await using var nodes = await KvNodes.Start(
             members: 2,
@@ -127,7 +127,7 @@ public sealed class RaftJournalTests
 
     /// <summary>A stopping shard blocks its thread until the release completes.</summary>
     [Fact]
-    public async Task Whoever_gives_a_lease_back_does_not_wait_for_the_group()
+    public async Task Releasing_a_lease_does_not_wait_for_the_group()
     {
         await using var nodes = await KvNodes.Start(members: 2, hocon: LongSession);
         var lease = LeaseOf(nodes[0], "shard-1");
@@ -141,7 +141,7 @@ public sealed class RaftJournalTests
     /// Log time continues from where the previous leader stopped, so a leader change expires no lease.
     /// </summary>
     [Fact]
-    public async Task Sessions_and_leases_outlast_their_leaders()
+    public async Task Sessions_and_leases_survive_a_leader_change()
     {
         await using var nodes = await KvNodes.Start(members: 3, hocon: "eos.journal.session.duration = 30s");
         var leases = nodes.All.Select((node, i) => LeaseOf(node, $"shard-{i}")).ToList();
@@ -161,7 +161,7 @@ public sealed class RaftJournalTests
 
     /// <summary>The session may or may not have expired, so the lease is treated as not held.</summary>
     [Fact]
-    public async Task A_lease_is_not_believed_while_the_session_can_not_be_renewed()
+    public async Task CheckLease_returns_false_while_the_session_cannot_be_renewed()
     {
         await using var nodes = await KvNodes.Start(members: 1);
         var lease = LeaseOf(nodes[0], "shard-1");
@@ -173,7 +173,7 @@ public sealed class RaftJournalTests
     }
 
     [Fact]
-    public async Task A_lease_that_is_granted_when_nobody_waits_for_it_any_more_is_given_back()
+    public async Task A_lease_requested_before_the_group_starts_is_released_if_the_request_timed_out()
     {
         using var raft = new RaftPlugins();
         var system = ActorSystem.Create(
@@ -200,7 +200,7 @@ public sealed class RaftJournalTests
 
     /// <summary>An append may be delayed indefinitely, so its fence is checked when it is applied.</summary>
     [Fact]
-    public async Task An_append_of_the_old_holder_that_arrives_late_is_refused()
+    public async Task A_late_append_from_the_previous_holder_is_rejected()
     {
         await using var nodes = await KvNodes.Start(members: 2, hocon: LongSession);
         var old = nodes[0].Group;
@@ -216,7 +216,7 @@ public sealed class RaftJournalTests
 
     /// <summary>While the Raft journal waits, other Akka.Persistence journals and actors keep running.</summary>
     [Fact]
-    public async Task A_group_without_a_leader_holds_up_nothing_else()
+    public async Task A_group_without_a_leader_does_not_block_other_journals()
     {
         using var raft = new RaftPlugins();
         var system = ActorSystem.Create(
@@ -267,7 +267,7 @@ public sealed class RaftJournalTests
 
     /// <summary>Index rows change atomically with the event that carries them.</summary>
     [Fact]
-    public async Task What_an_event_says_of_indexes_is_stored_with_it()
+    public async Task Index_changes_are_stored_atomically_with_their_event()
     {
         await using var nodes = await KvNodes.Start(members: 1, hocon: LongSession);
         var writer = new Writer(nodes[0], "x");

@@ -11,7 +11,7 @@ namespace Eos.Tests.Cluster;
 public class RaftNodeTests
 {
     [Fact]
-    public async Task A_member_alone_leads_answers_and_comes_back_with_what_it_had()
+    public async Task A_single_member_leads_serves_and_keeps_its_state_across_a_restart()
     {
         await using var group = await TestGroup.Start(1);
         var only = group[0];
@@ -28,7 +28,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task Three_members_elect_replicate_and_outlive_their_leader()
+    public async Task Three_members_elect_a_leader_replicate_and_survive_the_loss_of_the_leader()
     {
         await using var group = await TestGroup.Start(3);
         var first = await group.Leader();
@@ -46,7 +46,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task Every_submission_has_one_outcome_also_when_the_leader_changes_under_way()
+    public async Task Every_submission_has_one_outcome_even_if_the_leader_changes_meanwhile()
     {
         await using var group = await TestGroup.Start(3);
         var first = await group.Leader();
@@ -90,7 +90,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task An_answer_that_was_stale_in_hand_is_not_given_but_asked_for_again()
+    public async Task A_read_result_that_became_stale_is_discarded_and_the_read_is_retried()
     {
         await using var group = await TestGroup.Start(3);
         var leader = await group.Leader();
@@ -102,7 +102,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_newcomer_observes_is_promoted_votes_and_is_removed()
+    public async Task A_new_member_joins_as_observer_is_promoted_to_voter_and_is_removed()
     {
         await using var group = await TestGroup.Start(3, "eos.raft.keep-entries = 10", m => m.KeepEvery = 50);
         var leader = await group.Leader();
@@ -160,7 +160,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_change_that_leaves_no_quorum_of_those_that_are_there_is_refused()
+    public async Task A_membership_change_that_leaves_no_quorum_of_online_members_is_rejected()
     {
         await using var group = await TestGroup.Start(3);
         var dead = (await group.Followers())[0];
@@ -189,7 +189,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task Who_is_of_another_cluster_or_has_other_times_is_no_peer()
+    public async Task A_member_with_another_cluster_id_or_other_timeouts_is_not_accepted_as_a_peer()
     {
         await using var group = await TestGroup.Start(1);
         var leader = await group.Leader();
@@ -211,7 +211,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_member_whose_state_most_others_contradict_stops_itself()
+    public async Task A_member_whose_state_differs_from_the_majority_stops_itself()
     {
         await using var group = await TestGroup.Start(3, "eos.qdb.digest-interval = 16", m => m.DigestEvery = 16);
         var liar = (await group.Followers())[0];
@@ -227,7 +227,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_member_whose_state_can_not_be_stored_steps_down_and_comes_back()
+    public async Task A_member_whose_state_cannot_be_stored_steps_down_and_recovers()
     {
         await using var group = await TestGroup.Start(1);
         var only = group[0];
@@ -245,7 +245,7 @@ public class RaftNodeTests
     }
 
     [Fact]
-    public async Task A_log_that_is_written_for_ever_keeps_its_size()
+    public async Task The_log_size_stays_bounded_under_continuous_writes()
     {
         await using var group = await TestGroup.Start(
             1,
@@ -267,7 +267,7 @@ public class RaftNodeTests
     }
 
     [FullDiskFact]
-    public async Task A_leader_with_a_full_disk_steps_down_acknowledges_nothing_and_catches_up_with_space()
+    public async Task A_leader_with_a_full_disk_steps_down_acknowledges_nothing_and_catches_up_once_space_is_free()
     {
         using var mount = new TinyMount(4);
         var founders = 0;

@@ -7,7 +7,7 @@ namespace Eos.Tests.Cluster;
 public class RespEndpointTests
 {
     [Fact]
-    public async Task A_node_alone_answers_writes_reads_and_what_it_is()
+    public async Task A_single_node_answers_writes_reads_and_info_commands()
     {
         await using var group = await RespGroup.StartAsync(1);
         var only = group.Members[0];
@@ -35,7 +35,7 @@ public class RespEndpointTests
     }
 
     [Fact]
-    public async Task The_log_can_be_looked_at()
+    public async Task The_Raft_log_can_be_fetched_and_scanned()
     {
         await using var group = await RespGroup.StartAsync(1);
         using var client = await group.Members[0].ConnectAsync();
@@ -68,7 +68,7 @@ public class RespEndpointTests
     }
 
     [Fact]
-    public async Task Followers_send_clients_to_the_leader_and_subscribers_move_with_it()
+    public async Task Followers_redirect_to_the_leader_and_a_leader_change_disconnects_subscribers()
     {
         await using var group = await RespGroup.StartAsync(3);
         var (leader, followers) = await group.LeaderAsync();
@@ -104,7 +104,7 @@ public class RespEndpointTests
     }
 
     [Fact]
-    public async Task A_scan_goes_on_after_a_change_of_leader_and_cluster_clients_find_the_new_one()
+    public async Task A_scan_continues_after_a_leader_change_and_cluster_clients_find_the_new_leader()
     {
         await using var group = await RespGroup.StartAsync(3);
         var (leader, followers) = await group.LeaderAsync();
@@ -146,7 +146,7 @@ public class RespEndpointTests
     }
 
     [Fact]
-    public async Task Members_come_and_go_one_at_a_time()
+    public async Task A_member_is_added_promoted_demoted_and_removed()
     {
         await using var group = await RespGroup.StartAsync(1, RelaxedRaftTimeouts.Of(2));
         var first = group.Members[0];
@@ -185,7 +185,7 @@ public class RespEndpointTests
     }
 
     [Fact]
-    public async Task The_state_is_checked_copied_and_compacted_on_request()
+    public async Task The_state_is_verified_checkpointed_and_compacted_on_request()
     {
         await using var group = await RespGroup.StartAsync(1);
         using var folder = new TemporaryFolder();

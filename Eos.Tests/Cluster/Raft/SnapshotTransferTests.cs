@@ -9,7 +9,7 @@ public sealed class SnapshotTransferTests
     private const int Keys = 300;
 
     [Fact]
-    public async Task A_newcomer_gets_the_state_in_pieces_and_then_leads_with_it()
+    public async Task A_new_member_receives_the_snapshot_in_chunks_and_can_then_lead()
     {
         await using var group = await RespGroup.StartAsync(
             1,

@@ -11,7 +11,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     private const int Size = (int)(SmallVolume.Capacity / 50);
 
     [Fact]
-    public async Task The_deviation_of_a_group_sinks_below_the_threshold()
+    public async Task The_balancer_reduces_the_deviation_of_a_group_below_the_threshold()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var before = await space.PutManyAsync(12, Size);
@@ -29,7 +29,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     }
 
     [Fact]
-    public async Task Groups_become_even()
+    public async Task The_group_balancer_evens_out_the_usage_of_groups()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutManyAsync(10, Size);
@@ -46,7 +46,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     }
 
     [Fact]
-    public async Task Geotags_become_even_and_a_disabled_one_gets_nothing()
+    public async Task A_disabled_geotag_gets_no_files_and_the_geobalancer_fills_it_once_enabled()
     {
         var space = await NewSpaceAsync("plain", 0);
         var far = (await space.AddAsync(0, [1], "far::rack1"))[0];
@@ -70,7 +70,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     [InlineData("groupbalancer.engine=foo", "is std, minmax or freespace")]
     [InlineData("balancer.threshold=101", "from 0 to 100")]
     [InlineData("scheduler.type=best", "roundrobin")]
-    public Task A_wrong_key_of_a_space_is_refused(string setting, string reason) =>
+    public Task An_invalid_space_setting_is_rejected(string setting, string reason) =>
         RefusedAsync(Errno.Invalid, reason, $"space config default space.{setting}");
 
     private async Task BalanceAsync(TestSpace space, string balancer, string setting)

@@ -13,7 +13,7 @@ public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(i
     [InlineData(Errno.NoSpace, false)]
     [InlineData(Errno.InputOutput, true)]
     [InlineData(Errno.InputOutput, false)]
-    public async Task A_full_disk_or_a_failed_sync_refuses_it_and_the_name_keeps_its_file(Errno why, bool hasPacks)
+    public async Task A_full_disk_or_a_failed_sync_fails_the_upload_and_keeps_the_old_file(Errno why, bool hasPacks)
     {
         var space = await (hasPacks ? NewPackedSpaceAsync("plain", 0) : NewSpaceAsync("plain", 0));
         var old = await space.PutAsync("f");

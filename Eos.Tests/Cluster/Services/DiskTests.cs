@@ -8,7 +8,7 @@ namespace Eos.Tests.Cluster;
 public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
 {
     [Fact]
-    public async Task Nothing_is_stored_in_the_mount_point_of_a_disk_that_is_away()
+    public async Task Nothing_is_stored_in_the_mount_point_of_an_unmounted_disk()
     {
         var space = await NewSpaceAsync("plain", 0);
         var fs = (await space.PutAsync("f")).Content.Locations[0];
@@ -29,7 +29,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     [Theory]
     [InlineData("replica", new[] { 0, 1 })]
     [InlineData("rs:2+1", new[] { 0, 1, 2 })]
-    public async Task A_disk_that_is_replaced_by_an_empty_one_gets_its_files_again(string layout, int[] nodes)
+    public async Task The_files_of_a_disk_are_rebuilt_after_it_is_replaced_by_an_empty_one(string layout, int[] nodes)
     {
         var space = await NewSpaceAsync(layout, nodes);
         await space.PutManyAsync(3);
@@ -58,7 +58,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_disk_that_comes_back_older_is_brought_up_to_date()
+    public async Task A_disk_that_returns_with_outdated_replicas_is_brought_up_to_date()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
@@ -87,7 +87,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     [Theory]
     [InlineData("replica", "scaninterval", new[] { 0, 1 })]
     [InlineData("rs:2+1", "scan_rain_interval", new[] { 0, 1, 2 })]
-    public async Task The_scanner_has_damage_repaired_that_nobody_reads(string layout, string key, int[] nodes)
+    public async Task The_scanner_finds_damage_in_unread_files_and_triggers_a_repair(string layout, string key, int[] nodes)
     {
         var space = await NewSpaceAsync(layout, nodes);
         var file = (await space.PutManyAsync(3))[1];
@@ -101,7 +101,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task The_only_replica_gets_its_lost_record_again_also_after_it_was_put_aside()
+    public async Task The_lost_record_of_the_only_replica_is_recreated_by_verify_or_by_the_scanner()
     {
         var space = await NewSpaceAsync("plain", 0);
         var files = await space.PutManyAsync(2);

@@ -24,7 +24,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_disk_with_an_error_is_told_of_and_drained_after_its_grace_period()
+    public async Task A_broken_disk_is_reported_and_drained_after_its_grace_period()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         var fs = (await space.PutAsync("f")).Content.Locations[0];
@@ -38,7 +38,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_filesystem_without_files_is_drained_at_once()
+    public async Task An_empty_filesystem_is_drained_immediately()
     {
         var fs = (await NewSpaceAsync("plain", 0)).Filesystems[0];
         await MustAsync($"fs config {fs} configstatus=drain");
@@ -47,7 +47,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_drain_without_another_place_fails_says_why_and_harms_no_file()
+    public async Task A_drain_without_a_target_fails_with_a_reason_and_leaves_the_files_intact()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutManyAsync(3);
@@ -63,7 +63,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_drain_that_is_called_off_leaves_nothing_half_done_and_a_second_waits_for_the_first()
+    public async Task A_second_drain_on_a_node_waits_and_a_canceled_drain_leaves_no_partial_copies()
     {
         var space = await NewSpaceAsync("plain", 0, 0);
         await MustAsync($"space config {space.Name} space.scheduler.type=rr");
@@ -89,7 +89,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_write_during_a_drain_wins_and_the_file_moves_afterwards()
+    public async Task A_file_overwritten_during_a_drain_keeps_its_new_contents_and_the_drain_completes()
     {
         var space = await NewSpaceAsync("plain", 0);
         await space.PutAsync("f");
@@ -133,7 +133,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
     }
 
     [Fact]
-    public async Task A_drained_group_has_given_its_files_to_another()
+    public async Task Draining_a_group_moves_its_files_to_another_group()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var before = await space.PutManyAsync(4);

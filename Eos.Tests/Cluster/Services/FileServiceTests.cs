@@ -9,7 +9,7 @@ namespace Eos.Tests.Cluster;
 public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(instance)
 {
     [Fact]
-    public async Task A_file_has_one_conversion_at_a_time_which_outlasts_its_master_and_changes_only_the_layout()
+    public async Task A_conversion_is_exclusive_survives_a_master_change_and_changes_only_the_layout()
     {
         var space = await NewSpaceAsync("plain", 0, 1, 2);
         var before = await space.PutAsync("f");
@@ -37,7 +37,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task Clearing_the_tracker_gives_a_running_job_up_and_the_service_does_it_again()
+    public async Task Clearing_the_tracker_abandons_a_running_job_and_the_service_restarts_it()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         var file = await space.PutAsync("f");
@@ -64,7 +64,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task Shaping_takes_its_settings_all_or_not_at_all()
+    public async Task Shaping_settings_are_applied_atomically()
     {
         await RefusedAsync(Errno.Invalid, "nothing to set", "io shaping config set");
         await RefusedAsync(
@@ -83,7 +83,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task Who_waits_for_a_conversion_hears_how_it_has_ended()
+    public async Task A_synchronous_conversion_reports_its_result()
     {
         var space = await NewSpaceAsync("replica", 0, 0, 1, 1, 2, 2);
         await SetAsync("convert config set status=", "on", "off");
@@ -96,7 +96,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task The_inspector_counts_hard_links_apart_and_their_bytes_once()
+    public async Task The_inspector_counts_hard_links_separately_and_their_bytes_once()
     {
         var space = await NewSpaceAsync("plain", 0);
         await space.PutAsync("f");
@@ -112,7 +112,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task The_inspector_counts_a_dropped_replica_until_it_is_back()
+    public async Task The_inspector_counts_a_dropped_replica_until_it_is_restored()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         await SetAsync("service config repair status=", "off", "on");
@@ -193,7 +193,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task A_move_that_outlasts_its_command_is_a_job_with_a_name()
+    public async Task A_move_that_outlasts_its_command_continues_as_a_queued_job()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         var file = await space.PutAsync("f");

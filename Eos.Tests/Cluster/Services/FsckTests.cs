@@ -8,7 +8,7 @@ namespace Eos.Tests.Cluster;
 public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
-    public async Task Fsck_reports_a_replica_that_has_grown_and_repairs_it_when_it_may()
+    public async Task Fsck_reports_a_replica_that_has_grown_and_repairs_it_once_repair_is_enabled()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
@@ -25,7 +25,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     }
 
     [Fact]
-    public async Task A_repair_that_is_asked_for_reads_all_bytes()
+    public async Task An_explicit_repair_reads_all_bytes_and_fixes_undetected_damage()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
@@ -37,7 +37,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     }
 
     [Fact]
-    public async Task An_unregistered_copy_is_taken_if_its_file_lacks_one_and_deleted_if_not()
+    public async Task An_unregistered_copy_is_attached_if_its_file_lacks_one_and_deleted_otherwise()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         await SetAsync("service config repair status=", "off", "on");
@@ -57,7 +57,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     }
 
     [Fact]
-    public async Task An_unregistered_copy_stays_while_a_registered_one_is_bad()
+    public async Task An_unregistered_copy_is_kept_while_a_registered_one_is_damaged()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         var file = await space.PutAsync("f");
@@ -97,7 +97,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     }
 
     [Fact]
-    public async Task Only_with_best_effort_a_file_without_a_right_replica_takes_the_largest()
+    public async Task Only_best_effort_repair_adopts_the_largest_replica_when_none_is_intact()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");

@@ -7,7 +7,7 @@ namespace Eos.Tests.Cluster;
 public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
-    public async Task Queued_workflow_events_wait_after_a_restore_until_the_release()
+    public async Task Queued_workflow_events_wait_after_a_restore_until_services_are_released()
     {
         var space = await NewSpaceAsync("plain", 0);
         await MustAsync($"attr set sys.workflow.closew.default=bash:missing {space.Directory}");
@@ -29,7 +29,7 @@ public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task Nothing_expires_after_the_clock_of_any_node_has_jumped_until_the_release()
+    public async Task A_clock_jump_on_any_node_pauses_expiry_until_services_are_released()
     {
         var space = await NewSpaceAsync("plain", 0);
         await space.PutAsync("f");

@@ -7,7 +7,7 @@ namespace Eos.Tests.Cluster;
 public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), IClassFixture<ServiceInstance>
 {
     [Fact]
-    public async Task Lru_removes_what_matches_whole_and_converts_by_rule()
+    public async Task Lru_removes_files_whose_whole_name_matches_and_converts_by_rule()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         await MustAsync($"mkdir {space.PathOf("empty")}");
@@ -32,7 +32,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
-    public async Task A_running_conversion_of_a_rule_is_listed()
+    public async Task A_running_conversion_started_by_a_rule_is_listed()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         await space.PutAsync("f");
@@ -54,7 +54,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
-    public async Task Above_the_high_watermark_the_oldest_files_go_until_the_low_one()
+    public async Task Above_the_high_watermark_the_oldest_files_are_removed_down_to_the_low_watermark()
     {
         var space = await NewSpaceAsync("plain", 0);
         await MustAsync($"quota set -g 99 -v 50k -p {space.Directory}");
@@ -75,7 +75,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     [Theory]
     [InlineData(10, 20, "watermarks need a project quota")]
     [InlineData(20, 10, "sys.lru.lowwatermark is above sys.lru.highwatermark")]
-    public async Task Watermarks_that_make_no_sense_remove_nothing_and_are_reported(int low, int high, string error)
+    public async Task Invalid_watermarks_remove_nothing_and_are_reported(int low, int high, string error)
     {
         var space = await NewSpaceAsync("plain", 0);
         await MustAsync($"quota set -u 4001 -v 1k -p {space.Directory}");
@@ -91,7 +91,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
-    public async Task Versions_do_not_count_for_the_watermarks_in_any_later_walk()
+    public async Task Versions_do_not_count_toward_the_watermarks_in_later_scans()
     {
         var space = await NewSpaceAsync("plain", 0);
         await MustAsync($"quota set -g 99 -v 50k -p {space.Directory}");
@@ -110,7 +110,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
-    public async Task A_file_that_is_being_written_stays()
+    public async Task A_file_that_is_being_written_is_not_removed()
     {
         var space = await NewSpaceAsync("plain", 0);
         await space.PutAsync("f");
@@ -137,7 +137,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Fact]
-    public async Task The_tracker_removes_what_uploads_have_left_when_it_is_old_and_nothing_else()
+    public async Task The_tracker_removes_only_expired_leftovers_of_uploads()
     {
         var space = await NewSpaceAsync("plain", 0);
         foreach (var folder in (string[])[".sys.a#.big.1", ".sys.a#.empty.2", ".sys.a#.a-tree"])

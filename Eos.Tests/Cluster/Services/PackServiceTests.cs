@@ -42,7 +42,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
-    public async Task A_drain_moves_items_into_packs_and_leaves_none()
+    public async Task A_drain_moves_all_items_into_packs_on_other_disks()
     {
         var space = await NewPackedSpaceAsync("replica", 0, 1, 2);
         var fs = (await space.PutManyAsync(20))[0].Content.Locations[0];
@@ -124,7 +124,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
     [Theory]
     [InlineData("replica", 2)]
     [InlineData("rs:2+1", 3)]
-    public async Task The_full_path_of_an_item_is_where_its_bytes_lie(string layout, int copies)
+    public async Task The_full_path_of_an_item_gives_its_pack_file_and_offset(string layout, int copies)
     {
         var space = await NewPackedSpaceAsync(layout, 0, 1, 2);
         var file = await space.PutAsync("f");
@@ -149,7 +149,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
     [Theory]
     [InlineData("replica", "rs:2+2")]
     [InlineData("rs:2+2", "replica:2")]
-    public async Task Items_are_converted_and_changed_in_place(string layout, string other)
+    public async Task Items_can_be_converted_and_updated_in_place(string layout, string other)
     {
         var space = await NewPackedSpaceAsync(layout, 0, 1, 2, 3);
         await space.PutAsync("f");

@@ -10,7 +10,7 @@ public sealed class RedundancyHealthTests(ServiceInstance instance)
         IClassFixture<ServiceInstance>
 {
     [Fact]
-    public async Task The_file_with_the_weakest_layout_decides_how_many_disks_may_fail()
+    public async Task The_file_with_the_weakest_layout_determines_how_many_disks_may_fail()
     {
         var coded = await NewSpaceAsync("raid6", 0, 0, 1, 1, 2, 2);
         await coded.PutAsync("f");

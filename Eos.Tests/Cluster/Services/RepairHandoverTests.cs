@@ -8,7 +8,7 @@ public sealed class RepairHandoverTests(RepairHandoverTests.WithoutReview instan
         IClassFixture<RepairHandoverTests.WithoutReview>
 {
     [Fact]
-    public async Task A_new_master_goes_on_and_no_copy_is_made_twice()
+    public async Task A_new_master_continues_the_repair_and_makes_no_copy_twice()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutManyAsync(8, 70_000); // small files would start all at once

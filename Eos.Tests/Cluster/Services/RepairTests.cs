@@ -10,7 +10,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     [Theory]
     [InlineData("replica", new[] { 0, 1, 2 })]
     [InlineData("raid6", new[] { 0, 0, 1, 1, 2, 2, 3 })]
-    public async Task The_copies_of_a_dead_disk_are_made_again(string layout, int[] nodes)
+    public async Task The_copies_of_a_dead_disk_are_rebuilt(string layout, int[] nodes)
     {
         var space = await NewSpaceAsync(layout, nodes);
         var before = await space.PutManyAsync(6);
@@ -58,7 +58,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task A_disk_that_is_away_is_told_of_at_once_and_replaced_after_the_grace_time()
+    public async Task An_offline_disk_is_reported_immediately_and_its_copies_are_rebuilt_after_the_grace_period()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         var file = await space.PutAsync("f");
@@ -78,7 +78,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task A_file_whose_replicas_are_all_bad_is_called_lost_and_left_as_it_is()
+    public async Task A_file_whose_replicas_are_all_damaged_is_reported_as_lost_and_left_unchanged()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         var file = await space.PutAsync("f");
@@ -126,7 +126,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task Damaged_replicas_on_disks_that_take_nothing_give_the_file_to_others()
+    public async Task A_file_with_damaged_replicas_on_read_only_disks_is_rebuilt_on_other_disks()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f", size: 400_000);
@@ -142,7 +142,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task A_bad_replica_on_a_disk_that_takes_nothing_is_made_on_another()
+    public async Task A_damaged_replica_on_a_read_only_disk_is_rebuilt_on_another_disk()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         var file = await space.PutAsync("f");
@@ -204,7 +204,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task Of_surplus_replicas_the_bad_one_goes_wherever_it_is()
+    public async Task The_damaged_replica_is_the_one_dropped_when_there_is_a_surplus()
     {
         var space = await NewSpaceAsync("replica", 0, 1, 2);
         await SetAsync("service config repair status=", "off", "on");
@@ -220,7 +220,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task Two_replicas_on_one_node_are_parted()
+    public async Task Two_replicas_on_one_node_are_spread_over_two_nodes()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutAsync("f");
@@ -236,7 +236,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task Stripes_that_are_crowded_on_a_node_are_listed_and_spread_when_another_takes_files()
+    public async Task Stripes_crowded_on_a_node_are_listed_and_spread_once_another_node_is_writable()
     {
         var space = await NewSpaceAsync("raid6", 0, 0, 0, 1, 1, 1, 2, 2);
         var third = space.Filesystems[6..];
@@ -261,7 +261,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Fact]
-    public async Task A_clone_is_a_queue_of_jobs_whose_failures_have_reasons()
+    public async Task Cloning_a_filesystem_queues_jobs_and_reports_why_a_job_failed()
     {
         var space = await NewSpaceAsync("plain", 0);
         await SetAsync("service config repair status=", "off", "on");
@@ -285,6 +285,6 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     [InlineData("repair status=maybe", "'status' is on or off")]
     [InlineData("repair speed=1", "'speed' is no key of repair: it has status, grace")]
     [InlineData("repair off", "'off' is not KEY=VALUE")]
-    public Task A_wrong_setting_is_refused_with_its_reason(string args, string reason) =>
+    public Task An_invalid_setting_is_rejected_with_a_reason(string args, string reason) =>
         RefusedAsync(Errno.Invalid, reason, $"service config {args}");
 }

@@ -12,7 +12,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
     [Theory]
     [InlineData("replica", new[] { 0, 1 })]
     [InlineData("rs:2+1", new[] { 0, 1, 2 })]
-    public async Task Bytes_without_a_name_come_into_lost_and_found(string layout, int[] nodes)
+    public async Task Data_without_a_namespace_entry_is_recovered_into_lost_and_found(string layout, int[] nodes)
     {
         var space = await NewSpaceAsync(layout, nodes);
         var file = await space.PutAsync("f", 5001);
@@ -41,7 +41,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
     }
 
     [Fact]
-    public async Task Names_without_bytes_are_listed_and_those_whose_bytes_have_changed_or_moved_get_them()
+    public async Task Files_without_data_are_listed_as_lost_and_changed_or_moved_data_is_reattached()
     {
         var space = await NewSpaceAsync("plain", 0, 1);
         var files = await space.PutManyAsync(140, size: 200); // more than a page
@@ -70,7 +70,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
     }
 
     [Fact]
-    public async Task Files_that_are_or_may_be_on_tape_are_not_called_lost()
+    public async Task Files_that_are_or_may_be_on_tape_are_not_reported_as_lost()
     {
         var space = await NewSpaceAsync("plain", 0);
         var files = await space.PutManyAsync(3);
@@ -87,7 +87,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
     }
 
     [Fact]
-    public async Task Files_of_a_retired_disk_are_found_elsewhere_and_are_lost_only_when_it_is_named_as_gone()
+    public async Task Files_of_a_retired_disk_are_found_elsewhere_and_count_as_lost_only_with_the_gone_option()
     {
         var space = await NewSpaceAsync("plain", 0);
         var retired = space.Filesystems.Single();

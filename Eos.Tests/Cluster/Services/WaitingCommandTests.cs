@@ -9,7 +9,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
     [Theory]
     [InlineData("-resync")]
     [InlineData("-rate 5")]
-    public async Task Verify_names_the_job_that_repairs_what_it_has_found(string option)
+    public async Task Verify_names_the_repair_job_for_the_damage_that_it_finds(string option)
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
@@ -24,7 +24,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
     }
 
     [Fact]
-    public async Task Verify_returns_when_the_namespace_has_a_correction_and_says_if_it_has_none()
+    public async Task Verify_waits_until_a_correction_is_committed_and_reports_one_that_fails()
     {
         var space = await NewSpaceAsync("plain", 0);
         var file = await space.PutAsync("f");
@@ -40,7 +40,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
     }
 
     [Fact]
-    public async Task A_boot_that_looks_for_all_files_counts_the_missing_ones_and_names_their_jobs()
+    public async Task Boot_with_syncmgm_counts_the_missing_replicas_and_names_their_repair_queue()
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var files = await space.PutManyAsync(3);

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class ConsoleAccountTests(ConsoleInstance eos)
 {
     [ChromiumFact]
-    public async Task An_invited_user_chooses_a_password_makes_a_bucket_and_is_disabled()
+    public async Task An_invited_user_chooses_a_password_creates_a_bucket_and_is_disabled()
     {
         await using var admin = await eos.LogInAsync();
         await admin.GoAsync("#people");
@@ -82,7 +82,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
     }
 
     [Fact]
-    public async Task Failed_logins_are_limited()
+    public async Task Failed_logins_are_rate_limited()
     {
         using var client = new ConsoleClient(eos.Origin(1));
         var statuses = new List<HttpStatusCode>();

@@ -19,7 +19,7 @@ public sealed class ConsoleActionTests(ConsoleInstance eos) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Every_list_is_answered_with_records()
+    public async Task Every_list_route_returns_structured_records()
     {
         var lists = ConsoleRoutes.All.Where(route =>
             route.Method == "GET" && route.Parameters.All(one => one.IsOptional)
@@ -29,7 +29,7 @@ public sealed class ConsoleActionTests(ConsoleInstance eos) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rights_and_quota_of_a_directory_are_changed()
+    public async Task Permissions_and_quota_of_a_directory_can_be_changed()
     {
         const string path = "/eos/dev/team";
         const string info = $"files/info?path={path}";
@@ -75,7 +75,7 @@ public sealed class ConsoleActionTests(ConsoleInstance eos) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Mappings_bans_and_keys_come_and_go()
+    public async Task Mappings_bans_and_keys_can_be_added_and_removed()
     {
         await AddsAsync(
             "mappings/add",
@@ -119,7 +119,7 @@ public sealed class ConsoleActionTests(ConsoleInstance eos) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Services_are_paced_and_switched_and_the_metadata_backed_up()
+    public async Task Services_can_be_throttled_and_switched_and_the_metadata_can_be_backed_up()
     {
         const string isOn = "\"cfg.balancer\":\"on\"";
         await AddsAsync(

@@ -12,7 +12,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     private const string AllIsWell = "All files are healthy. No action is needed.";
 
     [ChromiumFact]
-    public async Task A_link_logs_in_once_and_a_token_logs_in_too()
+    public async Task A_login_link_works_only_once_and_a_token_can_be_used_to_log_in()
     {
         var link = await eos.LinkAsync();
         await using var first = await eos.OpenAsync(link);
@@ -35,7 +35,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task A_user_uploads_shares_renames_deletes_and_restores_and_is_offered_no_administration()
+    public async Task A_user_uploads_shares_renames_deletes_and_restores_and_sees_no_admin_pages()
     {
         const string home = "/eos/dev/own";
         await eos.EosAsync("mkdir", home);
@@ -80,7 +80,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task A_typed_name_is_found_and_its_symbolic_link_leads_to_the_directory()
+    public async Task Search_finds_a_symbolic_link_by_name_and_the_link_leads_to_its_directory()
     {
         await eos.EosAsync("mkdir", "-p", "/eos/dev/links/first/inside");
         await eos.EosAsync("ln", "/eos/dev/links/second", "first");
@@ -113,7 +113,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task A_disk_is_drained_to_its_end_and_used_again()
+    public async Task A_disk_is_drained_completely_and_enabled_again()
     {
         await eos.EosAsync("mkdir", "/eos/dev/drained");
         for (var i = 0; i < 12; i++)
@@ -135,7 +135,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task When_its_node_is_killed_the_console_goes_on_at_another_and_names_it()
+    public async Task The_console_fails_over_to_another_node_and_reports_the_killed_one()
     {
         await eos.EosAsync("mkdir", "/eos/dev/risk");
         for (var i = 0; i < 20; i++)
@@ -169,7 +169,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task Hostile_names_stay_text_on_every_page()
+    public async Task Hostile_names_are_rendered_as_text_on_every_page()
     {
         const string directory = $"/eos/dev/{Hostile}";
         await using var tab = await eos.LogInAsync();
@@ -251,7 +251,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task Of_5000_disks_the_broken_one_is_seen_first_also_on_a_narrow_screen()
+    public async Task The_broken_disk_among_5000_is_listed_first_even_on_a_narrow_screen()
     {
         await using var tab = await eos.LogInAsync();
         await tab.Page.SetViewportAsync(new ViewPortOptions { Width = 380, Height = 800 });
@@ -268,7 +268,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task A_page_at_another_port_of_the_same_host_gets_nothing_done()
+    public async Task A_page_on_another_port_of_the_same_host_cannot_forge_requests()
     {
         await using var other = await WebServer.StartAsync();
         other.Pages["/"] = http => http.Response.Body.WriteAsync("<html>another page"u8.ToArray()).AsTask();
@@ -303,7 +303,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     }
 
     [ChromiumFact]
-    public async Task The_link_of_another_user_replaces_a_login_only_after_a_question()
+    public async Task The_login_link_of_another_user_replaces_a_session_only_after_confirmation()
     {
         await using var tab = await eos.LogInAsync();
 

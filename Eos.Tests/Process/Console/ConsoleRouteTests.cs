@@ -27,7 +27,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     ];
 
     [Fact]
-    public async Task An_ordinary_user_is_refused_each_route_of_administrators_and_nothing_changes()
+    public async Task Every_admin_route_rejects_an_ordinary_user_and_changes_nothing()
     {
         var fsid = (await eos.EosAsync("fs", "ls", "-m")).Split(" id=")[1].Split(' ')[0];
         using var user = await eos.ClientAsync(ConsoleInstance.User);
@@ -64,7 +64,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     }
 
     [Fact]
-    public async Task A_session_counts_on_every_node_and_nowhere_after_the_logout()
+    public async Task A_session_is_valid_on_every_node_until_logout()
     {
         using var client = await eos.ClientAsync(ConsoleInstance.User);
         var cookie = client.Cookies.GetAllCookies().Single();
@@ -83,7 +83,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     }
 
     [Fact]
-    public async Task A_large_directory_comes_in_pages()
+    public async Task A_large_directory_is_listed_in_pages()
     {
         await eos.EosAsync("mkdir", "/eos/dev/large");
         var names = Enumerable.Range(0, 230).Select(i => $"{i:000}").ToList();
@@ -100,7 +100,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     }
 
     [Fact]
-    public async Task A_users_page_is_saved_and_never_shown()
+    public async Task An_uploaded_HTML_file_is_served_as_an_attachment_and_never_rendered()
     {
         await eos.StoreAsync("/eos/dev/page.html", "<script>alert(1)</script>");
         using var client = new ConsoleClient(eos.Origin());
@@ -123,7 +123,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     [Theory]
     [InlineData("Origin", "http://elsewhere.example.org")]
     [InlineData("Sec-Fetch-Site", "same-site")]
-    public async Task Requests_of_other_sites_are_refused(string header, string value)
+    public async Task Cross_site_requests_are_rejected(string header, string value)
     {
         using var client = new ConsoleClient(eos.Origin());
         client.Http.DefaultRequestHeaders.Add(header, value);
@@ -155,7 +155,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     [InlineData("session/login", "application/json", "{}", 401, "neither a certificate nor a ticket")]
     [InlineData("disks", "application/json", "{}", 405, "takes GET")]
     [InlineData("nothing", "application/json", "{}", 404, "openapi.json")]
-    public async Task A_wrong_request_is_told_why(string route, string type, string body, int status, string text)
+    public async Task An_invalid_request_gets_an_error_with_the_reason(string route, string type, string body, int status, string text)
     {
         using var client = new ConsoleClient(eos.Origin());
         var answer = await client.Http.PostAsync(route, new StringContent(body, Encoding.UTF8, type));
@@ -167,7 +167,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     }
 
     [Fact]
-    public async Task The_description_is_valid_OpenAPI_and_a_data_port_leads_to_the_console()
+    public async Task The_API_description_is_valid_OpenAPI_and_a_data_port_redirects_to_the_console()
     {
         using var client = new ConsoleClient(eos.Origin());
         var read = OpenApiDocument.Parse(await client.Http.GetStringAsync("../openapi.json"), "json");

@@ -17,7 +17,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
 
     /// <summary>Never remove a line from released-metrics.txt: dashboards and alerts use these metrics.</summary>
     [Fact]
-    public async Task Every_metric_that_a_release_had_keeps_its_name_and_type()
+    public async Task Every_released_metric_keeps_its_name_and_type()
     {
         await eos.StoreAsync("/eos/dev/measured");
         var released = await File.ReadAllLinesAsync(RepositoryFile.Path("Eos.Tests/Golden/released-metrics.txt"));
@@ -33,7 +33,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     }
 
     [Fact]
-    public async Task A_method_that_a_client_makes_up_is_no_label()
+    public async Task An_unknown_HTTP_method_is_not_used_as_a_metric_label()
     {
         using var request = new HttpRequestMessage(new HttpMethod("MADEUP"), $"{eos.Origin()}/eos/dev");
         using var answer = await _http.SendAsync(request);
@@ -74,13 +74,13 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     [InlineData("eos_qdb_voters_current 3")]
     [InlineData("eos_service_on{service=\"repair\"} 1")]
     [InlineData("eos_service_on{service=\"lru\"} 0")]
-    public Task Metrics_say_how_the_instance_is(string line) =>
+    public Task Metrics_report_the_state_of_the_instance(string line) =>
         Eventually.Is(MetricsAsync, metrics => metrics.Contains($"\n{line}\n"), line);
 
     [Theory]
     [InlineData(4, "fst POST")]
     [InlineData(70_000, "fst PUT")]
-    public async Task One_trace_leads_from_the_port_of_names_to_the_disks_of_both_replicas(int size, string second)
+    public async Task One_trace_spans_the_namespace_endpoint_and_the_disks_of_both_replicas(int size, string second)
     {
         var trace = ActivityTraceId.CreateRandom().ToHexString();
         using var request = new HttpRequestMessage(HttpMethod.Put, $"{eos.Origin()}/eos/dev/traced{size}")
@@ -105,7 +105,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     }
 
     [Fact]
-    public async Task Top_and_the_history_show_what_is_written_and_refused()
+    public async Task Top_and_io_history_show_writes_and_rejected_requests()
     {
         var top = await Eventually.Is(
             async () =>
@@ -128,7 +128,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     }
 
     [Fact]
-    public async Task The_time_of_a_request_is_counted_from_its_beginning()
+    public async Task The_execution_time_of_a_request_is_measured_from_its_start()
     {
         await eos.EosAsync("backup", "--folder", eos.Nodes[0].Scratch("backups"));
         var rows = JsonNode.Parse(await eos.EosAsync("ns", "stat", "-j"))!["result"]!.AsArray();

@@ -11,7 +11,7 @@ namespace Eos.Tests.Processes;
 public class ChaosTests(ITestOutputHelper output)
 {
     [Fact]
-    public Task Three_nodes_under_a_nemesis_stay_linearizable() =>
+    public Task Three_nodes_stay_linearizable_under_random_faults() =>
         Seeds.RunAsync(async seed =>
         {
             var result = await ProcessChaos.RunAsync(3, TimeSpan.FromSeconds(25), seed, output.WriteLine);
@@ -23,6 +23,6 @@ public class ChaosTests(ITestOutputHelper output)
     /// The leader is paused for longer than any lease lasts. <c>./eos chaos --pause</c> also pauses a second node.
     /// </summary>
     [Fact]
-    public async Task A_leader_that_was_stopped_serves_again_within_half_a_minute() =>
+    public async Task A_paused_leader_serves_again_within_30_seconds_of_resuming() =>
         Assert.True(await new LongPause(output.WriteLine).RunAsync(TimeSpan.FromSeconds(15), victims: 1));
 }

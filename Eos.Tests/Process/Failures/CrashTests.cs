@@ -34,7 +34,7 @@ public sealed class CrashTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nothing_acknowledged_is_lost_and_nothing_half_is_seen()
+    public async Task No_acknowledged_write_is_lost_and_no_partial_write_is_visible()
     {
         var random = new Random(4711);
         await _http.PutAsync(_node.Status.Http, Changed, new byte[ChangedLength]);

@@ -33,7 +33,7 @@ public sealed class FailingDiskTests : IAsyncLifetime
     }
 
     [CompilerFact]
-    public async Task A_snapshot_is_given_only_when_the_state_behind_it_is_stored_also_when_nothing_has_changed()
+    public async Task A_snapshot_is_exported_only_after_its_state_is_synced_even_if_nothing_has_changed()
     {
         _disk.Fail(Errno.InputOutput, "state.db-wal");
         await _state.Say("export");
@@ -47,7 +47,7 @@ public sealed class FailingDiskTests : IAsyncLifetime
     }
 
     [CompilerFact]
-    public async Task A_snapshot_that_is_not_stored_is_refused_and_removed()
+    public async Task A_snapshot_that_cannot_be_synced_fails_and_is_removed()
     {
         _disk.Fail(Errno.InputOutput, "state.db-export");
         await _state.Say("export");
@@ -60,7 +60,7 @@ public sealed class FailingDiskTests : IAsyncLifetime
     }
 
     [CompilerFact]
-    public async Task A_snapshot_from_another_member_that_is_not_stored_does_not_become_the_state()
+    public async Task A_received_snapshot_that_cannot_be_synced_is_not_installed()
     {
         await _state.Say("export");
         await Hears("PIECE ");
@@ -73,7 +73,7 @@ public sealed class FailingDiskTests : IAsyncLifetime
     }
 
     [CompilerFact]
-    public async Task A_copy_that_is_not_stored_is_refused_and_removed()
+    public async Task A_checkpoint_that_cannot_be_synced_fails_and_is_removed()
     {
         var backup = _folder.Of("backup");
         _disk.Fail(Errno.InputOutput, "/backup");

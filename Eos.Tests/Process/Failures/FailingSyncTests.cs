@@ -11,7 +11,7 @@ public sealed class FailingSyncTests
     private const string Folder = "/eos/dev";
 
     [CompilerFact]
-    public async Task One_node_acknowledges_nothing_that_is_not_synced_and_heals()
+    public async Task A_single_node_acknowledges_nothing_that_is_not_synced_and_recovers_afterwards()
     {
         using var faults = await SyncFaults.MadeAsync();
         await using var node = new EosProcess { Environment = faults.Environment };
@@ -101,7 +101,7 @@ public sealed class FailingSyncTests
     }
 
     [CompilerFact]
-    public async Task Of_three_nodes_the_others_do_what_the_disks_of_one_do_not_sync()
+    public async Task The_other_two_nodes_take_over_when_the_disks_of_one_fail_to_sync()
     {
         const int Ill = 1;
         using var faults = await SyncFaults.MadeAsync();

@@ -12,7 +12,7 @@ public sealed class FullDiskTests
     private static readonly string NoSpace = $"{(int)Errno.NoSpace}";
 
     [FullDiskFact(NeedsXRootD = true)]
-    public async Task A_file_without_an_announced_size_needs_its_room_once()
+    public async Task An_upload_without_an_announced_size_needs_no_more_space_than_its_size()
     {
         const string program = """
             import os, random, sys, time
@@ -49,7 +49,7 @@ public sealed class FullDiskTests
     }
 
     [FullDiskFact]
-    public async Task An_upload_that_does_not_fit_is_refused_and_leaves_nothing()
+    public async Task An_upload_that_does_not_fit_is_rejected_and_leaves_nothing()
     {
         using var mount = new TinyMount(16);
         await using var node = new EosProcess();
@@ -98,7 +98,7 @@ public sealed class FullDiskTests
     }
 
     [FullDiskFact]
-    public async Task A_backup_that_would_fill_a_data_disk_is_refused_and_leaves_the_earlier_one()
+    public async Task A_backup_that_would_fill_a_data_disk_is_rejected_and_the_previous_one_is_kept()
     {
         using var mount = new TinyMount(32);
         await using var node = new EosProcess();
@@ -123,7 +123,7 @@ public sealed class FullDiskTests
     }
 
     [FullDiskFact]
-    public async Task A_group_without_space_refuses_and_loses_nothing_and_goes_on_with_space()
+    public async Task A_full_metadata_store_rejects_writes_loses_nothing_and_recovers_when_space_is_freed()
     {
         using var mount = new TinyMount(8);
         await using var node = new EosProcess();
@@ -234,7 +234,7 @@ public sealed class FullDiskTests
     }
 
     [FullDiskFact]
-    public async Task A_group_whose_disk_others_have_filled_goes_on_with_its_reserve()
+    public async Task The_metadata_store_continues_on_its_reserve_when_other_files_fill_its_disk()
     {
         using var mount = new TinyMount(48);
         await using var node = new EosProcess();
@@ -267,7 +267,7 @@ public sealed class FullDiskTests
     }
 
     [ThinDiskFact]
-    public async Task Uploads_that_were_acknowledged_are_on_a_disk_that_had_no_room_for_a_while()
+    public async Task Acknowledged_uploads_survive_on_a_thin_disk_that_was_temporarily_out_of_space()
     {
         using var disk = new ThinDisk(60);
         await using var node = new EosProcess();

@@ -19,7 +19,7 @@ public sealed class LostStoreTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task A_node_without_its_metadata_is_refused_and_gets_them_back_from_its_disk_without_secrets()
+    public async Task A_node_without_metadata_fails_to_start_and_is_restored_from_a_disk_backup_without_secrets()
     {
         await using var node = await EosProcess.StartedAsync();
         await PutAsync(node, "old");
@@ -48,7 +48,7 @@ public sealed class LostStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_on_a_disk_that_is_retired_is_made_again_on_another()
+    public async Task A_backup_on_a_retired_disk_is_recreated_on_another_disk()
     {
         await using var node = await EosProcess.StartedAsync();
         for (var i = 0; i < 4; i++) // Each backup doubles the delay until the next scheduled backup.
@@ -87,7 +87,7 @@ public sealed class LostStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_with_disks_only_keeps_the_backups_of_a_member_and_refuses_another_store()
+    public async Task A_disk_only_node_stores_backups_of_a_member_and_rejects_another_metadata_store()
     {
         await using var member = new EosProcess();
         await using var disks = new EosProcess("node2");

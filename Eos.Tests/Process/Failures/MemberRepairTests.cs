@@ -9,7 +9,7 @@ public sealed class MemberRepairTests
     private const string Rule = "u:4004:rwx";
 
     [Fact]
-    public async Task Damaged_members_repair_themselves_and_none_answers_a_damaged_rule()
+    public async Task Damaged_members_repair_themselves_and_never_return_a_corrupt_ACL()
     {
         string[] settings =
         [

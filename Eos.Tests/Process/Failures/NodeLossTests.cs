@@ -13,7 +13,7 @@ public sealed class NodeLossTests
         EosNodes.StartedAsync(3, "--set", "eos.http.gateway-timeout=2m", "--set", "eos.fst.report-interval=5s");
 
     [Fact]
-    public async Task After_a_node_was_killed_no_upload_and_no_download_through_the_others_fails()
+    public async Task After_a_node_is_killed_uploads_and_downloads_through_the_other_nodes_succeed()
     {
         await using var nodes = await StartedAsync();
         using var http = new HttpFiles();
@@ -30,7 +30,7 @@ public sealed class NodeLossTests
     }
 
     [Fact]
-    public async Task A_node_that_is_asked_to_stop_under_load_ends_soon_and_no_upload_fails()
+    public async Task A_node_stopped_under_load_exits_promptly_and_no_upload_fails()
     {
         await using var nodes = await StartedAsync();
         using var http = new HttpFiles();

@@ -45,7 +45,7 @@ public sealed class PausedNodeTests : IAsyncLifetime
     /// during the pause, must return the change or fail.
     /// </summary>
     [Fact]
-    public async Task A_node_that_wakes_answers_nothing_stale_and_serves_again_by_itself()
+    public async Task A_resumed_node_returns_nothing_stale_and_recovers_automatically()
     {
         var paused = _nodes[1];
         var awake = _nodes[0];

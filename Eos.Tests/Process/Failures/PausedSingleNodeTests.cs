@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class PausedSingleNodeTests
 {
     [Fact]
-    public async Task A_single_node_keeps_its_session_through_a_pause_that_is_longer()
+    public async Task A_single_node_keeps_its_session_through_a_pause_longer_than_the_session_timeout()
     {
         await using var node = await EosProcess.StartedAsync();
         (await node.CliAsync("mkdir", "/eos/dev/before")).MustBe(Errno.None, "");

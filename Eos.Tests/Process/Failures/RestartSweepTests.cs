@@ -7,7 +7,7 @@ namespace Eos.Tests.Processes;
 public sealed class RestartSweepTests
 {
     [Fact]
-    public async Task A_stop_is_followed_by_no_sweep_and_a_kill_after_it_by_one()
+    public async Task The_startup_sweep_is_skipped_after_a_clean_stop_but_runs_after_a_later_kill()
     {
         await using var node = await EosProcess.StartedAsync();
         using var files = new HttpFiles();

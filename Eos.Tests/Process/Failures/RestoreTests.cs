@@ -13,7 +13,7 @@ public sealed class RestoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_checkpoint_founds_a_group_in_another_place_which_grows()
+    public async Task A_checkpoint_restores_to_a_new_group_at_another_address_that_can_add_members()
     {
         await using (var first = Node(0, "eos", Place(0)))
         {
@@ -71,7 +71,7 @@ public sealed class RestoreTests : IDisposable
 
     /// <summary>Two of the three data directories are lost, and the survivor's state lags behind its log.</summary>
     [Fact]
-    public async Task One_survivor_of_three_founds_a_group_with_all_that_was_acknowledged()
+    public async Task One_survivor_of_three_restores_to_a_new_group_with_all_acknowledged_writes()
     {
         string survivor;
         await using (

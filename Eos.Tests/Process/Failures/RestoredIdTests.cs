@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class RestoredIdTests
 {
     [Fact]
-    public async Task No_id_is_used_again_after_two_restores_of_one_checkpoint_and_later_files_are_salvaged()
+    public async Task No_id_is_reused_after_two_restores_of_one_checkpoint_and_later_files_are_salvaged()
     {
         using var script = StartScript.OfThisBuild();
         script["EOS_QUIET"] = "1";

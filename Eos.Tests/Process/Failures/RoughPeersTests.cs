@@ -14,7 +14,7 @@ public class RoughPeersTests
     private const int Large = 16 << 20;
 
     [Fact]
-    public async Task Rough_peers_on_any_port_hurt_only_themselves()
+    public async Task Misbehaving_peers_on_any_port_do_not_affect_other_clients()
     {
         await using var node = await EosProcess.StartedAsync();
         using var http = new HttpFiles();

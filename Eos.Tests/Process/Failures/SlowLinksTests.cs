@@ -13,7 +13,7 @@ public class SlowLinksTests(ITestOutputHelper output)
     /// writes must share round trips.
     /// </summary>
     [Fact]
-    public async Task Nodes_far_apart_elect_once_and_write_in_few_round_trips()
+    public async Task Distant_nodes_elect_a_leader_once_and_write_in_few_round_trips()
     {
         await using var group = new QdbProcesses(3, ["eos.raft.timeouts=relaxed"]);
         foreach (var link in group.Links.All)

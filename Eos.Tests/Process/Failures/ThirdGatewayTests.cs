@@ -13,7 +13,7 @@ public sealed class ThirdGatewayTests
     private const int Directories = 24;
 
     [Fact]
-    public async Task Commits_orders_and_deletions_go_round_the_cut()
+    public async Task Commits_commands_and_deletions_are_routed_around_a_cut_link()
     {
         await using var nodes = await EosNodes.StartedWithDiskNodesAsync(gateways: 3, diskNodes: 1);
         var third = await nodes.FindGatewayAsync(DiskNode, isLinked: false);

@@ -10,7 +10,7 @@ namespace Eos.Tests.Processes;
 public sealed class TreeChaosTests(ITestOutputHelper output)
 {
     [Fact]
-    public Task The_namespace_behaves_like_a_tree_in_memory_while_nodes_are_killed() =>
+    public Task The_namespace_matches_an_in_memory_tree_while_nodes_are_killed() =>
         Seeds.RunAsync(async seed =>
             Assert.Empty(await new TreeChaos((ulong)seed, output.WriteLine).RunAsync(rounds: 2))
         );

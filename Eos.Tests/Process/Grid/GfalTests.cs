@@ -19,7 +19,7 @@ public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     public void Dispose() => _folder.Dispose();
 
     [GfalFact]
-    public async Task Files_are_copied_up_between_servers_and_down_with_checksums()
+    public async Task Files_are_uploaded_copied_between_servers_and_downloaded_with_checksums()
     {
         var bytes = HttpFiles.Bytes(1, (3 << 20) + 1);
         await File.WriteAllBytesAsync(_folder.Of("f"), bytes);
@@ -34,7 +34,7 @@ public sealed class GfalTests(OneNode one) : IClassFixture<OneNode>, IDisposable
     }
 
     [GfalFact]
-    public async Task Names_are_made_listed_renamed_and_removed()
+    public async Task Files_and_directories_are_created_listed_renamed_and_removed()
     {
         await File.WriteAllTextAsync(_folder.Of("f"), "hello xrootd\n");
         await RunAsync("mkdir", "-p", Url("names/d"));

@@ -16,7 +16,7 @@ public sealed class GridCopyTests(GridSites grid)
     private static readonly byte[] Hello = "hello xrootd\n"u8.ToArray();
 
     [GridFact]
-    public async Task The_examples_of_the_manual_work()
+    public async Task The_examples_in_the_manual_work()
     {
         var examples = string.Join('\n', grid.ExamplesOf("Grid transfers")).Replace("curl ", "curl --fail ");
 
@@ -44,7 +44,7 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
-    public Task Gfal2_manages_names_with_a_proxy() =>
+    public Task Gfal2_manages_files_and_directories_with_a_proxy_certificate() =>
         RunAsync(
             """
             gfal-mkdir -p $HERE/names/a/b; gfal-copy f $HERE/names/a/b/f
@@ -56,7 +56,7 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
-    public Task The_port_of_WebDAV_with_TLS_redirects_nothing_nor_does_a_port_of_HTTPS_that_is_set_so() =>
+    public Task The_WebDAV_TLS_port_and_an_HTTPS_port_configured_for_WebDAV_do_not_redirect() =>
         RunAsync(
             """
             for place in $DAVS $FAR; do
@@ -68,7 +68,7 @@ public sealed class GridCopyTests(GridSites grid)
         );
 
     [GridFact]
-    public async Task A_plain_web_server_is_source_and_destination()
+    public async Task A_plain_web_server_works_as_source_and_as_destination()
     {
         grid.Web.Files["/plain"] = HttpFiles.Bytes(1, (2 << 20) + 1);
         grid.Web.Files["/empty"] = [];
@@ -96,7 +96,7 @@ public sealed class GridCopyTests(GridSites grid)
     }
 
     [GridFact]
-    public Task Wrong_or_missing_bytes_fail_the_copy_and_leave_the_old_file()
+    public Task Corrupt_or_missing_bytes_fail_the_copy_and_keep_the_old_file()
     {
         grid.Web.Pages["/summed"] = http => AnswerAsync(http, "adler32=23dd04df");
         grid.Web.Pages["/damaged"] = http => AnswerAsync(http, "adler32=23dd04d0");
@@ -136,7 +136,7 @@ public sealed class GridCopyTests(GridSites grid)
     }
 
     [GridFact]
-    public async Task Delegated_headers_go_to_the_named_server_and_follow_no_redirection_to_another()
+    public async Task Delegated_headers_go_to_the_named_server_and_are_dropped_on_a_redirect_to_another()
     {
         grid.Web.Files["/door/file"] = Hello;
         grid.SecureWeb.Pages["/door/first"] = http => RedirectAsync(http, "second");
@@ -168,7 +168,7 @@ public sealed class GridCopyTests(GridSites grid)
     }
 
     [GridFact]
-    public async Task No_server_is_asked_for_a_caller_without_rights_or_on_this_machine_for_one_from_another()
+    public async Task Copies_by_unauthorized_callers_or_by_remote_callers_to_localhost_contact_no_server()
     {
         await RunAsync(
             """
@@ -186,7 +186,7 @@ public sealed class GridCopyTests(GridSites grid)
     }
 
     [GridFact]
-    public async Task A_running_copy_sends_markers_counts_against_the_limit_and_ends_with_its_client()
+    public async Task A_running_copy_sends_markers_counts_toward_the_limit_and_ends_when_its_client_disconnects()
     {
         var isLeft = new TaskCompletionSource();
         grid.Web.Pages["/endless"] = async http =>

@@ -13,7 +13,7 @@ public sealed class GridLoginTests(GridSites grid)
         """;
 
     [GridFact]
-    public async Task A_proxy_is_the_user_of_its_attributes_by_HTTPS_and_by_gsi()
+    public async Task A_proxy_certificate_is_mapped_to_a_user_by_its_VOMS_attributes_over_HTTPS_and_gsi()
     {
         var member = await grid.Files.MakeProxyAsync("member", "-fqan /atlas/de -fqan /atlas -newformat");
         var stranger = grid.Files.Of("stranger");
@@ -45,7 +45,7 @@ public sealed class GridLoginTests(GridSites grid)
     }
 
     [GridFact]
-    public Task A_macaroon_allows_its_activities_at_its_path_until_its_end() =>
+    public Task A_macaroon_allows_only_its_activities_under_its_path_until_it_expires() =>
         grid.RunAsync(
             $$"""
             status 201 --cert $X509_USER_PROXY -X MKCOL $HERE/m
@@ -74,7 +74,7 @@ public sealed class GridLoginTests(GridSites grid)
         );
 
     [GridFact]
-    public async Task The_token_of_an_issuer_counts_within_its_scopes_by_HTTPS_and_by_root()
+    public async Task An_issuer_token_is_accepted_within_its_scopes_over_HTTPS_and_XRootD()
     {
         await grid.RunAsync(
             """
@@ -102,7 +102,7 @@ public sealed class GridLoginTests(GridSites grid)
     }
 
     [GridFact]
-    public async Task A_ticket_of_Kerberos_counts_by_Negotiate()
+    public async Task A_Kerberos_ticket_is_accepted_through_Negotiate()
     {
         var user = await grid.Realm.AddUserAsync("bea");
         await GridSites.SayAsync(grid.Here, "vid set map -krb5 bea vuid:2001 vgid:2000");
@@ -124,7 +124,7 @@ public sealed class GridLoginTests(GridSites grid)
     }
 
     [GridFact]
-    public async Task A_password_counts_by_TLS_until_it_is_removed()
+    public async Task A_password_is_accepted_over_TLS_until_it_is_removed()
     {
         await GridSites.SayAsync(grid.Here, "mkdir /eos/dev/games");
         await GridSites.SayAsync(grid.Here, "chown games /eos/dev/games");

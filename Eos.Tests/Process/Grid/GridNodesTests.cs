@@ -15,7 +15,7 @@ public sealed class GridNodesTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [GridFact]
-    public async Task Logins_count_at_each_node_and_transfers_are_all_or_nothing_when_one_is_killed()
+    public async Task Logins_work_on_every_node_and_transfers_are_atomic_when_a_node_is_killed()
     {
         await using var web = await WebServer.StartAsync();
         await using var nodes = await EosNodes.StartedAsync(3, [.. Settings.SelectMany(one => new[] { "--set", one })]);

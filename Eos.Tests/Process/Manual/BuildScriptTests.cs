@@ -51,7 +51,7 @@ public sealed class BuildScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task A_build_prints_its_steps_and_the_other_output_only_if_it_fails()
+    public async Task A_build_always_prints_its_steps_and_prints_other_output_only_on_failure()
     {
         var built = await _script.RunAsync("./eos build");
         var failed = await _script.RunAsync("touch broken global.json; ./eos build");

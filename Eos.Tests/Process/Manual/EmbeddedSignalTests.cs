@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class EmbeddedSignalTests
 {
     [Fact]
-    public async Task An_embedded_node_leaves_SIGTERM_to_its_program()
+    public async Task An_embedded_node_leaves_SIGTERM_handling_to_the_host_program()
     {
         using var folder = new TemporaryFolder();
         var start = new ProcessStartInfo(

@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
 {
     [SiteFact("aws", "chromium", "node")]
-    public async Task Three_users_work_in_five_ways_until_they_are_disabled()
+    public async Task Three_users_can_use_five_interfaces_until_they_are_disabled()
     {
         Assert.InRange(site.TypedLines, 1, 15);
         foreach (var user in site.Links.Keys)
@@ -58,7 +58,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
     }
 
     [SiteFact("setfacl")]
-    public Task The_mode_and_the_ACL_of_a_file_count_by_every_protocol() =>
+    public Task The_mode_and_ACL_of_a_file_are_enforced_by_every_protocol() =>
         site.RunAsync(
             """
             enroll dan; enroll eve; admin team add lab dan eve; T=/eos/dev/teams/lab
@@ -156,7 +156,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("oidc-node", "chromium")]
-    public Task Single_sign_on_serves_the_console_and_the_command_line() =>
+    public Task Single_sign_on_works_for_the_console_and_the_command_line() =>
         site.RunAsync(
             """
             on host1 oidc-node repository/Eos.Tests/Support/Site/provider.js >provider.log 2>&1 &
@@ -221,7 +221,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("aws")]
-    public Task The_entry_point_of_the_container_sets_up_a_user_a_key_and_buckets() =>
+    public Task The_container_entry_point_sets_up_a_user_a_key_and_buckets() =>
         site.RunAsync(
             """
             mkdir -p home/box; printf 'AWS_ACCESS_KEY_ID=first-key\nAWS_SECRET_ACCESS_KEY=the-secret-of-the-first-key\n' >home/box/s3.env
@@ -242,7 +242,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("curl")]
-    public Task A_node_of_localhost_gets_a_name_of_IPv6_and_one_behind_NAT_and_survives_SIGHUP() =>
+    public Task A_localhost_node_can_move_to_an_IPv6_address_and_behind_NAT_and_survives_SIGHUP() =>
         site.RunAsync(
             """
             start() { on box eos server --data /srv/tried --no-token --set eos.raft.timeouts=relaxed "$@" >>box/log 2>&1 & node=$!; }

@@ -26,7 +26,7 @@ public sealed class GrowingTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_first_day_works_as_written_and_an_instance_that_has_grown_bears_the_loss_of_its_first_node()
+    public async Task The_quick_start_works_as_written_and_a_grown_instance_survives_losing_its_first_node()
     {
         foreach (var line in Examples.Of("README.md", "Store a file and read it back"))
             await SucceedsAsync(line);

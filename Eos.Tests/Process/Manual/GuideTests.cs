@@ -79,7 +79,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [Fact]
-    public async Task A_deletion_and_an_overwrite_are_undone()
+    public async Task A_deletion_and_an_overwrite_can_be_undone()
     {
         await node.FollowAsync(Guide.UndoADeletion, "Turn on the recycle bin and versions");
         var bin = await node.FollowAsync(Guide.UndoADeletion, "Find a deleted file");
@@ -91,7 +91,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [Fact]
-    public async Task A_scheduled_backup_appears_without_a_command()
+    public async Task A_scheduled_backup_is_created_automatically()
     {
         await node.RunAsync("mkdir -p /backup/eos");
         await node.FollowAsync(Guide.Backup, "Schedule daily backups");
@@ -99,7 +99,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [FuseFact]
-    public async Task A_user_connects_by_a_mount()
+    public async Task A_user_connects_through_a_mount()
     {
         await IssueTokenAsync();
         Assert.Matches("mounted.txt", await node.FollowAsync(Guide.ConnectClients, "Mount"));
@@ -107,7 +107,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [AwsFact]
-    public async Task A_user_connects_by_S3()
+    public async Task A_user_connects_over_S3()
     {
         var key = await node.FollowAsync(Guide.ConnectClients, "S3");
         node.Capture("KEY_ID", key, @"(?<=AWS_ACCESS_KEY_ID=)\S+");
@@ -117,7 +117,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [CurlFact]
-    public async Task A_user_connects_by_WebDAV()
+    public async Task A_user_connects_over_WebDAV()
     {
         node.Capture("PASSWORD", await node.FollowAsync(Guide.ConnectClients, "WebDAV"), @"eos-\S+");
         Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "Use the password"));
@@ -125,7 +125,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [XRootDFact]
-    public async Task A_user_connects_by_XRootD()
+    public async Task A_user_connects_over_XRootD()
     {
         await IssueTokenAsync();
         Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "XRootD"));

@@ -17,7 +17,7 @@ public sealed class LintTests : IDisposable
     [InlineData("tools/new.py", "print(missing)\n", "F821")]
     [InlineData("tools/new.js", "debugger;\n", "no-debugger")]
     [InlineData($"{Pages}/new.js", "export const size = 'text'.size;\n", "TS2339")]
-    public async Task A_new_script_with_a_mistake_fails(string path, string text, string rule)
+    public async Task A_new_script_with_an_error_fails_the_lint(string path, string text, string rule)
     {
         Write(path, text);
 
@@ -28,7 +28,7 @@ public sealed class LintTests : IDisposable
     }
 
     [Fact]
-    public async Task A_listed_script_is_not_checked_even_if_a_new_one_imports_it()
+    public async Task An_exempt_script_is_not_checked_even_if_a_new_one_imports_it()
     {
         Write("deploy/package", "#!/bin/sh\nrm $1\n");
         Write($"{Pages}/dom.js", "export const size = (text) => text.length;\n");

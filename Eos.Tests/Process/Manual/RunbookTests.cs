@@ -21,7 +21,7 @@ public sealed class RunbookTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_section_does_what_it_says_and_no_file_with_two_replicas_is_lost()
+    public async Task Every_section_works_as_documented_and_no_file_with_two_replicas_is_lost()
     {
         await InstallAsync();
         await LoseAllDataFoldersAsync();

@@ -14,7 +14,7 @@ public sealed class SampleTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task An_application_on_the_packages_writes_a_file_and_reads_it_back()
+    public async Task An_application_built_on_the_packages_writes_a_file_and_reads_it_back()
     {
         var version = $"0.1.0-sample.{Environment.ProcessId}";
         foreach (var package in new[] { "Eos.Actors", "Eos.Hosting" })

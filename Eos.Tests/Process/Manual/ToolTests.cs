@@ -45,7 +45,7 @@ public sealed class ToolTests(OneNode one) : IClassFixture<OneNode>
     }
 
     [Fact]
-    public async Task The_examples_of_the_manual_run_on_one_node()
+    public async Task The_examples_in_the_manual_run_on_one_node()
     {
         await using var line = new CommandLineInProcess([one.Node.Status.Remoting], one.Node.Keytab);
         foreach (

@@ -28,7 +28,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
-    public Task Leases_answer_opens_and_missing_names_and_small_files_come_in_batches() =>
+    public Task Leases_serve_opens_and_negative_lookups_and_small_files_are_fetched_in_batches() =>
         eos.RunAsync(
             """
             requests() { eos ns stat -m | grep -oP 'cmd=(Stat|OpenRead|HoldFile|Prefetch) total=\K\d+' | paste -sd+; }
@@ -57,7 +57,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
-    public Task Cached_pages_do_not_pass_by_a_workflow_that_refuses_reads() =>
+    public Task Cached_pages_do_not_bypass_a_workflow_that_rejects_reads() =>
         eos.RunAsync(
             """
             echo text > $A/f; for _ in $(seq 10); do as 4078 cat $A/f; sleep 0.1; done
@@ -68,7 +68,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
-    public Task Leases_answer_access_until_the_permissions_change() =>
+    public Task Leases_serve_access_checks_until_the_permissions_change() =>
         eos.RunAsync(
             """
             looks() { eos ns stat -m | grep -oP 'cmd=Stat total=\K\d+'; }
@@ -80,7 +80,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
-    public Task A_ban_ends_the_opens_under_a_lease() =>
+    public Task A_banned_user_cannot_open_files_that_are_cached_under_a_lease() =>
         eos.RunAsync(
             """
             echo text > $A/f; for _ in $(seq 20); do as 4077 cat $A/f; sleep 0.1; done
@@ -90,7 +90,7 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact("pgrep")]
-    public Task Leases_answer_stat_and_end_with_a_change_a_pause_or_an_order() =>
+    public Task Leases_serve_stat_and_end_on_a_change_a_pause_or_an_admin_command() =>
         eos.RunAsync(
             """
             mkdir m $A/d; echo one > $A/d/f

@@ -8,7 +8,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
     private const string Calls = "python3 $REPOSITORY/Eos.Tests/Support/mount-sharing.py";
 
     [FuseFact("python3")]
-    public Task An_open_file_keeps_its_bytes_whoever_replaces_or_removes_it() =>
+    public Task An_open_file_keeps_its_contents_when_it_is_replaced_or_removed() =>
         eos.RunAsync(
             $"""
             mkdir $A/coded $A/versions $A/bin; eos attr set sys.forced.layout=rs:2+1 $E/coded
@@ -39,7 +39,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
     public Task An_open_file_keeps_its_permissions() => eos.RunAsync($"{Calls} permissions");
 
     [FuseFact("python3", "curl")]
-    public Task Another_opener_sees_buffered_writes_and_a_follower_only_whole_lines() =>
+    public Task Another_opener_sees_buffered_writes_and_a_tailing_reader_sees_only_whole_lines() =>
         eos.RunAsync(
             $$"""
             {{Calls}} followed
@@ -73,7 +73,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("python3")]
-    public Task Writes_that_the_quota_has_accepted_are_stored_whatever_other_files_use() =>
+    public Task Writes_accepted_under_the_quota_are_stored_regardless_of_what_other_files_use() =>
         eos.RunAsync(
             $"""
             eos quota set -u 4002 -v 8M -i 100 -p $E; eos space quota default on
@@ -89,7 +89,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync($"eos recycle config --add-bin $E; {Calls} restored");
 
     [FuseFact("python3")]
-    public Task Unnamed_files_are_linked_and_names_are_exchanged() =>
+    public Task Unnamed_files_can_be_linked_and_names_can_be_exchanged() =>
         eos.RunAsync($"{Calls} unnamed; {Calls} exchanged");
 
     [FuseFact("python3")]
@@ -100,16 +100,16 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
     public Task A_small_file_can_be_read_if_it_is_removed_just_after_its_open() => eos.RunAsync($"{Calls} unread");
 
     [FuseFact("python3")]
-    public Task Holes_are_found_on_every_mount_until_they_are_written() => eos.RunAsync($"{Calls} sparse");
+    public Task Holes_are_reported_on_every_mount_until_they_are_written() => eos.RunAsync($"{Calls} sparse");
 
     [FuseFact("python3")]
-    public Task Fallocate_cuts_nothing_that_another_mount_appends() => eos.RunAsync($"{Calls} allocated");
+    public Task Fallocate_does_not_truncate_data_that_another_mount_appends() => eos.RunAsync($"{Calls} allocated");
 
     [FuseFact("python3")]
-    public Task Attributes_take_any_key_and_64_KiB_of_any_bytes() => eos.RunAsync($"{Calls} attributes");
+    public Task Extended_attributes_accept_any_key_and_64_KiB_of_arbitrary_bytes() => eos.RunAsync($"{Calls} attributes");
 
     [FuseFact("flock")]
-    public Task A_new_file_has_one_id_and_its_writes_leave_the_time_of_its_directory() =>
+    public Task A_new_file_has_one_id_and_writing_it_does_not_change_the_directory_mtime() =>
         eos.RunAsync(
             """
             echo one > $A/f; is $(($(stat -c %i $A/f) / 2)) "$(eos fileinfo $E/f -m | grep -oP ' fid=\K\d+')"
@@ -119,7 +119,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact]
-    public Task A_working_directory_learns_its_new_path() =>
+    public Task A_renamed_working_directory_reports_its_new_path() =>
         eos.RunAsync(
             """
             mkdir $A/old; cd $A/old; mv $B/old $B/new; ls
@@ -139,7 +139,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact]
-    public Task Groups_of_vid_apply_to_the_users_of_a_shared_mount() =>
+    public Task Vid_group_memberships_apply_to_the_users_of_a_shared_mount() =>
         eos.RunAsync(
             """
             mkdir -m 770 $A/d; chgrp 4555 $A/d; fails denied as 4003 touch $A/d/f
@@ -174,7 +174,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("fallocate")]
-    public Task Any_bytes_are_a_name_and_fallocate_sets_the_length() =>
+    public Task Names_may_contain_arbitrary_bytes_and_fallocate_sets_the_length() =>
         eos.RunAsync(
             """
             cd $A; name=$'M\xe4rz'; mkdir $name; echo text > $name/$name; ln -s $name/$name link; ln -s pid:123 number

@@ -28,7 +28,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("rsync", "flock")]
-    public Task Hard_links_lie_in_any_directory() =>
+    public Task Hard_links_work_across_directories() =>
         eos.RunAsync(
             """
             mkdir -p tree/{a,b/c}; seq 3 > tree/a/f; ln tree/a/f tree/b/c/g; ln -s a/f tree/link; echo h > tree/b/h
@@ -51,7 +51,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
-    public Task Random_changes_give_what_a_model_has_in_replicas_and_in_stripes() =>
+    public Task Random_changes_to_replicated_and_erasure_coded_files_match_a_model() =>
         eos.RunAsync(
             $"""
             {Calls} random_changes f
@@ -63,7 +63,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
-    public Task A_truncate_keeps_what_another_writer_syncs_after_it() =>
+    public Task A_truncate_preserves_data_that_another_writer_syncs_after_it() =>
         eos.RunAsync(
             $"""
             {Calls} truncates
@@ -75,7 +75,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact]
-    public Task A_process_with_a_secret_for_encryption_stores_nothing() =>
+    public Task A_process_with_an_encryption_secret_stores_nothing() =>
         eos.RunAsync(
             """
             echo old > $A/f; echo new > new
@@ -91,7 +91,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
     public Task Open_files_outlive_their_names_and_follow_renames() => eos.RunAsync($"{Calls} open_files");
 
     [FuseFact("python3")]
-    public Task Programs_stay_with_their_directory_however_long_its_path_is() =>
+    public Task Programs_stay_in_their_directory_across_renames_and_with_very_long_paths() =>
         eos.RunAsync(
             $"""
             {Calls} directories
@@ -100,7 +100,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3", "sqlite3")]
-    public Task Locks_and_appends_hold_between_mounts() =>
+    public Task Locks_and_appends_are_consistent_across_mounts() =>
         eos.RunAsync(
             $$"""
             {{Calls}} locks
@@ -120,7 +120,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("pgrep")]
-    public Task The_lock_of_a_killed_mount_ends_by_itself_and_a_large_tree_leaves_nothing() =>
+    public Task The_lock_of_a_killed_mount_expires_and_removing_a_large_tree_leaves_nothing_behind() =>
         eos.RunAsync(
             """
             mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
@@ -136,7 +136,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("getfattr")]
-    public Task Names_and_attributes_are_those_of_the_instance() =>
+    public Task Names_and_attributes_on_a_mount_match_those_in_the_instance() =>
         eos.RunAsync(
             """
             cd $A; echo one > f; inode=$(stat -c %i f); chmod 640 f; is one "$(cat $B/f)"
@@ -158,7 +158,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
-    public Task Each_user_has_his_own_rights_and_hears_of_a_refusal_at_the_close() =>
+    public Task Permissions_are_checked_per_user_and_a_rejected_write_fails_at_close() =>
         eos.RunAsync(
             """
             as 4001 mkdir -m 700 $A/own; as 4001 sh -c 'echo secret > $A/own/f'; is 4001 "$(stat -c %u $B/own/f)"
@@ -178,7 +178,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3")]
-    public Task Programs_go_on_when_the_node_of_their_mount_is_killed() =>
+    public Task Programs_continue_when_the_node_of_their_mount_is_killed() =>
         eos.RunAsync(
             $"""
             {Calls} through_a_failure $(eos status | sed -n 's/^node1 pid=\([0-9]*\).*/\1/p')
@@ -187,7 +187,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3", "pgrep")]
-    public Task What_programs_have_open_outlives_a_kill_and_an_upgrade_of_the_worker() =>
+    public Task Open_handles_survive_a_kill_and_an_upgrade_of_the_worker() =>
         eos.RunAsync(
             $"""
             mkdir m; eos mount m --path $E --foreground 2> log & server=$!; soon mountpoint -q m
@@ -199,7 +199,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("python3", MinKernel = "6.9")]
-    public Task Calls_under_way_count_once_when_the_worker_is_killed() =>
+    public Task In_flight_calls_take_effect_once_when_the_worker_is_killed() =>
         eos.RunAsync(
             $$"""
             mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
@@ -222,7 +222,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact]
-    public Task Each_process_logs_in_by_its_own_token_or_key() =>
+    public Task Each_process_logs_in_with_its_own_token_or_key() =>
         eos.RunAsync(
             """
             mkdir m; mkdir -m 700 $A/own; echo secret > $A/own/f; chown 1:1 $A/own
@@ -241,7 +241,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("curl", "xrdcp")]
-    public Task A_file_that_touch_has_made_is_read_by_every_protocol() =>
+    public Task A_file_created_by_touch_can_be_read_over_every_protocol() =>
         eos.RunAsync(
             """
             port() { eos status | grep -oPm1 " $1=\K\S+"; }
@@ -258,7 +258,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("sftp")]
-    public Task Two_users_share_files_by_sftp() =>
+    public Task Two_users_share_files_over_SFTP() =>
         eos.RunAsync(
             """
             by() { printf '%s\n' "${@:2}" | as $1 sftp -b - -D "/usr/lib/openssh/sftp-server -d $A"; }
@@ -271,7 +271,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("smbclient", "smbpasswd", "python3")]
-    public Task Two_users_share_files_by_samba() =>
+    public Task Two_users_share_files_over_Samba() =>
         eos.RunAsync(
             $$"""
             { sed "s,^path = .*,path = $A," $REPOSITORY/deploy/smb.conf
@@ -297,7 +297,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
         );
 
     [FuseFact("pgrep")]
-    public Task A_mount_begins_ends_and_takes_the_place_of_a_dead_one() =>
+    public Task A_mount_starts_stops_and_replaces_a_dead_mount() =>
         eos.RunAsync(
             """
             mkdir m; echo kept > $A/f

@@ -6,7 +6,7 @@ namespace Eos.Tests.Processes;
 public sealed class ProtocolModelTests
 {
     [FuseFact("python3", "xrdcp", "zstdcat")]
-    public Task All_interfaces_behave_as_one_model() => RunAsync(seeds: 6);
+    public Task All_interfaces_agree_with_one_model() => RunAsync(seeds: 6);
 
     [FuseFact("python3", "xrdcp", "zstdcat")]
     public Task Every_protocol_agrees_with_the_model_for_one_seed() => RunAsync(seeds: 1);

@@ -8,7 +8,7 @@ public class RedisIsolationTests
     private int _rounds;
 
     [Fact]
-    public async Task Deleting_everything_under_load_loses_no_file_and_no_master()
+    public async Task Deleting_all_Redis_keys_under_load_affects_neither_files_nor_the_master()
     {
         await using var node = await EosProcess.StartedAsync();
         var port = int.Parse(node.Status.Values["redis"].Split(':')[1]);

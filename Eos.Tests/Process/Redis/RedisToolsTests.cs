@@ -8,7 +8,7 @@ namespace Eos.Tests.Processes;
 public partial class RedisToolsTests
 {
     [RedisToolsFact]
-    public async Task Redis_cli_reads_writes_and_shows()
+    public async Task Redis_cli_reads_writes_and_shows_server_info()
     {
         await using var group = await RespGroup.StartAsync(1);
         var port = group.Members[0].Endpoint.Port;
@@ -62,7 +62,7 @@ public partial class RedisToolsTests
     }
 
     [RedisToolsFact]
-    public async Task Redis_tools_speak_TLS()
+    public async Task Redis_tools_connect_over_TLS()
     {
         using var folder = new TemporaryFolder();
         var (pkcs12, pem) = OwnCertificate.Write(folder);
@@ -105,7 +105,7 @@ public partial class RedisToolsTests
     }
 
     [RedisToolsFact]
-    public async Task Redis_cli_follows_the_redirection_to_the_leader()
+    public async Task Redis_cli_follows_the_redirect_to_the_leader()
     {
         await using var group = await RespGroup.StartAsync(3);
         var (_, followers) = await group.LeaderAsync();

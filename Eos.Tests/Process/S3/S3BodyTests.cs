@@ -17,7 +17,7 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     [InlineData("PUT", "?lifecycle")]
     [InlineData("POST", "/key?uploadId=00000000000000000000000000000000")]
     [InlineData("PUT", "/key?tagging")]
-    public async Task A_stranger_is_refused_before_his_body_is_asked_for(string method, string part)
+    public async Task An_anonymous_caller_is_rejected_before_the_body_is_read(string method, string part)
     {
         var url = new Uri(await UrlAsync(HttpVerb.GET, "key"));
         using var raw = await RawHttp.ConnectAsync(url.Port);
@@ -27,7 +27,7 @@ public sealed class S3BodyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Hostile_bodies_for_an_open_bucket_are_refused_and_its_owner_is_served()
+    public async Task Malicious_bodies_for_a_public_bucket_are_rejected_while_its_owner_is_served()
     {
         await MustAsync("chmod", "777", Folder);
         var url = $"http://{new Uri(await UrlAsync(HttpVerb.GET, "key")).Authority}/{B}?delete";

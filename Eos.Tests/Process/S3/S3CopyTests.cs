@@ -29,7 +29,7 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task New_metadata_keep_the_file_and_take_the_right_to_overwrite_it()
+    public async Task Replacing_metadata_keeps_the_file_and_requires_permission_to_overwrite_it()
     {
         var put = await Ann.PutAsync(B, "f", Text, request =>
         {
@@ -49,7 +49,7 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task New_metadata_are_a_new_version_where_versions_are_kept()
+    public async Task Replacing_metadata_creates_a_new_version_in_a_versioned_bucket()
     {
         await Ann.PutAsync(B, "f", Text);
         await Ann.PutBucketVersioningAsync(
@@ -70,7 +70,7 @@ public sealed class S3CopyTests(OneNode one) : S3Test(one)
     [Theory]
     [InlineData(1000)]
     [InlineData(100_000)]
-    public async Task A_source_that_is_overwritten_meanwhile_is_copied_as_the_old_or_the_new_object(int size)
+    public async Task A_concurrently_overwritten_source_is_copied_as_either_the_old_or_the_new_object(int size)
     {
         await Ann.PutAsync(B, "f", new string('a', size));
         for (var letter = 'b'; letter < 'l'; letter++)

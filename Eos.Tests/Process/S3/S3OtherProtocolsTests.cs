@@ -10,7 +10,7 @@ namespace Eos.Tests.Processes;
 public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
 {
     [Fact]
-    public async Task File_protocols_list_only_current_files_and_LRU_leaves_the_versions()
+    public async Task File_protocols_list_only_current_files_and_LRU_keeps_the_versions()
     {
         await Ann.PutBucketVersioningAsync(
             new()
@@ -109,7 +109,7 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
     [InlineData("POST", "delete", "<Delete><VersionId>1</VersionId><Object><Key>f</Key></Object></Delete>")]
     [InlineData("PUT", "acl", "<AccessControlPolicy><Grants/></AccessControlPolicy>")]
     [InlineData("PUT", "lifecycle", "<LifecycleConfiguration><Prefix>tmp/</Prefix></LifecycleConfiguration>")]
-    public async Task A_document_with_something_that_would_be_ignored_is_refused(string method, string part, string xml)
+    public async Task An_XML_body_with_content_that_would_be_ignored_is_rejected(string method, string part, string xml)
     {
         await Ann.PutAsync(B, "f", "stays");
         var answer = await Child.RunAsync(

@@ -11,7 +11,7 @@ namespace Eos.Tests.Processes;
 public sealed class S3PolicyTests(OneNode one) : S3Test(one)
 {
     [Fact]
-    public async Task A_policy_is_stored_returned_and_deleted_by_the_owner_alone()
+    public async Task Only_the_owner_can_store_and_delete_a_policy_and_it_is_returned_unchanged()
     {
         using var bob = await CreateAsync(Node, 2002);
         var policy = PolicyOf(Allow("s3:ListBucket", ""));
@@ -27,7 +27,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task An_Allow_counts_by_S3_and_a_Deny_by_every_protocol()
+    public async Task An_Allow_applies_only_to_S3_and_a_Deny_applies_to_every_protocol()
     {
         using var bob = await CreateAsync(Node, 2002);
         foreach (var key in (string[])["open/a", "open/secret", "closed"])
@@ -51,7 +51,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Conditions_read_tags_headers_and_the_source_of_a_copy()
+    public async Task Conditions_evaluate_tags_headers_and_the_source_of_a_copy()
     {
         using var bob = await CreateAsync(Node, 2002);
         await Ann.PutAsync(B, "tagged", "text", put => put.TagSet = [new() { Key = "class", Value = "public" }]);
@@ -82,7 +82,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task The_versions_of_a_private_object_stay_closed_when_it_is_deleted()
+    public async Task The_versions_of_a_private_object_stay_private_after_it_is_deleted()
     {
         using var bob = await CreateAsync(Node, 2002);
         await MustAsync("permissions", "posix", "--yes", Folder);
@@ -122,7 +122,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     [InlineData("s3:DeleteObjectTagging")]
     [InlineData("s3:GetObjectAcl")]
     [InlineData("s3:GetObject")]
-    public async Task An_action_is_allowed_alone_and_only_for_objects_with_the_tag(string allowed)
+    public async Task An_Allow_permits_only_its_action_and_only_on_objects_with_the_tag(string allowed)
     {
         using var bob = await CreateAsync(Node, 2002);
         Dictionary<string, Func<string, Task>> requests = new()
@@ -176,7 +176,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Conditions_read_the_headers_of_a_copy_and_a_Deny_overrides_an_Allow()
+    public async Task Conditions_evaluate_the_headers_of_a_copy_and_a_Deny_overrides_an_Allow()
     {
         using var bob = await CreateAsync(Node, 2002);
         foreach (var key in (string[])["open/a", "closed"])
@@ -213,7 +213,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task The_right_to_list_follows_wildcards_and_prefixes_and_a_Deny_overrides_the_ACL()
+    public async Task List_permission_follows_wildcards_and_prefixes_and_a_Deny_overrides_the_ACL()
     {
         using var bob = await CreateAsync(Node, 2002);
         await Ann.PutAsync(B, "open/a", "text");
@@ -235,7 +235,7 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_bucket_is_public_by_its_ACL_or_by_an_Allow_for_everybody_without_an_address()
+    public async Task A_bucket_is_public_through_its_ACL_or_an_Allow_for_everyone_without_an_IP_condition()
     {
         Assert.False(await IsPublicAsync());
         var open = PolicyOf(Allow("s3:ListBucket", ""));

@@ -18,7 +18,7 @@ public sealed class S3ProgramsTests(S3Programs programs) : IClassFixture<S3Progr
 {
     [S3Theory]
     [MemberData(nameof(S3Programs.Clients), MemberType = typeof(S3Programs))]
-    public Task A_client_works_by_HTTPS(string client) => programs.RunClientAsync(client, useHttps: true);
+    public Task A_client_works_over_HTTPS(string client) => programs.RunClientAsync(client, useHttps: true);
 }
 
 /// <summary>Tests real S3 clients with default settings over HTTP while one of three nodes is down.</summary>
@@ -26,11 +26,11 @@ public sealed class S3ProgramsAfterKillTests(S3ProgramsAfterKill programs) : ICl
 {
     [S3Theory]
     [MemberData(nameof(S3Programs.Clients), MemberType = typeof(S3Programs))]
-    public Task A_client_works_by_HTTP_after_a_node_is_killed(string client) =>
+    public Task A_client_works_over_HTTP_after_a_node_is_killed(string client) =>
         programs.RunClientAsync(client, useHttps: false);
 
     [S3Fact]
-    public async Task Multipart_uploads_survive_the_node_that_received_them()
+    public async Task Multipart_uploads_survive_the_loss_of_the_node_that_received_them()
     {
         using var user = await S3User.CreateAsync(programs.Nodes[2], 2001);
         await user.CompleteMultipartUploadAsync(programs.OpenUpload);
@@ -41,7 +41,7 @@ public sealed class S3ProgramsAfterKillTests(S3ProgramsAfterKill programs) : ICl
     }
 
     [S3Fact]
-    public Task The_examples_of_the_manual_work() =>
+    public Task The_examples_in_the_manual_work() =>
         programs.RunAsync($"{ExamplesOfTheManual()}\ncmp README.md back", programs.Nodes[0].Status.S3);
 
     private static string ExamplesOfTheManual() =>

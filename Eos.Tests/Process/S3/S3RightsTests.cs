@@ -12,7 +12,7 @@ namespace Eos.Tests.Processes;
 public sealed class S3RightsTests(OneNode one) : S3Test(one)
 {
     [Fact]
-    public async Task Grants_share_what_they_name_and_nothing_else()
+    public async Task Grants_allow_only_the_access_that_they_specify()
     {
         using var bob = await CreateAsync(Node, 2002);
         using var nobody = Nobody(Node);
@@ -60,7 +60,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     [Theory]
     [InlineData("f")]
     [InlineData("below/f")]
-    public async Task A_read_sees_at_once_that_its_bucket_has_changed(string key)
+    public async Task A_read_immediately_reflects_a_change_to_its_bucket(string key)
     {
         using var bob = await CreateAsync(Node, 2002);
         await Ann.PutAsync(B, key, "first");
@@ -87,7 +87,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_link_makes_a_bucket_only_if_the_owner_of_the_directory_or_root_has_made_it()
+    public async Task A_symlink_is_a_bucket_only_if_the_directory_owner_or_root_created_it()
     {
         await Ann.PutAsync(B, "f", "text");
         await MustAsync("-r", "2001", "2001", "ln", $"{Folder}-own", Folder);
@@ -104,7 +104,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     [Theory]
     [InlineData("partNumber=1&uploadId=X", true)]
     [InlineData("partNumber=1%26uploadId%3DX", false)]
-    public async Task A_url_of_version_2_for_a_part_is_for_nothing_else(string query, bool isValid)
+    public async Task A_V2_presigned_URL_for_a_part_is_valid_for_nothing_else(string query, bool isValid)
     {
         var end = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds();
         var signature = Host.Http.SignatureV2.Sign(Ann.Secret, $"PUT\n\n\n{end}\n/{B}/f?partNumber=1&uploadId=X");
@@ -117,7 +117,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_key_is_its_users_secret_and_ends_when_it_is_removed()
+    public async Task A_key_is_visible_only_to_its_user_and_stops_working_when_removed()
     {
         (await Node.CliAsync("-r", "2002", "2002", "s3", "key", "show", Ann.Id)).MustBe(Errno.NoEntry, "");
         (await Node.CliAsync("-r", "2002", "2002", "s3", "key", "add", "--user", "0")).MustBe(Errno.NotPermitted, "");
@@ -135,7 +135,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Versions_come_back_and_a_retention_keeps_them()
+    public async Task Versions_can_be_restored_and_retention_protects_them_from_deletion()
     {
         await Ann.PutAsync(B, "f", "before");
         await Ann.PutBucketVersioningAsync(
@@ -182,7 +182,7 @@ public sealed class S3RightsTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_browser_posts_what_its_policy_allows_from_the_origins_that_the_bucket_names()
+    public async Task A_browser_POST_is_limited_by_its_policy_and_by_the_CORS_origins_of_the_bucket()
     {
         await Ann.PutCORSConfigurationAsync(
             B,

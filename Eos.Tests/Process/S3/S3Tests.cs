@@ -13,7 +13,7 @@ namespace Eos.Tests.Processes;
 public sealed class S3Tests(OneNode one) : S3Test(one)
 {
     [Fact]
-    public async Task An_object_is_a_file_of_its_user_and_a_file_is_an_object()
+    public async Task An_object_is_a_file_owned_by_its_user_and_a_file_is_an_object()
     {
         const string key = "dir/a+b %2F;?\u00e4.txt";
         var put = await Ann.PutAsync(B, key, "hello", request => request.Metadata.Add("colour", "blue"));
@@ -40,7 +40,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Bytes_that_are_not_as_was_said_or_break_off_leave_nothing()
+    public async Task An_upload_with_a_wrong_checksum_or_a_truncated_body_leaves_nothing_behind()
     {
         await Ann.PutAsync(B, "f", "old");
         await RefusedAsync(
@@ -65,7 +65,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task An_empty_upload_that_expects_to_continue_closes_its_connection()
+    public async Task An_empty_upload_with_Expect_100_continue_closes_its_connection()
     {
         var url = new Uri(await UrlAsync(HttpVerb.PUT, "empty"));
         using var raw = await RawHttp.ConnectAsync(url.Port);
@@ -78,7 +78,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task A_small_object_is_the_same_whether_it_is_the_first_of_its_key_or_not()
+    public async Task A_small_object_is_stored_the_same_way_for_a_new_key_and_an_overwrite()
     {
         foreach (var text in (string[])["first", "second"])
         {
@@ -95,7 +95,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Of_writers_with_one_condition_one_wins_and_without_one_all_succeed()
+    public async Task Only_one_concurrent_conditional_write_wins_and_all_unconditional_writes_succeed()
     {
         async Task<int> WinnersAsync(Action<PutObjectRequest>? condition)
         {
@@ -117,7 +117,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task Parts_in_any_order_make_one_file_and_its_completion_may_be_repeated()
+    public async Task Parts_uploaded_in_any_order_form_one_file_and_completion_is_idempotent()
     {
         var bytes = HttpFiles.Bytes(1, (10 << 20) + 77);
         var completion = await Ann.PutPartsAsync(B, "d/big", bytes);
@@ -147,7 +147,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task An_unfinished_upload_costs_quota_until_it_is_aborted()
+    public async Task An_unfinished_upload_uses_quota_until_it_is_aborted()
     {
         await MustAsync("quota", "set", "-u", "2001", "-v", "3M", "-p", Folder);
         await MustAsync("space", "quota", "default", "on");
@@ -187,7 +187,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task The_LRU_service_follows_a_lifecycle_which_is_refused_while_it_is_off()
+    public async Task The_LRU_service_applies_lifecycle_rules_which_are_rejected_while_it_is_off()
     {
         await Ann.PutAsync(B, "tmp/f", "");
         await Ann.PutAsync(B, "stays", "");
@@ -212,7 +212,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task What_is_not_there_and_what_is_over_a_limit_is_refused()
+    public async Task Unsupported_features_and_requests_over_a_limit_are_rejected()
     {
         await RefusedAsync(
             "NotImplemented",

@@ -12,7 +12,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         """;
 
     [FuseFact("curl")]
-    public Task Each_change_is_read_once_by_the_command_and_by_HTTP() =>
+    public Task Each_change_is_returned_once_by_the_command_and_over_HTTP() =>
         eos.RunAsync(
             $$"""
             {{Functions}}
@@ -43,7 +43,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task A_tree_has_a_border_that_only_the_recycle_bin_crosses() =>
+    public Task Only_the_recycle_bin_moves_entries_across_a_tree_boundary() =>
         eos.RunAsync(
             $$"""
             {{Functions}}
@@ -65,7 +65,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact("curl")]
-    public Task A_mirror_needs_a_source_and_refuses_writers_at_once() =>
+    public Task A_mirror_needs_a_valid_source_and_rejects_writes_immediately() =>
         eos.RunAsync(
             $$"""
             {{Functions}}
@@ -89,7 +89,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact("curl")]
-    public Task A_mirror_widens_no_hard_link_and_a_failover_loses_no_version() =>
+    public Task A_mirror_does_not_widen_access_through_a_hard_link_and_a_failover_loses_no_version() =>
         eos.RunAsync(
             $$"""
             {{Functions}}
@@ -123,7 +123,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact("curl", "python3")]
-    public Task A_bucket_notifies_its_webhook_at_least_once_and_fails_no_rename() =>
+    public Task A_bucket_notifies_its_webhook_at_least_once_and_does_not_block_renames() =>
         eos.RunAsync(
             $$"""
             {{Functions}}

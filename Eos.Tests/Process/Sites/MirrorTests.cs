@@ -40,7 +40,7 @@ public sealed class MirrorTests : IAsyncLifetime
     public async Task DisposeAsync() => await _sites.DisposeAsync();
 
     [SiteFact("python3", "rsync", "curl", "openssl")]
-    public async Task A_mirror_follows_random_changes_through_kills_and_cuts()
+    public async Task A_mirror_follows_random_changes_despite_crashes_and_network_partitions()
     {
         await SetUpAsync();
         await _sites.RunAsync(

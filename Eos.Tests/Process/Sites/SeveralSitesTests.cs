@@ -12,7 +12,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
     public async Task DisposeAsync() => await _sites.DisposeAsync();
 
     [SiteFact("python3", "curl")]
-    public async Task It_serves_both_sites_through_a_failover_a_repair_and_a_cut()
+    public async Task The_instance_serves_both_sites_through_a_failover_a_repair_and_a_partition()
     {
         await _sites.RunAsync(
             """

@@ -23,7 +23,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         """;
 
     [FuseFact("python3", "rsync")]
-    public Task A_tree_goes_in_and_out_again_and_a_second_run_changes_nothing() =>
+    public Task A_tree_survives_a_round_trip_and_a_second_run_changes_nothing() =>
         eos.RunAsync(
             $$"""
             {{Tree}}
@@ -61,7 +61,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task Nothing_is_deleted_for_a_failure_and_no_access_is_widened() =>
+    public Task A_failure_causes_no_deletion_and_access_is_never_widened() =>
         eos.RunAsync(
             """
             mkdir -p in/d nothing; echo text > in/d/f; echo secret > in/private; echo team > in/group
@@ -81,7 +81,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task The_rules_of_a_target_open_nothing_that_was_closed() =>
+    public Task The_permissions_of_a_target_expose_nothing_that_was_private() =>
         eos.RunAsync(
             """
             mkdir -p in/closed; for name in public group private closed/f; do echo text > in/$name; done
@@ -97,7 +97,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task A_file_is_replaced_in_a_directory_that_its_owner_may_not_change() =>
+    public Task A_file_is_replaced_in_a_directory_that_is_read_only_for_its_owner() =>
         eos.RunAsync(
             """
             mkdir -p in/d; echo one > in/d/f; chmod 555 in/d; chown -R 4001:4001 in
@@ -107,7 +107,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task A_sync_makes_versions_fills_the_bin_and_stops_at_the_quota() =>
+    public Task A_sync_creates_versions_uses_the_recycle_bin_and_stops_at_the_quota() =>
         eos.RunAsync(
             """
             mkdir in; echo one > in/f; echo gone > in/g; chown -R 4001:4001 in
@@ -121,7 +121,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact("curl")]
-    public Task A_bucket_comes_in_with_metadata_and_tags_and_stays_private() =>
+    public Task A_bucket_is_imported_with_metadata_and_tags_and_stays_private() =>
         eos.RunAsync(
             """
             eval "export $(eos s3 key add | grep -o 'AWS_\(ACCESS_KEY_ID\|SECRET_ACCESS_KEY\)=\S*' | xargs)"
@@ -154,7 +154,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact("xrootd", "python3")]
-    public Task A_tree_comes_in_from_a_server_of_XRootD() =>
+    public Task A_tree_is_imported_from_an_XRootD_server() =>
         eos.RunAsync(
             """
             mkdir -p old/t/d/empty old/t/closed run; head -c 3000000 /dev/urandom > old/t/d/large; : > old/t/none

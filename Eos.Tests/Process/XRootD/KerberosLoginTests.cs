@@ -32,7 +32,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
     }
 
     [KerberosFact]
-    public async Task A_principal_is_the_user_that_the_rules_say_and_its_credential_counts_once()
+    public async Task A_principal_is_mapped_by_the_vid_rules_and_its_credentials_cannot_be_replayed()
     {
         await _realm.StartAsync();
         var keytab = await _realm.AddServiceAsync("host/localhost");

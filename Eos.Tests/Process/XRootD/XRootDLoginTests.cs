@@ -34,7 +34,7 @@ public sealed class NodeWithKeys : IAsyncLifetime
 public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWithKeys>
 {
     [XRootDFact]
-    public async Task A_holder_of_a_key_is_its_user()
+    public async Task A_key_holder_is_mapped_to_the_user_of_the_key()
     {
         Assert.Equal("games", await UploadAsync("games"));
         // xrdcp sends no user name when the key allows any user.
@@ -42,7 +42,7 @@ public sealed class XRootDLoginTests(NodeWithKeys keys) : IClassFixture<NodeWith
     }
 
     [XRootDFact]
-    public async Task With_a_wrong_key_or_none_a_caller_is_nobody()
+    public async Task A_caller_with_a_wrong_key_or_no_key_is_anonymous()
     {
         Assert.Equal("99", await UploadAsync("other"));
         Assert.Equal("99", await UploadAsync("none"));

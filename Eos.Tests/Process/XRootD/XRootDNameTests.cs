@@ -16,7 +16,7 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
     public void Dispose() => _folder.Dispose();
 
     [XRootDFact]
-    public async Task Mv_replaces_what_rename_replaces_and_moves_into_a_directory_only_with_a_final_slash()
+    public async Task Mv_overwrites_like_POSIX_rename_and_moves_into_a_directory_only_with_a_trailing_slash()
     {
         await StoreAsync("/eos/dev/mv/f", "old");
         await StoreAsync("/eos/dev/mv/full/f.tmp", "new");
@@ -43,7 +43,7 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
     }
 
     [XRootDFact]
-    public async Task Mkdir_gives_the_owner_all_rights_and_missing_parents_the_same_mode()
+    public async Task Mkdir_gives_the_owner_all_permissions_and_missing_parents_the_same_mode()
     {
         Assert.Equal("", await _tools.AskAsync("mkdir", "-p", "-mr--r-----", "/eos/dev/modes/inner"));
 
@@ -53,7 +53,7 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
     }
 
     [XRootDFact]
-    public async Task A_list_shows_what_links_lead_to_so_that_a_tree_with_links_is_copied()
+    public async Task A_listing_follows_symlinks_so_that_a_tree_with_links_can_be_copied()
     {
         await StoreAsync("/eos/dev/links/d/f", "eleven char");
         foreach (var (name, target) in new[] { ("to-d", "d"), ("to-f", "d/f"), ("broken", "none"), ("loop", "loop") })
@@ -107,7 +107,7 @@ public sealed class XRootDNameTests(OneNode one) : IClassFixture<OneNode>, IDisp
     }
 
     [XRootDFact]
-    public async Task A_prefix_is_put_before_the_path()
+    public async Task The_eos_prefix_parameter_is_prepended_to_the_path()
     {
         await StoreAsync("/store/f?eos.prefix=/eos/dev/site", "prefixed");
 

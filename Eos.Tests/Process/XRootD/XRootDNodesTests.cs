@@ -38,7 +38,7 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     [InlineData("replica")]
     [InlineData("raid6")]
     [InlineData("rs:4+2")]
-    public async Task Every_command_works_on(string layout)
+    public async Task Every_command_works_with_each_layout(string layout)
     {
         var folder = $"/eos/dev/{layout}";
         await CliAsync("mkdir", folder);
@@ -81,7 +81,7 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     }
 
     [XRootDFact]
-    public async Task A_download_goes_on_at_another_replica_when_its_server_is_killed()
+    public async Task A_download_continues_from_another_replica_when_its_server_is_killed()
     {
         var bytes = HttpFiles.Bytes(1, 30_000_000);
         await File.WriteAllBytesAsync(_folder.Of("large"), bytes);
@@ -121,7 +121,7 @@ public sealed class XRootDNodesTests(ThreeRootNodes three) : IClassFixture<Three
     }
 
     [XRootDFact]
-    public async Task An_upload_is_completed_when_its_server_is_back_in_time()
+    public async Task An_upload_completes_if_its_server_restarts_in_time()
     {
         var bytes = HttpFiles.Bytes(3, 50_000_000);
         await File.WriteAllBytesAsync(_folder.Of("f"), bytes);

@@ -28,7 +28,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     public void Dispose() => _folder.Dispose();
 
     [XRootDPeerFact]
-    public async Task Two_writers_keep_their_bytes_through_a_rename_into_another_directory()
+    public async Task Two_writers_keep_their_data_across_a_rename_into_another_directory()
     {
         await RunAsync(
             """
@@ -51,7 +51,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     }
 
     [XRootDPeerFact]
-    public async Task What_was_answered_is_kept_when_the_program_dies_and_when_the_server_is_killed()
+    public async Task Acknowledged_writes_survive_when_the_client_dies_and_when_the_server_is_killed()
     {
         await RunAsync("""f = opened("died", O.NEW); must(f.write(b"kept"))""");
         await Eventually.Is(() => CatAsync("died"), text => text == "kept", "the bytes are committed");
@@ -92,7 +92,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     }
 
     [XRootDPeerFact]
-    public async Task A_program_that_forgets_to_close_is_told_so_and_leaves_files_to_others_of_its_user()
+    public async Task A_client_that_leaks_open_files_gets_an_error_and_other_clients_of_its_user_still_work()
     {
         // Open files may use a quarter of this heap, which is 2048 readers. One client may use half of them.
         await using var node = new EosProcess { Environment = [("DOTNET_GCHeapHardLimit", "0x10000000")] };
@@ -135,7 +135,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     }
 
     [XRootDPeerFact]
-    public async Task Attributes_of_users_travel_with_a_copy()
+    public async Task User_attributes_are_preserved_by_a_copy()
     {
         await File.WriteAllTextAsync(_folder.Of("f"), "");
         await RunAsync($"""os.setxattr("{_folder.Of("f")}", "user.run", b"7")""");
@@ -146,7 +146,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     }
 
     [XRootDPeerFact]
-    public async Task Stat_of_a_path_tells_the_length_that_was_answered_to_an_open_writer() =>
+    public async Task Stat_of_a_path_returns_the_length_acknowledged_to_an_open_writer() =>
         await RunAsync(
             """
             def size(): return must(names.stat("/eos/dev/growing")).size
@@ -161,7 +161,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
         );
 
     [MountFact]
-    public async Task Appends_and_changes_on_a_mount_of_xrootdfs_all_arrive()
+    public async Task Appends_and_in_place_changes_on_an_xrootdfs_mount_are_all_stored()
     {
         const string script = """
             source "$3"; mkdir "$2"; xrootdfs "$2" -f -o "rdr=$1" > /dev/null 2>&1 &
@@ -190,7 +190,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
     }
 
     [Fact]
-    public async Task The_command_line_makes_what_is_missing_for_a_copy_and_for_a_lock()
+    public async Task The_command_line_creates_missing_parents_for_a_copy_and_a_missing_file_for_a_lock()
     {
         await File.WriteAllTextAsync(_folder.Of("f"), "copied");
         Assert.Equal(0, (await one.Node.CliAsync("cp", _folder.Of("f"), "/eos/dev/run/1/f")).Code);

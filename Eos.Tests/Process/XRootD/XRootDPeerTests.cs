@@ -52,7 +52,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     public void Dispose() => _folder.Dispose();
 
     [XRootDFact]
-    public async Task Files_are_copied_by_TLS()
+    public async Task Files_are_copied_over_TLS()
     {
         Assert.Equal("on", one.Node.Status.Values["roots"]);
         var url = $"roots://localhost:{one.Node.Status.Values["root"].Split(':')[1]}//eos/dev/secure";
@@ -65,7 +65,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     }
 
     [XRootDPeerFact]
-    public async Task Third_party_copies_go_to_and_from_XRootDs_server_and_within_Eos()
+    public async Task Third_party_copies_work_to_and_from_an_XRootD_server_and_within_Eos()
     {
         var port = FreePort.Take(1)[0];
         using var server = await StartServerAsync(port);
@@ -93,7 +93,7 @@ public sealed class XRootDPeerTests(NodeWithCertificate one) : IClassFixture<Nod
     }
 
     [XRootDPeerFact]
-    public async Task A_third_party_copy_uses_TLS_where_XRootDs_server_demands_it()
+    public async Task A_third_party_copy_uses_TLS_when_the_XRootD_server_requires_it()
     {
         await File.WriteAllTextAsync(_folder.Of("cert.pem"), one.Certificate.Certificate.ExportCertificatePem());
         await File.WriteAllTextAsync(_folder.Of("key.pem"), one.Certificate.Key.ExportPkcs8PrivateKeyPem());

@@ -41,7 +41,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
 
     /// <summary>Uploads to a directory, since <c>xrdcp</c> 5.5 refuses to resume a target given as a file.</summary>
     [XRootDFact]
-    public async Task Xrdcp_continues_files()
+    public async Task Xrdcp_resumes_partial_copies()
     {
         var bytes = HttpFiles.Bytes(2, 10_000_000);
         foreach (var length in new[] { 700_001, bytes.Length })
@@ -55,15 +55,15 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
     }
 
     [Fact]
-    public void Without_a_certificate_the_status_says_that_TLS_is_off() =>
+    public void Without_a_certificate_the_status_reports_TLS_as_off() =>
         Assert.Equal("off", one.Node.Status.Values["roots"]);
 
     [XRootDFact]
-    public Task Xrdfs_has_its_commands() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
+    public Task Every_xrdfs_command_works() => XRootDCommands.RunAllAsync(_tools, "/eos/dev/fs", _folder);
 
     /// <summary>Like CERN's client, sends each command by opening a file and reading the response from it.</summary>
     [XRootDFact]
-    public async Task Commands_of_EOS_are_run()
+    public async Task EOS_commands_run_through_proc_files()
     {
         await File.WriteAllTextAsync(_folder.Of("f"), "five\n");
         await _tools.CopyAsync(_folder.Of("f"), _tools.Url("/eos/dev/commands/a b%&"), "-p");
@@ -94,7 +94,7 @@ public sealed class XRootDTests(OneNode one) : IClassFixture<OneNode>, IDisposab
 
     /// <summary>ROOT writes a file's header last, so clients other than copy tools may write at any offset.</summary>
     [XRootDFact]
-    public async Task Files_are_written_and_changed_anywhere()
+    public async Task Files_can_be_written_and_updated_at_any_offset()
     {
         var port = int.Parse(
             one.Node.Status.Values["root"].Split(':')[1],

@@ -31,7 +31,7 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
     }
 
     [XRootDFact]
-    public async Task A_token_may_be_written_as_the_value_of_an_HTTP_header()
+    public async Task A_token_may_have_the_Bearer_prefix_of_an_HTTP_header()
     {
         await _tools.CopyAsync(_folder.Of("f"), _tools.Url($"{Closed}/bearer?authz=Bearer%20{_token}"));
 
@@ -57,7 +57,7 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
     }
 
     [XRootDFact]
-    public async Task The_token_of_mv_may_stand_behind_either_name()
+    public async Task The_token_for_mv_may_follow_either_path()
     {
         await _tools.CopyAsync(_folder.Of("f"), _tools.Url($"{Closed}/a?authz={_token}"));
 
@@ -66,7 +66,7 @@ public sealed class XRootDTokenTests(OneNode one) : IClassFixture<OneNode>, IAsy
     }
 
     [XRootDFact]
-    public async Task A_tree_is_uploaded()
+    public async Task A_tree_is_uploaded_with_a_token()
     {
         Directory.CreateDirectory(_folder.Of("tree/a b"));
         await File.WriteAllTextAsync(_folder.Of("tree/f"), "upper");

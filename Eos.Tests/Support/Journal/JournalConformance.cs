@@ -14,7 +14,7 @@ public abstract class JournalConformance : JournalTest
     protected virtual string StoredWriter(string sent) => sent;
 
     [Fact]
-    public async Task An_id_without_events_has_number_zero()
+    public async Task An_id_without_events_has_highest_sequence_number_zero()
     {
         var (payloads, highest) = await Replay("nobody");
         Assert.Empty(payloads);
@@ -41,7 +41,7 @@ public abstract class JournalConformance : JournalTest
     [InlineData(1, 5, 0, 1, 0)]
     [InlineData(3, 2, long.MaxValue, 1, 0)]
     [InlineData(6, long.MaxValue, long.MaxValue, 1, 0)]
-    public async Task A_replay_keeps_within_its_bounds(long from, long to, long max, long first, long last)
+    public async Task A_replay_respects_its_range_and_max_count(long from, long to, long max, long first, long last)
     {
         await Write("a", 1, 5);
         var (payloads, highest) = await Replay("a", from, to, max);
@@ -50,7 +50,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Ids_do_not_mix()
+    public async Task Events_of_different_ids_are_kept_separate()
     {
         await Write("a", 1, 5);
         await Write("ab", 1, 2);
@@ -81,7 +81,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task The_highest_number_survives_the_deletion_of_all_events()
+    public async Task The_highest_sequence_number_survives_the_deletion_of_all_events()
     {
         await Write("a", 1, 5);
         await Delete("a", long.MaxValue);
@@ -96,7 +96,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task The_deletion_of_one_id_leaves_others_alone()
+    public async Task Deleting_the_events_of_one_id_does_not_affect_other_ids()
     {
         await Write("a", 1, 3);
         await Write("b", 1, 3);
@@ -105,14 +105,14 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task A_deletion_where_there_is_nothing_succeeds()
+    public async Task Deleting_from_an_id_without_events_succeeds()
     {
         await Delete("nobody", 10);
         Assert.Equal(0, (await Replay("nobody")).Highest);
     }
 
     [Fact]
-    public async Task An_atomic_write_is_replayed_whole_and_answered_event_by_event()
+    public async Task An_atomic_write_is_acknowledged_per_event_and_replayed_completely()
     {
         var events = Enumerable.Range(1, 300).Select(i => (IPersistentRepresentation)Event("a", i)).ToImmutableList();
         var instance = Send(new AtomicWrite(events));
@@ -124,7 +124,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task The_answer_for_a_whole_request_comes_before_those_for_its_events()
+    public async Task The_response_to_a_write_request_precedes_the_responses_for_its_events()
     {
         Send(new AtomicWrite(Event("a", 1)), new AtomicWrite(Event("a", 2)));
         Assert.IsType<WriteMessagesSuccessful>((await Answers(3))[0]);
@@ -135,7 +135,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task A_deferred_call_is_answered_after_the_events_before_it()
+    public async Task A_deferred_call_is_answered_after_the_preceding_events()
     {
         Send(new AtomicWrite(Event("a", 1)));
         Send(new Deferred("call"));
@@ -144,7 +144,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Deletions_and_replays_are_published_for_whoever_has_asked_for_that()
+    public async Task Deletions_and_replays_are_published_on_the_event_stream()
     {
         await Write("a", 1, 2);
         var listener = new Collector(System);
@@ -157,7 +157,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Each_answer_carries_the_sender_of_its_event()
+    public async Task Each_write_response_carries_the_sender_of_its_event()
     {
         var one = new Collector(System);
         var two = new Collector(System);
@@ -171,7 +171,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Writes_of_one_actor_are_answered_in_order()
+    public async Task Writes_of_one_actor_are_acknowledged_in_order()
     {
         for (var i = 1; i <= 200; i++)
             Send(new AtomicWrite(Event("a", i)));
@@ -183,7 +183,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task A_replay_sees_the_writes_that_came_before_it()
+    public async Task A_replay_includes_all_writes_sent_before_it()
     {
         for (var round = 0; round < 50; round++)
         {
@@ -199,7 +199,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Writes_of_many_ids_at_once_are_all_stored()
+    public async Task Concurrent_writes_of_many_ids_are_all_stored()
     {
         for (var n = 1; n <= 20; n++)
         for (var id = 0; id < 50; id++)
@@ -211,7 +211,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task The_writer_and_the_number_come_back_with_an_event()
+    public async Task A_replayed_event_has_its_writer_id_sequence_number_and_timestamp()
     {
         await Write("a", 1, 1, writer: "some-writer");
         Journal.Tell(new ReplayMessages(1, 1, 1, "a", Probe.Ref), Probe.Ref);
@@ -224,7 +224,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task Events_survive_the_actor_system()
+    public async Task Events_survive_a_restart_of_the_actor_system()
     {
         if (!IsDurable)
             return;
@@ -237,7 +237,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task A_number_that_is_taken_is_not_written_again()
+    public async Task A_write_with_a_duplicate_sequence_number_fails_and_stores_nothing()
     {
         if (!IsDurable)
             return;
@@ -252,7 +252,7 @@ public abstract class JournalConformance : JournalTest
     }
 
     [Fact]
-    public async Task One_actors_failure_does_not_touch_another()
+    public async Task A_failed_write_of_one_id_does_not_affect_other_ids()
     {
         if (!IsDurable)
             return;

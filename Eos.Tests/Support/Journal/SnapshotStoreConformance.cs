@@ -78,10 +78,10 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_id_without_snapshots_has_none() => Assert.Null(await Load("nobody"));
+    public async Task Loading_an_id_without_snapshots_returns_null() => Assert.Null(await Load("nobody"));
 
     [Fact]
-    public async Task The_youngest_snapshot_is_loaded()
+    public async Task The_latest_snapshot_is_loaded()
     {
         var saved = await SaveFive("a");
         var found = await Load("a");
@@ -90,7 +90,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_is_stamped_with_the_time_of_its_saving()
+    public async Task A_snapshot_is_timestamped_when_it_is_saved()
     {
         var saved = await Save("a", 1, "x");
         Assert.InRange(saved.Timestamp, DateTime.UtcNow.AddMinutes(-5), DateTime.UtcNow.AddMinutes(5));
@@ -100,7 +100,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     [InlineData(30, "a at 30")]
     [InlineData(39, "a at 30")]
     [InlineData(9, null)]
-    public async Task The_youngest_up_to_a_number_is_loaded(long max, string? expected)
+    public async Task The_latest_snapshot_up_to_a_max_sequence_number_is_loaded(long max, string? expected)
     {
         await SaveFive("a");
         Assert.Equal(expected, (await Load("a", new SnapshotSelectionCriteria(max)))?.Snapshot);
@@ -108,7 +108,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_youngest_up_to_a_time_is_loaded()
+    public async Task The_latest_snapshot_up_to_a_max_timestamp_is_loaded()
     {
         var saved = await SaveFive("a");
         var found = await Load("a", new SnapshotSelectionCriteria(long.MaxValue, saved[2].Timestamp));
@@ -119,21 +119,21 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_below_the_least_number_is_not_loaded()
+    public async Task A_snapshot_below_the_min_sequence_number_is_not_loaded()
     {
         await SaveFive("a");
         Assert.Null(await Load("a", new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, 51)));
     }
 
     [Fact]
-    public async Task No_snapshot_fits_the_criteria_None()
+    public async Task The_criteria_None_match_no_snapshot()
     {
         await SaveFive("a");
         Assert.Null(await Load("a", SnapshotSelectionCriteria.None));
     }
 
     [Fact]
-    public async Task Ids_do_not_mix()
+    public async Task Snapshots_of_different_ids_are_kept_separate()
     {
         await Save("a", 1, "of a");
         await Save("ab", 2, "of ab");
@@ -144,7 +144,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_of_the_same_number_is_replaced()
+    public async Task Saving_with_the_same_sequence_number_replaces_the_snapshot()
     {
         await Save("a", 1, "old");
         await Save("a", 1, "new");
@@ -152,7 +152,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_snapshot_of_the_same_number_and_time_is_replaced_too()
+    public async Task Saving_with_the_same_sequence_number_and_timestamp_replaces_the_snapshot()
     {
         var saved = await Save("a", 1, "first");
         foreach (var next in new[] { "second", "third" })
@@ -164,7 +164,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task One_snapshot_is_deleted_by_its_number()
+    public async Task A_single_snapshot_is_deleted_by_its_sequence_number()
     {
         await SaveFive("a");
         var metadata = new SnapshotMetadata("a", 50, DateTime.MinValue);
@@ -174,7 +174,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Snapshots_are_deleted_by_bounds()
+    public async Task Deleting_by_criteria_removes_only_the_matching_snapshots_of_that_id()
     {
         await SaveFive("a");
         await SaveFive("b");
@@ -186,7 +186,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_large_snapshot_comes_back_whole()
+    public async Task A_large_snapshot_is_loaded_intact()
     {
         var large = new string('x', 3_000_000) + "end";
         await Save("a", 1, large);
@@ -194,7 +194,7 @@ public abstract class SnapshotStoreConformance : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Snapshots_survive_the_actor_system()
+    public async Task Snapshots_survive_a_restart_of_the_actor_system()
     {
         if (!IsDurable)
             return;

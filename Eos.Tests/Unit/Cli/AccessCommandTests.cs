@@ -10,7 +10,7 @@ public sealed class AccessCommandTests
     private T Asked<T>() => Assert.Single(_gateway.Asked.OfType<T>());
 
     [Fact]
-    public async Task Chmod_sends_the_bits_and_repeats_what_was_typed()
+    public async Task Chmod_sends_the_mode_bits_and_prints_the_mode_as_typed()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("chmod", "4755", "/eos/dev"));
@@ -27,7 +27,7 @@ public sealed class AccessCommandTests
     [InlineData("acl", "-l", "u:7=r", "/eos/dev")]
     [InlineData("acl", "/eos/dev")]
     [InlineData("acl", "-p", "0", "u:7=r", "/eos/dev")]
-    public async Task What_says_nothing_is_not_asked_for(params string[] line)
+    public async Task Invalid_arguments_are_rejected_without_a_request(params string[] line)
     {
         Assert.Equal(22, await new Run(_gateway).Line(line));
         Assert.Empty(_gateway.Asked);
@@ -37,7 +37,7 @@ public sealed class AccessCommandTests
     [InlineData("ann", "ann", "", false)]
     [InlineData("ann:zp", "ann", "zp", false)]
     [InlineData(":zp", "", "zp", true)]
-    public async Task Chown_names_user_group_or_both(string typed, string user, string group, bool ofLink)
+    public async Task Chown_accepts_a_user_a_group_or_both(string typed, string user, string group, bool ofLink)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(ofLink ? ["chown", "-h", typed, "/eos/dev/f"] : ["chown", typed, "/eos/dev/f"]));
@@ -49,7 +49,7 @@ public sealed class AccessCommandTests
     }
 
     [Fact]
-    public async Task Acl_edits_one_rule_silently()
+    public async Task Acl_edits_one_rule_without_output()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("acl", "u:daemon=!x", "/eos/dev"));
@@ -61,7 +61,7 @@ public sealed class AccessCommandTests
     }
 
     [Fact]
-    public async Task Acl_says_which_rules_and_where()
+    public async Task Acl_options_select_the_user_or_system_ACL_and_the_position()
     {
         Assert.Equal(
             0,
@@ -84,7 +84,7 @@ public sealed class AccessCommandTests
     }
 
     [Fact]
-    public async Task Acl_l_prints_the_rules_and_fails_where_there_are_none()
+    public async Task Acl_l_prints_the_rules_and_fails_if_there_are_none()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("acl", "-l", "/eos/dev"));
@@ -96,7 +96,7 @@ public sealed class AccessCommandTests
     }
 
     [Fact]
-    public async Task Attr_link_unlink_and_fold_change_the_link()
+    public async Task Attr_link_unlink_and_fold_send_the_matching_requests()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("attr", "link", "/eos/dev/origin", "/eos/dev"));

@@ -9,14 +9,14 @@ public class ArgumentSplitterTests
     [InlineData("cat 'a b' \"c'd\"", new[] { "cat", "a b", "c'd" })]
     [InlineData("x a\\ b \"\\\"\" ''", new[] { "x", "a b", "\"", "" })]
     [InlineData("   ", new string[0])]
-    public void A_line_is_split_as_a_shell_splits_it(string line, string[] expected)
+    public void A_line_is_split_by_shell_rules(string line, string[] expected)
     {
         Assert.True(ArgumentSplitter.TrySplit(line, out var args, out _));
         Assert.Equal(expected, args);
     }
 
     [Fact]
-    public void An_open_quote_is_named()
+    public void An_unclosed_quote_is_reported()
     {
         Assert.False(ArgumentSplitter.TrySplit("ls 'abc", out _, out var problem));
         Assert.Contains("'", problem);
@@ -27,13 +27,13 @@ public class ArgumentSplitterTests
     [InlineData("it's")]
     [InlineData("q\"uote")]
     [InlineData("back\\slash")]
-    public void A_quoted_word_is_read_back_as_it_was(string arg)
+    public void A_quoted_argument_round_trips(string arg)
     {
         Assert.True(ArgumentSplitter.TrySplit(ArgumentSplitter.Quote(arg), out var args, out _));
         Assert.Equal(arg, Assert.Single(args));
     }
 
     [Fact]
-    public void The_last_word_is_found_behind_escaped_blanks() =>
+    public void The_last_argument_may_contain_escaped_spaces() =>
         Assert.Equal((4, "/a b/c"), ArgumentSplitter.Last("cat /a\\ b/c"));
 }

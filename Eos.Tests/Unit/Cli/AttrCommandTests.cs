@@ -10,7 +10,7 @@ public sealed class AttrCommandTests
     private ChangeAttributes Change => Assert.Single(_gateway.Asked.OfType<ChangeAttributes>());
 
     [Fact]
-    public async Task Ls_prints_each_attribute_and_get_the_one_that_is_asked_for()
+    public async Task Ls_prints_all_attributes_and_get_prints_the_requested_one()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("attr", "ls", "/eos/dev"));
@@ -24,7 +24,7 @@ public sealed class AttrCommandTests
     [Theory]
     [InlineData("get user.tag")]
     [InlineData("ls")]
-    public async Task With_j_attributes_are_JSON_nested_at_the_dots_of_their_keys(string verb)
+    public async Task Json_output_nests_attributes_at_the_dots_in_their_keys(string verb)
     {
         var run = new Run(_gateway);
         var args = verb.Split(' ');
@@ -34,7 +34,7 @@ public sealed class AttrCommandTests
     }
 
     [Fact]
-    public async Task Get_of_one_that_is_not_set_is_ENODATA_and_of_no_file_ENOENT()
+    public async Task A_missing_attribute_returns_ENODATA_and_a_missing_file_ENOENT()
     {
         var run = new Run(_gateway);
         Assert.Equal(61, await run.Line("attr", "get", "user.none", "/eos/dev"));
@@ -43,7 +43,7 @@ public sealed class AttrCommandTests
     }
 
     [Fact]
-    public async Task Set_sends_one_attribute_and_keeps_what_stands_behind_further_equals_signs()
+    public async Task Set_sends_one_attribute_and_keeps_equals_signs_in_the_value()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("attr", "set", "user.rule=\"a=b\"", "/eos/dev"));
@@ -53,14 +53,14 @@ public sealed class AttrCommandTests
     }
 
     [Fact]
-    public async Task Set_c_sets_only_what_is_not_set()
+    public async Task Set_c_sets_only_attributes_that_do_not_exist()
     {
         Assert.Equal(0, await new Run(_gateway).Line("attr", "set", "-c", "user.a=1", "/eos/dev"));
         Assert.True(Change.OnlyNew);
     }
 
     [Fact]
-    public async Task Default_replica_stands_for_five_attributes()
+    public async Task Default_replica_expands_to_five_attributes()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("attr", "set", "default=replica", "/eos/dev"));
@@ -81,14 +81,14 @@ public sealed class AttrCommandTests
     [InlineData(22, "user.a")]
     [InlineData(22, "=1")]
     [InlineData(95, "default=mirror")]
-    public async Task What_can_t_be_set_is_not_asked_for(int code, string pair)
+    public async Task An_invalid_assignment_is_rejected_without_a_request(int code, string pair)
     {
         Assert.Equal(code, await new Run(_gateway).Line("attr", "set", pair, "/eos/dev"));
         Assert.Empty(_gateway.Asked);
     }
 
     [Fact]
-    public async Task Rm_names_the_attribute()
+    public async Task Rm_sends_and_prints_the_attribute_name()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("attr", "rm", "user.tag", "/eos/dev"));

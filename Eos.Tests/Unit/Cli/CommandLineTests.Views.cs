@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Cli;
 public partial class CommandLineTests
 {
     [Fact]
-    public async Task Fileinfo_m_has_the_keys_of_eos_in_their_order()
+    public async Task Fileinfo_m_prints_the_same_keys_in_the_same_order_as_EOS()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("fileinfo", "/eos/dev/b.txt", "-m"));
@@ -53,7 +53,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Fileinfo_for_people_ends_with_the_replicas()
+    public async Task Human_readable_fileinfo_ends_with_the_replicas()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "info", "/eos/dev/b.txt", "--fullpath"));
@@ -64,7 +64,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Fileinfo_j_is_one_object()
+    public async Task Fileinfo_j_prints_one_json_object()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("-j", "fileinfo", "/eos/dev/b.txt"));
@@ -93,7 +93,7 @@ public partial class CommandLineTests
     [InlineData("node", "│type     │hostport  │geotag│status│activated│heartbeatdelta│nofs│")]
     [InlineData("group", " groupview default.0 on ")]
     [InlineData("space", " spaceview default ")]
-    public async Task Views_are_tables(string noun, string part)
+    public async Task Fs_node_group_and_space_ls_print_tables(string noun, string part)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(noun, "ls"));
@@ -101,7 +101,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Fs_ls_m_prints_a_record_a_line_and_j_the_same_as_json()
+    public async Task Fs_ls_prints_one_record_per_line_with_m_and_json_with_j()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("fs", "ls", "-m"));
@@ -147,7 +147,7 @@ public partial class CommandLineTests
             + "sum.stat.statfs.usedbytes sum.stat.statfs.freebytes sum.stat.statfs.freebytes?configstatus@rw "
             + "sum.stat.statfs.capacity sum.stat.usedfiles sum.stat.statfs.ffiles sum.stat.statfs.files sched.capacity"
     )]
-    public async Task Views_have_the_keys_of_EOS_first(string noun, string keys)
+    public async Task Node_group_and_space_ls_m_print_the_EOS_keys_first(string noun, string keys)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(noun, "ls", "-m"));

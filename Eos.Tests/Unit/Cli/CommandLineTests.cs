@@ -13,7 +13,7 @@ public partial class CommandLineTests
         .File("/eos/dev/d", 0);
 
     [Fact]
-    public async Task Ls_prints_one_name_a_line_over_all_pages_without_hidden_ones()
+    public async Task Ls_prints_one_name_per_line_across_pages_and_omits_hidden_names()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("ls", "/eos/dev"));
@@ -22,7 +22,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Ls_a_shows_hidden_names_and_the_two_dots()
+    public async Task Ls_a_shows_hidden_names_and_the_dot_entries()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("ls", "-aF", "/eos/dev"));
@@ -30,7 +30,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Ls_l_prints_modes_and_sizes_and_h_scales_them()
+    public async Task Ls_lh_prints_modes_and_human_readable_sizes()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("ls", "-lh", "/eos/dev/c.txt"));
@@ -38,7 +38,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task A_pattern_in_the_last_part_is_expanded_by_the_client()
+    public async Task A_pattern_in_the_last_path_component_is_expanded_by_the_client()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("ls", "/eos/dev/*.txt"));
@@ -49,7 +49,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task A_failure_prints_text_number_and_meaning_and_its_errno_is_the_exit_code()
+    public async Task A_failure_prints_the_message_errno_and_strerror_and_exits_with_the_errno()
     {
         var run = new Run(_gateway);
         Assert.Equal(17, await run.Line("mkdir", "/eos/dev/a"));
@@ -63,7 +63,7 @@ public partial class CommandLineTests
     [InlineData("mkdir")]
     [InlineData("cp", "/eos/dev/x")]
     [InlineData("--mgm", ":", "ls")]
-    public async Task A_usage_error_is_EINVAL(params string[] args)
+    public async Task A_usage_error_exits_with_EINVAL(params string[] args)
     {
         var run = new Run(_gateway);
         Assert.Equal(22, await run.Line(args));
@@ -73,7 +73,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Stat_of_a_missing_path_is_EFAULT_as_in_eos()
+    public async Task Stat_of_a_missing_path_returns_EFAULT_as_in_EOS()
     {
         var run = new Run(_gateway);
         Assert.Equal(14, await run.Line("stat", "/eos/dev/none"));
@@ -85,7 +85,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Rm_removes_what_a_pattern_stands_for_and_refuses_directories()
+    public async Task Rm_removes_files_that_match_a_pattern_and_needs_r_for_directories()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("rm", "/eos/dev/*.txt"));
@@ -100,7 +100,7 @@ public partial class CommandLineTests
     [InlineData("--no-confirmation", "rm", "-r", "/eos/dev")]
     [InlineData("--no-confirmation", "rm", "-r", "/eos/*")]
     [InlineData("--really-want", "quota", "rmnode", "-p", "/eos/dev/d")]
-    public async Task What_destroys_much_needs_a_word_where_nobody_can_be_asked(string sure, params string[] args)
+    public async Task Destructive_commands_need_a_confirmation_flag_when_not_interactive(string sure, params string[] args)
     {
         _gateway.File("/eos/dev/a/f", 1);
         var run = new Run(_gateway);
@@ -112,7 +112,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Mv_replaces_and_file_rename_does_not()
+    public async Task Mv_overwrites_the_target_and_file_rename_does_not()
     {
         await new Run(_gateway).Line("mv", "/eos/dev/b.txt", "/eos/dev/d/");
         await new Run(_gateway).Line("file", "rename", "fxid:1f", "/eos/dev/z");
@@ -134,7 +134,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task A_failure_in_json_is_json_too()
+    public async Task With_j_a_failure_is_printed_as_json()
     {
         var run = new Run(_gateway);
         Assert.Equal(2, await run.Line("-j", "ls", "/eos/none"));
@@ -143,7 +143,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Whoami_shows_the_role_that_was_asked_for()
+    public async Task Whoami_prints_the_effective_uid_and_gid()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("whoami"));
@@ -159,7 +159,7 @@ public partial class CommandLineTests
         "failed",
         "failed=\"node1: no = space\""
     )]
-    public async Task A_compaction_that_runs_or_has_failed_is_a_state_of_the_namespace(
+    public async Task Ns_shows_a_running_or_failed_compaction_as_the_namespace_state(
         string compaction,
         string state,
         string last
@@ -223,7 +223,7 @@ public partial class CommandLineTests
     ];
 
     [Fact]
-    public async Task Version_and_ns_print_what_the_instance_says()
+    public async Task Version_and_ns_print_the_values_from_the_instance()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("version"));
@@ -293,7 +293,7 @@ public partial class CommandLineTests
     [InlineData("map link /a/ /b/", "link /a/ /b/")]
     [InlineData("route link /a/ host:1:2,other", "link /a/ host:1:2,other")]
     [InlineData("route ls", "ls")]
-    public async Task The_orders_of_administrators_are_sent_word_by_word(string line, string sent)
+    public async Task Admin_commands_send_their_verb_arguments_and_options(string line, string sent)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(line.Split(' ')));
@@ -308,7 +308,7 @@ public partial class CommandLineTests
     [InlineData("cache drop-single-container 17", "cache drop-single-container 17")]
     [InlineData("reserve-ids 10 20", "reserve-ids 10 20")]
     [InlineData("drain list", "drain list")]
-    public async Task The_orders_of_ns_are_sent_word_by_word(string line, string sent)
+    public async Task Ns_subcommands_send_their_verb_arguments_and_options(string line, string sent)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(["ns", .. line.Split(' ')]));
@@ -319,7 +319,7 @@ public partial class CommandLineTests
     [InlineData("@name")]
     [InlineData("[name]")]
     [InlineData("--", "-name")]
-    public async Task Unusual_names_are_names(params string[] args)
+    public async Task Names_that_start_with_special_characters_are_taken_literally(params string[] args)
     {
         var name = args[^1];
         Assert.Equal(0, await new Run(_gateway).Line(["mkdir", .. args[..^1], name]));
@@ -327,7 +327,7 @@ public partial class CommandLineTests
     }
 
     [Fact]
-    public async Task Help_needs_no_instance()
+    public async Task Help_works_without_contacting_an_instance()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("-h"));

@@ -31,7 +31,7 @@ public sealed class CopyPlanTests : IDisposable
     private static string[] Moves(CopyPlan plan) => [.. plan.Files.Select(f => $"{f.From} -> {f.To}")];
 
     [Fact]
-    public async Task A_file_goes_into_a_directory_or_becomes_the_target()
+    public async Task A_file_is_copied_into_a_target_directory_or_to_the_target_name()
     {
         var file = _local.Of("x");
         await File.WriteAllTextAsync(file, "12345");
@@ -44,7 +44,7 @@ public sealed class CopyPlanTests : IDisposable
     [Theory]
     [InlineData("/eos/dev/src", "dst", "dst", "src/a", "src/sub/b")]
     [InlineData("/eos/dev/src/", "dst", "dst", "a", "sub/b")]
-    public async Task A_slash_behind_a_source_directory_stands_for_what_is_in_it(
+    public async Task A_trailing_slash_on_a_source_directory_copies_only_its_contents(
         string source,
         string made,
         string target,
@@ -86,14 +86,14 @@ public sealed class CopyPlanTests : IDisposable
     [InlineData(Errno.Invalid, "a", "b")]
     [InlineData(Errno.IsADirectory, "-", "/eos/dev")]
     [InlineData(Errno.NotADirectory, "/eos/dev/file", "/eos/dev/src/a", "/eos/dev/file")]
-    public async Task What_cannot_be_copied_is_refused_before_anything_happens(Errno why, params string[] places)
+    public async Task Invalid_copies_are_rejected_before_anything_is_changed(Errno why, params string[] places)
     {
         Assert.Equal(why, (await Assert.ThrowsAsync<EosException>(() => Plan(false, places))).Why);
         Assert.DoesNotContain(_gateway.Asked, r => r is not GatewayProtocol.ILook);
     }
 
     [Fact]
-    public async Task A_source_is_a_name_or_a_pattern_if_nothing_has_that_name()
+    public async Task A_source_is_expanded_as_a_pattern_only_if_no_entry_has_that_name()
     {
         _gateway.File("/eos/dev/src/a[1]", 1).File("/eos/dev/src/a1", 1).File("/eos/dev/src/ab", 1);
         await File.WriteAllTextAsync(_local.Of("l1"), "");
@@ -122,7 +122,7 @@ public sealed class CopyPlanTests : IDisposable
     [InlineData("as3:bucket/x")]
     [InlineData("https://host/x")]
     [InlineData("gsiftp://host/x")]
-    public void What_other_programs_are_needed_for_is_refused(string typed) =>
+    public void Urls_that_need_external_programs_are_rejected(string typed) =>
         Assert.Equal(Errno.NotSupported, Assert.Throws<EosException>(() => Place.Parse(typed)).Why);
 
     [Theory]
@@ -130,7 +130,7 @@ public sealed class CopyPlanTests : IDisposable
     [InlineData(9_000_000, 4, 2)]
     [InlineData(100, 4, 1)]
     [InlineData(0, 4, 1)]
-    public void Parts_of_a_file_are_not_too_small(long size, int wanted, int parts)
+    public void A_download_is_split_only_into_large_parts_and_only_with_known_size_and_checksum(long size, int wanted, int parts)
     {
         var place = Place.Parse("/eos/dev/f");
         Assert.Equal(
@@ -151,7 +151,7 @@ public sealed class CopyPlanTests : IDisposable
     }
 
     [Fact]
-    public async Task A_pace_holds_for_all_who_share_it()
+    public async Task A_shared_pacer_limits_the_combined_rate()
     {
         var clock = new InstantTimers();
         var pacer = new Pacer(1000, TimeSpan.Zero, clock);

@@ -9,7 +9,7 @@ public sealed class DemoPartsTests
     [Theory]
     [InlineData(true, "*.cs")]
     [InlineData(false, "*.dll")]
-    public void The_demo_stores_a_bounded_set_of_files_with_a_large_one(bool hasCheckout, string pattern)
+    public void The_demo_uses_a_bounded_number_of_small_files_and_one_large_file(bool hasCheckout, string pattern)
     {
         using var folder = new TemporaryFolder();
 

@@ -18,7 +18,7 @@ public sealed class EntryCommandTests
     }
 
     [Fact]
-    public async Task A_link_keeps_its_target_as_it_was_typed()
+    public async Task A_link_target_is_sent_as_typed()
     {
         var (plain, output) = await Ask<MakeLink>("ln", "/eos/dev/l", "../f");
         Assert.Equal(("/eos/dev/l", "../f", false), (plain.Path, plain.Target, plain.Replace));
@@ -27,7 +27,7 @@ public sealed class EntryCommandTests
     }
 
     [Fact]
-    public async Task Touch_takes_several_paths()
+    public async Task Touch_accepts_several_paths()
     {
         var (last, output) = await Ask<TouchFile>("touch", "-n", "/eos/dev/a", "fid:12");
         Assert.Equal(("fid:12", false, false), (last.Path, last.Placed, last.Truncate));
@@ -39,7 +39,7 @@ public sealed class EntryCommandTests
     [InlineData("+123456", PlaceTag.Add)]
     [InlineData("-123456", PlaceTag.Remove)]
     [InlineData("~123456", PlaceTag.Unlink)]
-    public async Task A_place_is_tagged_by_its_sign(string place, PlaceTag tag)
+    public async Task File_tag_selects_the_action_by_the_sign_of_the_location(string place, PlaceTag tag)
     {
         var asked = (await Ask<TagPlace>("file", "tag", "/eos/dev/f", place)).Asked;
         Assert.Equal((new FsId(123456), tag), (asked.Fs, asked.Tag));
@@ -49,11 +49,11 @@ public sealed class EntryCommandTests
     [InlineData("123")]
     [InlineData("+")]
     [InlineData("+x")]
-    public async Task A_place_without_sign_or_number_is_refused(string place) =>
+    public async Task File_tag_rejects_a_location_without_a_sign_or_number(string place) =>
         Assert.Equal(22, await new Run(_gateway).Line("file", "tag", "/eos/dev/f", place));
 
     [Fact]
-    public async Task A_slash_at_the_end_is_told_to_the_gateway()
+    public async Task A_trailing_slash_is_sent_to_the_gateway()
     {
         await new Run(_gateway).Line("stat", "/eos/dev/f/");
         Assert.Equal("/eos/dev/f/", _gateway.Asked.OfType<Stat>().Last().Path);

@@ -41,7 +41,7 @@ public class EntryTextTests
         );
 
     [Fact]
-    public void What_is_older_than_half_a_year_shows_its_year() =>
+    public void Entries_older_than_six_months_show_the_year() =>
         Assert.Equal(
             "drwxr-sr-+   1 4001     5001                0 Oct 02  2025 name/",
             Line(
@@ -58,7 +58,7 @@ public class EntryTextTests
     [InlineData(0x3ff, true, "drwxrwxrwT")]
     [InlineData(0xdff, false, "drwsrwsrwx")]
     [InlineData(0xc00, false, "d--S--S---")]
-    public void Set_ids_and_the_sticky_bit_have_their_letters(uint mode, bool extended, string text) =>
+    public void Setuid_setgid_and_sticky_bits_are_shown_as_letters(uint mode, bool extended, string text) =>
         Assert.Equal(text, EntryText.Mode(EntryKind.Directory, new EntryAttributes(mode, default, default, extended)));
 
     [Fact]
@@ -78,7 +78,7 @@ public class EntryTextTests
         );
 
     [Fact]
-    public void The_mode_for_programs_is_that_of_stat()
+    public void The_octal_mode_includes_the_file_type_as_in_stat()
     {
         Assert.Equal("40755", EntryText.OctalMode(EntryKind.Directory, 0x1ed).Replace("400", "40"));
         Assert.Equal("100644", EntryText.OctalMode(EntryKind.File, 0x1a4));

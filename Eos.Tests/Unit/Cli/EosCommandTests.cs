@@ -12,7 +12,7 @@ public sealed class EosCommandTests
         + "version vid who whoami";
 
     [Fact]
-    public async Task Every_command_of_eos_is_known()
+    public async Task Every_EOS_command_is_recognized()
     {
         var run = new Run(new FakeGateway());
         var unknown = new List<string>();
@@ -26,7 +26,7 @@ public sealed class EosCommandTests
     [InlineData("rclone copy a b", "'rclone' of EOS is not there yet: 'cp -r' copies")]
     [InlineData("--comment why monit enable", "'monit' of EOS is not there yet: ")]
     [InlineData("help archive", "'archive' of EOS is not there yet (errc=95)")]
-    public async Task What_is_not_there_yet_says_so_and_what_does_something_like_it(string line, string text)
+    public async Task An_unimplemented_command_is_reported_with_an_alternative_if_there_is_one(string line, string text)
     {
         var gateway = new FakeGateway();
         var run = new Run(gateway);
@@ -36,7 +36,7 @@ public sealed class EosCommandTests
     }
 
     [Fact]
-    public async Task A_warning_is_told_beside_the_success()
+    public async Task A_warning_is_printed_along_with_the_success_message()
     {
         var run = new Run(new FakeGateway { Warning = "too few nodes" });
         Assert.Equal(0, await run.Line("attr", "set", "default=replica", "/eos/dev"));
@@ -45,7 +45,7 @@ public sealed class EosCommandTests
     }
 
     [Fact]
-    public async Task An_entry_whose_name_looks_like_a_pattern_is_meant_before_what_fits_it()
+    public async Task An_exact_name_match_takes_precedence_over_pattern_expansion()
     {
         var gateway = new FakeGateway()
             .File("/eos/dev/scan[1].pdf", 1)

@@ -36,7 +36,7 @@ public sealed partial class ExampleTests
     );
 
     [Fact]
-    public void Every_example_is_a_line_that_the_command_line_understands()
+    public void Every_example_parses_as_a_valid_command()
     {
         var examples = Examples
             .All.Where(e => e.File != "docs/reference/cli.md")
@@ -52,7 +52,7 @@ public sealed partial class ExampleTests
     }
 
     [Fact]
-    public void Commands_and_options_that_pages_name_in_their_text_exist()
+    public void Commands_and_options_mentioned_in_the_documentation_exist()
     {
         var calls = Examples.InText.Where(call => call.File != "docs/reference/cli.md").ToList();
         Assert.True(calls.Count > 60, $"{calls.Count} were found");
@@ -67,7 +67,7 @@ public sealed partial class ExampleTests
     }
 
     [Fact]
-    public void Every_argument_and_option_is_explained() =>
+    public void Every_argument_and_option_has_a_description() =>
         Assert.Empty(
             from command in CommandsBelow(_commands.Root)
             from text in command
@@ -79,7 +79,7 @@ public sealed partial class ExampleTests
         );
 
     [Fact]
-    public void Every_usage_in_the_reference_is_understood_with_its_arguments()
+    public void Every_usage_line_in_the_reference_parses_with_sample_arguments()
     {
         var usages = Examples.Of("docs/reference/cli.md").ToList();
         Assert.True(usages.Count > 100, $"{usages.Count} usages were found");
@@ -105,7 +105,7 @@ public sealed partial class ExampleTests
     [InlineData("ns update_quotanode /eos/dev uid:1 bytes:5")]
     [InlineData("file tag /eos/dev/f -12")]
     [InlineData("-r 0 0 quota set -u 5 -v 10G -p /eos/dev")]
-    public void Words_that_look_like_options_are_words(string line)
+    public void Arguments_that_look_like_options_are_parsed_as_arguments(string line)
     {
         Assert.Equal("", ProblemOf(line.Split(' ')));
         Assert.Equal("", ProblemOf(["--mgm", "node1:2552", "--comment", "why", .. line.Split(' ')]));
@@ -115,7 +115,7 @@ public sealed partial class ExampleTests
     /// A subcommand's help would show its parent's arguments, as if they were required between the two.
     /// </summary>
     [Fact]
-    public void No_command_that_has_others_below_shows_arguments_of_its_own() =>
+    public void Commands_with_subcommands_have_no_visible_arguments() =>
         Assert.Empty(
             _commands
                 .Root.Subcommands.Where(c => c.Subcommands.Count > 0 && c.Arguments.Any(a => !a.Hidden))

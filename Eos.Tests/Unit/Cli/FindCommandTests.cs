@@ -13,7 +13,7 @@ public class FindCommandTests
         .File("/eos/dev/d/x#and#y", 7);
 
     [Fact]
-    public async Task Paths_stand_alone_and_keys_behind_them()
+    public async Task Find_prints_paths_followed_by_the_requested_fields()
     {
         Assert.Equal("/eos/dev/d/\n/eos/dev/d/a&b\n/eos/dev/d/x#and#y\n", await Print("find", "/eos/dev/d"));
         Assert.Equal(
@@ -48,7 +48,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task A_name_with_an_end_of_line_is_no_second_line()
+    public async Task A_newline_in_a_name_cannot_forge_an_output_line()
     {
         var gateway = new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/a\nforged size=7", 12);
         foreach (
@@ -76,7 +76,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task File_information_is_one_json_array_or_a_line_each()
+    public async Task Find_fileinfo_prints_one_json_array_or_one_line_per_entry()
     {
         using var json = JsonDocument.Parse(await Print("-j", "find", "--fileinfo", "/eos/dev/d"));
         Assert.Equal(
@@ -94,7 +94,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task Filters_are_asked_for_as_they_are_spelled_in_EOS()
+    public async Task Filter_options_use_the_EOS_syntax()
     {
         Assert.Equal(
             new FindQuery
@@ -144,7 +144,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task Layouts_of_all_files_are_told_how_many_replicas_to_want()
+    public async Task Find_layoutstripes_changes_the_stripe_count_of_every_file()
     {
         var gateway = new FakeGateway()
             .Directory("/eos/dev/d")
@@ -161,7 +161,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task On_this_machine_kind_name_and_depth_are_known()
+    public async Task Local_find_supports_only_type_name_and_depth_filters()
     {
         using var folder = new Eos.Tests.Support.TemporaryFolder();
         var top = folder.Of("top");
@@ -178,7 +178,7 @@ public class FindCommandTests
     }
 
     [Fact]
-    public async Task Where_one_may_not_look_is_told_on_standard_error()
+    public async Task Unreadable_directories_are_reported_on_standard_error()
     {
         var run = new Run(
             new FakeGateway

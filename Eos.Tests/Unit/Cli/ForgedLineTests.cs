@@ -13,7 +13,7 @@ public sealed class ForgedLineTests
     private const string Escaped = @"x\nFORGED";
 
     [Fact]
-    public void The_name_of_an_application_is_one_line_for_all_reports_and_logs()
+    public void Newlines_in_an_application_name_are_escaped_for_reports_and_logs()
     {
         var eos = new NamespaceInMemory();
         var claim = eos.Head().Claim with { App = Text };
@@ -25,7 +25,7 @@ public sealed class ForgedLineTests
     }
 
     [Fact]
-    public void Lines_of_reports_and_cells_of_tables_are_escaped()
+    public void Report_lines_and_table_cells_are_escaped()
     {
         using var output = new StringWriter();
         Reports.WriteLines(output, [$"client\t{Text}"]);
@@ -43,7 +43,7 @@ public sealed class ForgedLineTests
     }
 
     [Fact]
-    public async Task An_error_is_one_line()
+    public async Task An_error_message_is_escaped_to_a_single_line()
     {
         var run = new Run(new FakeGateway().Directory($"/eos/dev/{Text}"));
 

@@ -9,7 +9,7 @@ public class GlobalOptionsTests
     [InlineData("a:1,b:2", new[] { "a:1", "b:2" })]
     [InlineData("root://a", new[] { "a:2552" })]
     [InlineData(" root://a:1094/ , 127.0.0.1 ", new[] { "a:1094", "127.0.0.1:2552" })]
-    public void Endpoints_are_a_list_with_or_without_scheme_and_port(string text, string[] expected) =>
+    public void Endpoints_are_parsed_as_a_list_with_optional_scheme_and_port(string text, string[] expected) =>
         Assert.Equal(expected, GlobalOptions.ParseEndpoints(text));
 
     [Theory]
@@ -17,11 +17,11 @@ public class GlobalOptionsTests
     [InlineData("a:0")]
     [InlineData("a:x")]
     [InlineData(":1")]
-    public void A_bad_endpoint_is_refused(string text) =>
+    public void An_invalid_endpoint_is_rejected(string text) =>
         Assert.Equal(Errno.Invalid, Assert.Throws<EosException>(() => GlobalOptions.ParseEndpoints(text)).Why);
 
     [Fact]
-    public void Sockets_of_this_machine_are_taken_when_they_are_named_or_when_nothing_else_is()
+    public void Local_sockets_are_used_if_specified_or_if_no_network_endpoint_is_set()
     {
         Assert.Equal(["/s"], GlobalOptions.SocketsOf("/s", "/v", choosesNetwork: true, knowsNetwork: true, _ => false));
         Assert.Empty(GlobalOptions.SocketsOf(null, "/v", choosesNetwork: true, knowsNetwork: true, _ => true));
@@ -40,18 +40,18 @@ public class GlobalOptionsTests
     [Theory]
     [InlineData("2", 2)]
     [InlineData("0.5s", 0.5)]
-    public void A_timeout_is_in_seconds(string text, double seconds) =>
+    public void A_timeout_is_parsed_as_seconds(string text, double seconds) =>
         Assert.Equal(seconds, GlobalOptions.ParseTimeout(text).TotalSeconds);
 
     [Theory]
     [InlineData("0")]
     [InlineData("-1")]
     [InlineData("soon")]
-    public void A_bad_timeout_is_refused(string text) =>
+    public void An_invalid_timeout_is_rejected(string text) =>
         Assert.Throws<EosException>(() => GlobalOptions.ParseTimeout(text));
 
     [Fact]
-    public void A_role_is_given_by_numbers_or_by_names_of_this_machine()
+    public void A_role_accepts_numeric_ids_or_local_user_and_group_names()
     {
         var folder = Directory.CreateTempSubdirectory("eos-names").FullName;
         try

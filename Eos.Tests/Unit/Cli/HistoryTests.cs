@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Cli;
 public class HistoryTests
 {
     [Fact]
-    public void Browsing_goes_back_and_comes_back_to_the_unfinished_line()
+    public void Browsing_back_and_forward_restores_the_unfinished_line()
     {
         var history = History.Load(null);
         history.Add("first");
@@ -19,7 +19,7 @@ public class HistoryTests
     }
 
     [Fact]
-    public void Empty_lines_and_repetitions_are_not_kept()
+    public void Blank_lines_and_consecutive_duplicates_are_not_stored()
     {
         var history = History.Load(null);
         foreach (var line in new[] { "ls", "ls", "  ", "pwd", "ls" })
@@ -39,7 +39,7 @@ public class HistoryTests
     }
 
     [Fact]
-    public void A_history_is_read_back_from_its_file()
+    public void Saved_history_is_loaded_from_its_file()
     {
         var folder = Directory.CreateTempSubdirectory("eos-history").FullName;
         try

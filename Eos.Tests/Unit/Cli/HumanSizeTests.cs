@@ -21,12 +21,12 @@ public class HumanSizeTests
     [InlineData(10_100, "10.10 kB", "10100 B")]
     [InlineData(12_345, "12.35 kB", "12.06 kiB")]
     [InlineData(1_073_741_824, "1.07 GB", "1.00 GiB")]
-    public void Sizes_with_a_unit_count_by_a_thousand_or_by_1024(long bytes, string decimals, string binary) =>
+    public void Sizes_with_a_unit_use_decimal_or_binary_prefixes(long bytes, string decimals, string binary) =>
         Assert.Equal(
             (decimals, binary),
             (HumanSize.WithUnit(bytes, isBinary: false), HumanSize.WithUnit(bytes, isBinary: true))
         );
 
     [Fact]
-    public void A_rate_over_no_time_is_zero() => Assert.Equal("0.00 MB/s", HumanSize.Rate(10, TimeSpan.Zero));
+    public void The_rate_for_a_zero_duration_is_zero() => Assert.Equal("0.00 MB/s", HumanSize.Rate(10, TimeSpan.Zero));
 }

@@ -44,7 +44,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"));
 
     [Fact]
-    public async Task The_next_one_goes_on_and_prints_what_a_whole_one_does()
+    public async Task An_interrupted_check_resumes_and_prints_the_same_as_a_full_check()
     {
         var whole = await CheckAsync();
         Assert.Contains("/eos/dev/a: ", whole.Output);
@@ -64,7 +64,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     [InlineData("--anew")]
     [InlineData("old")]
     [InlineData("unreadable")]
-    public async Task A_position_that_is_not_wanted_is_not_used(string why)
+    public async Task The_saved_position_is_ignored_on_restart_or_if_it_is_expired_or_corrupt(string why)
     {
         var whole = await CheckAsync();
         Assert.Contains("--after", (await CheckAsync(breaksAt: HasFiles)).Error);
@@ -79,7 +79,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Fact]
-    public async Task A_second_check_leaves_the_position_of_a_running_one_alone()
+    public async Task A_second_check_does_not_change_the_position_of_a_running_check()
     {
         var whole = await CheckAsync();
         var client = new EosClient(this, Claim.Nobody);
@@ -98,7 +98,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Fact]
-    public async Task A_check_that_has_fallen_silent_is_taken_over()
+    public async Task A_check_that_stops_saving_its_position_is_taken_over()
     {
         _meanwhile = async () =>
         {
@@ -111,7 +111,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Fact]
-    public async Task Each_range_of_slots_has_its_own_position()
+    public async Task Each_slot_range_has_its_own_saved_position()
     {
         var whole = await CheckAsync(null, "--slots", "1-4095");
         await CheckAsync(HasFiles, "--slots", "1-4095");
@@ -124,7 +124,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Fact]
-    public async Task A_sample_names_its_slots_and_is_resumed_as_a_sample()
+    public async Task A_sample_reports_its_slots_and_is_resumed_as_a_sample()
     {
         Assert.Contains("ns check: 6 files", (await CheckAsync(null, "--sample", "100%")).Output);
         Assert.Contains("the sample is slots", (await CheckAsync(null, "--sample", "0.5")).Error);

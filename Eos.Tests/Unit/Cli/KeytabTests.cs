@@ -12,7 +12,7 @@ public sealed class KeytabTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void The_key_is_made_once_and_only_its_owner_may_read_it()
+    public void The_key_is_created_once_and_is_readable_only_by_its_owner()
     {
         var file = _folder.Of("keytab");
         var first = Keytab.OpenOrCreate(file).GetString(ClientKey);
@@ -23,7 +23,7 @@ public sealed class KeytabTests : IDisposable
     }
 
     [Fact]
-    public void A_client_takes_its_key_and_a_certificate_and_nothing_else()
+    public void A_client_reads_only_its_key_and_certificate_from_the_keytab()
     {
         var file = _folder.Of("keytab");
         File.WriteAllText(
@@ -49,7 +49,7 @@ public sealed class KeytabTests : IDisposable
     [InlineData("akka.remote.embedded.client-key = [1, 2")]
     [InlineData("akka.remote.embedded { client-key { a = b } }")]
     [InlineData("\0\u0001\u0002 \uFFFD=\uFFFD")]
-    public void A_file_that_is_damaged_or_has_no_client_key_is_refused_in_one_line_that_names_it(string text)
+    public void A_corrupt_or_keyless_keytab_is_rejected_with_a_one_line_error_that_names_the_file(string text)
     {
         File.WriteAllText(_folder.Of("keytab"), text);
         var refusal = Assert.Throws<ConfigurationException>(() => Keytab.Read(_folder.Of("keytab")));

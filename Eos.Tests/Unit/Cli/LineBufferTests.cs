@@ -16,7 +16,7 @@ public class LineBufferTests
         line.Press(new ConsoleKeyInfo('\0', key, false, alt, control));
 
     [Fact]
-    public void Keys_insert_at_the_cursor()
+    public void Typed_characters_are_inserted_at_the_cursor()
     {
         var line = Typed("lls");
         Press(line, ConsoleKey.Home);
@@ -27,7 +27,7 @@ public class LineBufferTests
     }
 
     [Fact]
-    public void What_is_cut_can_be_pasted_elsewhere()
+    public void Cut_text_can_be_pasted_elsewhere()
     {
         var line = Typed("cp a b");
         Press(line, ConsoleKey.W, control: true);
@@ -37,7 +37,7 @@ public class LineBufferTests
     }
 
     [Fact]
-    public void Words_are_jumped_over_and_cut_in_both_directions()
+    public void Editing_keys_move_by_word_and_cut_in_both_directions()
     {
         var line = Typed("one two three");
         Press(line, ConsoleKey.B, alt: true);
@@ -70,6 +70,6 @@ public class LineBufferTests
     }
 
     [Fact]
-    public void Control_c_gives_the_line_up() =>
+    public void Control_c_discards_the_line() =>
         Assert.Equal(KeyOutcome.Abandon, Press(Typed("x"), ConsoleKey.C, control: true));
 }

@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Cli;
 public class LineFrameTests
 {
     [Fact]
-    public void The_cursor_is_put_behind_the_prompt_and_what_stands_before_it()
+    public void The_cursor_column_includes_the_prompt_width()
     {
         var row = 0;
         Assert.Equal("\r\e[J> abc\r\e[3C", LineFrame.Draw("> ", "abc", 1, 80, ref row));
@@ -13,7 +13,7 @@ public class LineFrameTests
     }
 
     [Fact]
-    public void A_line_longer_than_the_screen_takes_several_rows_and_is_redrawn_from_the_first()
+    public void A_long_line_wraps_and_is_redrawn_from_its_first_row()
     {
         var row = 0;
         var first = LineFrame.Draw("> ", "abcdefgh", 8, 4, ref row);
@@ -24,7 +24,7 @@ public class LineFrameTests
     }
 
     [Fact]
-    public void A_full_last_row_makes_the_next_one()
+    public void A_full_last_row_moves_the_cursor_to_a_new_row()
     {
         var row = 0;
         Assert.EndsWith(" \r\e[K\r", LineFrame.Draw("> ", "ab", 2, 4, ref row));

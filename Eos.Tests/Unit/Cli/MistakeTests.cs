@@ -83,7 +83,7 @@ public class MistakeTests
     [InlineData("cp /tmp/a /tmp/b", 22, "neither /tmp/a nor /tmp/b is in the namespace")]
     [InlineData("fileinfo fxid:zz", 22, "'fxid:zz' is no number of a file or directory")]
     [InlineData("fileinfo fid:12345", 2, "fid:12345")]
-    public Task A_path_that_is_not_what_it_should_be(string line, int code, string text) => Fails(line, code, text);
+    public Task An_invalid_path_fails_with_its_errno_and_message(string line, int code, string text) => Fails(line, code, text);
 
     // Overlong or malformed names.
     [Theory]
@@ -100,7 +100,7 @@ public class MistakeTests
     [InlineData("ls", "/eos/\u00fc", 'x', 4090, 36, "path has 4097 bytes, 4096 are allowed")]
     [InlineData("mkdir", "/eos/dev/a", '\0', 1, 22, "neither '/' nor NUL")]
     [InlineData("mkdir", "/eos/dev/a", '\ud800', 1, 22, "path is not valid Unicode")]
-    public async Task A_name_or_path_is_too_long_or_no_text(
+    public async Task Overlong_or_malformed_names_and_paths_are_rejected(
         string verb,
         string start,
         char filling,
@@ -115,7 +115,7 @@ public class MistakeTests
     }
 
     [Fact]
-    public async Task The_longest_name_is_none_too_long()
+    public async Task A_name_of_the_max_length_is_accepted()
     {
         Assert.Equal(0, await RunAsync(["mkdir", "/eos/dev/" + new string('n', 255)]));
         Assert.Equal(0, await RunAsync(["touch", "/eos/dev/" + new string('ü', 127)]));
@@ -138,7 +138,7 @@ public class MistakeTests
     [InlineData("space ls nonsense -x", 22, "ls has no option -x")]
     [InlineData("config dump", 1, "config dump: you don't have the required privileges")]
     [InlineData("motd /dev/null", 1, "motd set: you don't have the required privileges")]
-    public Task A_user_who_may_not(string line, int code, string text) => Fails("-r 4001 4001 " + line, code, text);
+    public Task A_missing_permission_fails_with_its_errno_and_message(string line, int code, string text) => Fails("-r 4001 4001 " + line, code, text);
 
     // Invalid commands, options and values.
     [Theory]
@@ -177,7 +177,7 @@ public class MistakeTests
     [InlineData("cp --rate 0 /eos/dev/f /tmp/x", 22, "--rate must be above 0 MB/s")]
     [InlineData("cp -a -k /eos/dev/f /tmp/x", 22, "-a changes what is there and -k does not")]
     [InlineData("map link a b", 22, "map link takes two absolute paths")]
-    public Task A_word_that_means_nothing(string line, int code, string text) => Fails(line, code, text);
+    public Task An_invalid_argument_fails_with_its_errno_and_message(string line, int code, string text) => Fails(line, code, text);
 
     private async Task Fails(string line, int code, string text)
     {

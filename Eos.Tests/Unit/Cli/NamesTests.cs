@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Cli;
 public sealed class NamesTests
 {
     [Fact]
-    public void Whom_the_files_do_not_know_the_system_is_asked_for()
+    public void Names_missing_from_the_files_are_looked_up_in_the_system()
     {
         var names = new Names("/nonexistent", "/nonexistent", asksSystem: true);
         Assert.Equal((0u, 0u), (names.Uid("root"), names.Gid("root")));
@@ -18,7 +18,7 @@ public sealed class NamesTests
     }
 
     [Fact]
-    public void Without_the_system_only_the_files_count()
+    public void Without_system_lookup_only_the_files_are_used()
     {
         var names = new Names("/nonexistent", "/nonexistent");
         Assert.Equal(("0", "0"), (names.User(0), names.Group(0)));

@@ -8,7 +8,7 @@ public class PairsTests
     private const string Forgery = "x\nkeylength.file=2 file=/a size=7";
 
     [Fact]
-    public void Pairs_keep_their_order_and_values_with_blanks_are_quoted() =>
+    public void Pairs_keep_their_order_and_values_with_spaces_are_quoted() =>
         Assert.Equal(
             "b=1 a=x file=\"a b\" empty=",
             new Pairs().Add("b", 1L).Add("a", "x").Add("file", "a b").Add("empty", "").Line()
@@ -19,7 +19,7 @@ public class PairsTests
     [InlineData("/eos/ü \"=\" x", "keylength.file=13 file=/eos/ü \"=\" x size=1")]
     [InlineData("/eos/a\nb", "keylength.file=11 file=\"/eos/a\\nb\" size=1")]
     [InlineData("/eos/a\\nb", "keylength.file=9 file=/eos/a\\nb size=1")]
-    public void A_name_with_a_length_stands_as_it_is_and_in_one_line(string name, string line) =>
+    public void A_length_prefixed_name_is_printed_verbatim_unless_it_contains_a_newline(string name, string line) =>
         Assert.Equal(line, new Pairs().Add("keylength.file", 99L).Add("file", name).Add("size", 1L).Line());
 
     [Theory]
@@ -29,7 +29,7 @@ public class PairsTests
     [InlineData("a=b", "a=b")]
     [InlineData("a\tb", "\"a\\tb\"")]
     [InlineData(Forgery, "\"x\\nkeylength.file=2 file=/a size=7\"")]
-    public void A_text_forges_no_other_key_or_line(string text, string printed)
+    public void A_value_cannot_forge_another_key_or_line(string text, string printed)
     {
         Assert.Equal($"a={printed} b=1", new Pairs().Add("a", text).Add("b", 1L).Line());
         if (printed[0] == '"')
@@ -41,7 +41,7 @@ public class PairsTests
     [InlineData("100% full", "100%%20full")]
     [InlineData("a%20b", "a%2520b")]
     [InlineData("a\nb=\"1\"", "a%0Ab=%221%22")]
-    public void In_rows_of_tables_blanks_are_as_EOS_writes_them(string text, string printed)
+    public void Spaces_in_table_rows_are_percent_encoded_as_in_EOS(string text, string printed)
     {
         Assert.Equal(
             $"a={printed} b=",
@@ -54,7 +54,7 @@ public class PairsTests
     }
 
     [Fact]
-    public void Json_stands_in_the_frame_of_eos_and_keeps_numbers_as_numbers()
+    public void Json_output_uses_the_EOS_envelope_and_keeps_numbers_as_numbers()
     {
         var row = new Pairs().Add("id", 3UL).Add("name", "ü\"").AddQuoted("gateway", "");
         var json = JsonDocument.Parse(Pairs.Envelope([row])).RootElement;

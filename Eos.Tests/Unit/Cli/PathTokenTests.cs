@@ -38,7 +38,7 @@ public sealed class PathTokenTests
     [InlineData("T", "/eos/dev/d/f")]
     [InlineData("/T", "/eos/dev/d/f")]
     [InlineData("root://host//T", "/eos/dev/d/f")]
-    public void A_token_is_taken_out_of_a_path(string typed, string path)
+    public void A_token_is_extracted_from_a_path(string typed, string path)
     {
         var (args, token) = PathToken.Take(["cp", typed.Replace("T", Token), "/tmp/x"]);
         Assert.Equal(["cp", path, "/tmp/x"], args);
@@ -50,7 +50,7 @@ public sealed class PathTokenTests
     [InlineData("/eos/dev/T")]
     [InlineData("/eos/dev/authz=T")]
     [InlineData("xT")]
-    public void Names_that_only_look_like_it_stay(string typed)
+    public void Names_that_only_resemble_a_token_are_left_unchanged(string typed)
     {
         var (args, token) = PathToken.Take([typed.Replace("T", Token)]);
         Assert.Equal([typed.Replace("T", Token)], args);
@@ -58,7 +58,7 @@ public sealed class PathTokenTests
     }
 
     [Fact]
-    public void What_token_itself_is_asked_stays()
+    public void Arguments_of_the_token_command_are_not_extracted()
     {
         Assert.Null(PathToken.Take(["-b", "token", "--token", Token]).Token);
         Assert.Null(
@@ -67,7 +67,7 @@ public sealed class PathTokenTests
     }
 
     [Fact]
-    public void Two_of_them_and_one_that_is_none_are_refused()
+    public void Conflicting_and_malformed_tokens_are_rejected()
     {
         Assert.Equal(Token, PathToken.Take(["cp", $"/eos/a?authz={Token}", $"/eos/b?authz={Token}"]).Token);
         Assert.Equal(
@@ -78,7 +78,7 @@ public sealed class PathTokenTests
     }
 
     [Fact]
-    public async Task A_command_asks_with_the_token_of_its_path()
+    public async Task A_command_sends_the_token_from_its_path()
     {
         var gateway = new FakeGateway().Directory("/eos/dev/a");
         Assert.Equal(0, await new Run(gateway).Line("ls", $"/eos/dev/a?authz={Token}"));

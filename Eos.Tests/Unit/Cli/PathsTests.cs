@@ -10,14 +10,14 @@ public class PathsTests
     [InlineData("/eos/dev", "../a/./b//c/", "/eos/a/b/c")]
     [InlineData("/eos", "/../../x", "/x")]
     [InlineData("/", ".", "/")]
-    public void Paths_are_resolved_against_the_shells_directory(string cwd, string typed, string expected) =>
+    public void Paths_are_resolved_against_the_working_directory(string cwd, string typed, string expected) =>
         Assert.Equal(expected, RemotePath.Resolve(cwd, typed));
 
     [Theory]
     [InlineData("/", "/", "")]
     [InlineData("/eos", "/", "eos")]
     [InlineData("/eos/dev/", "/eos", "dev")]
-    public void A_path_has_a_parent_and_a_name(string path, string parent, string name) =>
+    public void A_path_is_split_into_parent_and_name(string path, string parent, string name) =>
         Assert.Equal((parent, name), (RemotePath.Parent(path), RemotePath.Name(path)));
 
     [Theory]
@@ -33,7 +33,7 @@ public class PathsTests
     [InlineData("\\*", "*", true)]
     [InlineData("\\*", "x", false)]
     [InlineData("*a*b*", "xxaxxbxx", true)]
-    public void Patterns_fit_names_as_in_a_shell(string pattern, string name, bool fits) =>
+    public void Patterns_match_names_as_in_a_shell(string pattern, string name, bool fits) =>
         Assert.Equal(fits, Glob.Fits(pattern, name));
 
     [Theory]
@@ -44,11 +44,11 @@ public class PathsTests
     [InlineData("root://host:1094//eos/dev/x", 1, "/eos/dev/x", false)]
     [InlineData("dir/", 2, "dir", true)]
     [InlineData("-", 3, "-", false)]
-    public void The_ends_of_a_copy_are_told_apart(string typed, int kind, string path, bool inTheLarge) =>
+    public void Copy_operands_are_classified_as_remote_local_or_standard_stream(string typed, int kind, string path, bool inTheLarge) =>
         Assert.Equal(new Place((PlaceKind)kind, path, inTheLarge), Place.Parse(typed));
 
     [Fact]
-    public void What_a_client_asks_for_stands_behind_the_path()
+    public void Query_parameters_after_a_path_are_parsed_as_options()
     {
         var place = Place.Parse("/eos/dev/a?b/c?eos.layout.nstripes=3&eos.space=a%20b");
         Assert.Equal(
@@ -76,6 +76,6 @@ public class PathsTests
     [InlineData("/eos/dev/1?2=3", "/eos/dev/1?2=3")]
     [InlineData("/eos/dev/a?b=c/d?e", "/eos/dev/a")]
     [InlineData("/eos/dev/o?eos.lfn=/eos/dev/a?b=c", "/eos/dev/a?b=c")]
-    public void Keys_behind_a_path_are_no_part_of_its_name(string typed, string path) =>
+    public void Query_parameters_are_not_part_of_the_file_name(string typed, string path) =>
         Assert.Equal(path, Place.Parse(typed).Path);
 }

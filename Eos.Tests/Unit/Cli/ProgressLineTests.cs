@@ -8,7 +8,7 @@ public class ProgressLineTests
     [Theory]
     [InlineData(true, "\r10 files\e[K\r9 files\e[K\r\e[K")]
     [InlineData(false, "")]
-    public void Progress_is_written_over_and_taken_away_and_only_on_a_terminal(bool isTerminal, string wanted)
+    public void Progress_is_overwritten_then_erased_and_is_shown_only_on_a_terminal(bool isTerminal, string wanted)
     {
         var output = new StringWriter();
         var terminal = new Terminal(output, TextWriter.Null, Stream.Null, Stream.Null, isTerminal, false);

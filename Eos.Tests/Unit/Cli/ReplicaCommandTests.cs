@@ -12,7 +12,7 @@ public sealed class ReplicaCommandTests
     [Theory]
     [InlineData(false, "file", "adjustreplica", "/eos/dev/f")]
     [InlineData(true, "file", "adjustreplica", "--nodrop", "/eos/dev/f")]
-    public async Task Adjustreplica_says_what_was_ordered(bool keepsAll, params string[] args)
+    public async Task Adjustreplica_prints_the_scheduled_actions(bool keepsAll, params string[] args)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(args));
@@ -25,7 +25,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Verify_asks_all_filesystems_of_the_file_or_one()
+    public async Task Verify_targets_all_filesystems_of_the_file_or_the_given_one()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "verify", "/eos/dev/f"));
@@ -36,7 +36,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Drop_names_the_filesystem()
+    public async Task Drop_sends_and_prints_the_filesystem_id()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "drop", "/eos/dev/f", "7"));
@@ -48,7 +48,7 @@ public sealed class ReplicaCommandTests
     [Theory]
     [InlineData("replicate", false, "success: scheduled replication from source fs=1 => target fs=3\n")]
     [InlineData("move", true, "success: scheduled move from source fs=1 => target fs=3\n")]
-    public async Task Replicate_and_move_name_both_filesystems(string verb, bool moves, string output)
+    public async Task Replicate_and_move_send_and_print_the_source_and_target(string verb, bool moves, string output)
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", verb, "/eos/dev/f", "1", "3"));
@@ -61,7 +61,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Layout_says_what_changes_and_needs_something()
+    public async Task Layout_sends_the_changes_and_requires_a_valid_option()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "layout", "/eos/dev/f", "-stripes", "3", "-checksum", "md5"));
@@ -75,7 +75,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Verify_says_what_of_the_bytes_counts_and_how_fast_they_are_read()
+    public async Task Verify_sends_the_commit_options_and_the_read_rate()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "verify", "/eos/dev/f", "-commitchecksum", "-commitsize", "-rate", "5"));
@@ -107,7 +107,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task What_only_one_of_two_filesystems_has_is_told_of_both()
+    public async Task Fs_compare_lists_the_files_missing_on_either_filesystem()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("fs", "compare", "1", "2"));
@@ -118,7 +118,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Deeds_on_filesystems_fail_if_one_file_fails()
+    public async Task Fs_commands_fail_if_any_file_fails()
     {
         var run = new Run(_gateway);
         Assert.Equal(5, await run.Line("fs", "dropfiles", "1"));
@@ -131,7 +131,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Df_prints_a_row_a_space()
+    public async Task Df_prints_one_row_per_space()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("df", "-m", "/eos/dev"));
@@ -147,7 +147,7 @@ public sealed class ReplicaCommandTests
     }
 
     [Fact]
-    public async Task Check_is_for_files()
+    public async Task File_check_rejects_directories_and_missing_files()
     {
         var run = new Run(_gateway);
         Assert.Equal(21, await run.Line("file", "check", "/eos/dev"));

@@ -12,7 +12,7 @@ public sealed class RootUrlTests
     [InlineData("ann@localhost:1194")]
     [InlineData("127.0.0.3")]
     [InlineData("127.0.0.1:1194,127.0.0.3:1094")]
-    public async Task An_address_of_the_own_instance_is_taken(string address)
+    public async Task An_address_of_the_connected_instance_is_accepted(string address)
     {
         Assert.Equal(0, await _run.Line("find", "-f", $"root://{address}//eos/dev/d"));
         Assert.Contains("/eos/dev/d/f\n", _run.Output);
@@ -24,7 +24,7 @@ public sealed class RootUrlTests
     [InlineData("127.0.0.2")]
     [InlineData("127.0.0.1:1194,127.0.0.1:1195")]
     [InlineData("127.0.0.1:x")]
-    public async Task Any_other_address_is_refused(string address)
+    public async Task An_address_of_another_instance_is_rejected(string address)
     {
         var url = $"root://{address}//eos/dev/d/f";
         string[][] lines =
@@ -46,11 +46,11 @@ public sealed class RootUrlTests
     [InlineData("mv /eos/dev/d/f root://127.0.0.1:1195//eos/dev/f")]
     [InlineData("cp /eos/dev/d/f roots://127.0.0.1:1195//eos/dev/f")]
     [InlineData("cp /eos/dev/d/f root://127.0.0.1:1195")]
-    public async Task A_url_is_never_taken_for_a_relative_path(string line) =>
+    public async Task A_url_is_never_treated_as_a_relative_path(string line) =>
         Assert.Equal((int)Errno.Invalid, await _run.Line(line.Split(' ')));
 
     [Fact]
-    public async Task A_line_of_a_shell_does_not_name_another_instance()
+    public async Task A_shell_line_cannot_address_another_instance()
     {
         var shell = new Run(new FakeGateway().Directory("/eos/dev/d"), "root://127.0.0.1:1195 rmdir /eos/dev/d\n");
         Assert.Equal((int)Errno.CrossDevice, await shell.Line());

@@ -14,7 +14,7 @@ public sealed class ShellBuiltinTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Json_is_turned_on_and_off()
+    public async Task The_json_builtin_toggles_json_output()
     {
         var run = new Run(_gateway, "json\nls -l /eos/dev\njson\nls /eos/dev\n");
         Assert.Equal(0, await run.Line());
@@ -26,7 +26,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task A_role_stands_until_the_next_and_a_line_may_have_one_of_its_own()
+    public async Task A_role_lasts_until_changed_and_can_be_overridden_for_one_line()
     {
         var run = new Run(_gateway, "whoami\nrole 7 8\nwhoami\n-r 9 9 whoami\nwhoami\nrole nobody-knows-whom\n");
         Assert.Equal(22, await run.Line());
@@ -43,7 +43,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task Timing_tells_of_each_line()
+    public async Task Timing_prints_the_duration_of_each_line()
     {
         var run = new Run(_gateway, "timing\nls /eos\ntiming\nls /eos\n");
         Assert.Equal(0, await run.Line());
@@ -57,7 +57,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task Cd_knows_the_directory_before_and_home()
+    public async Task Cd_supports_the_previous_and_the_home_directory()
     {
         var run = new Run(_gateway, "cd /eos/dev/a\ncd ..\npwd\ncd -\npwd\ncd\npwd\ncd ~/eos\npwd\n");
         Assert.Equal(0, await run.Line());
@@ -65,7 +65,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public void The_directory_is_kept_in_a_file()
+    public void The_working_directory_is_saved_to_a_file()
     {
         var file = Path.Combine(_folder.Path, "pwd");
         Assert.Equal("/", WorkingDirectory.Load(file));
@@ -77,7 +77,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_of_commands_runs_line_by_line_and_may_call_others()
+    public async Task A_script_runs_line_by_line_and_can_source_other_scripts()
     {
         var outer = Path.Combine(_folder.Path, "outer.eos");
         var inner = Path.Combine(_folder.Path, "inner.eos");
@@ -92,7 +92,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task Files_that_call_each_other_without_end_are_an_error()
+    public async Task Infinitely_recursive_scripts_fail()
     {
         var file = Path.Combine(_folder.Path, "self");
         File.WriteAllText(file, $"source {file}\n");
@@ -105,21 +105,21 @@ public sealed class ShellBuiltinTests : IDisposable
     [InlineData("--comment", "why not", "mkdir", "/eos/dev/x")]
     [InlineData("mkdir", "/eos/dev/x", "--comment", "why not")]
     [InlineData("-b", "mkdir", "--comment", "why not", "-p", "/eos/dev/x")]
-    public async Task A_comment_goes_with_whatever_is_asked(params string[] args)
+    public async Task The_comment_option_is_sent_with_the_request_from_any_position(params string[] args)
     {
         Assert.Equal(0, await new Run(_gateway).Line(args));
         Assert.Equal("why not", _gateway.Asked.OfType<MakeDirectory>().Single().Head.Claim.Comment);
     }
 
     [Fact]
-    public async Task In_a_shell_a_comment_belongs_to_its_line()
+    public async Task In_a_shell_a_comment_applies_only_to_its_line()
     {
         Assert.Equal(0, await new Run(_gateway, "mkdir /eos/dev/x --comment once\nmkdir /eos/dev/y\n").Line());
         Assert.Equal(["once", ""], _gateway.Asked.OfType<MakeDirectory>().Select(m => m.Head.Claim.Comment));
     }
 
     [Fact]
-    public async Task Words_that_print_need_no_instance()
+    public async Task License_help_and_quit_do_not_contact_an_instance()
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("license"));
@@ -131,7 +131,7 @@ public sealed class ShellBuiltinTests : IDisposable
     }
 
     [Fact]
-    public async Task Test_makes_lists_and_removes_directories_and_says_how_fast()
+    public async Task The_test_command_creates_lists_and_removes_directories_and_reports_the_rate()
     {
         var run = new Run(_gateway, "cd /eos/dev\ntest mkdir 2\ntest ls 2\ntest lsla 1 -m\n");
         Assert.Equal(0, await run.Line());

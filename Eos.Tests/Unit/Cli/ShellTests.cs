@@ -13,7 +13,7 @@ public class ShellTests
         .File("/eos/dev/file.two", 5);
 
     [Fact]
-    public async Task A_piped_shell_runs_each_line_and_ends_with_the_last_exit_code()
+    public async Task A_piped_shell_runs_each_line_and_exits_with_the_last_exit_code()
     {
         var run = new Run(_gateway, "cd /eos/dev\npwd\n# a comment\nls\nls none\n\nquit\nmkdir never\n");
         Assert.Equal(2, await run.Line());
@@ -31,7 +31,7 @@ public class ShellTests
     }
 
     [Fact]
-    public async Task Cd_goes_only_where_a_directory_is()
+    public async Task Cd_rejects_missing_paths_and_files()
     {
         var run = new Run(_gateway, "cd /eos/dev/none\ncd '/eos/dev/file one'\npwd\ncd /eos/dev\ncd ..\npwd\n");
         Assert.Equal(0, await run.Line());
@@ -60,7 +60,7 @@ public class ShellTests
     }
 
     [Fact]
-    public void Choices_share_a_beginning_and_are_shown_in_columns()
+    public void Completion_finds_the_common_prefix_and_shows_choices_in_columns()
     {
         Assert.Equal("/a/fil", Completer.CommonStart(["/a/file ", "/a/film/"]));
         Assert.Equal("file   x\nfilm/", Completer.InColumns(["/a/file ", "/a/film/", "/a/x "], 14));

@@ -11,7 +11,7 @@ public sealed class SteadyStreamTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_file_that_grows_while_it_is_read_is_as_long_as_it_was()
+    public async Task A_file_that_grows_during_a_read_is_read_to_its_original_length()
     {
         await using var file = Open("12345");
         await using var source = new SteadyStream(file);
@@ -24,7 +24,7 @@ public sealed class SteadyStreamTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_becomes_shorter_is_an_error()
+    public async Task A_file_that_shrinks_during_a_read_causes_an_error()
     {
         await using var file = Open("12345");
         await using var source = new SteadyStream(file);

@@ -8,7 +8,7 @@ namespace Eos.Tests.Unit;
 public sealed class SyncRuleProperties
 {
     [Fact]
-    public void Nothing_is_done_exactly_if_entries_are_equal_and_other_bytes_are_always_copied()
+    public void Only_equal_entries_need_no_action_and_changed_contents_are_always_copied()
     {
         var random = new Random(1);
         for (var round = 0; round < 20_000; round++)
@@ -23,7 +23,7 @@ public sealed class SyncRuleProperties
     }
 
     [Fact]
-    public void Another_owner_gets_no_set_id_bit_and_another_group_no_more_than_all_users()
+    public void Changing_the_owner_clears_set_id_bits_and_limits_group_bits_to_those_of_others()
     {
         for (var mode = 0u; mode <= SyncEntry.Permissions; mode++)
         {
@@ -41,11 +41,11 @@ public sealed class SyncRuleProperties
     [InlineData("team 1 2")]
     [InlineData("user 1 4294967295")]
     [InlineData("user 1 2\nuser 1 3")]
-    public void A_wrong_map_is_refused(string text) =>
+    public void An_invalid_owner_map_is_rejected(string text) =>
         Assert.Equal(Errno.Invalid, Assert.Throws<EosException>(() => OwnerMap.Parse(text.Split('\n'))).Why);
 
     [Fact]
-    public void A_map_applies_to_owners_and_to_acls()
+    public void An_owner_map_applies_to_owners_and_to_acls()
     {
         var entry = new SyncEntry("f", LocalKind.File, 0, default, 0x1a0, new(1, 1));
         entry = entry with

@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Cli;
 public class TableTests
 {
     [Fact]
-    public void The_header_stands_in_a_box_and_rows_below_it_are_indented_by_one_blank() =>
+    public void The_header_is_boxed_and_rows_are_indented_by_one_space() =>
         Assert.Equal(
             """
             ┌────┬────┐

@@ -8,7 +8,7 @@ public class TreeCommandTests
     private readonly FakeGateway _gateway = new FakeGateway().Directory("/eos/dev/d").File("/eos/dev/d/f", 12);
 
     [Fact]
-    public async Task Chmod_chown_attr_and_acl_ask_for_the_tree()
+    public async Task Chmod_chown_attr_and_acl_send_recursive_requests()
     {
         Assert.Equal(
             "success: mode of file/directory /eos/dev/d is now '750'\n",
@@ -32,7 +32,7 @@ public class TreeCommandTests
     }
 
     [Fact]
-    public async Task Ls_lists_each_directory_under_its_path_and_du_sums_trees()
+    public async Task Recursive_ls_lists_each_directory_under_its_path_and_du_sums_trees()
     {
         _gateway.Directory("/eos/dev/d/e").File("/eos/dev/d/e/g", 15_000).Directory("/eos/dev/d/z");
         Assert.Equal(
@@ -49,7 +49,7 @@ public class TreeCommandTests
     }
 
     [Fact] // Covers scenarios 19, 21 and 22.
-    public async Task Ls_has_the_options_of_EOS()
+    public async Task Ls_supports_the_EOS_options()
     {
         _gateway
             .File("/eos/dev/d/big", 2_000_000)

@@ -30,7 +30,7 @@ public sealed class UnknownOptionTests
 
     [Theory]
     [MemberData(nameof(Verbs))]
-    public async Task Every_verb_names_the_option_that_it_does_not_have(string verb)
+    public async Task Every_command_reports_an_unknown_option_by_name(string verb)
     {
         string[] args = verb.Split(' ');
         foreach (

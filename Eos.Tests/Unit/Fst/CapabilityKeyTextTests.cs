@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Fst;
 public sealed class CapabilityKeyTextTests
 {
     [Fact]
-    public void Keys_are_read_as_they_were_written()
+    public void Keys_round_trip_through_text()
     {
         var keys = CapabilityKeyText.Next(CapabilityKeyText.Next(null));
         var read = CapabilityKeyText.Read(CapabilityKeyText.Write(keys))!;
@@ -14,7 +14,7 @@ public sealed class CapabilityKeyTextTests
     }
 
     [Fact]
-    public void After_a_change_the_key_before_still_opens_and_the_one_before_that_does_not()
+    public void Rotation_keeps_the_previous_key_and_drops_older_ones()
     {
         var first = CapabilityKeyText.Next(null);
         var third = CapabilityKeyText.Next(CapabilityKeyText.Next(first));
@@ -27,5 +27,5 @@ public sealed class CapabilityKeyTextTests
     [InlineData("")]
     [InlineData("1 abc")]
     [InlineData("x 0000000000000000000000000000000000000000000000000000000000000000")]
-    public void Damaged_keys_are_not_read(string text) => Assert.Null(CapabilityKeyText.Read(text));
+    public void Malformed_key_text_is_rejected(string text) => Assert.Null(CapabilityKeyText.Read(text));
 }

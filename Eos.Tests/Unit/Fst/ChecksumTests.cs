@@ -16,7 +16,7 @@ public class ChecksumTests
     [InlineData(ChecksumType.Sha256, "15e2b0d3c33891ebb0f1ef609ec419420c20e320ce94c65fbc8c3312448eb225")]
     [InlineData(ChecksumType.XxHash64, "8cb841db40e6ae83")]
     [InlineData(ChecksumType.Blake3, "b7d65b48420d1033cb2595293263b6f72eabee20d55e699d0df1973b3c9deed1")]
-    public void The_check_string_has_the_published_value(ChecksumType type, string value)
+    public void Each_checksum_type_matches_its_published_check_value(ChecksumType type, string value)
     {
         Assert.Equal(value, Hex(type, "123456789"u8));
         Assert.Equal(value.Length, 2 * ChecksumStream.SizeOf(type));
@@ -29,18 +29,18 @@ public class ChecksumTests
     [InlineData(ChecksumType.XxHash64, "ef46db3751d8e999")]
     [InlineData(ChecksumType.Blake3, "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262")]
     [InlineData(ChecksumType.Md5, "d41d8cd98f00b204e9800998ecf8427e")]
-    public void An_empty_file_has_the_value_of_no_bytes(ChecksumType type, string value) =>
+    public void Empty_input_has_the_known_checksum(ChecksumType type, string value) =>
         Assert.Equal(value, Hex(type, []));
 
     [Fact]
-    public void A_longer_text_has_the_known_values()
+    public void XxHash64_of_a_longer_text_matches_the_known_value()
     {
         var text = Encoding.ASCII.GetBytes("Nobody inspects the spammish repetition");
         Assert.Equal("fbcea83c8a378bf1", Hex(ChecksumType.XxHash64, text));
     }
 
     [Fact]
-    public void What_is_not_known_is_said_so()
+    public void An_unsupported_checksum_type_is_rejected()
     {
         Assert.False(ChecksumStream.Knows(ChecksumType.Hwh64));
         Assert.Throws<ArgumentOutOfRangeException>(() => ChecksumStream.Create(ChecksumType.Hwh64));

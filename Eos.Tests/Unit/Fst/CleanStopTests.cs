@@ -36,7 +36,7 @@ public sealed class CleanStopTests : IDisposable
     [Theory]
     [InlineData(Small)]
     [InlineData(Large)]
-    public void The_mark_counts_for_one_start(int size)
+    public void The_clean_stop_marker_is_valid_for_only_one_start(int size)
     {
         Write(size, completes: true).Dispose();
         Disk.Keep(One, Open);
@@ -53,7 +53,7 @@ public sealed class CleanStopTests : IDisposable
     [InlineData(Small, true)]
     [InlineData(Large, true)]
     [InlineData(Large, false)]
-    public void No_mark_is_left_until_a_sweep_has_settled_what_an_upload_left(int size, bool completes)
+    public void No_clean_stop_marker_is_written_until_upload_leftovers_are_resolved(int size, bool completes)
     {
         using var upload = Write(size, completes);
 
@@ -70,7 +70,7 @@ public sealed class CleanStopTests : IDisposable
     [InlineData("")]
     [InlineData("replicas=12")]
     [InlineData("replicas=-1\n")]
-    public void A_mark_that_cannot_be_read_is_none(string mark)
+    public void A_malformed_clean_stop_marker_is_ignored(string mark)
     {
         _disk.Dispose();
         File.WriteAllText(_folder.Of(".eosclean"), mark);
@@ -80,7 +80,7 @@ public sealed class CleanStopTests : IDisposable
     }
 
     [Fact]
-    public void With_a_mark_the_count_is_known_at_once_and_only_a_command_sweeps()
+    public void After_a_clean_stop_the_replica_count_is_known_and_only_an_explicit_boot_sweeps()
     {
         var fs = Marked();
 
@@ -93,7 +93,7 @@ public sealed class CleanStopTests : IDisposable
     }
 
     [Fact]
-    public void The_mark_of_a_disk_that_was_away_does_not_count()
+    public void The_clean_stop_marker_of_a_disk_that_was_unmounted_is_ignored()
     {
         var fs = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1")]);
         fs.Take(new Attached(default, new Refusal(Errno.NoDevice, "it is not mounted")));
@@ -108,7 +108,7 @@ public sealed class CleanStopTests : IDisposable
     [InlineData("an upload", false)]
     [InlineData("a deletion", false)]
     [InlineData("a failure", false)]
-    public void A_stop_is_clean_unless_something_is_in_doubt(string what, bool isClean)
+    public void A_stop_is_clean_unless_an_upload_deletion_or_failure_is_unresolved(string what, bool isClean)
     {
         var fs = Marked();
         fs.Take(

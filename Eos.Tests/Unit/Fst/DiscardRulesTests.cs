@@ -15,7 +15,7 @@ public sealed class DiscardRulesTests
     private readonly FilesystemCase _fs = FilesystemCase.Booted();
 
     [Fact]
-    public void The_next_copy_begins_when_a_refused_one_is_gone()
+    public void A_new_copy_can_begin_only_after_the_rejected_one_is_discarded()
     {
         var sent = _fs.Only<FilesystemEffect.ToDirectory>(new Finish(_fs.Begin(Copy), FilesystemCase.Record(Copy)));
         var effects = _fs.Take(new CommitRefused(((AttachReplica)sent.Message).Op, Errno.Busy, "being written"));
@@ -28,7 +28,7 @@ public sealed class DiscardRulesTests
     }
 
     [Fact]
-    public void An_upload_that_an_earlier_actor_began_is_repeated_when_each_of_its_discards_is_done()
+    public void An_upload_begun_by_an_earlier_actor_can_be_retried_after_all_its_discards_finish()
     {
         var upload = FilesystemCase.Capability(5);
         var record = FilesystemCase.Record(upload);
@@ -45,7 +45,7 @@ public sealed class DiscardRulesTests
     }
 
     [Fact]
-    public void The_sweep_leaves_bytes_to_a_copy_that_has_begun_since_it_saw_them()
+    public void The_sweep_does_not_discard_a_leftover_that_a_new_copy_is_using()
     {
         var transfer = _fs.Begin(Copy);
         Assert.Empty(_fs.Take(Found));
@@ -56,7 +56,7 @@ public sealed class DiscardRulesTests
     }
 
     [Fact]
-    public void A_leftover_that_the_disk_keeps_neither_fails_it_nor_hinders_copies()
+    public void A_leftover_that_cannot_be_deleted_neither_fails_the_disk_nor_blocks_copies()
     {
         var discard = _fs.Only<FilesystemEffect.Discard>(Found);
         _fs.Take(new Discarded(new Refusal(Errno.AccessDenied, "immutable")) { Order = discard });

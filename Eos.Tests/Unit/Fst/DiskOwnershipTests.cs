@@ -24,7 +24,7 @@ public sealed class DiskOwnershipTests : IDisposable
     [InlineData(".eosfsid")]
     [InlineData(".eosfsuuid")]
     [InlineData(".eosstore")]
-    public async Task A_file_of_the_label_that_is_lost_or_has_a_flipped_bit_is_written_again(string name)
+    public async Task A_missing_or_corrupt_label_file_is_rewritten(string name)
     {
         Assert.Null(await AttachAsync(_store));
         var good = await File.ReadAllBytesAsync(_folder.Of(name));
@@ -47,7 +47,7 @@ public sealed class DiskOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_disk_is_refused_by_every_store_but_its_own()
+    public async Task A_disk_is_rejected_by_every_metadata_store_except_its_own()
     {
         Assert.Null(await AttachAsync(_store));
 
@@ -57,7 +57,7 @@ public sealed class DiskOwnershipTests : IDisposable
     }
 
     [Fact]
-    public async Task A_disk_of_an_earlier_format_gets_the_store_id_after_the_upgrade_and_keeps_it_over_a_restore()
+    public async Task A_disk_of_an_older_format_gets_the_store_id_on_upgrade_and_keeps_it_across_a_restore()
     {
         var earlier = new Store { Format = Levels.VerifiedMetadata - 1 };
         var admission = earlier.AdmissionOf(Disk);
@@ -110,7 +110,7 @@ public sealed class DiskOwnershipTests : IDisposable
     }
 
     [Fact]
-    public void A_write_replaces_only_an_older_version_of_its_own_file()
+    public void A_write_replaces_only_an_older_generation_of_the_same_file()
     {
         var upload = FilesystemCase.Capability(1);
         var existing = FilesystemCase.Record(upload, size: 10) with { Open = new OpenId(OpSource.Fresh().Next()) };
@@ -129,7 +129,7 @@ public sealed class DiskOwnershipTests : IDisposable
     }
 
     [Fact]
-    public void A_backup_on_a_disk_has_no_credentials_of_filesystems_or_browsers()
+    public void Backups_on_disks_omit_filesystem_and_console_login_credentials()
     {
         const string Saved = InstanceRows.Text + InstanceRows.Saved + "name";
 

@@ -10,7 +10,7 @@ public class FilesystemRulesTests
     private static readonly DirectoryId Seven = new(7);
 
     [Fact]
-    public void A_filesystem_that_attaches_for_the_first_time_remembers_its_label_and_waits_for_the_order_to_sweep()
+    public void A_first_attach_persists_the_label_and_waits_for_a_sweep_order()
     {
         var c = new FilesystemCase();
         Assert.Equal(Errno.TryAgain, c.Refused(FilesystemCase.Capability(1)).Why);
@@ -23,7 +23,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_mount_that_is_refused_is_a_boot_failure_and_tried_again()
+    public void A_failed_attach_is_a_boot_failure_and_is_retried()
     {
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1")]);
         c.Take(new Attached(default, new Refusal(Errno.NoDevice, "not mounted any more")));
@@ -39,7 +39,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_filesystem_sweeps_once_in_a_run()
+    public void A_filesystem_sweeps_once_per_run()
     {
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(7)]);
         Assert.Empty(c.Take(new FstProtocol.OrderSweep(new FsId(1), 9))); // Not attached yet.
@@ -52,7 +52,7 @@ public class FilesystemRulesTests
     [Theory]
     [InlineData(0ul)]
     [InlineData(Eos.Kv.GroupRestore.Gap)]
-    public void A_filesystem_sweeps_after_a_rollback_or_second_restore_that_repeats_lower_tokens(ulong gap)
+    public void A_filesystem_accepts_a_sweep_order_with_a_lower_token_after_a_rollback_or_restore(ulong gap)
     {
         var c = FilesystemCase.Recovered([new Labelled(new FsId(1), "uuid-1"), new MasterObeyed(gap + 7)]);
         c.Take(new Attached(default, null));
@@ -61,7 +61,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void Another_sweep_is_had_by_booting_when_the_first_has_ended_and_counts_nothing_twice()
+    public void A_boot_can_start_another_sweep_after_the_first_ends_without_double_counting()
     {
         var c = FilesystemCase.Booted();
         c.Take(new FstProtocol.OrderSweep(new FsId(1), 1));
@@ -94,7 +94,7 @@ public class FilesystemRulesTests
     [Theory]
     [InlineData(23)]
     [InlineData(24)]
-    public void Too_many_open_files_are_no_failure_of_the_disk(int errno)
+    public void Too_many_open_files_is_not_a_disk_failure(int errno)
     {
         var fault = DiskFault.From(new IOException("Too many open files", errno));
         Assert.Equal(Errno.TryAgain, fault.Why);
@@ -106,7 +106,7 @@ public class FilesystemRulesTests
 
     /// <summary>Clients that were already redirected are served, and no new ones are redirected.</summary>
     [Fact]
-    public void A_filesystem_whose_node_is_being_stopped_reports_that_it_is_down_and_serves_on()
+    public void A_filesystem_on_a_stopping_node_reports_down_but_keeps_serving()
     {
         var c = FilesystemCase.Booted();
         c.Only<FilesystemEffect.Report>(new Leave());
@@ -123,7 +123,7 @@ public class FilesystemRulesTests
     [InlineData(FstProtocol.ConfigStatus.Drain, Errno.None, Errno.ReadOnly)]
     [InlineData(FstProtocol.ConfigStatus.Empty, Errno.AccessDenied, Errno.ReadOnly)]
     [InlineData(FstProtocol.ConfigStatus.Off, Errno.AccessDenied, Errno.ReadOnly)]
-    public void The_configured_status_decides_what_may_begin(FstProtocol.ConfigStatus status, Errno read, Errno write)
+    public void The_config_status_determines_whether_reads_and_writes_are_allowed(FstProtocol.ConfigStatus status, Errno read, Errno write)
     {
         foreach (
             var (operation, expected) in new[] { (CapabilityOperation.Read, read), (CapabilityOperation.Write, write) }
@@ -146,7 +146,7 @@ public class FilesystemRulesTests
     [InlineData(FstProtocol.ConfigStatus.GroupDrain, true)]
     [InlineData(FstProtocol.ConfigStatus.DrainDead, false)]
     [InlineData(FstProtocol.ConfigStatus.Off, false)]
-    public void A_filesystem_updates_its_copies_as_long_as_it_serves_them(FstProtocol.ConfigStatus status, bool serves)
+    public void A_filesystem_accepts_updates_in_every_status_that_allows_reads(FstProtocol.ConfigStatus status, bool serves)
     {
         var c = FilesystemCase.Booted();
         c.Status = status;
@@ -159,7 +159,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void An_upload_is_committed_then_kept_then_answered()
+    public void An_upload_is_committed_then_renamed_then_acknowledged()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -182,7 +182,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_commit_is_repeated_under_the_same_operation_until_it_is_answered()
+    public void A_commit_is_retried_with_the_same_operation_id_until_it_is_answered()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -199,7 +199,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_refused_commit_discards_the_bytes_and_tells_why()
+    public void A_rejected_commit_discards_the_data_and_returns_the_error()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -220,7 +220,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_file_that_the_directory_has_is_stored_also_if_the_disk_fails_to_rename()
+    public void A_committed_upload_succeeds_even_if_the_rename_on_disk_fails()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -234,7 +234,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_write_that_left_nothing_is_abandoned_a_read_just_ends()
+    public void Ending_an_unfinished_write_abandons_its_open_and_ending_a_read_has_no_effect()
     {
         var c = FilesystemCase.Booted();
         var write = FilesystemCase.Capability(5);
@@ -249,7 +249,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void Only_an_open_write_can_finish()
+    public void Finishing_a_read_transfer_fails_with_EINVAL()
     {
         var c = FilesystemCase.Booted();
         var read = FilesystemCase.Capability(5, CapabilityOperation.Read);
@@ -258,7 +258,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void An_upload_that_outlived_the_actor_is_refused_and_its_bytes_go()
+    public void An_upload_from_before_an_actor_restart_is_rejected_and_discarded()
     {
         var c = FilesystemCase.Booted();
         var record = FilesystemCase.Record(FilesystemCase.Capability(5));
@@ -271,7 +271,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void An_order_to_delete_is_remembered_until_the_directory_has_noted_it()
+    public void A_deletion_is_persisted_until_the_directory_acknowledges_it()
     {
         var c = FilesystemCase.Booted();
         c.Stored.Clear();
@@ -293,7 +293,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void After_a_restart_deletion_goes_on()
+    public void Pending_deletions_resume_after_a_restart()
     {
         var c = FilesystemCase.Booted();
         c.Take(new FstProtocol.DropReplicas(new FsId(1), Seven, [new FileId(1)]));
@@ -303,7 +303,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void A_disk_that_will_not_delete_is_asked_again_and_orders_for_others_count_for_nothing()
+    public void A_failed_deletion_is_retried_and_orders_for_other_filesystems_are_ignored()
     {
         var c = FilesystemCase.Booted();
         Assert.Empty(c.Take(new FstProtocol.DropReplicas(new FsId(2), Seven, [new FileId(1)])));
@@ -314,7 +314,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void Many_deletions_are_cut_into_jobs_and_bounded()
+    public void Many_deletions_are_split_into_jobs_with_a_limit_on_files_in_flight()
     {
         var c = FilesystemCase.Booted();
         var files = Enumerable.Range(1, 2500).Select(i => new FileId((ulong)i)).ToArray();
@@ -336,7 +336,7 @@ public class FilesystemRulesTests
     }
 
     [Fact]
-    public void The_sweep_leaves_alone_what_transfers_of_now_use()
+    public void The_sweep_skips_data_that_active_transfers_use()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);

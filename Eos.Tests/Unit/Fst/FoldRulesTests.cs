@@ -8,7 +8,7 @@ namespace Eos.Tests.Unit.Fst;
 public class FoldRulesTests
 {
     [Fact]
-    public void A_fold_that_fails_is_tried_again_until_it_succeeds()
+    public void A_failed_merge_of_an_update_is_retried_until_it_succeeds()
     {
         var c = FilesystemCase.Booted();
         var update = FilesystemCase.Capability(5) with { Updates = new OpenId(new OpId(Guid.Empty, 99)) };

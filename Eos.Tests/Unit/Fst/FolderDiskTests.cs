@@ -17,14 +17,14 @@ public sealed class FolderDiskTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Bytes_lie_where_EOS_has_them()
+    public void Replica_paths_match_the_EOS_layout()
     {
         Assert.Equal(Path.Combine(_folder.Path, "00000002", "00005ba0"), _disk.PathOf(File));
         Assert.Equal(Path.Combine(_folder.Path, "774dfd5a", "123456789abc"), _disk.PathOf(new FileId(0x123456789abc)));
     }
 
     [Fact]
-    public void A_kept_upload_is_read_back_with_its_record()
+    public void A_committed_upload_is_read_back_with_its_record()
     {
         var record = Store("hello"u8);
         _disk.Keep(File, First);
@@ -39,7 +39,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_reserved_beyond_the_bytes_is_free_when_they_are_complete()
+    public async Task Unused_preallocated_space_is_freed_when_an_upload_completes()
     {
         using var upload = _disk.Begin(File, First, 64 << 20, ChecksumType.Adler32);
         upload.Write("hello"u8, 0);
@@ -49,7 +49,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void Kept_bytes_can_get_another_record()
+    public void Only_a_committed_replica_can_have_its_record_rewritten()
     {
         var record = Store("hello"u8);
         Assert.Equal(Errno.NoEntry, Assert.Throws<DiskFault>(() => _disk.Rewrite(record)).Why);
@@ -60,7 +60,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void Complete_bytes_can_be_read_before_they_are_kept()
+    public void A_complete_upload_is_readable_before_it_gets_its_final_name()
     {
         Store("hello"u8);
         using (var stored = _disk.Open(File, First))
@@ -76,7 +76,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void An_upload_that_is_not_completed_leaves_nothing()
+    public void An_incomplete_upload_leaves_no_files()
     {
         using (var upload = _disk.Begin(File, First, 1000, ChecksumType.Adler32))
         {
@@ -92,7 +92,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void After_one_failure_an_upload_can_not_be_completed_any_more()
+    public void An_upload_cannot_be_completed_after_a_failed_write()
     {
         using (var upload = _disk.Begin(File, First, 0, ChecksumType.Adler32))
         {
@@ -125,7 +125,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void Other_opens_and_other_files_are_not_there()
+    public void An_unknown_file_or_open_id_fails_with_ENOENT()
     {
         Store("hello"u8);
         _disk.Keep(File, First);
@@ -138,7 +138,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void Deleting_removes_bytes_record_and_what_opens_left()
+    public void Deleting_removes_the_data_the_record_and_upload_leftovers()
     {
         Store("hello"u8);
         _disk.Keep(File, First);
@@ -165,7 +165,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void A_record_that_was_being_written_goes_with_its_upload()
+    public void Discarding_an_upload_removes_its_partly_written_record()
     {
         using (_disk.Begin(File, First, 0, ChecksumType.Adler32))
             System.IO.File.Copy(
@@ -181,7 +181,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void A_survey_tells_kept_complete_partial_and_strange_apart()
+    public void A_survey_classifies_files_as_committed_complete_partial_or_unrecognized()
     {
         var kept = Store("hello"u8);
         _disk.Keep(File, First);
@@ -207,7 +207,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void An_empty_mount_is_labelled_and_known_again()
+    public void An_empty_mount_is_labelled_and_recognized_on_the_next_attach()
     {
         _disk.Attach(new FsId(3), "uuid-3", labelled: false);
         Assert.Equal("3\n", System.IO.File.ReadAllText(_folder.Of(".eosfsid")));
@@ -217,7 +217,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void A_foreign_label_is_refused()
+    public void A_disk_with_the_label_of_another_filesystem_is_rejected()
     {
         _disk.Attach(new FsId(3), "uuid-3", labelled: false);
         Assert.Equal(
@@ -229,7 +229,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_label_is_refused_on_a_mount_with_content_and_where_there_was_one()
+    public void A_missing_label_is_rejected_on_a_non_empty_or_previously_labelled_mount()
     {
         Assert.Equal(
             Errno.NoDevice,
@@ -255,7 +255,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void Space_is_what_the_system_says()
+    public void Disk_space_matches_what_the_operating_system_reports()
     {
         var space = _disk.Space();
         Assert.InRange(space.Free, 1u, space.Capacity);
@@ -263,7 +263,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [FullDiskFact]
-    public void A_full_disk_gives_ENOSPC_at_any_point_and_nothing_stays()
+    public void A_full_disk_returns_ENOSPC_at_any_stage_and_leaves_no_files()
     {
         using var mount = new TinyMount(4);
         var disk = new FolderDisk(mount.Path);
@@ -303,7 +303,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [FullDiskFact]
-    public async Task All_uploads_together_leave_the_headroom_of_a_disk_that_several_filesystems_share()
+    public async Task Concurrent_uploads_respect_the_headroom_of_a_disk_shared_by_several_filesystems()
     {
         const int Size = 3 << 20,
             Headroom = 8 << 20,
@@ -350,7 +350,7 @@ public sealed class FolderDiskTests : IDisposable
     }
 
     [Fact]
-    public void A_record_survives_its_bytes_and_a_changed_one_is_known()
+    public void A_record_round_trips_and_corruption_is_detected()
     {
         var record = Record(new FileId(ulong.MaxValue), First, "x"u8.ToArray()) with
         {

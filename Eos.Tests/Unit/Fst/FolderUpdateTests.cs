@@ -23,7 +23,7 @@ public sealed class FolderUpdateTests : IDisposable
     [InlineData(ChecksumType.Crc32C)]
     [InlineData(ChecksumType.Crc64)]
     [InlineData(ChecksumType.Md5)]
-    public void Whatever_is_changed_the_bytes_and_their_checksums_are_those_of_the_model(ChecksumType type)
+    public void After_random_updates_the_data_and_checksums_match_the_model(ChecksumType type)
     {
         var random = new Random((int)type);
         Upload(Bytes(random, (3 * Block) + 100), type);
@@ -53,7 +53,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void A_crash_while_blocks_are_moved_loses_neither_the_old_nor_the_new_ones()
+    public void A_crash_while_merging_an_update_loses_neither_old_nor_new_blocks()
     {
         Upload(Bytes(new Random(1), 4 * Block), ChecksumType.Adler32);
         var updated = Update(update =>
@@ -76,7 +76,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void An_update_that_is_given_up_leaves_the_file_as_it_was()
+    public void An_abandoned_update_leaves_the_file_unchanged()
     {
         Upload(Bytes(new Random(2), 1000), ChecksumType.Adler32);
         using (var update = _disk.BeginUpdate(Next(ChecksumType.Adler32), OpenOf(0)))
@@ -93,7 +93,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void A_refused_write_changes_no_byte_whatever_is_tried_afterwards()
+    public void A_rejected_write_changes_no_data_and_fails_the_rest_of_the_update()
     {
         Upload(Bytes(new Random(5), 2 * Block), ChecksumType.Adler32);
         var record = Next(ChecksumType.Adler32);
@@ -108,7 +108,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void Room_for_folding_is_held_only_for_blocks_that_the_replica_does_not_store_yet()
+    public void Space_for_merging_is_reserved_only_for_blocks_that_the_replica_does_not_store_yet()
     {
         Upload(Bytes(new Random(6), 2 * Block), ChecksumType.Adler32);
         using var update = _disk.BeginUpdate(Next(ChecksumType.Adler32), OpenOf(0));
@@ -126,7 +126,7 @@ public sealed class FolderUpdateTests : IDisposable
     [InlineData(ChecksumType.Crc32C)]
     [InlineData(ChecksumType.Crc64)]
     [InlineData(ChecksumType.None)]
-    public async Task A_terabyte_of_holes_is_made_changed_verified_and_cut_without_being_touched(ChecksumType type)
+    public async Task A_sparse_terabyte_is_created_updated_verified_and_truncated_without_reading_holes(ChecksumType type)
     {
         const long Size = 1L << 40;
         Upload([1, 2, 3], type);
@@ -160,7 +160,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void Holes_that_a_checksum_would_need_are_refused_at_once_beyond_a_limit_and_older_ones_count()
+    public void Holes_that_must_be_hashed_are_limited_in_total_including_existing_ones()
     {
         const ChecksumType type = ChecksumType.Md5;
         const long limit = HoleLimit.Max;
@@ -176,7 +176,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void A_delete_takes_along_an_update_that_is_not_folded_in()
+    public void Deleting_a_replica_also_removes_an_unmerged_update()
     {
         Upload(Bytes(new Random(7), 1000), ChecksumType.Adler32);
         Update(update => update.Write(new byte[Block], 1000));
@@ -186,7 +186,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void Who_reads_old_bytes_that_are_changed_is_told_so()
+    public void Reading_an_overwritten_block_of_an_old_generation_fails_with_ESTALE()
     {
         Upload(Bytes(new Random(3), 2 * Block), ChecksumType.Adler32);
         using var old = _disk.Open(File, OpenOf(0));
@@ -202,7 +202,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void Who_reads_old_bytes_that_are_cut_off_is_told_so()
+    public void Reading_a_truncated_block_of_an_old_generation_fails_with_ESTALE()
     {
         Upload(Bytes(new Random(4), 2 * Block), ChecksumType.Adler32);
         using var old = _disk.Open(File, OpenOf(0));
@@ -212,7 +212,7 @@ public sealed class FolderUpdateTests : IDisposable
     }
 
     [Fact]
-    public void A_small_change_of_a_large_file_moves_little()
+    public void A_small_update_of_a_large_file_copies_only_one_block()
     {
         var record = RecordOf(0, ChecksumType.Crc32);
         using (var upload = _disk.Begin(File, record.Open, 0, ChecksumType.Crc32))

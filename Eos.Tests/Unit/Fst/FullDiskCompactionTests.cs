@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Fst;
 public class FullDiskCompactionTests
 {
     [Fact]
-    public void A_disk_that_fills_up_compacts_every_pack_that_frees_space_and_then_stops()
+    public void A_full_disk_compacts_every_pack_that_frees_space_and_then_stops()
     {
         using var bench = new PackBench { Limits = new PackLimits(4 << 20) };
         bench.Start();

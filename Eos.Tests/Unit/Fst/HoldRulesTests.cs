@@ -34,7 +34,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void Held_bytes_are_kept_or_dropped_when_the_head_says_so_once()
+    public void A_held_upload_is_kept_or_dropped_by_the_first_decision_of_the_head()
     {
         var (c, capability) = Held();
         Assert.Empty(c.Take(new RetryTick()));
@@ -54,7 +54,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void The_head_commits_for_all_and_only_the_head_abandons()
+    public void The_head_commits_all_locations_and_only_the_head_abandons_the_open()
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -71,7 +71,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void A_head_that_stays_silent_is_not_waited_for_the_directory_is_asked()
+    public void If_the_head_times_out_the_directory_decides_about_the_held_upload()
     {
         foreach (
             var (verdict, kept) in new[] { (FstProtocol.Ownership.Keep, true), (FstProtocol.Ownership.Drop, false) }
@@ -85,7 +85,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void An_open_that_could_still_be_committed_is_ended_before_its_bytes_go()
+    public void An_open_that_could_still_be_committed_is_abandoned_before_its_data_is_discarded()
     {
         var (c, capability) = Held();
         var asked = Asked(c);
@@ -100,7 +100,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void The_directory_is_asked_again_soon_after_it_was_told_to_end_the_open()
+    public void The_directory_is_queried_again_soon_after_the_open_is_abandoned()
     {
         var (c, _) = Held();
         c.Take(Answer(Asked(c), FstProtocol.Ownership.Wait));
@@ -111,7 +111,7 @@ public class HoldRulesTests
     [InlineData("draindead", true)]
     [InlineData("drain", false)]
     [InlineData("rw", false)]
-    public void Only_a_disk_that_is_given_up_does_not_wait_for_a_slow_head(string status, bool asks)
+    public void Only_a_draindead_filesystem_stops_waiting_early_for_a_slow_head(string status, bool asks)
     {
         var (c, _) = Held();
         c.Take(new Configure(new(FsConfiguration.None.Values.Add(FsConfiguration.StatusKey, status))));
@@ -127,7 +127,7 @@ public class HoldRulesTests
 
     /// <summary>The file was committed and moved so long ago that its first directory has no record of it.</summary>
     [Fact]
-    public void Held_bytes_of_a_file_that_was_renamed_away_are_kept()
+    public void A_held_upload_is_kept_if_its_file_has_moved_to_another_directory()
     {
         var (c, capability) = Held();
         var asked = Assert.IsType<FstProtocol.WhoOwns>(
@@ -140,7 +140,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void An_index_that_is_silent_or_names_the_one_that_was_asked_decides_nothing()
+    public void An_upload_stays_held_if_the_index_does_not_respond_or_names_the_same_directory()
     {
         var (c, capability) = Held();
         Assert.Empty(c.Take(new Located(NotKnown(c), null, IsKnown: false)));
@@ -152,7 +152,7 @@ public class HoldRulesTests
 
     /// <summary>The head crashed after its commit, and a drain moved the replica before the hold ended.</summary>
     [Fact]
-    public void The_hold_of_a_file_that_has_left_the_filesystem_ends()
+    public void A_hold_ends_if_the_replica_has_left_the_filesystem()
     {
         var (c, capability) = Held();
         Assert.Empty(c.Take(new Located(NotKnown(c), capability.Directory, IsKnown: true)));
@@ -172,7 +172,7 @@ public class HoldRulesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_head_whose_repeated_commit_is_refused_asks_who_has_the_file(bool renamed)
+    public void A_head_looks_up_the_owning_directory_if_its_retried_commit_is_rejected(bool renamed)
     {
         var c = FilesystemCase.Booted();
         var capability = FilesystemCase.Capability(5);
@@ -216,7 +216,7 @@ public class HoldRulesTests
     [Theory]
     [InlineData(FstProtocol.Ownership.Keep)]
     [InlineData(FstProtocol.Ownership.GivenUp)]
-    public void A_copy_whose_repeated_attachment_is_refused_ends_and_stays_if_it_has_the_files_bytes(
+    public void A_copy_whose_retried_attach_is_rejected_fails_but_keeps_data_that_the_file_uses(
         FstProtocol.Ownership verdict
     )
     {
@@ -236,7 +236,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void A_stranger_decides_nothing_and_is_asked_again()
+    public void A_held_upload_is_kept_and_queried_again_if_its_directory_is_unknown()
     {
         var (c, _) = Held();
         Assert.Empty(c.Take(Answer(Asked(c), FstProtocol.Ownership.Stranger)));
@@ -245,7 +245,7 @@ public class HoldRulesTests
     }
 
     [Fact]
-    public void What_is_not_known_any_more_is_not_held()
+    public void Holding_an_unknown_transfer_discards_its_data_and_fails()
     {
         var c = FilesystemCase.Booted();
         var record = FilesystemCase.Record(FilesystemCase.Capability(5));

@@ -19,7 +19,7 @@ public sealed class LeftoverCopyTests : IDisposable
     [InlineData(5, true)]
     [InlineData(100_000, false)]
     [InlineData(100_000, true)]
-    public async Task It_goes_with_its_file_before_and_after_a_survey(int size, bool isSurveyed)
+    public async Task A_leftover_copy_is_deleted_with_its_file_both_before_and_after_a_survey(int size, bool isSurveyed)
     {
         var (gone, staying) = (new FileId(1), new FileId(2));
         using (var earlier = Start())

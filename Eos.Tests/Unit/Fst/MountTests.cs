@@ -10,7 +10,7 @@ namespace Eos.Tests.Unit.Fst;
 public sealed class MountTests
 {
     [Fact]
-    public void A_disk_that_is_mounted_read_only_serves_readers_and_gets_no_files()
+    public void A_disk_that_is_mounted_read_only_serves_reads_and_rejects_writes()
     {
         var fs = FilesystemCase.Booted();
         fs.Take(new Measured(fs.State.Space with { IsReadOnly = true }, null));
@@ -27,7 +27,7 @@ public sealed class MountTests
     }
 
     [Fact]
-    public void After_a_failed_repair_a_stripe_rests_unless_a_writer_waits()
+    public void A_failed_stripe_repair_is_retried_after_a_delay_or_at_once_if_a_writer_waits()
     {
         var fs = FilesystemCase.Booted();
         var read = FilesystemCase.Capability(1, CapabilityOperation.Read);
@@ -44,7 +44,7 @@ public sealed class MountTests
     }
 
     [Fact]
-    public void A_scan_goes_on_where_it_was_and_begins_again_an_interval_after_its_begin()
+    public void A_scan_resumes_at_its_position_and_repeats_one_interval_after_it_started()
     {
         var begun = new Instant(1_700_000_000_000_000_000);
         var week = TimeSpan.FromDays(7);

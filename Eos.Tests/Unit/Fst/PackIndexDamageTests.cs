@@ -12,7 +12,7 @@ public sealed class PackIndexDamageTests : IDisposable
     public void Dispose() => _bench.Dispose();
 
     [Fact]
-    public void A_flipped_bit_in_the_index_of_a_stopped_disk_costs_no_file()
+    public void A_flipped_bit_in_the_index_of_a_stopped_disk_loses_no_file()
     {
         Fill(300);
         var intact = File.ReadAllBytes(_bench.Index);
@@ -33,7 +33,7 @@ public sealed class PackIndexDamageTests : IDisposable
     [InlineData("UPDATE rows SET value = (SELECT value FROM rows WHERE key = 8) WHERE key = 7")]
     [InlineData("UPDATE rows SET key = 8 WHERE key = 7", "DELETE FROM rows WHERE key = 8")]
     [InlineData("UPDATE rows SET key = 6 WHERE key = 7", "DELETE FROM rows WHERE key = 6")]
-    public void A_row_that_goes_bad_under_a_running_disk_is_not_served(
+    public void An_index_row_that_is_corrupted_at_runtime_is_not_served(
         string damage,
         string before = "DELETE FROM rows WHERE key = 99"
     )
@@ -50,7 +50,7 @@ public sealed class PackIndexDamageTests : IDisposable
     }
 
     [Fact]
-    public void The_hourly_scrub_finds_a_lost_row_that_nobody_reads()
+    public void The_hourly_scrub_finds_a_lost_row_that_is_never_read()
     {
         Fill(20);
         _bench.Start();
@@ -62,7 +62,7 @@ public sealed class PackIndexDamageTests : IDisposable
     }
 
     [Fact]
-    public void An_index_keeps_its_form_until_the_upgrade_is_finished_and_then_gets_checksums_in_place()
+    public void An_index_keeps_its_format_until_the_upgrade_finishes_and_then_gets_checksums_in_place()
     {
         _bench.ChecksumsIndex = false;
         Fill(1200);

@@ -24,7 +24,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hundred_thousand_files_take_a_few_inodes()
+    public async Task A_hundred_thousand_small_files_use_only_a_few_inodes()
     {
         Restart(PackLimits.Default);
         foreach (var some in Enumerable.Range(1, 100_000).Chunk(1000))
@@ -47,7 +47,7 @@ public sealed class PackedDiskTests : IDisposable
     [InlineData(0, true)]
     [InlineData(64 << 10, true)]
     [InlineData((64 << 10) + 1, false)]
-    public async Task Only_what_is_small_becomes_an_item_also_if_nobody_has_said_its_size(int size, bool isItem)
+    public async Task Only_small_files_are_packed_even_if_the_size_is_not_announced(int size, bool isItem)
     {
         await StoreAsync(1, size);
 
@@ -57,7 +57,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task An_open_is_written_once()
+    public async Task A_second_upload_for_the_same_open_is_rejected()
     {
         using (Disk.Begin(new FileId(1), OpenOf(1), 5, ChecksumType.Adler32))
             Assert.Equal(Errno.Busy, await RefusalAsync());
@@ -70,7 +70,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task The_headroom_stays_free_and_files_are_still_deleted()
+    public async Task Writes_into_the_headroom_are_rejected_but_deletions_still_work()
     {
         await StoreAsync(1, 5);
         Restart(_limits);
@@ -85,7 +85,7 @@ public sealed class PackedDiskTests : IDisposable
     [InlineData("deleted")]
     [InlineData("overwritten")]
     [InlineData("cut")]
-    public async Task An_index_that_is_lost_comes_back_equal(string how)
+    public async Task A_lost_or_corrupt_index_is_rebuilt_with_the_same_contents(string how)
     {
         await StoreManyAsync(600);
         Disk.Delete([.. Enumerable.Range(1, 600).Where(number => number % 3 > 0 && number < 450).Select(IdOf)]);
@@ -104,7 +104,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task An_index_that_is_damaged_under_a_running_disk_is_made_again_by_the_next_boot()
+    public async Task An_index_that_is_corrupted_at_runtime_is_rebuilt_on_the_next_boot()
     {
         await StoreManyAsync(100);
         Disk.Delete([IdOf(1)]);
@@ -124,7 +124,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task A_compaction_that_fails_is_tried_every_twenty_turns_and_holds_up_no_other()
+    public async Task A_failed_compaction_is_retried_after_twenty_ticks_and_does_not_block_others()
     {
         await StoreManyAsync(600);
         var first = _disk.Locate(IdOf(1))!.Value.Path;
@@ -150,7 +150,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task Deletions_that_wait_together_are_one_job_with_a_result_for_each_directory()
+    public async Task Queued_deletions_are_batched_into_one_job_with_a_result_per_directory()
     {
         await StoreManyAsync(4);
         var round = new DeleteRound(new(new DirectoryId(7), [IdOf(1)]));
@@ -167,7 +167,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task Packs_of_which_half_is_dead_give_their_space_back_and_readers_go_on()
+    public async Task Mostly_deleted_packs_are_compacted_without_disturbing_open_readers()
     {
         await StoreManyAsync(1000);
         using var reader = Disk.Open(IdOf(2), OpenOf(2));
@@ -185,7 +185,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task Damage_of_an_item_shows_also_after_a_compaction_and_spares_its_neighbours()
+    public async Task Item_corruption_is_still_detected_after_compaction_and_does_not_affect_other_items()
     {
         await StoreManyAsync(300);
         DiskInspector.Damage(_disk, IdOf(10), 3999);
@@ -206,7 +206,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task A_power_cut_that_loses_any_page_of_a_compactions_marks_loses_no_item()
+    public async Task Losing_any_page_of_compaction_markers_in_a_power_failure_loses_no_item()
     {
         Restart(PackLimits.Default);
         await StoreManyAsync(1200);
@@ -230,7 +230,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task An_unreadable_page_costs_only_the_items_in_it()
+    public async Task An_unreadable_page_affects_only_the_items_in_it()
     {
         await StoreManyAsync(100);
         var place = _disk.Locate(IdOf(50))!.Value.Place;
@@ -245,7 +245,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_deleted_counts_as_dead_until_its_pack_is_compacted()
+    public async Task Deleted_items_count_as_dead_space_before_compaction()
     {
         await StoreManyAsync(100);
         var before = Disk.Space().Dead;
@@ -255,7 +255,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_with_the_bytes_of_a_pack_is_no_row_of_frames()
+    public async Task A_pack_stored_as_file_content_is_not_parsed_as_frames()
     {
         await StoreAsync(1, 10);
         Disk.Delete([IdOf(1)]);
@@ -267,7 +267,7 @@ public sealed class PackedDiskTests : IDisposable
     }
 
     [Fact]
-    public async Task An_idle_disk_has_no_file_open()
+    public async Task An_idle_disk_has_no_open_files()
     {
         await StoreAsync(1, 10);
         Read(1);
@@ -303,7 +303,7 @@ public sealed class PackedDiskTests : IDisposable
     private static OpenId OpenOf(int number) => new(new OpId(default, (ulong)number));
 
     [Fact]
-    public async Task A_compaction_that_has_failed_is_tried_again_although_nobody_uses_the_disk()
+    public async Task A_failed_compaction_is_retried_even_on_an_idle_disk()
     {
         var volume = new SmallVolume();
         _disk.Dispose();

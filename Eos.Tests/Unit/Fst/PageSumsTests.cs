@@ -31,7 +31,7 @@ public sealed class PageSumsTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_changed_byte_fails_reads_of_its_page_and_not_of_the_next(bool isUpdated)
+    public void A_corrupt_byte_fails_reads_of_its_page_but_not_of_the_next(bool isUpdated)
     {
         if (isUpdated)
             Update();
@@ -43,7 +43,7 @@ public sealed class PageSumsTests : IDisposable
     }
 
     [Fact]
-    public void Any_range_is_read_whatever_has_become_of_the_sums()
+    public void Reads_succeed_even_if_the_page_checksums_are_corrupt_or_missing()
     {
         var path = _disk.Paths.PagesPath(Id);
         var random = new Random(2);
@@ -63,7 +63,7 @@ public sealed class PageSumsTests : IDisposable
     }
 
     [Fact]
-    public void Old_sums_do_not_vouch_for_old_bytes()
+    public void Stale_data_is_detected_even_if_its_stale_page_checksums_match()
     {
         var before = new[] { _disk.PathOf(Id), _disk.Paths.PagesPath(Id) }.ToDictionary(
             path => path,
@@ -76,7 +76,7 @@ public sealed class PageSumsTests : IDisposable
     }
 
     [Fact]
-    public void The_sums_go_with_their_bytes()
+    public void Page_checksums_are_deleted_with_their_data()
     {
         using (var givenUp = _disk.Begin(new FileId(6), OpenOf(3), 0, ChecksumType.None))
             givenUp.Write(_bytes, 0);
@@ -86,7 +86,7 @@ public sealed class PageSumsTests : IDisposable
     }
 
     [Fact]
-    public void The_checksum_of_any_length_is_that_of_its_bytes_one_by_one()
+    public void The_CRC_of_any_length_matches_the_bytewise_CRC()
     {
         var crc = Castagnoli.Start;
         for (var length = 0; length < 13_000; length++)

@@ -16,7 +16,7 @@ public sealed class PortProbeTests : IDisposable
     private static ReplicaPlace At(uint fs, int port) => new(new FsId(fs), "127.0.0.1", port);
 
     [Fact]
-    public async Task A_port_that_refuses_or_breaks_connections_is_told_from_one_that_answers()
+    public async Task Ports_that_refuse_or_reset_connections_are_distinguished_from_working_ones()
     {
         using var folder = new TemporaryFolder();
         await using var serves = await DataPort.StartAsync(folder.Path);
@@ -34,7 +34,7 @@ public sealed class PortProbeTests : IDisposable
 
     /// <summary>A paused process still accepts connections, so a timeout does not prove that it has exited.</summary>
     [Fact]
-    public async Task A_port_that_is_silent_does_not_refuse()
+    public async Task A_port_that_times_out_is_not_reported_as_refusing()
     {
         using var shortTimeout = new PortProbe(TimeSpan.FromMilliseconds(50));
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -43,7 +43,7 @@ public sealed class PortProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Those_who_ask_while_a_question_is_under_way_share_the_next_one()
+    public async Task Callers_that_arrive_during_a_probe_share_the_next_probe()
     {
         using var listener = new HttpListener();
         var port = FreePort.Take(1)[0];

@@ -37,7 +37,7 @@ public sealed class RecordFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Stored_records_open_and_only_those_that_need_it_have_format_2()
+    public void Both_formats_are_read_and_format_2_is_written_only_when_needed()
     {
         Assert.Equal(Small, ReplicaRecordWire.Read(Convert.FromBase64String(Format1)));
         Assert.Equal(Sparse, ReplicaRecordWire.Read(Convert.FromBase64String(Format2)));
@@ -46,7 +46,7 @@ public sealed class RecordFileTests : IDisposable
     }
 
     [Fact]
-    public void An_earlier_release_takes_format_2_for_a_record_without_block_checksums()
+    public void An_earlier_release_reads_format_2_as_a_record_without_block_checksums()
     {
         var bytes = ReplicaRecordWire.Write(Sparse);
         var fields = new FieldReader(bytes.AsMemory(..^5));
@@ -57,7 +57,7 @@ public sealed class RecordFileTests : IDisposable
     }
 
     [Fact]
-    public void A_reader_of_a_terabyte_loads_only_the_checksums_that_it_needs()
+    public void A_reader_of_a_terabyte_file_loads_only_the_checksums_that_it_needs()
     {
         const int Blocks = 4 << 20;
         var table = new BlockTable(
@@ -79,7 +79,7 @@ public sealed class RecordFileTests : IDisposable
     }
 
     [Fact]
-    public void Damage_anywhere_in_a_long_record_is_known()
+    public void Corruption_anywhere_in_a_long_record_is_detected()
     {
         var table = new BlockTable(BlockTable.UsualBlockSize, [.. Enumerable.Range(0, 1100).Select(i => (uint)i)], []);
         var bytes = ReplicaRecordWire.Write(Small with { Blocks = table });

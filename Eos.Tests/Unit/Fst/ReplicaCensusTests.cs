@@ -30,7 +30,7 @@ public sealed class ReplicaCensusTests : IDisposable
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void Replicas_come_go_and_are_lost_during_the_count(int seed)
+    public void The_count_is_correct_while_replicas_are_added_deleted_and_lost(int seed)
     {
         var random = new Random(seed);
         for (var turn = 1; turn <= 300; turn++)
@@ -72,7 +72,7 @@ public sealed class ReplicaCensusTests : IDisposable
     }
 
     [Fact]
-    public void A_step_reads_few_folders_and_a_disk_that_is_always_in_doubt_still_gives_its_count()
+    public void Counting_reads_few_folders_per_step_and_finishes_despite_constant_changes()
     {
         for (var folder = 0ul; folder < Folders; folder++)
             Store(new FileId(folder * 10_000 + 1), ItemBytes + 1, isRestored: false);
@@ -88,7 +88,7 @@ public sealed class ReplicaCensusTests : IDisposable
     }
 
     [Fact]
-    public void The_count_puts_the_running_number_right_once_the_sweep_has_added_to_it()
+    public void A_full_count_corrects_the_running_replica_count_only_after_the_sweep()
     {
         var fs = FilesystemCase.Booted();
         fs.Take(new Measured(fs.State.Space, null) { Replicas = 5 });

@@ -10,7 +10,7 @@ public class RestoreRulesTests
     private static Capability Wanted(ulong file) => FilesystemCase.Capability(file, CapabilityOperation.Restore);
 
     [Fact]
-    public void No_update_begins_on_a_repaired_replica_that_the_directory_may_refuse()
+    public void An_update_is_rejected_until_the_directory_accepts_the_repaired_replica()
     {
         var fs = FilesystemCase.Booted();
         var repair = FilesystemCase.Capability(1, CapabilityOperation.Restore);
@@ -24,7 +24,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void A_list_counts_the_replicas_that_are_being_written()
+    public void A_listing_counts_the_replicas_that_are_being_written()
     {
         var fs = FilesystemCase.Booted();
         fs.Begin(FilesystemCase.Capability(1));
@@ -34,7 +34,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void A_bad_replica_counts_once_until_it_is_made_good_or_deleted()
+    public void A_bad_replica_is_counted_once_until_it_is_repaired_or_deleted()
     {
         var c = FilesystemCase.Booted();
         var bad = new FoundBad(
@@ -54,7 +54,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void A_restored_replica_is_told_to_the_directory_and_kept_when_it_agrees()
+    public void A_restored_replica_is_attached_at_the_directory_and_kept_if_accepted()
     {
         var c = FilesystemCase.Booted();
         var transfer = c.Begin(Wanted(5));
@@ -82,7 +82,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void An_attachment_is_repeated_with_the_count_of_drops_only_while_it_is_unanswered()
+    public void An_attach_is_retried_with_the_drop_count_only_while_it_is_unanswered()
     {
         var c = FilesystemCase.Booted();
         var finish = new Finish(c.Begin(Wanted(5)), FilesystemCase.Record(Wanted(5)));
@@ -100,7 +100,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void A_replica_that_the_directory_does_not_want_is_discarded()
+    public void A_restored_replica_that_the_directory_rejects_is_discarded()
     {
         var c = FilesystemCase.Booted();
         var transfer = c.Begin(Wanted(5));
@@ -112,7 +112,7 @@ public class RestoreRulesTests
     }
 
     [Fact]
-    public void What_is_to_be_deleted_is_not_made_again_and_a_failed_try_abandons_no_open()
+    public void A_failed_restore_abandons_no_open_and_a_pending_deletion_blocks_a_restore()
     {
         var c = FilesystemCase.Booted();
         Assert.Empty(c.Take(new End(c.Begin(Wanted(5)))));

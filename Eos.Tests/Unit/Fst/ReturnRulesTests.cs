@@ -18,7 +18,7 @@ public sealed class ReturnRulesTests
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]
-    public void Bytes_that_arrive_are_not_deleted_and_the_order_waits_for_their_end(bool isConversion, bool bySweep)
+    public void A_deletion_waits_for_an_incoming_replica_of_the_same_file_to_end(bool isConversion, bool bySweep)
     {
         var capability = isConversion ? FilesystemCase.Capability(5) with { IsConversion = true } : Restoration;
         var transfer = _fs.Begin(capability);
@@ -35,7 +35,7 @@ public sealed class ReturnRulesTests
     [InlineData(Ownership.Keep)]
     [InlineData(Ownership.Unknown)]
     [InlineData(Ownership.Stranger)]
-    public void A_late_order_that_the_directory_does_not_confirm_is_forgotten(Ownership verdict)
+    public void A_late_deletion_that_the_directory_does_not_confirm_is_dropped(Ownership verdict)
     {
         Restore();
         var question = Asked(Order);
@@ -48,7 +48,7 @@ public sealed class ReturnRulesTests
     }
 
     [Fact]
-    public void An_answer_to_an_earlier_question_confirms_nothing()
+    public void A_response_to_an_earlier_query_does_not_confirm_a_deletion()
     {
         Restore();
         var earlier = Asked(Order);
@@ -58,7 +58,7 @@ public sealed class ReturnRulesTests
     }
 
     [Fact]
-    public void Other_files_of_the_order_do_not_wait()
+    public void Other_files_in_the_same_deletion_order_are_not_delayed()
     {
         _fs.Begin(Restoration);
         var deletion = _fs.Only<FilesystemEffect.Delete>(Order with { Files = [new FileId(5), new FileId(6)] });
@@ -66,7 +66,7 @@ public sealed class ReturnRulesTests
     }
 
     [Fact]
-    public void A_file_that_came_long_ago_is_deleted_without_a_question()
+    public void A_replica_restored_long_ago_is_deleted_without_querying_the_directory()
     {
         Restore();
         _fs.Now += ReturnRules.Remembered;

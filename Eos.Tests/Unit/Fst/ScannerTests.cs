@@ -46,7 +46,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     }
 
     [Fact]
-    public async Task Items_share_reads_and_messages_in_whatever_order_they_lie()
+    public async Task Scanning_batches_reads_and_messages_regardless_of_item_order()
     {
         await StoreAsync(Enumerable.Range(1, Files).OrderBy(number => Lots.Mix((ulong)number)));
         var (reads, syncs) = (_volume.ReadsOfPacks, _volume.SyncsOfPacks);
@@ -81,7 +81,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     }
 
     [Fact]
-    public async Task Bad_items_are_looked_up_again_together()
+    public async Task Bad_items_are_looked_up_again_in_batches()
     {
         await StoreAsync(Enumerable.Range(1, 320));
         foreach (var file in _files.Values)
@@ -94,7 +94,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     }
 
     [Fact]
-    public async Task A_pass_ends_while_users_go_on_creating_files()
+    public async Task A_scan_finishes_while_users_keep_creating_files()
     {
         await StoreAsync(Enumerable.Range(1, Files + 100));
         _disk.Delete([new FileId(Files + 100)]);

@@ -17,7 +17,7 @@ public sealed class StoredFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void A_changed_byte_is_found_by_any_read_of_its_block_and_by_no_other()
+    public void A_corrupt_byte_fails_every_read_of_its_block_and_no_other()
     {
         const int Block = BlockTable.UsualBlockSize;
         var bytes = new byte[(2 * Block) + 1000];
@@ -53,7 +53,7 @@ public sealed class StoredFileTests : IDisposable
     [InlineData(ChecksumType.Crc32C)]
     [InlineData(ChecksumType.Crc64)]
     [InlineData(ChecksumType.Sha256)]
-    public void An_upload_knows_the_checksum_of_all_its_bytes(ChecksumType type)
+    public void An_upload_computes_the_checksum_of_all_its_data(ChecksumType type)
     {
         var bytes = new byte[(2 * BlockTable.UsualBlockSize) + 1];
         new Random(2).NextBytes(bytes);

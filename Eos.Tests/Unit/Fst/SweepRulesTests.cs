@@ -17,7 +17,7 @@ public class SweepRulesTests
     private Instant _now = new(1_000_000_000_000);
 
     [Fact]
-    public void An_empty_mount_is_swept_at_once()
+    public void The_sweep_of_an_empty_mount_finishes_immediately()
     {
         Assert.IsType<SweepEffect.ReadFolder>(Assert.Single(Go((_state, []))));
         var effects = Go(SweepRules.OnFolder(_state, null, NoFiles, Settings));
@@ -29,7 +29,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void What_was_cut_off_goes_at_once_and_the_rest_is_asked_about_by_directory()
+    public void Partial_uploads_are_discarded_at_once_and_other_files_are_queried_per_directory()
     {
         var effects = Found(
             kept: [Record(1, 7), Record(2, 7), Record(3, 8)],
@@ -47,7 +47,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void Two_unsettled_versions_of_a_file_are_each_judged_by_their_open()
+    public void Two_uncommitted_uploads_of_a_file_are_each_checked_by_open_id()
     {
         var older = Record(1, 7) with { Open = new OpenId(new OpId(Session, 99)) };
         var effects = Found(kept: [], complete: [Record(1, 7), older], partial: [], strange: []);
@@ -57,7 +57,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void While_deletion_is_paused_unwanted_copies_stay_and_are_asked_about_again()
+    public void While_deletion_is_paused_unwanted_copies_are_kept_and_queried_again_later()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7)])
             .OfType<SweepEffect.Ask>()
@@ -77,7 +77,7 @@ public class SweepRulesTests
     [Theory]
     [InlineData(Ownership.Unknown)]
     [InlineData(Ownership.Stranger)]
-    public void After_a_restore_a_complete_upload_that_nobody_knows_is_kept_for_the_salvage(Ownership verdict)
+    public void After_a_restore_an_unknown_complete_upload_is_kept_for_salvage(Ownership verdict)
     {
         var question = Found(kept: [], complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         var answer = new Owned(question.Asked, question.Directory, [verdict])
@@ -94,7 +94,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void Owned_uploads_are_kept_and_what_nobody_owns_is_dropped_with_order()
+    public void Owned_uploads_are_kept_and_unowned_data_is_deleted_through_a_drop_order()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7), Record(3, 7)])
             .OfType<SweepEffect.Ask>()
@@ -121,7 +121,7 @@ public class SweepRulesTests
     [InlineData(Ownership.GivenUp)]
     [InlineData(Ownership.Drop)]
     [InlineData(Ownership.Unknown)]
-    public void Changes_that_were_not_accepted_go_and_the_file_stays(Ownership verdict)
+    public void An_uncommitted_update_is_discarded_and_its_file_is_kept(Ownership verdict)
     {
         var record = Record(1, 7) with { Update = new ReplicaUpdate(default, 0, []) };
         var question = Found(complete: [record]).OfType<SweepEffect.Ask>().Single().Question;
@@ -135,7 +135,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void What_its_directory_has_no_memory_of_stays_unless_it_is_an_upload_that_was_given_up()
+    public void Data_unknown_to_its_directory_is_kept_unless_it_is_an_abandoned_upload()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7), Record(4, 7)])
             .OfType<SweepEffect.Ask>()
@@ -161,7 +161,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void A_file_that_was_renamed_away_is_asked_of_the_directory_that_has_it_now()
+    public void A_moved_file_is_queried_at_its_new_directory()
     {
         var question = Found(kept: [Record(2, 7)], complete: [Record(1, 7), Record(3, 7)])
             .OfType<SweepEffect.Ask>()
@@ -193,7 +193,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void A_file_that_the_index_has_where_the_directory_knows_nothing_of_it_stays()
+    public void A_file_that_the_index_lists_in_a_directory_that_does_not_have_it_is_kept()
     {
         var question = Found(complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         var here = new Dictionary<FileId, DirectoryId> { [new FileId(1)] = question.Directory };
@@ -215,7 +215,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void A_copy_that_was_left_beside_other_bytes_of_its_file_is_asked_about_by_its_version()
+    public void A_leftover_copy_beside_a_committed_replica_is_checked_by_open_id()
     {
         Go((_state, []));
         var newer = Record(1, 7) with { Open = new OpenId(new OpId(Session, 99)) };
@@ -225,7 +225,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void Only_replicas_that_the_index_does_not_have_here_are_asked_about()
+    public void Only_replicas_that_the_index_does_not_list_on_this_filesystem_are_queried()
     {
         Go((_state, []));
         var folder = new FoundFolder([Record(1, 7), Record(2, 7), Record(3, 8)], [Record(4, 7)], [], []);
@@ -237,7 +237,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void A_replica_that_is_owned_stays_without_a_word()
+    public void An_owned_replica_is_kept_without_further_action()
     {
         var question = Found(kept: [Record(2, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         Assert.Empty(
@@ -255,7 +255,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void An_open_that_may_still_be_committed_is_abandoned_and_asked_about_again_after_the_end()
+    public void An_open_that_may_still_be_committed_is_abandoned_and_queried_again_after_the_sweep()
     {
         var question = Found(complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         var abandoned = Go(
@@ -288,7 +288,7 @@ public class SweepRulesTests
     }
 
     [Fact]
-    public void Silence_repeats_the_question_and_deletes_nothing()
+    public void An_unanswered_query_is_retried_and_nothing_is_deleted()
     {
         var question = Found(complete: [Record(1, 7)]).OfType<SweepEffect.Ask>().Single().Question;
         Assert.Empty(Go(SweepRules.OnTick(_state, Fs, _now, Settings)).OfType<SweepEffect.Ask>());

@@ -12,7 +12,7 @@ public sealed class UnfoldedUpdateTests
     private readonly SimServers _servers = new(new Chances(1), nodes: 2);
 
     [Fact]
-    public async Task A_replica_whose_bytes_vanish_between_commit_and_fold_is_made_again()
+    public async Task A_replica_that_is_lost_between_the_commit_and_the_merge_of_an_update_is_restored()
     {
         var layout = NoOptions.SetItem("sys.forced.layout", "replica").SetItem("sys.forced.nstripes", "2");
         _servers.Eos.Must(h => new ChangeAttributes(h, "/eos/dev", layout, "", false));

@@ -10,7 +10,7 @@ public sealed class UnkeptCopyTests
     private static readonly OpenId Open = new(new OpId(Guid.NewGuid(), 1));
 
     [Fact]
-    public void A_repair_that_the_disk_failed_to_rename_is_deleted_with_its_replica()
+    public void A_repair_copy_whose_rename_failed_is_deleted_with_its_replica()
     {
         using var folder = new TemporaryFolder();
         var disk = new FolderDisk(folder.Path);

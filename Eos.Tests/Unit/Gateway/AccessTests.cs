@@ -45,14 +45,14 @@ public sealed class AccessTests
     [InlineData("ban:group:100")]
     [InlineData("ban:host:h.example.org")]
     [InlineData("ban:domain:example.org")]
-    public void Who_is_banned_waits_five_minutes_and_the_first_users_are_never_banned(string key)
+    public void Banned_callers_are_stalled_for_five_minutes_and_system_uids_are_exempt(string key)
     {
         Assert.Equal(300, Pause(Judge(1001, (key, "true"))));
         Assert.Null(Judge(3, (key, "true")));
     }
 
     [Fact]
-    public void Stalls_are_for_all_or_for_reading_or_writing()
+    public void Stalls_apply_to_all_requests_or_only_to_reads_or_writes()
     {
         Assert.Equal(7, Pause(Judge(1001, ("stall:*", "7"))));
         Assert.Equal(8, Pause(Judge(1001, ("stall:r:*", "8"))));
@@ -61,7 +61,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void Hosts_are_held_up_or_not_by_patterns()
+    public void Host_patterns_select_which_hosts_are_stalled()
     {
         Assert.Null(Judge(1001, ("stall:*", "7"), ("stallhosts:nostall:h.*", "true")));
         Assert.Null(Judge(1001, ("stall:*", "7"), ("stallhosts:stall:other*", "true")));
@@ -71,7 +71,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void Too_many_requests_at_once_or_in_a_second_are_slowed_down()
+    public void Requests_over_a_concurrency_or_rate_limit_are_stalled()
     {
         Assert.Null(
             Judge(1001, "h", false, (10, 10), 5, ("limit:threads:ann", "5"), ("limit:rate:user:ann:Stat", "10"))
@@ -84,7 +84,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void Requests_are_sent_elsewhere_and_errnos_have_rules_of_their_own()
+    public void Redirect_rules_apply_to_all_requests_to_writes_or_to_specific_errnos()
     {
         Assert.Equal(
             new AccessRedirect("far", 1094, TimeSpan.Zero),
@@ -132,7 +132,7 @@ public sealed class AccessTests
     [InlineData("user:1002 domain:- domain:1001@example.org", "ann bob")]
     [InlineData("token:v", "ann bob")]
     [InlineData("user:1001 token:v", "ann")]
-    public void If_anybody_is_allowed_only_those_are_and_a_domain_opens_no_list_of_users(string allowed, string letIn)
+    public void An_allow_list_admits_only_its_members_and_a_domain_does_not_override_a_user_list(string allowed, string letIn)
     {
         (string, string)[] rows =
         [
@@ -155,7 +155,7 @@ public sealed class AccessTests
     [InlineData("ban:host:h.example.org")]
     [InlineData("ban:domain:example.org")]
     [InlineData("ban:domain:ann@example.org")]
-    public void Who_is_allowed_may_be_banned_and_who_is_not_is_told_so_first(string ban)
+    public void The_allow_list_is_checked_first_then_bans_then_stalls_then_redirects(string ban)
     {
         foreach (
             var allow in new[]
@@ -194,7 +194,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void A_token_is_banned_or_not_allowed_whoever_it_lets_one_be()
+    public void Token_bans_and_allow_lists_apply_regardless_of_the_mapped_identity()
     {
         Assert.Equal(300, Pause(Verdict(0, 0, "h", "v", ("ban:token:v", "true"))));
         Assert.Null(Verdict(0, 0, "h", "v", ("ban:token:w", "true")));
@@ -228,7 +228,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void Rates_are_of_the_last_five_seconds()
+    public void Rates_are_averaged_over_the_last_five_seconds()
     {
         var watch = new RateWatch();
         for (var i = 0; i < 9; i++)
@@ -239,7 +239,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public void Rules_are_set_shown_and_taken_away()
+    public void Rules_can_be_set_listed_and_removed()
     {
         var eos = new NamespaceInMemory();
         foreach (
@@ -297,7 +297,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_client_that_is_held_up_asks_again_with_the_same_operation()
+    public async Task A_stalled_client_retries_with_the_same_operation_id()
     {
         var link = new StallingLink();
         await using var client = new EosClient(link, Claim.Nobody);

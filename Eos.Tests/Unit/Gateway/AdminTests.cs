@@ -13,7 +13,7 @@ public sealed class AdminTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void What_is_mapped_is_listed_dumped_and_unmapped()
+    public void Path_mappings_can_be_added_listed_dumped_and_removed()
     {
         Assert.Equal(
             ["success: added mapping '/store' => '/eos/dev/s/'"],
@@ -30,7 +30,7 @@ public sealed class AdminTests
     }
 
     [Fact]
-    public void A_mapped_path_means_another_everywhere()
+    public void Operations_on_a_mapped_path_act_on_its_target()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/s/deep", true, null));
         Lines("map", "link", "/store/", "/eos/dev/s/");
@@ -51,7 +51,7 @@ public sealed class AdminTests
     }
 
     [Fact]
-    public void A_configuration_is_saved_loaded_and_nothing_is_lost()
+    public void Saving_and_loading_configurations_preserves_the_replaced_ones()
     {
         _eos.Instance.Set("test", "a", "1");
         Lines("config", "save", "one");
@@ -75,7 +75,7 @@ public sealed class AdminTests
     }
 
     [Fact]
-    public void A_reset_leaves_a_backup_and_the_change_log_tells_all()
+    public void A_reset_creates_a_backup_and_the_change_log_records_every_change()
     {
         _eos.Instance.Set("test", "a", "1");
         _eos.Instance.Set("test", "a", null);
@@ -103,7 +103,7 @@ public sealed class AdminTests
     }
 
     [Fact]
-    public void A_file_of_lines_is_exported_and_loaded()
+    public void A_configuration_file_can_be_exported_and_loaded()
     {
         Assert.Equal(Errno.Invalid, Refusal("config", "export", "f", "no arrow"));
         Lines("config", "export", "f", "# a comment", "", "vid:krb5:\"<pwd>\":uid => 0", "map:/a/ => /b => c/");
@@ -115,7 +115,7 @@ public sealed class AdminTests
     }
 
     [Fact]
-    public void A_routed_path_is_elsewhere_by_its_longest_prefix()
+    public void A_routed_path_is_redirected_by_its_longest_matching_prefix()
     {
         Lines("route", "link", "/eos/dev/far", "far.cern.ch");
         Lines("route", "link", "/eos/dev/far/er/", "one:1095,two:1096:8001");
@@ -147,14 +147,14 @@ public sealed class AdminTests
     [InlineData("/a/b/x", "/two/x")]
     [InlineData("/a/bc", "/one/bc")]
     [InlineData("/ab", "/ab")]
-    public void The_longest_prefix_counts(string path, string meant)
+    public void Path_mapping_uses_the_longest_matching_prefix(string path, string meant)
     {
         var instance = InstanceState.Empty.With("map", "/a/", "/one/").With("map", "/a/b/", "/two/");
         Assert.Equal(meant, PathMap.Apply(instance, path));
     }
 
     [Fact]
-    public void Rights_are_those_of_EOS()
+    public void Admin_command_permissions_match_EOS()
     {
         Assert.Equal(Errno.NotPermitted, Refusal(99, "config", "dump"));
         Assert.Equal(Errno.NotPermitted, Refusal(99, "map", "link", "/a", "/b"));

@@ -56,10 +56,10 @@ public abstract class CheckTests
         Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, path))).Directory.Id;
 
     [Fact]
-    public void Where_all_is_well_it_says_nothing() => Assert.Empty(Check());
+    public void A_consistent_namespace_has_no_findings() => Assert.Empty(Check());
 
     [Fact]
-    public void Only_root_may() => Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new CheckNamespace(h), 7));
+    public void Only_root_may_run_the_check() => Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new CheckNamespace(h), 7));
 
     [Fact]
     public void A_row_without_an_entry_and_an_entry_without_a_row_are_named()
@@ -96,7 +96,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void Sums_that_are_not_those_of_the_entries_are_named()
+    public void Directory_counts_that_do_not_match_the_entries_are_reported()
     {
         _eos.Damage(IdOf("/eos/dev/d"), s => s with { Counts = s.Counts with { Files = 7 } });
         Assert.Contains(Check(), f =>
@@ -105,7 +105,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void A_tree_that_has_heard_wrong_sums_is_named()
+    public void Wrong_tree_totals_are_reported()
     {
         _eos.Damage(IdOf("/eos/dev/a"), s =>
             s with
@@ -119,21 +119,21 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void A_directory_with_another_parent_is_named()
+    public void A_directory_with_a_wrong_parent_is_reported()
     {
         _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Self = s.Self! with { Parent = new DirectoryId(77) } });
         Assert.Contains(Check(), f => f.StartsWith("/eos/dev/a/b: says that its parent is", StringComparison.Ordinal));
     }
 
     [Fact]
-    public void A_filesystem_that_has_less_than_directories_say_is_named()
+    public void A_filesystem_with_fewer_replicas_than_the_directories_list_is_reported()
     {
         Report(replicas: 4);
         Assert.Equal(["filesystem 1: has 4 replicas, but directories say 5"], Check());
     }
 
     [Fact]
-    public void Uploads_since_the_last_report_of_a_filesystem_are_no_difference()
+    public void Uploads_since_the_last_filesystem_report_are_not_inconsistencies()
     {
         Report(replicas: 0);
         _eos.Replicas = 5;
@@ -143,7 +143,7 @@ public abstract class CheckTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public void A_cycle_of_directories_is_named_once(ulong length)
+    public void A_directory_cycle_is_reported_once(ulong length)
     {
         // The last row is a child of the cycle, not part of it.
         for (var i = 0ul; i <= length; i++)
@@ -163,7 +163,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void A_quota_node_that_books_other_use_than_its_files_have_is_named()
+    public void A_quota_node_whose_usage_does_not_match_its_files_is_reported()
     {
         Assert.IsType<Report>(
             _eos.Do(h => new Administer(h, "quota", "set", [], Options(("g", "99"), ("v", "1T"), ("p", "/eos/dev/d/"))))
@@ -180,7 +180,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void A_sum_that_is_on_its_way_is_no_difference()
+    public void Totals_that_are_still_propagating_are_not_an_inconsistency()
     {
         _eos.Put("/eos/dev/d/f", size: 9);
         Report(replicas: 6);
@@ -190,7 +190,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void A_sum_that_nobody_is_going_to_report_is_wrong()
+    public void Stale_totals_with_no_pending_update_are_reported()
     {
         _eos.Put("/eos/dev/d/f", size: 9);
         Report(replicas: 6);
@@ -200,7 +200,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void What_changes_during_the_check_is_no_difference()
+    public void Concurrent_changes_are_not_reported_as_inconsistencies()
     {
         Report(replicas: 10_000);
         var changes = 0;
@@ -217,7 +217,7 @@ public abstract class CheckTests
     }
 
     [Fact]
-    public void From_each_of_its_positions_it_finds_what_was_not_told_before()
+    public void Resuming_from_any_position_finds_all_remaining_inconsistencies()
     {
         _eos.Configure("walk-pause = 10ms");
         _eos.Meanwhile = () => _eos.Now += TimeSpan.FromMilliseconds(10);
@@ -247,11 +247,11 @@ public abstract class CheckTests
     [InlineData("0-4096@")]
     [InlineData("0-9@slot:10")]
     [InlineData("0-9@/eos")]
-    public void What_is_no_position_is_refused(string after) =>
+    public void An_invalid_resume_position_is_rejected(string after) =>
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => new CheckNamespace(h) { After = after }));
 
     [Fact]
-    public void A_path_is_a_position() =>
+    public void A_path_is_accepted_as_a_resume_position() =>
         Assert.Equal(2ul, Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = "/eos/dev/d" })).Files);
 
     /// <summary>Starts the change at various points of the check, and pauses it after each message in turn.</summary>
@@ -259,7 +259,7 @@ public abstract class CheckTests
     [InlineData("/eos/dev/a/b", "/eos/dev/d/b")]
     [InlineData("/eos/dev/a/f", "/eos/dev/d/g")]
     [InlineData("/eos/dev/empty", null)]
-    public void A_rename_or_removal_that_is_under_way_is_no_difference(string path, string? target)
+    public void A_rename_or_removal_that_is_in_progress_is_not_an_inconsistency(string path, string? target)
     {
         for (var (cut, isWhole) = (0, false); !isWhole; cut++)
         for (var begin = 0; begin < 40; begin += 4)
@@ -299,7 +299,7 @@ public abstract class CheckTests
     public sealed class ByPaths() : CheckTests(hasSlots: false)
     {
         [Fact]
-        public void Slots_are_refused() =>
+        public void Slot_ranges_are_rejected() =>
             Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new CheckNamespace(h) { After = "0-9@" }));
     }
 
@@ -308,7 +308,7 @@ public abstract class CheckTests
         [Theory]
         [InlineData(true)]
         [InlineData(false)]
-        public void A_directory_that_no_parent_names_is_found(bool hasRow)
+        public void A_directory_without_an_entry_in_its_parent_is_reported(bool hasRow)
         {
             var (d, lost) = (IdOf("/eos/dev/d"), new DirectoryId(999));
             var seed = _eos.State(d).Self! with { Id = lost, Parent = d };
@@ -325,7 +325,7 @@ public abstract class CheckTests
         }
 
         [Fact]
-        public void Ranges_of_slots_together_find_each_difference_once()
+        public void Disjoint_slot_ranges_together_report_each_inconsistency_once()
         {
             A_row_without_an_entry_and_an_entry_without_a_row_are_named();
             _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
@@ -361,11 +361,11 @@ public abstract class CheckTests
         [InlineData(1, 4095, "4055-4095-sample")]
         [InlineData(0.001, 4103, "7-7-sample")]
         [InlineData(100, 77, "0-4095-sample")]
-        public void A_sample_has_at_least_its_share_of_the_slots(double percent, uint random, string range) =>
+        public void A_sample_covers_at_least_the_requested_percentage_of_slots(double percent, uint random, string range) =>
             Assert.Equal(range, $"{SlotRange.Parse(CheckSample.Choose(percent, random))}");
 
         [Fact]
-        public void It_wakes_nobody_and_goes_on_within_a_large_directory_that_is_asked_once_for_many_children()
+        public void The_check_wakes_no_directory_batches_queries_and_resumes_within_a_large_directory()
         {
             for (var i = 0; i < 600; i++)
                 _eos.Must(h => new MakeDirectory(h, $"/eos/dev/d/{i:d3}", false, null));

@@ -43,7 +43,7 @@ public sealed class FsDeedTests
     private FileRecord File(string path) => Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, path))).File;
 
     [Fact]
-    public void A_clone_fetches_what_the_other_filesystem_has_not()
+    public void Fs_clone_queues_copies_of_the_files_that_the_target_lacks()
     {
         _eos.Put("/eos/dev/a");
         _eos.Put("/eos/dev/b");
@@ -75,7 +75,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void Dropped_files_keep_their_last_replica_unless_it_is_forced()
+    public void Fs_dropfiles_keeps_the_last_replica_unless_forced()
     {
         _eos.Put("/eos/dev/a");
         _eos.Put("/eos/dev/b");
@@ -91,7 +91,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_ghost_is_dropped_by_the_directory_whose_row_it_is()
+    public void Fs_dropghosts_removes_only_index_rows_that_have_no_file()
     {
         _eos.Put("/eos/dev/a");
         var directory = new DirectoryId(3);
@@ -155,7 +155,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_file_on_its_way_to_the_recycle_bin_is_not_reported_as_a_dropped_ghost()
+    public void A_file_being_moved_to_the_recycle_bin_is_not_dropped_as_a_ghost()
     {
         _eos.Must(h => new ChangeAttributes(
             h,
@@ -174,7 +174,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_long_report_goes_on_behind_the_last_file_whatever_went_meanwhile()
+    public void A_long_report_continues_after_the_last_file_even_if_earlier_files_were_removed()
     {
         for (var i = 0; i < 350; i++)
             _eos.Put($"/eos/dev/f{i}");
@@ -185,7 +185,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void Booting_may_look_at_all_that_is_there_or_all_that_ought_to_be()
+    public void Fs_boot_sweeps_the_disk_with_syncdisk_and_checks_listed_replicas_with_syncmgm()
     {
         _eos.Put("/eos/dev/a");
         Lines("fs boot 1");
@@ -198,7 +198,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_reset_tells_all_nodes_to_forget()
+    public void Space_reset_clears_the_caches_on_all_nodes()
     {
         var told = new List<object>();
         _eos.Nodes = message =>
@@ -216,7 +216,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_space_says_what_holds_where_nothing_is_set_and_gives_it_to_filesystems_that_come()
+    public void A_space_shows_its_defaults_and_applies_its_settings_to_filesystems_that_join()
     {
         Assert.Contains(
             "drainperiod                      := 86400",
@@ -239,7 +239,7 @@ public sealed class FsDeedTests
     }
 
     [Fact]
-    public void A_node_is_in_proxy_groups_until_it_is_taken_out()
+    public void Node_proxy_groups_and_txgw_can_be_set_and_shown()
     {
         Lines("node proxygroupadd b node1:8001");
         Lines("node proxygroupadd a /eos/node1:8001/fst");

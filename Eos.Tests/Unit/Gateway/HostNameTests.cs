@@ -15,7 +15,7 @@ public sealed class HostNameTests
     [InlineData("ban:host:h.example.org")]
     [InlineData("ban:domain:example.org")]
     [InlineData("ban:host:" + Address)]
-    public void A_ban_applies_to_the_address_and_to_its_name(string key)
+    public void A_ban_matches_the_address_or_its_host_name(string key)
     {
         var book = AccessBook.Parse(InstanceState.Empty.With(AccessBook.Section, key, "1"));
         var who = VirtualIdentity.Nobody(Address, "");
@@ -25,7 +25,7 @@ public sealed class HostNameTests
     }
 
     [Fact]
-    public void An_address_is_looked_up_once_and_again_without_waiting_when_its_name_has_expired()
+    public void An_address_is_resolved_once_and_refreshed_in_the_background_after_expiry()
     {
         var asked = new List<string>();
         var names = new HostNames<int>(10, asked.Add);

@@ -19,7 +19,7 @@ public class KnownClaimsTests
         });
 
     [Fact]
-    public void The_same_claim_is_worked_out_again_when_rules_or_users_are_others()
+    public void A_cached_identity_is_recomputed_when_the_claim_rules_or_users_change()
     {
         var rules = VidBook.Parse(new Dictionary<string, string>());
         Map(Ann, rules, UserBook.Empty);
@@ -35,7 +35,7 @@ public class KnownClaimsTests
     }
 
     [Fact]
-    public void What_ends_by_itself_is_never_remembered()
+    public void Identities_from_tokens_and_tickets_are_never_cached()
     {
         foreach (var claim in new[] { Ann with { Token = "zteos64:x" }, Ann with { Ticket = "x" } })
         {

@@ -9,7 +9,7 @@ public class LogbookTests
     private static readonly Head Head = new(new OpId(default, 1), 1, Claim.Nobody);
 
     [Fact]
-    public void A_request_is_one_line_whatever_its_paths_are()
+    public void A_request_is_logged_as_one_bounded_line_for_any_path()
     {
         Assert.Equal(
             "command=Mkdir path=\"/eos/a 'b' c\"",

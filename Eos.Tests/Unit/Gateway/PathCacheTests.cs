@@ -23,7 +23,7 @@ public class PathCacheTests
     }
 
     [Fact]
-    public void One_answer_of_an_unchanged_directory_renews_all_its_names()
+    public void One_response_from_an_unchanged_directory_renews_all_its_cached_names()
     {
         _eos.Now += CacheTime;
         QuestionsOfStat("a/f");
@@ -41,7 +41,7 @@ public class PathCacheTests
     [InlineData("c", true)]
     [InlineData("a/c", true)]
     [InlineData("c", false)]
-    public void A_directory_that_was_moved_elsewhere_is_not_found_after_the_time_to_live(string to, bool isSettled)
+    public void A_directory_moved_by_another_gateway_is_not_found_at_its_old_path_after_the_TTL(string to, bool isSettled)
     {
         if (isSettled)
             _eos.Now += CacheTime;
@@ -54,7 +54,7 @@ public class PathCacheTests
     }
 
     [Fact]
-    public void Shortly_before_the_end_of_the_time_to_live_one_request_asks_and_others_go_on()
+    public void Shortly_before_the_TTL_ends_one_request_refreshes_the_entry_while_others_use_it()
     {
         var root = _eos.State(DirectoryId.Root);
         var cache = new PathCache(CacheTime, CacheTime, 16);
@@ -67,7 +67,7 @@ public class PathCacheTests
     }
 
     [Fact]
-    public void A_new_name_for_a_file_takes_three_questions_and_replaces_nothing()
+    public void Renaming_a_file_takes_three_round_trips_and_does_not_overwrite_the_target()
     {
         _eos.Put("/eos/dev/a/taken");
         QuestionsOfStat("a/f");

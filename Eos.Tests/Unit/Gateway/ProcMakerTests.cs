@@ -12,7 +12,7 @@ public class ProcMakerTests : ActorTest
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void Each_is_made_after_the_one_before_and_what_is_not_answered_is_asked_for_again()
+    public void Directories_are_created_in_order_and_unanswered_requests_are_retried()
     {
         Sys.ActorOf(Props.Create(() => new Relaying(TestActor)), "gateway");
         var maker = Sys.ActorOf(ProcMaker.Props("dev", () => true, TimeSpan.FromMilliseconds(20)));

@@ -14,7 +14,7 @@ public class RequestTests
             .Where(type => type is { IsAbstract: false } && type.IsAssignableTo(typeof(IRequest)));
 
     [Fact]
-    public void Every_request_has_an_operation_but_for_those_that_the_gateway_answers_itself()
+    public void Every_request_has_an_operation_unless_the_gateway_answers_it_directly()
     {
         var eos = new NamespaceInMemory();
         var who = VirtualIdentity.Nobody("h", "");
@@ -37,7 +37,7 @@ public class RequestTests
 
     /// <summary>Access rules and statistics in existing instances depend on these names.</summary>
     [Fact]
-    public void Requests_keep_the_names_that_EOS_has_for_them()
+    public void Requests_keep_their_EOS_operation_names()
     {
         Type[] withSeveral = [typeof(CopyReplica), typeof(ChangeAttributes), typeof(Eos.Api.KeyProtocol.ChangeKey)];
         var names = Requests

@@ -17,7 +17,7 @@ public sealed class ReturningPlaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_change_goes_on_with_the_replica_that_has_come_meanwhile(bool isNew)
+    public void An_update_uses_a_replica_that_became_available_during_the_open(bool isNew)
     {
         Store("replica", 2);
         _eos.AddFilesystem(3);
@@ -30,7 +30,7 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void A_change_waits_for_a_lost_filesystem_that_could_take_a_new_replica()
+    public void An_update_waits_for_a_lost_filesystem_that_could_hold_a_new_replica()
     {
         Store("replica", 2);
         _eos.AddFilesystem(3);
@@ -44,7 +44,7 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void A_change_is_refused_at_once_if_its_layout_wants_no_further_replica()
+    public void An_update_fails_immediately_if_the_layout_needs_no_further_replica()
     {
         Store("plain", 1);
         _eos.AddFilesystem(2);
@@ -58,7 +58,7 @@ public sealed class ReturningPlaceTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Stripes_that_return_while_ports_are_tried_are_used(bool reads)
+    public void Stripes_that_come_back_online_while_ports_are_probed_are_used(bool reads)
     {
         Store("raid6", 6);
         for (var fs = 1u; fs <= 3; fs++)
@@ -70,7 +70,7 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void Who_waits_for_a_lost_filesystem_waits_on_while_it_boots_but_no_longer_than_before()
+    public void An_open_keeps_waiting_while_a_lost_filesystem_boots_but_only_until_the_original_timeout()
     {
         Store("plain", 1);
         Lose(First, _eos.Settings.LossPatience / 2);
@@ -88,7 +88,7 @@ public sealed class ReturningPlaceTests
     [Theory]
     [InlineData("replica", 3)]
     [InlineData("raid6", 6)]
-    public void A_change_leaves_out_the_copy_on_a_disk_that_is_mounted_read_only(string layout, uint places)
+    public void An_update_skips_the_copy_on_a_disk_that_is_mounted_read_only(string layout, uint places)
     {
         Store(layout, places);
         ReportReadOnly();
@@ -98,7 +98,7 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void A_change_waits_for_a_new_replica_in_place_of_one_that_is_mounted_read_only()
+    public void An_update_waits_for_a_new_replica_to_replace_one_on_a_read_only_disk()
     {
         Store("replica", 2);
         _eos.AddFilesystem(3);
@@ -110,7 +110,7 @@ public sealed class ReturningPlaceTests
     }
 
     [Fact]
-    public void A_change_of_an_only_copy_that_is_mounted_read_only_is_refused_at_once()
+    public void An_update_fails_immediately_if_the_only_copy_is_on_a_read_only_disk()
     {
         Store("plain", 1);
         ReportReadOnly();

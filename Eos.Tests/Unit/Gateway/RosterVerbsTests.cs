@@ -22,7 +22,7 @@ public sealed class RosterVerbsTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void A_node_info_is_read_as_it_was_written_also_with_keys_of_later_versions()
+    public void Node_info_round_trips_and_ignores_keys_of_later_versions()
     {
         var info = Info(1) with { Name = "a b=c", Problem = "no\nspace", AlsoAccepts = 2, IsRedisOpen = true };
 
@@ -31,7 +31,7 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
-    public void The_new_key_signs_only_when_every_running_node_accepts_it()
+    public void The_new_key_is_used_for_signing_only_when_every_running_node_accepts_it()
     {
         var ready = (int n) => Info(n) with { ClusterKeys = new("new old"), AlsoAccepts = 2 };
         var offered = Roster(ready(1), ready(2), Info(3)) with
@@ -50,11 +50,11 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
-    public void Nothing_is_retired_before_a_rotation() =>
+    public void Retiring_keys_fails_before_a_rotation() =>
         Assert.StartsWith("Invalid: there are no old keys", Say(Roster(Info(1)), "key retire"));
 
     [Fact]
-    public void A_format_begins_only_when_all_nodes_run_and_know_it()
+    public void A_new_format_is_enabled_only_when_all_nodes_are_running_and_support_it()
     {
         var all = Roster(Info(1, Later), Info(2, Later), Info(3, Later));
 
@@ -68,17 +68,17 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
-    public void A_node_that_is_away_still_holds_the_level_of_messages_down() =>
+    public void An_offline_node_still_limits_the_message_level() =>
         Assert.Equal(1, Without(Roster(Info(1, Later), Info(2)), 2).MessageLevel);
 
     [Theory]
     [InlineData(2, "upgrade to the version in between")]
     [InlineData(6, "start the version that 'eos upgrade finish' was run with")]
-    public void A_format_that_is_too_old_or_too_new_is_refused_with_its_cure(int format, string cure) =>
+    public void A_format_that_is_too_old_or_too_new_is_rejected_with_advice(int format, string cure) =>
         Assert.Contains(cure, Later.Check(format, "it")!.Text);
 
     [Fact]
-    public void A_node_is_drained_beside_a_missing_one_only_by_force_and_forgotten_only_when_it_is_away()
+    public void Drain_needs_force_if_another_node_is_offline_and_only_offline_nodes_can_be_forgotten()
     {
         var roster = Without(Roster(Info(1), Info(2), Info(3)), 3);
 
@@ -92,7 +92,7 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
-    public void A_voter_is_drained_beside_another_that_is_in_trouble_only_by_force()
+    public void Draining_a_voter_needs_force_if_another_voter_is_unhealthy()
     {
         var roster = Roster(Info(1), Info(2) with { MemberTrouble = "no space" }, Info(3), Info(4)) with
         {
@@ -110,7 +110,7 @@ public sealed class RosterVerbsTests
     [InlineData(5, null, true)]
     [InlineData(5, -60, false)]
     [InlineData(5, 3, true)]
-    public void A_drain_waits_for_a_report_without_transfers_from_before_it(int reported, int? oldest, bool isOver)
+    public void A_drain_waits_for_a_report_that_shows_no_transfer_older_than_the_drain(int reported, int? oldest, bool isOver)
     {
         _eos.AddFilesystem(1);
         var known = _eos.View.Filesystems[new FsId(1)].Report;
@@ -127,7 +127,7 @@ public sealed class RosterVerbsTests
     }
 
     [Fact]
-    public void An_instance_without_a_roster_says_so() =>
+    public void Key_rotation_is_not_supported_in_an_instance_without_a_roster() =>
         Assert.Equal(Errno.NotSupported, _eos.Refusal(head => new Administer(head, "key", "rotate", [], NoOptions)));
 
     private static NodeInfo Info(int n, Levels? levels = null) =>

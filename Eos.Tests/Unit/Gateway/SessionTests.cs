@@ -13,7 +13,7 @@ public sealed class SessionTests
         new(new Caller(uid, uid), $"u{uid}", host, Proof.ClusterKey);
 
     [Fact]
-    public void Who_is_silent_for_five_minutes_has_no_session_any_more()
+    public void A_session_expires_after_five_idle_minutes()
     {
         var sessions = new Sessions(10);
         sessions.Heard(Who(7), Noon);
@@ -26,7 +26,7 @@ public sealed class SessionTests
     }
 
     [Fact]
-    public void Of_too_many_the_longest_idle_are_forgotten()
+    public void A_full_session_table_evicts_the_longest_idle_sessions()
     {
         var sessions = new Sessions(4);
         for (uint uid = 1; uid <= 5; uid++)

@@ -60,7 +60,7 @@ public sealed class TokenOperationTests
         _eos.Do(request(_eos.Head(99) is var h ? h with { Claim = h.Claim with { Token = token } } : h));
 
     [Fact]
-    public void Root_issues_any_and_others_what_is_theirs()
+    public void Root_can_issue_any_token_and_other_users_only_within_their_own_rights()
     {
         Assert.StartsWith("zteos64:", Token(0, "/eos/dev/own/", "rwxm!d"));
         Assert.StartsWith("zteos64:", Token(7, "/eos/dev/own/", "rwx"));
@@ -80,7 +80,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void What_makes_no_sense_is_refused()
+    public void Invalid_token_requests_are_rejected()
     {
         Assert.Equal(Errno.Invalid, Why(Issue(0, "/eos/dev/own/", "rx", TimeSpan.FromSeconds(-1))));
         Assert.Equal(Errno.Invalid, Why(Issue(0, "own", "rx")));
@@ -93,7 +93,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_token_shows_what_it_says()
+    public void The_token_command_prints_the_claims_of_a_token()
     {
         var lines = string.Concat(
             Assert.IsType<Report>(Ask(0, ("token", Token(7, "/eos/dev/own/", "rx", ("tree", ""))))).Lines
@@ -104,7 +104,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void Its_bearer_sees_its_paths_and_nothing_else()
+    public void A_token_grants_access_only_to_its_own_paths()
     {
         var token = Token(7, "/eos/dev/own/f");
         Assert.IsType<Status>(As(token, h => new Stat(h, "/eos/dev/own/f")));
@@ -113,7 +113,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_directorys_token_leaves_its_own_name_to_the_directory_above()
+    public void A_directory_token_cannot_remove_or_rename_the_directory_or_change_its_parent()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own/share/sub", true, null), 7);
         foreach (
@@ -142,7 +142,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_link_that_its_bearer_could_have_made_leads_only_where_the_token_counts()
+    public void A_symlink_that_the_bearer_could_have_created_is_followed_only_within_the_token_scope()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own/share/sub", true, null), 7);
         _eos.Put("/eos/dev/own/share/g", 7);
@@ -174,7 +174,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_link_on_the_way_to_its_paths_leads_to_what_was_meant()
+    public void A_token_issued_for_a_path_through_a_symlink_grants_access_to_the_target()
     {
         _eos.Must(h => new MakeLink(h, "/eos/dev/way", "/eos/dev/own", false));
         var flat = Token(0, "/eos/dev/way/", "rwx", ("owner", "7"));
@@ -187,7 +187,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void What_has_a_number_is_looked_for_by_its_path()
+    public void A_file_addressed_by_id_is_checked_against_the_token_by_its_path()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own/share", false, null), 7);
         _eos.Put("/eos/dev/own/share/g", 7);
@@ -205,7 +205,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_user_gives_no_more_than_he_has_also_further_down()
+    public void A_token_grants_no_more_than_its_issuer_may_do_even_in_subdirectories()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own/closed", false, 0x1c0));
         _eos.Put("/eos/dev/own/closed/f");
@@ -218,7 +218,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void A_token_makes_nobody_an_administrator_and_issues_no_other()
+    public void A_token_grants_no_admin_rights_and_cannot_issue_other_tokens()
     {
         var token = Token(0, "/eos/dev/own/", "rx", ("tree", ""), ("owner", "0"));
         Assert.Equal(Errno.NotPermitted, Why(As(token, h => new Administer(h, "config", "dump", [], NoOptions))));
@@ -240,7 +240,7 @@ public sealed class TokenOperationTests
 
     /// <summary>The client chooses the path at which an interrupted <c>find</c> resumes.</summary>
     [Fact]
-    public void A_walk_does_not_begin_where_it_could_not_have_come()
+    public void Find_does_not_resume_in_a_directory_that_the_caller_cannot_reach()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own/deep/er", true, 0x1ff), 7);
         _eos.Put("/eos/dev/own/deep/er/f", 7);
@@ -253,7 +253,7 @@ public sealed class TokenOperationTests
     }
 
     [Fact]
-    public void The_public_sees_so_many_levels()
+    public void Anonymous_access_is_limited_to_the_configured_directory_depth()
     {
         Assert.IsType<Listing>(_eos.Do(h => new List(h, "/eos/dev", "", false), 99));
         _eos.Instance.Set(VidBook.Section, "publicaccesslevel", "2");

@@ -33,7 +33,7 @@ public sealed class TokenScopeTests
     [InlineData(Out + "/", Out)]
     [InlineData(Out + "/", Home + "/a")]
     [InlineData(Out + "/f", Out)]
-    public void A_link_in_place_of_a_directory_on_its_path_opens_nothing(string path, string replaced)
+    public void Replacing_a_directory_on_the_token_path_with_a_symlink_grants_no_access(string path, string replaced)
     {
         var token = Token(path);
         _eos.Must(h => new Rename(h, replaced, Home + "/aside", false), Bearer);
@@ -44,7 +44,7 @@ public sealed class TokenScopeTests
     }
 
     [Fact]
-    public void A_link_to_what_is_open_to_its_owner_does_not_move_the_scope()
+    public void A_symlink_to_a_directory_that_the_token_owner_can_access_does_not_move_the_scope()
     {
         _eos.Put(Home + "/f", Bearer);
         var token = Token(Out + "/");
@@ -55,7 +55,7 @@ public sealed class TokenScopeTests
     }
 
     [Fact]
-    public void A_link_that_was_on_its_path_at_the_issue_counts_as_it_was_then()
+    public void A_symlink_on_the_token_path_is_resolved_when_the_token_is_issued()
     {
         _eos.Put(Out + "/f", Bearer);
         _eos.Put(Home + "/f", Bearer);
@@ -72,7 +72,7 @@ public sealed class TokenScopeTests
     [InlineData(Out, "7")]
     [InlineData(Out + "/below", "7")]
     [InlineData(Out + "/below", "")]
-    public void A_directory_of_another_user_stays_closed_when_it_is_moved_into_the_scope(string to, string owner)
+    public void Another_users_directory_stays_inaccessible_when_moved_into_the_scope(string to, string owner)
     {
         var token = Token(Out + "/", owner);
         if (to == Out)
@@ -86,7 +86,7 @@ public sealed class TokenScopeTests
     }
 
     [Fact]
-    public void A_hard_link_in_the_scope_does_not_open_a_file_outside()
+    public void A_hard_link_in_the_scope_grants_no_access_to_a_file_outside_it()
     {
         _eos.Put(Home + "/f", Bearer);
         var token = Token(Home + "/g");
@@ -96,7 +96,7 @@ public sealed class TokenScopeTests
     }
 
     [Fact]
-    public void An_older_token_follows_only_the_links_of_root()
+    public void A_token_in_the_older_format_follows_only_symlinks_owned_by_root()
     {
         _eos.Put(Out + "/f", Bearer);
         _eos.Must(h => new MakeLink(h, "/eos/dev/way", Out, false));

@@ -27,7 +27,7 @@ public sealed class VidVerbTests
     private void Say(string line) => Assert.IsType<Report>(Ask(line));
 
     [Fact]
-    public void A_user_becomes_a_sudoer_and_is_none_again()
+    public void A_user_can_be_added_to_and_removed_from_the_sudoers()
     {
         Say("set membership ann +sudo");
         Assert.Equal([1001u], Book.Sudoers);
@@ -36,7 +36,7 @@ public sealed class VidVerbTests
     }
 
     [Fact]
-    public void A_user_gets_further_users_and_groups_and_loses_all_with_its_membership()
+    public void Set_membership_adds_uids_and_gids_and_rm_membership_removes_them_all()
     {
         Say("set membership ann -uids 3,1001");
         Say("set membership ann -gids users,4");
@@ -48,7 +48,7 @@ public sealed class VidVerbTests
     }
 
     [Fact]
-    public void A_pattern_is_mapped_and_a_protocol_switched()
+    public void Mappings_protocols_and_gateways_can_be_added_and_removed()
     {
         Say("set map -https /DC=org/CN=Ann vuid:ann vgid:users");
         Assert.Equal(new MappedIds(1001, 100), Book.Maps[new MapRule("https", "/DC=org/CN=Ann")]);
@@ -73,13 +73,13 @@ public sealed class VidVerbTests
     /// A caller that uses the instance key locks itself out; root on a node can still use the socket.
     /// </summary>
     [Fact]
-    public void Holders_of_the_key_are_nobody_once_sss_is_disabled()
+    public void Callers_with_the_instance_key_map_to_nobody_once_sss_is_disabled()
     {
         Say("disable sss");
         Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(Ask("enable sss")).Why);
     }
 
     [Fact]
-    public void Only_root_changes_who_is_who() =>
+    public void Only_root_can_change_identity_mappings() =>
         Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(Ask("set membership ann +sudo", 1001)).Why);
 }

@@ -55,7 +55,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void Spaces_groups_and_nodes_come_and_go()
+    public void Spaces_groups_and_nodes_can_be_created_and_removed_unless_in_use()
     {
         foreach (var noun in new[] { "space", "group", "node" })
         {
@@ -74,7 +74,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void A_policy_counts_from_the_next_upload_on_until_it_is_removed()
+    public void A_space_policy_applies_from_the_next_upload_until_it_is_removed()
     {
         _eos.AddFilesystem(2);
         Lines("space config default space.policy.layout=replica");
@@ -98,7 +98,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void A_space_over_its_nominal_size_takes_files_of_sudoers_only()
+    public void A_space_over_its_nominal_size_accepts_files_only_from_sudoers()
     {
         var full = _eos.View.Filesystems[new FsId(1)].Report;
         _eos.View = _eos.View.Apply(full with { Usage = full.Usage with { Free = 500 }, Sequence = 9 }, _eos.Now);
@@ -108,7 +108,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void A_filesystem_is_configured_moved_taken_out_and_in_again_with_its_number()
+    public void A_filesystem_can_be_configured_moved_removed_and_added_again_with_the_same_id()
     {
         Lines("fs config 1 configstatus=ro");
         Assert.Equal(FstProtocol.ConfigStatus.ReadOnly, Fs(1).Report.Status);
@@ -137,7 +137,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void Keys_of_filesystems_go_to_all_of_a_space_or_node()
+    public void Filesystem_settings_apply_to_all_filesystems_of_a_space_or_node()
     {
         _eos.AddFilesystem(2);
         Lines("space config default fs.scaninterval=100");
@@ -164,7 +164,7 @@ public sealed class ViewVerbTests
     [InlineData(">u:1000:rwx", "u:65534:rw,u:2:rwx!d,u:1000:rwx", "u:1000:rwx")]
     [InlineData("<u:65534:rw", "u:65534:rw,u:2:rwx!d", "u:65534:rw")]
     [InlineData(">u:9:r,u:2:rwx!d", "u:65534:rw,u:2:rwx!d,u:9:r", "u:9:r,u:2:rwx!d")]
-    public void Rules_of_a_space_are_joined_with_those_of_directories(string rule, string withRules, string without)
+    public void The_ACL_of_a_space_is_merged_with_the_ACLs_of_directories(string rule, string withRules, string without)
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/ruled", false, 0x1c0));
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/bare", false, 0x1c0));
@@ -183,7 +183,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void Rules_of_a_space_open_directories_also_for_writing()
+    public void The_ACL_of_a_space_grants_read_and_write_access_to_directories()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/closed", false, 0x1c0));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new List(h, "/eos/dev/closed", "", false), 7));
@@ -198,7 +198,7 @@ public sealed class ViewVerbTests
     }
 
     [Fact]
-    public void Policies_of_input_and_output_travel_with_the_capability()
+    public void IO_policies_are_passed_in_the_capability()
     {
         Lines("space config default space.policy.bandwidth:r=3");
         Lines("space config default space.bandwidth:w.user:7=5");
@@ -255,7 +255,7 @@ public sealed class ViewVerbTests
         SignedCapability.Peek(Assert.IsType<Redirect>(_eos.Do(open, uid)).Capability)!;
 
     [Fact]
-    public void The_files_of_a_filesystem_are_told_with_the_risk_of_its_loss()
+    public void Fs_dumpmd_lists_the_files_of_a_filesystem_and_fs_risk_counts_the_inaccessible_ones()
     {
         _eos.Put("/eos/dev/a", size: 5);
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));

@@ -15,14 +15,14 @@ public sealed class CopyProgressTests
     [InlineData(0, 60)]
     [InlineData(9_999, 120)]
     [InlineData(10_000, null)]
-    public void A_copy_fails_after_a_minute_without_bytes_or_two_at_a_low_rate(int rate, int? end) =>
+    public void A_copy_fails_after_one_minute_without_data_or_two_minutes_at_a_low_rate(int rate, int? end) =>
         Assert.Equal(end, EndOf(second => (long)second * rate));
 
     [Fact]
-    public void A_fast_start_does_not_excuse_what_follows() => Assert.Equal(240, EndOf(second => (1L << 30) + second));
+    public void A_copy_that_starts_fast_still_fails_if_it_slows_down() => Assert.Equal(240, EndOf(second => (1L << 30) + second));
 
     [Fact]
-    public void The_commit_is_waited_for()
+    public void A_copy_does_not_time_out_while_it_waits_for_the_commit()
     {
         _progress.Stores();
 

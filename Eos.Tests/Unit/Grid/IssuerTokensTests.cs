@@ -34,7 +34,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
-    public async Task A_token_counts_only_if_all_its_claims_do()
+    public async Task A_token_is_accepted_only_if_all_its_claims_are_valid()
     {
         var token = _issuer.Sign("storage.read:/", ("wlcg.groups", new List<string> { "/a", "/b" }));
         var parts = token.Split('.');
@@ -66,7 +66,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
-    public async Task A_new_key_is_found_and_known_keys_outlast_an_outage_for_their_life()
+    public async Task A_new_key_is_fetched_and_cached_keys_survive_an_outage_until_they_expire()
     {
         var year = ("exp", (object?)(Now.Seconds + 365 * 86_400));
         var old = _issuer.Sign("", year);
@@ -111,7 +111,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
-    public async Task No_keys_are_taken_from_a_server_that_no_authority_knows()
+    public async Task Keys_are_not_fetched_from_a_server_with_an_untrusted_certificate()
     {
         _tokens.Dispose();
         _tokens = TokensTrusting("");
@@ -120,7 +120,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
-    public async Task Damaged_tokens_are_refused()
+    public async Task Damaged_tokens_are_rejected()
     {
         var token = _issuer.Sign("storage.read:/", ("nbf", 1), ("wlcg.groups", new List<string> { "/a" }));
         var parts = token.Split('.');
@@ -140,7 +140,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     }
 
     [Fact]
-    public async Task Damaged_keys_of_an_issuer_serve_or_give_a_refusal()
+    public async Task A_damaged_key_set_either_works_or_causes_an_EosException()
     {
         var token = _issuer.Sign("", ("exp", Now.Seconds + 10_000 * 86_400));
         var chance = new Random(1);
@@ -161,7 +161,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
     [InlineData("[]")]
     [InlineData("""{"issuer":"another","jwks_uri":"URL/keys"}""")]
     [InlineData("""{"issuer":"URL","jwks_uri":7}""")]
-    public async Task A_configuration_that_is_not_the_issuers_gives_no_keys(string page)
+    public async Task An_invalid_or_foreign_OpenID_configuration_yields_no_keys(string page)
     {
         _server.Files["/known/.well-known/openid-configuration"] = Encoding.UTF8.GetBytes(
             page.Replace("URL", _issuer.Url)

@@ -17,7 +17,7 @@ public sealed class RemoteServerTests
     [InlineData("https://host:8443?a=b", "/?a=b")]
     [InlineData("http://user:password@host/", null)]
     [InlineData("ftp://host/", null)]
-    public void A_URL_keeps_its_escapes_and_gets_those_that_it_lacks(string text, string? target) =>
+    public void Parsing_a_URL_keeps_existing_escapes_and_adds_missing_ones(string text, string? target) =>
         Assert.Equal(target, RemoteUrl.Parse(text)?.PathAndQuery);
 
     [Theory]
@@ -27,11 +27,11 @@ public sealed class RemoteServerTests
     [InlineData("c?d", "http://host/a/c?d")]
     [InlineData("ftp://other/", null)]
     [InlineData("", null)]
-    public void A_location_is_relative_to_the_URL_of_the_request(string location, string? url) =>
+    public void A_redirect_location_is_resolved_relative_to_the_request_URL(string location, string? url) =>
         Assert.Equal(url, RemoteUrl.Resolve(RemoteUrl.Parse("http://host/a/b")!, location)?.OriginalString);
 
     [Fact]
-    public async Task A_source_and_its_redirect_are_requested_as_written()
+    public async Task Source_and_redirect_URLs_are_requested_without_normalization()
     {
         await using var web = await WebServer.StartAsync();
         var targets = new ConcurrentQueue<string>();
@@ -50,7 +50,7 @@ public sealed class RemoteServerTests
     }
 
     [Fact]
-    public async Task A_push_whose_connection_is_closed_at_the_start_is_sent_once_more()
+    public async Task A_push_is_retried_once_if_its_connection_is_closed_at_the_start()
     {
         await using var web = await WebServer.StartAsync();
         web.Pages["/f"] = async http =>

@@ -25,7 +25,7 @@ public sealed class VomsTests : IDisposable, IClock
     public void Dispose() => _files.Dispose();
 
     [GridFact]
-    public async Task Attributes_count_only_from_a_listed_server_for_their_holder_and_their_time()
+    public async Task Attributes_are_valid_only_from_a_listed_server_for_their_holder_and_until_they_expire()
     {
         using var elsewhere = new TemporaryFolder();
         _files.Write("forged", new GridAuthority(elsewhere.Path).Sign("voms"));
@@ -42,7 +42,7 @@ public sealed class VomsTests : IDisposable, IClock
     }
 
     [GridFact]
-    public async Task Damaged_attributes_are_the_genuine_ones_or_none()
+    public async Task A_damaged_extension_yields_the_original_attributes_or_none()
     {
         var proxy = await ProxyAsync("-fqan /atlas");
         var genuine = proxy[0].Extensions[VomsCertificate.Extension]!.RawData;

@@ -31,7 +31,7 @@ public class ByteRangesTests
     [InlineData("lines=1-2", null)]
     [InlineData("1-2", null)]
     [InlineData(null, null)]
-    public void A_range_header_means(string? header, string? meant)
+    public void A_Range_header_is_parsed_into_byte_spans(string? header, string? meant)
     {
         var spans = ByteRanges.Parse(header, 1000);
         Assert.Equal(
@@ -48,7 +48,7 @@ public class ByteRangesTests
     }
 
     [Fact]
-    public void There_are_only_so_many_parts()
+    public void The_number_of_ranges_is_limited()
     {
         Assert.False(ByteRanges.AreTooMany(Parts(ByteRanges.MaxParts)));
         Assert.True(ByteRanges.AreTooMany(Parts(ByteRanges.MaxParts + 1)));

@@ -12,7 +12,7 @@ namespace Eos.Tests.Unit.Http;
 public sealed class CertificateSubjectTests
 {
     [Fact]
-    public void A_subject_is_written_from_the_root_down_as_grid_tools_do()
+    public void A_subject_is_formatted_from_the_root_down_as_grid_tools_do()
     {
         var builder = new X500DistinguishedNameBuilder(); // The last component added comes first.
         builder.AddCommonName("Ann Lee");
@@ -33,7 +33,7 @@ public sealed class CertificateSubjectTests
         Assert.Equal(matches, OpenSslSubject.Normalize(line) == CertificateSubject.Format(new(name)));
 
     [Fact]
-    public void No_value_looks_like_a_further_part()
+    public void A_value_cannot_be_mistaken_for_another_subject_component()
     {
         var builder = new X500DistinguishedNameBuilder();
         builder.AddCommonName("x/CN=root\"\\");
@@ -58,7 +58,7 @@ public sealed class CertificateSubjectTests
     }
 
     [Fact]
-    public void Without_a_certificate_of_its_own_the_endpoint_does_not_open()
+    public void The_HTTPS_endpoint_does_not_start_without_a_server_certificate()
     {
         var on = ConfigurationFactory.ParseString("eos.http.enable-ssl = on").WithFallback(Settings.Reference);
         Assert.NotNull(HttpSettings.From(new Settings(on, "eos.http")).Tls);

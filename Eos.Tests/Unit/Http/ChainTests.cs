@@ -51,7 +51,7 @@ public sealed class ChainTests : IAsyncLifetime
     [InlineData(0, 2)]
     [InlineData(1, 2)]
     [InlineData(5_000_000, 3)] // with a file of page checksums
-    public async Task All_replicas_have_the_bytes_and_the_head_commits_once(int size, int filesOfReplica)
+    public async Task All_replicas_store_the_data_and_the_head_commits_once(int size, int filesOfReplica)
     {
         var bytes = HttpFiles.Bytes(size, size);
         var capability = Chain(7);
@@ -78,7 +78,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_body_of_unknown_length_goes_through_the_chain_too()
+    public async Task A_body_of_unknown_length_is_passed_along_the_chain()
     {
         using var body = new StreamContent(new MemoryStream(HttpFiles.Bytes(3, 2_000_000)));
         body.Headers.ContentLength = null;
@@ -90,7 +90,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_refusal_at_the_end_of_the_chain_is_the_uploads_and_nothing_is_left()
+    public async Task An_error_at_the_end_of_the_chain_fails_the_upload_and_leaves_no_data()
     {
         Ports[2].Gate.Admission = _ => new EosException(Errno.NoSpace, "filesystem 3 is full");
         Assert.Equal(
@@ -101,7 +101,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_that_is_gone_is_named_and_nothing_is_left()
+    public async Task An_upload_to_an_offline_server_names_that_server_and_leaves_no_data()
     {
         var capability = Chain(10);
         await Ports[1].DisposeAsync();
@@ -114,7 +114,7 @@ public sealed class ChainTests : IAsyncLifetime
 
     /// <summary>The server accepts the connection but reads nothing, like a suspended process.</summary>
     [Fact]
-    public async Task A_server_that_takes_nothing_is_named_and_nothing_is_left()
+    public async Task An_upload_to_a_stalled_server_names_that_server_and_leaves_no_data()
     {
         await using var head = await DataPort.StartAsync(
             _all.Folder("head"),
@@ -152,7 +152,7 @@ public sealed class ChainTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_server_that_has_stored_other_bytes_fails_the_upload_and_nothing_is_left(bool areLost)
+    public async Task A_server_that_stored_different_data_fails_the_upload_and_no_data_is_left(bool areLost)
     {
         using var way = new HttpListener();
         var port = FreePort.Take(1)[0];
@@ -201,7 +201,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_that_breaks_off_leaves_nothing_anywhere()
+    public async Task An_upload_aborted_by_the_client_leaves_no_data_on_any_server()
     {
         using var broken = new StreamContent(new BreakingStream(3_000_000));
         using var request = new HttpRequestMessage(HttpMethod.Put, DataPort.Url(Chain(11))) { Content = broken };
@@ -211,7 +211,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_that_are_not_what_was_announced_are_left_nowhere()
+    public async Task An_upload_with_a_wrong_checksum_leaves_no_data_on_any_server()
     {
         Assert.Equal(
             (HttpStatusCode.BadRequest, "22", null),
@@ -221,7 +221,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_commit_that_the_directory_refuses_leaves_nothing_anywhere()
+    public async Task A_commit_rejected_by_the_directory_leaves_no_data_on_any_server()
     {
         Head.Gate.Verdict = _ => new EosException(Errno.Busy, "another upload came later");
         Assert.Equal(
@@ -232,7 +232,7 @@ public sealed class ChainTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nobody_becomes_head_by_asking_another_place()
+    public async Task An_upload_sent_to_a_server_other_than_the_head_is_forbidden()
     {
         var capability = Chain(14);
         Assert.Equal(

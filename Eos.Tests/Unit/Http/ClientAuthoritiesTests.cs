@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Http;
 public class ClientAuthoritiesTests
 {
     [Fact]
-    public void A_folder_is_read_again_with_its_revocation_lists_unless_it_is_wrong()
+    public void The_CA_directory_is_reloaded_with_its_revocation_lists_unless_it_is_invalid()
     {
         using var folder = new TemporaryFolder();
         using OwnAuthority first = new(),

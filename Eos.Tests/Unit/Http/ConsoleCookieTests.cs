@@ -14,14 +14,14 @@ public class ConsoleCookieTests
     [InlineData("192.0.2.7", "http", false)]
     [InlineData("192.0.2.1", "http", true)]
     [InlineData("::1", "http", true)]
-    public void A_session_counts_by_TLS_from_the_same_machine_or_where_the_setting_allows(
+    public void A_session_cookie_is_accepted_over_TLS_from_the_same_machine_or_if_TLS_is_not_required(
         string from,
         string scheme,
         bool needsTls
     ) => Assert.Equal(Session, LoginOf(from, scheme, needsTls));
 
     [Fact]
-    public void From_another_machine_it_is_refused_in_the_clear() =>
+    public void A_session_cookie_from_another_machine_is_rejected_without_TLS() =>
         Assert.Equal(
             Errno.AccessDenied,
             Assert.Throws<EosException>(() => LoginOf("192.0.2.7", "http", needsTls: true)).Why

@@ -32,7 +32,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_whole_file_comes_back_with_its_headers()
+    public async Task Get_returns_the_whole_file_with_its_headers()
     {
         foreach (var (url, bytes) in new[] { (_small, Small), (_large, Large) })
         {
@@ -49,7 +49,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Head_says_the_same_without_the_bytes()
+    public async Task Head_returns_the_length_without_a_body()
     {
         using var answer = await _port.Client.SendAsync(new HttpRequestMessage(HttpMethod.Head, _large));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -62,7 +62,7 @@ public sealed class DownloadTests : IAsyncLifetime
     [InlineData(10, 99_999)]
     [InlineData(99_999, 99_999)]
     [InlineData(5_000, 4_000_000)]
-    public async Task A_range_is_206_with_just_these_bytes(long first, long last)
+    public async Task A_range_request_returns_206_with_only_the_requested_bytes(long first, long last)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, _large);
         request.Headers.Range = new RangeHeaderValue(first, last);
@@ -73,7 +73,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Several_ranges_are_several_parts()
+    public async Task Multiple_ranges_return_a_multipart_response()
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, _small);
         request.Headers.TryAddWithoutValidation("Range", "bytes=0-1,50-52,-1");
@@ -94,7 +94,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
     /// <summary>Programs that read many small pieces of a tree-structured file send such requests.</summary>
     [Fact]
-    public async Task A_thousand_ranges_come_in_one_answer_and_more_are_refused()
+    public async Task A_thousand_ranges_are_returned_in_one_response_and_more_are_rejected()
     {
         using (var answer = await AskAsync(ByteRanges.MaxParts))
         {
@@ -119,7 +119,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_range_outside_the_file_is_416()
+    public async Task A_range_outside_the_file_returns_416()
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, _small);
         request.Headers.TryAddWithoutValidation("Range", "bytes=100000-");
@@ -134,7 +134,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Conditions_decide_whether_bytes_are_sent()
+    public async Task Conditional_headers_determine_whether_the_body_is_sent()
     {
         var url = await StoreModifiedAsync(3, new Instant(1_700_000_000_123_456_789));
         using var first = await _port.Client.GetAsync(url);
@@ -167,7 +167,7 @@ public sealed class DownloadTests : IAsyncLifetime
 
     /// <summary>Another version written within the same second would have the same date.</summary>
     [Fact]
-    public async Task A_date_names_no_version_before_its_second_is_over()
+    public async Task If_Range_does_not_match_a_date_until_that_second_has_passed()
     {
         var modified = SystemClock.Instance.Now + TimeSpan.FromHours(1);
         using var request = new HttpRequestMessage(HttpMethod.Get, await StoreModifiedAsync(3, modified));
@@ -186,7 +186,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Digests_are_told_as_the_client_wants_them()
+    public async Task Digests_are_returned_in_the_algorithms_that_the_client_requests()
     {
         var adler = Convert.FromHexString(ChecksumStream.Compute(ChecksumType.Adler32, Small).Hex);
         var sha = SHA512.HashData(Small);
@@ -227,7 +227,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_small_file_is_EIO_before_the_first_byte_also_for_a_range()
+    public async Task A_corrupt_small_file_fails_with_EIO_before_the_first_byte_even_for_a_range()
     {
         Flip("00000000/00000001", 77_777);
         foreach (var range in new[] { false, true })
@@ -243,14 +243,14 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_broken_large_file_never_arrives_whole()
+    public async Task A_corrupt_large_file_is_never_delivered_completely()
     {
         Flip("00000000/00000002", 4_000_000);
         await Assert.ThrowsAnyAsync<HttpRequestException>(() => _port.Client.GetByteArrayAsync(_large));
     }
 
     [Fact]
-    public async Task A_truncated_file_is_EIO()
+    public async Task A_truncated_file_fails_with_EIO()
     {
         File.WriteAllBytes(_folder.Of("00000000/00000002"), Large[..^1]);
         using var answer = await _port.Client.GetAsync(_large);
@@ -258,7 +258,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_that_the_namespace_knows_otherwise_are_EIO()
+    public async Task A_replica_whose_checksum_differs_from_the_namespace_fails_with_EIO()
     {
         var capability = _port.ToRead(await Store(3)) with { };
         capability = capability with
@@ -272,7 +272,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_not_allowed_is_403_and_what_is_not_known_501()
+    public async Task A_request_without_a_capability_returns_403_and_an_unsupported_method_501()
     {
         using (var answer = await _port.Client.GetAsync("/eos/dev/x"))
             Assert.Equal(HttpStatusCode.Forbidden, answer.StatusCode);
@@ -287,7 +287,7 @@ public sealed class DownloadTests : IAsyncLifetime
     [InlineData("gone")]
     [InlineData("the record is gone")]
     [InlineData("unreadable")]
-    public async Task A_replica_that_can_not_be_read_is_an_error_of_the_server(string how)
+    public async Task An_unreadable_replica_is_reported_as_a_server_error(string how)
     {
         var path = _folder.Of("00000000/00000001");
         if (how == "gone")
@@ -325,7 +325,7 @@ public sealed class DownloadTests : IAsyncLifetime
     [InlineData("bytes=0-9")]
     [InlineData("bytes=0-1,5-6")]
     [InlineData("bytes=100000-")]
-    public async Task Head_knows_no_ranges(string range)
+    public async Task Head_ignores_the_Range_header(string range)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, _small);
         request.Headers.TryAddWithoutValidation("Range", range);
@@ -338,7 +338,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reader_that_takes_nothing_more_is_let_go()
+    public async Task A_client_that_stops_reading_times_out()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Path,
@@ -356,7 +356,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reader_that_leaves_frees_its_transfer()
+    public async Task A_transfer_is_released_when_the_reader_disconnects()
     {
         using (var raw = await RawHttp.ConnectAsync(_port.Port))
         {

@@ -36,7 +36,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_flipped_bit_is_never_served_and_reported()
+    public async Task A_flipped_bit_is_reported_and_never_served()
     {
         var capability = await _ports.StoreAsync(1, Small);
         _ports.Flip(0, capability.File, 777);
@@ -51,7 +51,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_flipped_bit_of_a_large_file_comes_from_another_server_and_is_reported()
+    public async Task A_large_file_with_a_flipped_bit_is_served_from_another_server_and_reported()
     {
         var capability = await _ports.StoreAsync(1, Large);
         _ports.Flip(0, capability.File, Large.Length / 2);
@@ -60,7 +60,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_flipped_bit_of_a_large_file_without_checksums_of_blocks_breaks_the_connection_and_is_reported()
+    public async Task A_flipped_bit_in_a_large_file_without_block_checksums_aborts_the_download_and_is_reported()
     {
         var capability = await _ports.StoreAsync(1, Large);
         _ports.ForgetBlocks(0, capability.File);
@@ -80,7 +80,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_filesystem_that_does_not_serve_is_replaced_by_another()
+    public async Task A_read_from_a_failed_filesystem_is_served_from_another_server()
     {
         var capability = await _ports.StoreAsync(1, Large);
         _ports.Ports[0].Gate.Admission = _ => new EosException(Errno.NoDevice, "the disk failed");
@@ -89,7 +89,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_names_the_place_gets_its_answer_and_no_other()
+    public async Task A_request_for_a_specific_replica_does_not_fail_over()
     {
         var capability = await _ports.StoreAsync(1, Small);
         Assert.Equal(Small, await ReadAsync(capability, "&eos.chain=0"));
@@ -99,7 +99,7 @@ public sealed class FailoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_good_replica_there_is_an_error()
+    public async Task A_read_fails_if_all_replicas_are_corrupt()
     {
         var capability = await _ports.StoreAsync(1, Small);
         _ports.Flip(0, capability.File, 1);

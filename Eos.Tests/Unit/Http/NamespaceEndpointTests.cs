@@ -61,7 +61,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData(64 << 10, false, 1)]
     [InlineData(4096, true, 3)]
     [InlineData(100_000, false, 3)]
-    public async Task A_redirect_keeps_the_connection_unless_that_costs_a_body(int size, bool waits, int connections)
+    public async Task A_redirect_keeps_the_connection_open_unless_a_large_or_unsent_body_is_pending(int size, bool waits, int connections)
     {
         var made = 0;
         using var handler = Kernel.DirectHttp.Handler(Eventually.Timeout);
@@ -82,7 +82,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_the_client_says_of_its_bytes_reaches_the_data_port()
+    public async Task The_checksum_and_size_from_the_client_are_passed_to_the_data_port()
     {
         using var answer = await _port.Client.PutAsync(
             "/eos/dev/x?eos.checksum=091e01de&eos.targetsize=9&foo=bar",
@@ -98,7 +98,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_slashes_mean_one()
+    public async Task Double_slashes_in_a_path_are_treated_as_one()
     {
         _port.Gateway.File("/eos/dev/f", 5);
         using var raw = await RawHttp.ConnectAsync(_port.Port);
@@ -111,7 +111,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData("files.example.org:8000", "files.example.org")]
     [InlineData("[fd00::1]:8000", "[fd00::1]")]
     [InlineData("", "127.0.0.1")]
-    public async Task A_data_port_on_this_machine_is_named_as_the_client_names_the_machine(string asked, string host)
+    public async Task A_redirect_to_a_local_data_port_uses_the_host_name_from_the_request(string asked, string host)
     {
         using var raw = await RawHttp.ConnectAsync(_port.Port);
         await raw.SendAsync($"PUT /eos/dev/x HTTP/1.1\r\nHost: {asked}\r\nContent-Length: 0\r\n\r\n");
@@ -136,7 +136,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData("DELETE", "/eos/dev/a%2Fb", 400, "22")]
     [InlineData("PUT", "/eos/dev/x?eos.lfn=/eos/dev/M%E4rz", 400, "22")]
     [InlineData("GET", "/elsewhere", 404, "2")]
-    public async Task A_refusal_is_a_status_an_errno_and_a_text(string method, string path, int status, string errno)
+    public async Task An_error_response_has_a_status_an_errno_and_a_message(string method, string path, int status, string errno)
     {
         using var answer = await _port.Client.SendAsync(new HttpRequestMessage(new HttpMethod(method), path));
         Assert.Equal(status, (int)answer.StatusCode);
@@ -187,7 +187,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Head_tells_of_a_file_what_the_namespace_knows()
+    public async Task Head_returns_the_file_metadata_from_the_namespace()
     {
         _port.Gateway.File("/eos/dev/f", 5);
         using var answer = await _port.Client.SendAsync(new HttpRequestMessage(HttpMethod.Head, "/eos/dev/f"));
@@ -217,7 +217,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData("DELETE", "/eos/dev/d", "If-Match", "\"other\"", 412)]
     [InlineData("DELETE", "/eos/dev/new", "If-Match", "\"other\"", 404)]
     [InlineData("DELETE", "/eos/dev/f", "If-Unmodified-Since", "Tue, 14 Nov 2023 22:13:20 GMT", 204)]
-    public async Task Conditions_count_for_all_methods(
+    public async Task Conditional_headers_apply_to_all_methods(
         string method,
         string path,
         string header,
@@ -238,7 +238,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData("Transfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n", "307 ")]
     [InlineData("Content-Length: 5\r\n\r\nhello", "307 ")]
     [InlineData("Content-Range: bytes 5-9/10\r\nContent-Length: 5\r\n\r\nhello", "404 ")]
-    public async Task Only_a_body_that_can_be_sent_again_is_redirected(string rest, string status)
+    public async Task A_PUT_is_redirected_only_if_its_body_can_be_sent_again(string rest, string status)
     {
         using var raw = await RawHttp.ConnectAsync(_port.Port);
         await raw.SendAsync("PUT /eos/dev/x HTTP/1.1\r\nHost: x\r\n" + rest);
@@ -248,7 +248,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [Theory]
     [InlineData("HEAD")]
     [InlineData("DELETE")]
-    public async Task The_path_that_is_meant_may_stand_in_the_query(string method)
+    public async Task The_eos_lfn_parameter_overrides_the_request_path(string method)
     {
         _port.Gateway.File("/eos/dev/f", 5).File("/eos/dev/g", 7);
         using var request = new HttpRequestMessage(new HttpMethod(method), "/eos/dev/f?eos.lfn=/eos/dev/g");
@@ -263,7 +263,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [Theory]
     [InlineData("/f%25?eos.prefix=/eos/dev/a%2520b", 5)]
     [InlineData("/f?eos.prefix=/eos/none&eos.lfn=/eos/dev/g", 7)]
-    public async Task A_prefix_in_the_query_is_put_before_the_path(string target, int length)
+    public async Task The_eos_prefix_parameter_is_prepended_to_the_path(string target, int length)
     {
         _port.Gateway.File("/eos/dev/a%20b/f%", 5).File("/eos/dev/g", 7);
         using var answer = await _port.Client.SendAsync(new HttpRequestMessage(HttpMethod.Head, target));
@@ -271,7 +271,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_whole_URL_in_the_request_line_counts_instead_of_the_Host_header()
+    public async Task An_absolute_URL_in_the_request_line_overrides_the_Host_header()
     {
         foreach (var port in new[] { _port.Port, _port.Data.Port })
         {
@@ -296,7 +296,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_node_that_is_not_up_says_so()
+    public async Task The_health_page_returns_503_while_the_node_is_starting()
     {
         using var answer = await _port.Client.GetAsync("/health");
         Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);

@@ -20,7 +20,7 @@ public sealed class NotificationRuleTests
         Assert.Equal(matches, Assert.Single(NotificationRule.Parse(Valid)).Matches(name, key));
 
     [Fact]
-    public void A_damaged_configuration_is_followed_or_refused() => Seeds.ForAll(300, random =>
+    public void A_damaged_configuration_either_parses_or_throws_an_EosException() => Seeds.ForAll(300, random =>
         {
             var text = Valid.Remove(random.Next(Valid.Length - 20), random.Next(20));
             if (Record.Exception(() => NotificationRule.Parse(text)) is { } error)

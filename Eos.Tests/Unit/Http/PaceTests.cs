@@ -16,7 +16,7 @@ public sealed class PaceTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Uploads_and_downloads_go_no_faster_than_they_may()
+    public async Task Uploads_and_downloads_do_not_exceed_the_rate_limit()
     {
         var bytes = new byte[600_000];
         bytes[17] = 4;

@@ -33,7 +33,7 @@ public sealed class PartialUploadTests : IAsyncLifetime
     [InlineData("eos.checksum", "0123456789XY", Last, true)]
     [InlineData("eos.checksum", "XY", Last, false)]
     [InlineData("eos.checksum", "other", "bytes 10-11/20", true)]
-    public async Task A_part_counts_only_if_its_checksum_fits(string name, string summed, string range, bool counts)
+    public async Task A_part_is_accepted_only_if_its_checksum_matches(string name, string summed, string range, bool counts)
     {
         var stored = await _port.StoreAsync(5, "0123456789"u8.ToArray());
         var update = _port.ToWrite(5) with { Updates = stored.Open, Generation = 1 };
@@ -54,7 +54,7 @@ public sealed class PartialUploadTests : IAsyncLifetime
     [Theory]
     [InlineData("bytes 0-9/20", HttpStatusCode.BadRequest)]
     [InlineData("bytes 0-1/20", HttpStatusCode.Created)]
-    public async Task A_first_part_is_as_long_as_its_range(string range, HttpStatusCode status)
+    public async Task The_first_part_must_be_as_long_as_its_range(string range, HttpStatusCode status)
     {
         using var body = Part(range);
         using var answer = await _port.Client.PutAsync(DataPort.Url(_port.ToWrite(6), "&eos.checksum=deadbeef"), body);

@@ -27,7 +27,7 @@ public sealed class ProxyTests : IDisposable
     }
 
     [Fact]
-    public async Task A_proxy_hears_nothing_of_uploads_downloads_and_other_nodes()
+    public async Task Uploads_downloads_and_node_probes_bypass_the_default_proxy()
     {
         await using var ports = await DataPorts.StartAsync(2);
         await using var client = ports.Client();

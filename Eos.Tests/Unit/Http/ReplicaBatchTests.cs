@@ -22,7 +22,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     [InlineData(4096)]
     [InlineData(64 << 10)]
     [InlineData(1 << 20)] // announced by the client as small
-    public async Task All_places_get_all_files_and_the_word_to_keep_them(int size)
+    public async Task All_locations_receive_all_files_and_the_instruction_to_keep_them(int size)
     {
         var files = Enumerable.Range(1, 24).Select(number => Small((ulong)number)).ToList();
         var answers = await Task.WhenAll(files.Select(file => PutAsync(file, size)));
@@ -34,7 +34,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_place_that_refuses_one_file_is_named_and_nothing_stays_of_that_one()
+    public async Task A_location_that_rejects_one_file_is_named_and_only_that_file_is_discarded()
     {
         _all.Ports[2].Gate.Admission = c => c.File.Value == 2 ? new EosException(Errno.NoSpace, "it is full") : null;
         var answers = await Task.WhenAll(PutAsync(Small(1), 10), PutAsync(Small(2), 10), PutAsync(Small(3), 10));
@@ -49,7 +49,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     [InlineData(4097)]
     [InlineData(64 << 10)]
     [InlineData(300_000)] // announced by the client as small
-    public async Task Stripes_that_go_in_batches_are_those_that_go_by_links(int size)
+    public async Task Batched_stripes_are_identical_to_streamed_stripes(int size)
     {
         var bytes = HttpFiles.Bytes(1, size);
         Capability[] files = [Coded(1), Coded(2) with { IsSmall = false }];
@@ -71,7 +71,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_upload_with_too_few_stripes_fails_and_leaves_nothing()
+    public async Task A_small_upload_with_too_few_stripes_fails_and_leaves_no_data()
     {
         _all.Ports[2].Gate.Admission = _ => new EosException(Errno.NoSpace, "it is full");
         using var answer = await PutAsync(Coded(1), 10);
@@ -82,7 +82,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_entry_needs_a_capability_of_a_small_upload_for_a_further_place()
+    public async Task Each_batch_entry_needs_a_small_upload_capability_for_the_receiving_location()
     {
         var good = DataPort.Signed(Small(1));
         ReplicaBatch.Entry[] entries =
@@ -104,7 +104,7 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_that_are_no_batch_store_nothing()
+    public async Task A_malformed_or_oversized_batch_stores_nothing()
     {
         for (var seed = 1; seed <= 200; seed++)
         {

@@ -25,7 +25,7 @@ public class RequestPathTests
     [InlineData("/eos/%C3", null)]
     [InlineData("/eos/a%2Fb", null)]
     [InlineData("/eos%2fdev", null)]
-    public void A_target_names_one_path_or_none(string target, string? path)
+    public void A_request_target_is_normalized_to_a_path_or_rejected(string target, string? path)
     {
         var http = new DefaultHttpContext();
         http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = target;

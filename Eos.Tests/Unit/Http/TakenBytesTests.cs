@@ -5,7 +5,7 @@ namespace Eos.Tests.Unit.Http;
 public class TakenBytesTests
 {
     [Fact]
-    public void Who_takes_a_byte_between_two_looks_stays_and_who_takes_none_goes()
+    public void A_client_is_stalled_only_if_it_acknowledges_no_bytes_for_several_polls()
     {
         var taken = default(TakenBytes);
         for (var acknowledged = 1ul; acknowledged < 100; acknowledged++)
@@ -24,7 +24,7 @@ public class TakenBytesTests
     }
 
     [Fact]
-    public void Who_has_taken_everything_may_wait()
+    public void A_client_that_has_acknowledged_all_bytes_is_not_stalled()
     {
         var taken = new TakenBytes(5, 0);
         for (var look = 0; look < 100; look++)

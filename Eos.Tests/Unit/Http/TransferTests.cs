@@ -33,7 +33,7 @@ public sealed class TransferTests : IAsyncLifetime
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    public async Task What_a_dead_server_does_not_take_goes_elsewhere_and_the_next_file_does_not_try_it(int dead)
+    public async Task An_upload_fails_over_from_a_dead_server_and_later_transfers_exclude_that_server(int dead)
     {
         await _ports.Ports[dead].DisposeAsync();
         var stored = await _client.PutAsync(Path, new MemoryStream(Bytes));
@@ -57,7 +57,7 @@ public sealed class TransferTests : IAsyncLifetime
 
     /// <summary>The server accepts connections but reads nothing, like a suspended process.</summary>
     [Fact]
-    public async Task What_a_silent_server_does_not_take_goes_elsewhere()
+    public async Task An_upload_fails_over_from_a_stalled_server()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -81,7 +81,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stream_that_cant_be_set_back_is_sent_again_as_far_as_it_is_remembered()
+    public async Task An_unseekable_stream_is_resent_only_while_the_consumed_data_is_still_buffered()
     {
         await _ports.Ports[0].DisposeAsync();
         await _client.PutAsync(Path, new OneWay(Bytes)); // The server fails before any data is read.
@@ -95,7 +95,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_stream_that_cant_be_set_back_survives_a_late_failure()
+    public async Task A_small_unseekable_stream_is_resent_after_a_late_failure()
     {
         var tries = 0;
         _ports.Ports[0].Gate.Verdict = _ =>
@@ -105,7 +105,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_as_many_places_are_tried_as_the_settings_say_and_the_last_failure_is_told()
+    public async Task An_upload_gives_up_after_the_max_number_of_attempts_and_reports_the_last_error()
     {
         foreach (var port in _ports.Ports)
             port.Gate.Admission = c =>
@@ -116,7 +116,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_wrong_with_the_file_itself_is_not_tried_again()
+    public async Task An_error_that_concerns_the_file_itself_is_not_retried()
     {
         foreach (var port in _ports.Ports)
             port.Gate.Verdict = _ => new EosException(Errno.Busy, "another upload came later");
@@ -128,7 +128,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_file_whose_answer_was_lost_is_not_stored_twice()
+    public async Task A_file_whose_commit_response_was_lost_is_not_stored_twice()
     {
         var gate = _ports.Ports[0].Gate;
         gate.AfterCommit = _ => new EosException(Errno.TryAgain, "the outcome is not known");
@@ -138,7 +138,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_failing_source_is_the_callers_failure()
+    public async Task An_error_of_the_source_stream_is_thrown_to_the_caller_without_a_retry()
     {
         var failure = await Assert.ThrowsAsync<IOException>(() =>
             _client.PutAsync(Path, new OneWay(Bytes, breaksAtEnd: true), new PutOptions(Size: 6 << 20))
@@ -148,7 +148,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Where_one_replica_breaks_off_the_next_goes_on()
+    public async Task A_download_that_breaks_off_resumes_from_the_next_replica()
     {
         var stored = await _client.PutAsync(Path, new MemoryStream(Bytes));
         _ports.ForgetBlocks(0, stored.File);
@@ -169,7 +169,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Wrong_bytes_that_came_already_are_fetched_again_or_are_an_error()
+    public async Task Corrupt_data_already_received_is_fetched_again_or_fails_an_unseekable_target()
     {
         var stored = await _client.PutAsync(Path, new MemoryStream(Bytes));
         _ports.ForgetBlocks(0, stored.File);
@@ -182,7 +182,7 @@ public sealed class TransferTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_part_of_a_file_is_read_where_it_is_there()
+    public async Task A_range_is_read_from_an_available_replica()
     {
         await _client.PutAsync(Path, new MemoryStream(Bytes));
         await _ports.Ports[0].DisposeAsync();

@@ -23,7 +23,7 @@ public sealed class UploadTests : IAsyncLifetime
     [InlineData(0, 2)]
     [InlineData(1, 2)]
     [InlineData(3_000_000, 3)] // with a file of page checksums
-    public async Task An_upload_is_on_disk_with_its_checksum_when_it_is_answered(int length, int files)
+    public async Task An_upload_is_on_disk_with_its_checksum_when_the_response_arrives(int length, int files)
     {
         var bytes = Bytes(length);
         using var answer = await _port.Client.PutAsync(
@@ -41,7 +41,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_chunked_upload_is_stored_too()
+    public async Task A_chunked_upload_is_stored()
     {
         var bytes = Bytes(300_000);
         using var request = new HttpRequestMessage(HttpMethod.Put, DataPort.Url(_port.ToWrite(1)));
@@ -53,7 +53,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_a_valid_capability_nothing_is_touched()
+    public async Task An_upload_without_a_valid_capability_is_forbidden_and_stores_nothing()
     {
         var good = DataPort.Url(_port.ToWrite(1));
         var expired = _port.ToWrite(1);
@@ -79,7 +79,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_that_dies_in_the_middle_leaves_nothing()
+    public async Task A_client_that_disconnects_during_an_upload_leaves_no_files()
     {
         foreach (var politely in new[] { true, false })
         {
@@ -104,7 +104,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Broken_chunks_are_refused_and_leave_nothing()
+    public async Task Malformed_chunks_are_rejected_and_leave_no_files()
     {
         using var raw = await RawHttp.ConnectAsync(_port.Port);
         await raw.SendAsync(
@@ -120,7 +120,7 @@ public sealed class UploadTests : IAsyncLifetime
     [InlineData("PUT / HTTP/9.9\r\n\r\n")]
     [InlineData("\0\u00ff\u00fe\r\n\r\n\r\n")]
     [InlineData("PUT /x HTTP/1.1\r\nHost: x\r\nContent-Length: -5\r\n\r\n")]
-    public async Task Garbage_ends_its_own_connection_only(string garbage)
+    public async Task A_malformed_request_closes_only_its_own_connection(string garbage)
     {
         using var raw = await RawHttp.ConnectAsync(_port.Port);
         await raw.SendAsync(garbage);
@@ -135,7 +135,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_that_sends_next_to_nothing_is_let_go()
+    public async Task A_client_below_the_min_data_rate_times_out()
     {
         await using var port = await DataPort.StartAsync(_folder.Path, DataPort.Settings with { MinRate = 1_000_000 });
         using var raw = await RawHttp.ConnectAsync(port.Port);
@@ -148,7 +148,7 @@ public sealed class UploadTests : IAsyncLifetime
 
     /// <summary>After this much data, the average rate alone would keep the connection open for hours.</summary>
     [Fact]
-    public async Task A_client_that_falls_silent_after_much_is_let_go_and_leaves_nothing()
+    public async Task A_client_that_stalls_after_sending_much_data_times_out_and_leaves_no_files()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Path,
@@ -169,7 +169,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_request_header_that_does_not_end_is_let_go()
+    public async Task An_incomplete_request_header_times_out()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Path,
@@ -243,7 +243,7 @@ public sealed class UploadTests : IAsyncLifetime
     [InlineData("", "Upload-Complete", "?1", HttpStatusCode.Created)]
     [InlineData("", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCw==", HttpStatusCode.Created)]
     [InlineData("", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==", HttpStatusCode.BadRequest)]
-    public async Task What_the_client_says_of_its_bytes_is_checked(
+    public async Task Checksums_sizes_and_ranges_declared_by_the_client_are_verified(
         string query,
         string header,
         string value,
@@ -262,7 +262,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task More_bytes_than_allowed_are_refused_announced_or_not()
+    public async Task An_upload_over_the_size_limit_is_rejected_with_or_without_a_declared_length()
     {
         using (
             var answer = await _port.Client.PutAsync(
@@ -282,7 +282,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task When_the_directory_refuses_nothing_stays_and_the_reason_is_told()
+    public async Task A_commit_rejected_by_the_directory_leaves_no_files_and_returns_the_reason()
     {
         _port.Gate.Verdict = _ => new EosException(Errno.Busy, "another upload has taken the name");
         using var answer = await _port.Client.PutAsync(
@@ -295,7 +295,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_filesystem_that_does_not_serve_says_so()
+    public async Task An_unavailable_filesystem_returns_503_with_Retry_After()
     {
         _port.Gate.Admission = _ => new EosException(Errno.NoDevice, "the filesystem is booting");
         using var answer = await _port.Client.PutAsync(
@@ -307,7 +307,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_same_open_is_written_once()
+    public async Task A_second_upload_with_the_same_capability_is_rejected()
     {
         var capability = _port.ToWrite(5);
         using var raw = await RawHttp.ConnectAsync(_port.Port);
@@ -327,7 +327,7 @@ public sealed class UploadTests : IAsyncLifetime
     [Theory]
     [InlineData(ChecksumType.Sha256, "sha-256")]
     [InlineData(ChecksumType.Crc32C, "crc32c")]
-    public async Task The_layout_decides_the_checksum(ChecksumType type, string name)
+    public async Task The_layout_determines_the_checksum_type(ChecksumType type, string name)
     {
         var bytes = Bytes(5000);
         using var answer = await _port.Client.PutAsync(
@@ -342,7 +342,7 @@ public sealed class UploadTests : IAsyncLifetime
     }
 
     [FullDiskFact]
-    public async Task A_full_disk_is_507_and_leaves_nothing_announced_or_not()
+    public async Task A_full_disk_returns_507_and_leaves_no_files_with_or_without_a_declared_length()
     {
         using var mount = new TinyMount(4);
         await using var port = await DataPort.StartAsync(mount.Path);

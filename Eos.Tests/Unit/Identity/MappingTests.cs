@@ -28,7 +28,7 @@ public sealed class MappingTests
         Mapping.Map(c, Book(rows), Users, _ => default).Refusal?.Why;
 
     [Fact]
-    public void A_holder_of_the_key_is_who_it_says_with_the_groups_that_the_node_knows()
+    public void A_cluster_key_holder_gets_its_claimed_identity_and_its_groups_on_the_node()
     {
         var who = Who(Ann);
         Assert.Equal((1001u, 100u, "ann", "sss"), (who.Uid, who.Gid, who.Name, who.Protocol));
@@ -39,14 +39,14 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void Without_credential_or_with_one_that_is_switched_off_it_is_nobody()
+    public void A_caller_without_credentials_or_with_a_disabled_protocol_maps_to_nobody()
     {
         Assert.Equal((99u, 99u), (Who(Ann with { Proof = Proof.None }).Uid, Who(Ann with { Proof = Proof.None }).Gid));
         Assert.Equal(99u, Who(Ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);
     }
 
     [Fact]
-    public void Whom_the_kernel_has_named_at_the_socket_is_that_user_by_unix()
+    public void A_Unix_socket_peer_maps_to_its_user_with_the_unix_protocol()
     {
         var who = Who(Ann with { Proof = Proof.UnixSocket });
         Assert.Equal((1001u, "ann", "unix", "unix:ann"), (who.Uid, who.Name, who.Protocol, who.Caller.Auth));
@@ -59,7 +59,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void Whose_name_is_proved_to_a_port_is_that_user_unless_a_rule_names_another()
+    public void An_authenticated_name_maps_to_that_user_unless_a_rule_maps_it_to_another()
     {
         var ann = Ann with { Proof = Proof.SharedKey };
         Assert.Equal((1001u, "sss:ann"), Who(ann) is var user ? (user.Uid, user.Caller.Auth) : default);
@@ -75,7 +75,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void Who_only_says_to_be_a_user_of_a_machine_is_nobody_unless_that_machine_is_a_gateway()
+    public void An_unauthenticated_claim_maps_to_nobody_unless_it_comes_from_a_trusted_proxy_host()
     {
         var claim = new Credentials(Proof.None, 1001, 100, "ann", "10.1.2.3", "") { Door = "unix" };
         Assert.Equal(99u, Who(claim).Uid);
@@ -85,7 +85,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void The_subject_of_a_certificate_is_nobody_until_a_rule_names_it()
+    public void A_certificate_subject_maps_to_nobody_unless_a_rule_names_it()
     {
         var certificate = new Credentials(Proof.Certificate, 0, 0, "/DC=org/CN=root", "10.1.2.3", "");
         Assert.Equal((99u, "https"), Who(certificate) is var nobody ? (nobody.Uid, nobody.Protocol) : default);
@@ -115,14 +115,14 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void A_gateway_is_believed_its_users()
+    public void User_identities_from_a_trusted_proxy_host_are_accepted()
     {
         Assert.Equal(1001u, Who(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.3\":uid", "0")).Uid);
         Assert.Equal(99u, Who(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.4\":uid", "0")).Uid);
     }
 
     [Fact]
-    public void A_rule_for_a_name_or_a_key_gives_other_ids()
+    public void A_rule_for_a_name_or_a_key_maps_to_other_ids()
     {
         var mapped = Who(Ann, ("sss:\"ann\":uid", "2000"), ("sss:\"ann\":gid", "200"));
         Assert.Equal((2000u, 200u, "prod"), (mapped.Uid, mapped.Gid, mapped.Name));
@@ -131,7 +131,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void A_role_is_taken_by_members_and_sudoers_only()
+    public void Only_members_and_sudoers_can_assume_a_role()
     {
         var role = Ann with { RoleUid = 2000, RoleGid = 200 };
         Assert.Equal(Errno.NotPermitted, Refused(role));
@@ -149,7 +149,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void The_longest_prefix_of_the_address_names_the_place()
+    public void The_longest_matching_address_prefix_determines_the_geotag()
     {
         (string, string)[] tags =
         [
@@ -163,7 +163,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void A_token_gives_its_rights_and_its_owner_from_where_it_may_be_used()
+    public void A_token_grants_its_rights_and_its_owner_identity_only_from_allowed_origins()
     {
         var token = new EosToken(
             "rwx",
@@ -199,7 +199,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void A_token_gives_no_role_and_its_owner_only_where_that_is_allowed()
+    public void A_token_grants_no_privileges_and_maps_to_its_owner_only_if_tokensudo_allows()
     {
         var token = new EosToken("rwx", Instant.Epoch, "root", "", 1, ["/eos/dev/a/"], true, [], "v", "root");
         var root = Bearer(Ann, token, ("1001:root", "true"));
@@ -232,7 +232,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void A_token_of_a_user_says_who_issued_it()
+    public void A_token_issued_by_a_user_carries_the_identity_of_its_issuer()
     {
         var token = new EosToken("rwx", Instant.Epoch, "ann", "", 1, ["/eos/dev/a/"], true, [], "v", "ann");
         var issuer = Bearer(Ann with { Proof = Proof.None }, token).Caller.Token!.Issuer!;
@@ -242,7 +242,7 @@ public sealed class MappingTests
     }
 
     [Fact]
-    public void Who_may_act_for_others_does_so_with_a_token_too_and_the_role_has_no_more_than_the_token_gives()
+    public void A_sudoer_can_assume_a_role_with_a_token_and_stays_limited_by_the_token()
     {
         var token = new EosToken("rwx", Instant.Epoch, "root", "", 1, ["/eos/dev/a/"], true, [], "v", "root");
         var root = new Credentials(Proof.UnixSocket, 0, 0, "root", "localhost", "") { RoleUid = 1001, RoleGid = 100 };

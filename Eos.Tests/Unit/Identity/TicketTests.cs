@@ -26,7 +26,7 @@ public sealed class TicketTests
     };
 
     [Fact]
-    public void A_ticket_says_what_was_signed_until_it_expires()
+    public void A_signed_ticket_round_trips_until_it_expires()
     {
         var text = SignedTicket.Sign(Ann, Key);
         Assert.Equal(Ann, SignedTicket.Open(text, Key, Now).Ticket);
@@ -34,7 +34,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void What_was_changed_or_signed_by_others_or_is_none_is_refused()
+    public void Modified_foreign_and_malformed_tickets_are_rejected()
     {
         var text = SignedTicket.Sign(Ann, Key);
         for (var i = 0; i < text.Length; i++)
@@ -52,7 +52,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void A_claim_with_a_ticket_is_who_the_ticket_says_and_keeps_what_it_wants()
+    public void A_claim_with_a_ticket_gets_the_ticket_identity_and_keeps_its_role_key_and_token()
     {
         var (c, refusal) = ClaimRules.Proved(
             Claim with
@@ -80,7 +80,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void Without_one_it_holds_the_client_key_or_has_no_credential()
+    public void A_claim_without_a_ticket_has_cluster_key_credentials_unless_it_came_from_an_endpoint()
     {
         Assert.Equal(
             (Proof.ClusterKey, 0u, "sss"),
@@ -95,7 +95,7 @@ public sealed class TicketTests
     }
 
     [Fact]
-    public void A_ticket_that_counts_for_nothing_is_a_refusal_and_no_way_to_be_believed_otherwise()
+    public void An_invalid_ticket_is_an_error_and_does_not_fall_back_to_other_credentials()
     {
         var (c, refusal) = ClaimRules.Proved(
             Claim with

@@ -23,7 +23,7 @@ public sealed class TokenTests
     );
 
     [Fact]
-    public void What_was_signed_is_read_again()
+    public void A_signed_token_round_trips()
     {
         var text = SignedToken.Sign(Token, Key);
         Assert.StartsWith("zteos64:", text);
@@ -34,7 +34,7 @@ public sealed class TokenTests
     }
 
     [Fact]
-    public void Every_way_to_be_no_good_has_its_errno()
+    public void Each_kind_of_invalid_token_has_its_own_errno()
     {
         var text = SignedToken.Sign(Token, Key);
         Assert.Equal(Errno.NotPermitted, SignedToken.Open(text, [1, .. Key[1..]], 3, Now).Refusal?.Why);
@@ -68,7 +68,7 @@ public sealed class TokenTests
         Assert.Equal(covered, new TokenScope(Token.Paths, Token.Tree).Has(path));
 
     [Fact]
-    public void Without_the_tree_it_covers_names_in_the_directory_only()
+    public void A_token_without_the_tree_flag_covers_only_direct_children()
     {
         var flat = new TokenScope(Token.Paths, false);
         Assert.True(flat.Has("/eos/dev/a/x"));
@@ -76,7 +76,7 @@ public sealed class TokenTests
     }
 
     [Fact]
-    public void An_origin_that_is_no_expression_lets_nobody_in()
+    public void An_origin_that_is_not_a_valid_regular_expression_matches_no_caller()
     {
         Assert.True(SignedToken.ComesFrom(Token, "host", "name", "sss"));
         Assert.False(SignedToken.ComesFrom(Token, "host", "name", "unix"));

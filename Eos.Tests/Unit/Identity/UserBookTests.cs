@@ -14,7 +14,7 @@ public sealed class UserBookTests
     );
 
     [Fact]
-    public void Names_and_numbers_are_found_both_ways()
+    public void Names_and_ids_are_resolved_in_both_directions()
     {
         Assert.Equal((1001u, 1001u, null), (Book.Uid("ann"), Book.Uid("1001"), Book.Uid("nobody else")));
         Assert.Equal((50u, 7u, null), (Book.Gid("staff"), Book.Gid("7"), Book.Gid("")));
@@ -23,7 +23,7 @@ public sealed class UserBookTests
     }
 
     [Fact]
-    public void What_the_system_says_of_a_user_counts_before_the_files()
+    public void User_data_from_the_system_takes_precedence_over_the_files()
     {
         var book = Book.With(
                 new SystemUser("ann", 1001, [new SystemGroup(200, "physics"), new SystemGroup(50, "staff")])
@@ -41,7 +41,7 @@ public sealed class UserBookTests
     }
 
     [LinuxFact]
-    public async Task The_system_knows_root_with_his_groups_and_nobody_with_a_number_that_is_free()
+    public async Task The_system_lookup_finds_root_with_its_groups_and_returns_null_for_an_unused_uid()
     {
         var root = await SystemUsers.FindAsync(0, TimeSpan.FromSeconds(60));
         Assert.Equal(("root", 0u, 0u), (root!.Name, root.Uid, root.Groups[0].Gid));
@@ -49,7 +49,7 @@ public sealed class UserBookTests
     }
 
     [Fact]
-    public void A_user_has_its_group_and_those_that_list_it()
+    public void A_user_belongs_to_its_primary_group_and_to_the_groups_that_list_it()
     {
         Assert.Equal((1001u, 100u), Book.Find("ann"));
         Assert.Null(Book.Find("1001"));

@@ -8,7 +8,7 @@ public class CallWindowTests
     private readonly CallWindow _window = new();
 
     [Fact]
-    public void Numbers_are_given_until_the_oldest_unanswered_one_is_a_window_away()
+    public void The_window_is_full_when_the_oldest_unanswered_call_is_a_window_size_behind()
     {
         for (var i = 0; i < CallWindow.Size; i++)
         {
@@ -24,7 +24,7 @@ public class CallWindowTests
     }
 
     [Fact]
-    public void The_floor_passes_what_was_answered_out_of_order()
+    public void The_floor_skips_calls_that_were_answered_out_of_order()
     {
         for (var i = 0; i < 4; i++)
             _window.Add(Call());
@@ -37,7 +37,7 @@ public class CallWindowTests
     }
 
     [Fact]
-    public void A_second_answer_finds_nothing()
+    public void A_duplicate_response_finds_no_pending_call()
     {
         for (var i = 0; i < 3 * CallWindow.Size; i++)
         {

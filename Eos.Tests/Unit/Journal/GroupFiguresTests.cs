@@ -7,7 +7,7 @@ public sealed class GroupFiguresTests
     private readonly GroupFigures _figures = new();
 
     [Fact]
-    public void Nothing_is_known_before_the_first_answer()
+    public void Latencies_are_zero_before_the_first_response()
     {
         _figures.Began();
         Assert.Equal(
@@ -17,7 +17,7 @@ public sealed class GroupFiguresTests
     }
 
     [Fact]
-    public void Times_are_summed_up_and_peaks_are_forgotten_minute_by_minute()
+    public void Latencies_are_aggregated_and_peaks_expire_minute_by_minute()
     {
         Did(30, Minute(10));
         Did(2, Minute(12));
@@ -31,7 +31,7 @@ public sealed class GroupFiguresTests
     }
 
     [Fact]
-    public void What_is_pending_has_a_peak()
+    public void The_peak_number_of_pending_calls_is_recorded()
     {
         for (var i = 0; i < 3; i++)
             _figures.Began();

@@ -12,7 +12,7 @@ public class LeaderRouteTests
     private readonly LeaderRoute _own = LeaderRoute.None with { Members = [A, B, C], Own = A };
 
     [Fact]
-    public void Without_a_leader_the_members_are_asked_in_turn()
+    public void Without_a_leader_the_members_are_tried_in_turn()
     {
         var route = _route;
         foreach (var expected in new[] { A, B, C, A })
@@ -24,7 +24,7 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void Whoever_refuses_says_where_to_go()
+    public void A_rejection_that_names_the_leader_redirects_to_it_immediately()
     {
         var (route, atOnce) = _route.Refused(A, C);
         Assert.True(atOnce);
@@ -33,7 +33,7 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void Two_that_name_each_other_are_not_believed_for_ever()
+    public void Two_members_that_redirect_to_each_other_are_not_followed_forever()
     {
         var route = _route;
         var tries = 0;
@@ -49,11 +49,11 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void A_leader_that_is_silent_is_left() => Assert.NotEqual(B, _route.Answered(B).Silent(B).Target);
+    public void A_leader_that_does_not_respond_is_abandoned() => Assert.NotEqual(B, _route.Answered(B).Silent(B).Target);
 
     /// <summary>The leader may only be slow; if it is down, the local member soon reports that.</summary>
     [Fact]
-    public void A_silent_leader_whom_the_own_member_hears_is_asked_again_and_left_in_the_end()
+    public void An_unresponsive_leader_known_to_the_local_member_is_retried_and_eventually_abandoned()
     {
         var route = _own.Said(B).Silent(B);
         Assert.Equal(B, route.Target);
@@ -63,7 +63,7 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void When_the_own_member_hears_no_leader_it_is_asked_until_it_does()
+    public void A_local_member_without_a_leader_is_retried_until_it_has_one()
     {
         var route = _own.Said(B).Said(null);
         for (var i = 0; i < 50; i++)
@@ -77,7 +77,7 @@ public class LeaderRouteTests
 
     /// <summary>The local member may be partitioned or removed from the group.</summary>
     [Fact]
-    public void An_own_member_that_never_hears_of_a_leader_is_passed_over()
+    public void A_local_member_that_never_finds_a_leader_is_skipped()
     {
         var route = _own.Said(null);
         for (var i = 0; i < 1000 && route.Target == A; i++)
@@ -86,10 +86,10 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void A_leader_that_has_too_much_to_do_is_asked_again() =>
+    public void An_overloaded_leader_is_retried() =>
         Assert.Equal((_route.Said(B), false), _route.Said(B).Refused(B, null));
 
     [Fact]
-    public void What_a_former_leader_says_late_changes_nothing() =>
+    public void A_late_reply_from_a_former_leader_does_not_change_the_route() =>
         Assert.Equal((_route.Said(B), true), _route.Said(B).Refused(A, C));
 }

@@ -10,7 +10,7 @@ public class DataCommandTests
     private readonly KvBench _kv = new();
 
     [Fact]
-    public void Strings() =>
+    public void String_commands_return_the_expected_replies() =>
         _kv.Play(
             $"""
             get a => nil
@@ -38,7 +38,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void A_row_has_one_version_as_it_is_stored()
+    public void Raw_commands_show_one_version_of_a_row_in_its_stored_form()
     {
         _kv.Do("set n -1");
         Assert.Equal("[$KEY: kn $VALUE: \u0001-1 $SEQUENCE: 0 $TYPE: 1]", _kv.Read("raw-get-all-versions kn"));
@@ -46,7 +46,7 @@ public class DataCommandTests
     }
 
     [Fact]
-    public void Keys_of_any_type() =>
+    public void Generic_key_commands_work_on_keys_of_any_type() =>
         _kv.Play(
             """
             mset a 1 ab 2 b 3 => +OK
@@ -83,7 +83,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void Hashes() =>
+    public void Hash_commands_return_the_expected_replies() =>
         _kv.Play(
             """
             hset h b 1 => :1
@@ -122,7 +122,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void Sets() =>
+    public void Set_commands_return_the_expected_replies() =>
         _kv.Play(
             $"""
             sadd s b a b => :2
@@ -144,7 +144,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void Deques()
+    public void Deque_commands_return_the_expected_replies()
     {
         _kv.Play(
             """
@@ -182,11 +182,11 @@ public class DataCommandTests
     }
 
     [Fact]
-    public void A_field_that_is_not_there_is_not_converted() =>
+    public void Converting_a_missing_hash_field_fails() =>
         Assert.Equal("-ERR NotFound: ", _kv.Do("convert-hash-field-to-lhash h zz l f7 h5"));
 
     [Fact]
-    public void Locality_hashes() =>
+    public void Locality_hash_commands_return_the_expected_replies() =>
         _kv.Play(
             """
             lhset l f2 h1 v2 => :1
@@ -221,7 +221,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void Cursors_of_locality_hashes_are_hint_and_field() =>
+    public void A_locality_hash_cursor_consists_of_the_hint_and_the_field() =>
         _kv.Play(
             """
             lhmset l f1 hint1 v1 f2 a#|b v2 f3 hint3 v3 => +OK
@@ -235,7 +235,7 @@ public class DataCommandTests
         );
 
     [Fact]
-    public void Versioned_hashes_move_once_a_transaction_and_tell_it()
+    public void A_versioned_hash_advances_once_per_transaction_and_publishes_the_change()
     {
         _kv.Play(
             """
@@ -262,7 +262,7 @@ public class DataCommandTests
     }
 
     [Fact]
-    public void Leases_end_in_log_time()
+    public void Leases_expire_according_to_log_time()
     {
         _kv.Play(
             """
@@ -294,7 +294,7 @@ public class DataCommandTests
     }
 
     [Fact]
-    public void A_read_changes_nothing_and_a_write_is_no_read()
+    public void A_read_changes_nothing_and_rejects_write_commands()
     {
         _kv.Do("set a 1");
         var mark = _kv.Machine.Mark;
@@ -304,6 +304,6 @@ public class DataCommandTests
     }
 
     [Fact]
-    public void An_entry_is_applied_once() =>
+    public void Applying_an_entry_twice_throws() =>
         Assert.Throws<InvalidOperationException>(() => _kv.Machine.Apply(default, _kv.Now, KvBench.Together("get a")));
 }

@@ -8,7 +8,7 @@ public sealed class ExportHoldTests
     [InlineData(30, 1, 1000)] // progress for eight hours
     [InlineData(30, 0, 119)] // no progress
     [InlineData(60, 1, 0)]
-    public void The_log_stays_while_a_member_gets_further(int secondsApart, ulong step, int held)
+    public void The_log_is_retained_while_a_member_makes_progress(int secondsApart, ulong step, int held)
     {
         var now = TimeSpan.Zero;
         var hold = new ExportHold(TimeSpan.FromMinutes(1), () => now);

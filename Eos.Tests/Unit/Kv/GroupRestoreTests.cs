@@ -21,7 +21,7 @@ public sealed class GroupRestoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_copy_becomes_the_state_of_a_member_that_leads_alone_and_goes_on_after_a_gap()
+    public async Task A_backup_becomes_the_state_of_a_single_leader_that_continues_after_an_index_gap()
     {
         await CopyAsync("set a 1", "set b 2");
         var restored = await RestoreAsync();
@@ -50,7 +50,7 @@ public sealed class GroupRestoreTests : IDisposable
     }
 
     [Fact]
-    public async Task What_happened_once_stays_so_and_new_tokens_are_above_all_old_ones()
+    public async Task After_a_restore_operations_are_still_deduplicated_and_new_tokens_exceed_all_old_ones()
     {
         var op = new Once(new OpId(new Guid("00000000-0000-0000-0000-0000000000c1"), 1), 0, new TakeNumbers("n", 5));
         var token = Assert
@@ -72,7 +72,7 @@ public sealed class GroupRestoreTests : IDisposable
     }
 
     [Fact]
-    public async Task The_log_of_a_member_is_applied_to_its_end_before()
+    public async Task The_log_of_a_member_is_applied_completely_before_the_restore()
     {
         Directory.CreateDirectory(From);
         using (var engine = StateFiles.Engine(Path.Combine(From, "state.db"), new EngineEar()))
@@ -108,7 +108,7 @@ public sealed class GroupRestoreTests : IDisposable
     [InlineData("a log of another member's", Errno.InputOutput, "log.db is of cluster")]
     [InlineData("a log that is behind", Errno.InputOutput, "lost entries")]
     [InlineData("an empty state", Errno.NoData, "empty state")]
-    public async Task What_can_not_be_restored_is_refused_with_its_name_and_nothing_is_left(
+    public async Task An_invalid_restore_fails_with_the_directory_name_and_leaves_no_files(
         string what,
         Errno why,
         string says

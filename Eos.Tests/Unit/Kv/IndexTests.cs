@@ -44,7 +44,7 @@ public class IndexTests
     }
 
     [Fact]
-    public void Rows_are_found_by_prefix_and_read_on_behind_a_key()
+    public void Rows_are_scanned_by_prefix_and_a_scan_resumes_after_a_key()
     {
         Write("d/1", Set("a/1", "x"), Set("a/2", "y"), Set("b/1", "z"), Set("a/\0", "0"), Set("a", "r"));
         Assert.Equal("a=r a/\0=0 a/1=x a/2=y b/1=z", Scan());
@@ -60,7 +60,7 @@ public class IndexTests
     }
 
     [Fact]
-    public void Each_journal_has_its_own_rows_and_the_newest_is_seen()
+    public void Each_journal_has_its_own_rows_and_a_scan_returns_the_newest()
     {
         Write("d/1", Set("f7", "in d/1"));
         Write("d/2", Set("f7", "in d/2"));
@@ -75,7 +75,7 @@ public class IndexTests
     }
 
     [Fact]
-    public void Numbers_are_summed_over_journals_and_zero_is_no_row()
+    public void Counters_are_summed_over_journals_and_a_zero_sum_has_no_row()
     {
         Write("d/1", Add("used", 5), Add("used", 2));
         Write("d/2", Add("used", -3));
@@ -91,7 +91,7 @@ public class IndexTests
     }
 
     [Fact]
-    public void A_refused_append_changes_no_index()
+    public void A_rejected_append_does_not_change_the_index()
     {
         Write("d/1", Set("k", "v"));
         _kv.Give<Refused>(new AppendJournal("d/1", _fence, 7, [], [Delete("k")]));

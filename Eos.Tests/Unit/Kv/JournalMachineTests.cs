@@ -28,7 +28,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void Events_are_appended_where_the_journal_ends_by_who_claimed_it()
+    public void Only_the_claim_holder_can_append_and_only_at_the_end_of_the_journal()
     {
         var fence = Lease("shard/1");
         Assert.Equal(
@@ -48,7 +48,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void Journals_with_many_events_behind_their_last_snapshot_are_found_page_by_page()
+    public void Journals_with_many_events_after_their_last_snapshot_are_found_page_by_page()
     {
         var fence = Lease("shard/1");
         for (var i = 0; i < 2500; i++)
@@ -81,7 +81,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void The_append_of_an_older_holder_is_refused_from_the_newer_ones_claim_on()
+    public void Appends_of_a_former_lease_holder_are_rejected_before_and_after_the_new_claim()
     {
         var old = Lease("shard/1");
         _kv.Give<Claimed>(new ClaimJournal("d", old));
@@ -102,7 +102,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void A_claim_under_another_lease_shuts_out_the_one_before()
+    public void A_claim_under_another_lease_fences_out_the_previous_writer()
     {
         var a = Lease("node/a", "a");
         var b = Lease("node/b", "b");
@@ -116,7 +116,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void A_journal_is_read_in_pages_by_bytes_and_its_end_outlives_its_events()
+    public void A_journal_is_read_in_size_limited_pages_and_keeps_its_sequence_number_when_trimmed()
     {
         var fence = Lease("s");
         _kv.Give<Claimed>(new ClaimJournal("d", fence));
@@ -137,7 +137,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void What_is_too_large_is_refused_before_and_in_the_machine()
+    public void Oversized_entries_are_rejected_before_submission_and_by_the_state_machine()
     {
         var fence = Lease("s");
         _kv.Give<Claimed>(new ClaimJournal("d", fence));
@@ -162,7 +162,7 @@ public class JournalMachineTests
     }
 
     [Fact]
-    public void An_id_has_its_slot_for_ever()
+    public void The_slot_of_an_id_is_stable_and_all_slots_are_used()
     {
         Assert.Equal(1048, Slots.ComputeSlot("dir/0000000000000001"));
         Assert.Equal(

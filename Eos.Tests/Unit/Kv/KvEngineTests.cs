@@ -23,7 +23,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task Entries_from_here_and_from_others_are_applied_in_order_and_answered_where_they_were_made()
+    public async Task Local_and_remote_entries_are_applied_in_order_and_local_ones_are_answered()
     {
         _feed.Marker();
         _feed.Foreign("set a 1", "incr a");
@@ -38,7 +38,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task A_question_waits_for_the_state_that_it_needs()
+    public async Task A_read_waits_until_the_required_log_index_is_applied()
     {
         var early = _feed.Ask("get a", new LogIndex(2));
         Assert.Equal("nil", await _feed.Ask("get a", LogIndex.None));
@@ -49,7 +49,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task An_answer_that_may_be_stale_is_not_given()
+    public async Task A_read_that_may_be_stale_is_not_answered()
     {
         var reading = new KvReading(new UserReads([KvBench.RequestOf("get a")]), _ => Assert.Fail("answered"));
         var stale = new TaskCompletionSource<IReadOnlyList<IReading>>(
@@ -80,7 +80,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task A_hole_in_the_log_stops_the_member()
+    public async Task A_gap_in_the_log_stops_the_member()
     {
         _engine.Apply(
             new LogBatch(new Term(1), new LogIndex(2), 1, TimeSpan.Zero, BatchKind.Marker, default, null),
@@ -94,7 +94,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task Opened_again_it_goes_on_after_the_last_batch_with_the_members_then()
+    public async Task A_reopened_engine_continues_after_the_last_batch_with_the_same_membership()
     {
         _feed.Foreign("set a 1", "lease-acquire l me 100000");
         var members = StateFiles.Founders with { Epoch = 7 };
@@ -116,7 +116,7 @@ public sealed class KvEngineTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_told_to_be_kept_is_an_end_of_a_batch_and_comes_by_itself()
+    public async Task The_engine_periodically_reports_the_end_of_a_batch_as_persisted()
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(_folder.Of("kept.db"), ear, "keep.interval = 10ms");
@@ -132,7 +132,7 @@ public sealed class KvEngineTests : IDisposable
 
     /// <summary>Nodes depend on their leases, so a slow or temporarily locked file must not delay them.</summary>
     [Fact]
-    public async Task While_the_file_is_far_behind_entries_are_applied_leases_answered_at_once_and_other_writes_later()
+    public async Task While_the_state_file_lags_entries_are_applied_and_leases_are_answered_before_writes()
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(_folder.Of("slow.db"), ear, "behind-size = 64 KiB");

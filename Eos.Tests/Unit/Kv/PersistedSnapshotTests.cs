@@ -31,7 +31,7 @@ public class PersistedSnapshotTests
             : null;
 
     [Fact]
-    public void A_snapshot_is_there_once_all_its_chunks_are_in_any_order_and_repeated()
+    public void A_snapshot_exists_once_all_its_chunks_have_arrived_even_out_of_order_or_repeated()
     {
         _kv.Give<Done>(Chunk(5, 100, 2, 3, "c"));
         _kv.Give<Done>(Chunk(5, 100, 0, 3, "a"));
@@ -44,7 +44,7 @@ public class PersistedSnapshotTests
     }
 
     [Fact]
-    public void The_newest_within_the_bounds_is_found()
+    public void The_newest_snapshot_within_the_bounds_is_found()
     {
         foreach (var (number, time) in new[] { (3L, 30L), (7, 70), (5, -50) })
             _kv.Give<Done>(Chunk(number, time, 0, 1));
@@ -59,7 +59,7 @@ public class PersistedSnapshotTests
     }
 
     [Fact]
-    public void A_snapshot_of_the_same_number_replaces_the_older_only_when_it_is_complete()
+    public void A_snapshot_with_the_same_number_replaces_the_older_one_only_when_complete()
     {
         _kv.Give<Done>(Chunk(5, 100, 0, 1, "old"));
         _kv.Give<Done>(Chunk(5, 200, 0, 2, "new"));
@@ -70,7 +70,7 @@ public class PersistedSnapshotTests
     }
 
     [Fact]
-    public void What_was_begun_and_not_completed_goes_with_the_next_one()
+    public void An_incomplete_snapshot_is_deleted_by_the_next_snapshot()
     {
         _kv.Give<Done>(Chunk(4, 1, 0, 1));
         var rows = _kv.Store.Count;
@@ -82,7 +82,7 @@ public class PersistedSnapshotTests
     }
 
     [Fact]
-    public void Only_who_claimed_the_journal_writes_and_only_what_can_be()
+    public void Only_the_claim_holder_can_write_snapshots_and_invalid_chunks_are_rejected()
     {
         var other = new Fence("t", _kv.Give<LeaseGranted>(new AcquireLease("t", "a", TimeSpan.FromMinutes(1))).Token);
         Assert.Equal(Errno.Stale, _kv.Give<Refused>(Chunk(1, 1, 0, 1) with { Fence = other }).Why);

@@ -9,7 +9,7 @@ public class ScanCursorTests
     private readonly SortedSet<string> _keys = new(Enumerable.Range(0, 250_000).Select(NameOf), StringComparer.Ordinal);
 
     [Fact]
-    public void A_member_that_gave_the_cursor_goes_on_where_the_key_was()
+    public void The_member_that_issued_a_cursor_resumes_at_its_key_even_if_the_key_was_deleted()
     {
         var cursors = new ScanCursors();
         var number = cursors.Give(Bytes("200000"));
@@ -46,7 +46,7 @@ public class ScanCursorTests
     }
 
     [Fact]
-    public void Where_the_key_is_gone_as_well_the_scan_begins_again()
+    public void On_another_member_the_scan_restarts_if_the_key_was_deleted()
     {
         var number = new ScanCursors().Give(Bytes("000700"));
         _keys.RemoveWhere(key => string.CompareOrdinal(key, "000700") >= 0);
@@ -54,7 +54,7 @@ public class ScanCursorTests
     }
 
     [Fact]
-    public void Abandoned_cursors_are_forgotten()
+    public void Abandoned_cursors_are_evicted()
     {
         var cursors = new ScanCursors();
         var first = cursors.Give(Bytes("000001"));

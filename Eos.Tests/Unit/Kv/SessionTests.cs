@@ -16,7 +16,7 @@ public class SessionTests
     private static readonly TakeNumbers One = new("n", 1);
 
     [Fact]
-    public void A_repeat_is_answered_as_the_first_time_and_changes_nothing()
+    public void A_retry_returns_the_original_result_and_changes_nothing()
     {
         var first = _kv.Give<NumbersTaken>(Op(1, One));
         var digest = _kv.Machine.Mark.Digest;
@@ -28,7 +28,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void Refusals_and_replies_are_repeated_and_nothing_is_published_twice()
+    public void A_retry_returns_the_original_error_or_replies_and_publishes_nothing()
     {
         var write = new Once(new OpId(_client, 1), 0, KvBench.Together("vhset h f v", "incr h"));
         var first = _kv.Apply(write);
@@ -42,7 +42,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void What_the_client_has_seen_is_forgotten_and_not_done_again()
+    public void Acknowledged_results_are_discarded_and_their_operations_are_not_run_again()
     {
         _kv.Give<NumbersTaken>(Op(1, One));
         _kv.Give<NumbersTaken>(Op(3, One));
@@ -56,7 +56,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void At_the_limit_the_client_must_wait_and_nothing_is_evicted()
+    public void At_the_result_limit_the_client_must_retry_and_nothing_is_evicted()
     {
         for (var number = 1UL; number <= Sessions.MaxKept; number++)
             _kv.Give<NumbersTaken>(Op(number, One));
@@ -67,7 +67,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void Outcomes_are_kept_for_ten_minutes_of_log_time_and_then_nothing_is_done_again()
+    public void Results_expire_after_ten_minutes_of_log_time_and_their_operations_are_not_run_again()
     {
         _kv.Give<NumbersTaken>(Op(7, One));
         _kv.Now += TimeSpan.FromMinutes(5);
@@ -84,7 +84,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void A_client_that_is_silent_long_enough_leaves_no_row()
+    public void The_rows_of_an_idle_client_are_eventually_deleted()
     {
         var other = new Once(new OpId(Guid.Empty, 1), 0, KvBench.Together("get x"));
         var rows = _kv.Store.Count;
@@ -102,7 +102,7 @@ public class SessionTests
     }
 
     [Fact]
-    public void An_outcome_that_is_too_large_is_not_kept_but_does_not_happen_twice()
+    public void An_oversized_result_is_not_stored_but_its_operation_runs_only_once()
     {
         _kv.Do("set big " + new string('x', Sessions.MaxOutcome));
         var op = Op(1, KvBench.Together("get big", "incr n"));
@@ -112,5 +112,5 @@ public class SessionTests
     }
 
     [Fact]
-    public void Once_within_once_is_refused() => Assert.Equal(Errno.Invalid, _kv.Give<Refused>(Op(1, Op(2, One))).Why);
+    public void A_Once_entry_nested_in_another_is_rejected() => Assert.Equal(Errno.Invalid, _kv.Give<Refused>(Op(1, Op(2, One))).Why);
 }

@@ -17,7 +17,7 @@ public class SnapshotPagesTests
     }
 
     [Fact]
-    public void Pages_are_read_as_they_were_put_until_they_are_dropped()
+    public void Stored_pages_can_be_read_until_they_are_dropped()
     {
         _kv.Give<Done>(new PutPages("d", _fence, [Page(3, "three"), Page(1ul << 61, "far")]));
         _kv.Give<Done>(new PutPages("d", _fence, [Page(3, "new")]));
@@ -29,7 +29,7 @@ public class SnapshotPagesTests
     }
 
     [Fact]
-    public void Who_has_not_claimed_the_id_changes_no_page()
+    public void Only_the_claim_holder_can_change_pages()
     {
         var other = new Fence("t", _kv.Give<LeaseGranted>(new AcquireLease("t", "b", TimeSpan.FromMinutes(1))).Token);
         _kv.Give<Done>(new PutPages("d", _fence, [Page(1, "one")]));
@@ -39,7 +39,7 @@ public class SnapshotPagesTests
     }
 
     [Fact]
-    public void An_answer_ends_when_it_is_full_and_lists_come_in_pieces()
+    public void Page_reads_stop_at_the_size_limit_and_key_lists_are_paginated()
     {
         _kv.Give<Done>(
             new PutPages(

@@ -32,7 +32,7 @@ public sealed class StateCompactionTests : IDisposable
     }
 
     [Fact]
-    public void Rows_are_written_during_and_after_the_copy_and_all_are_in_the_compacted_file()
+    public void Rows_written_during_and_after_the_copy_are_in_the_compacted_file()
     {
         var compaction = Prepare(() =>
         {
@@ -60,7 +60,7 @@ public sealed class StateCompactionTests : IDisposable
     [Theory]
     [InlineData(3, "is damaged")]
     [InlineData(5, "has the digest")]
-    public void Damaged_changes_leave_the_state_as_it_was(int offset, string error)
+    public void A_damaged_change_spool_leaves_the_state_unchanged(int offset, string error)
     {
         var compaction = Prepare(() => false);
         ChangeRows();
@@ -92,7 +92,7 @@ public sealed class StateCompactionTests : IDisposable
     }
 
     [Fact]
-    public void A_start_deletes_the_files_of_an_unfinished_compaction()
+    public void Startup_deletes_the_files_of_an_unfinished_compaction()
     {
         using var compaction = Prepare(() => false);
         ChangeRows();
@@ -118,7 +118,7 @@ public sealed class StateCompactionTests : IDisposable
     }
 
     [Fact]
-    public void A_large_file_is_freed_after_its_replacement_has_taken_its_name()
+    public void A_large_file_is_freed_after_it_has_been_replaced()
     {
         var path = _folder.Of("large");
         using var old = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.ReadWrite);

@@ -19,7 +19,7 @@ public sealed class StateConversionTests : IDisposable
 
     /// <summary>The state file comes from a release that wrote format 1, and holds a namespace and user data.</summary>
     [Fact]
-    public async Task A_state_of_the_release_before_opens_whole_and_is_converted_while_it_is_read_and_written()
+    public async Task A_format_1_state_opens_intact_and_is_converted_while_it_is_read_and_written()
     {
         Unpack();
         var model = Model(out var last);
@@ -66,7 +66,7 @@ public sealed class StateConversionTests : IDisposable
 
     /// <summary>A copy of the database and its WAL between or during steps is what a kill would leave.</summary>
     [Fact]
-    public void Killed_at_any_moment_of_the_conversion_it_has_all_rows_and_goes_on()
+    public void A_conversion_killed_at_any_point_keeps_all_rows_and_resumes()
     {
         var rows = Sample();
         Write(rows);
@@ -93,7 +93,7 @@ public sealed class StateConversionTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_was_converted_is_refused_by_the_release_before_which_knows_format_1_only()
+    public void Opening_a_format_1_file_raises_its_version_so_that_older_releases_reject_it()
     {
         Unpack();
         using var db = StateDatabase.OpenWriter(
@@ -108,7 +108,7 @@ public sealed class StateConversionTests : IDisposable
     /// SQLite reads whole records to compare keys, so a large record slows down searches for its small neighbors.
     /// </summary>
     [Fact]
-    public void No_large_record_lies_where_small_ones_are_searched_and_no_long_key_where_short_ones_are()
+    public void Large_records_and_long_keys_are_stored_in_separate_tables()
     {
         Write(Sample());
         using var db = Open(Path);
@@ -118,7 +118,7 @@ public sealed class StateConversionTests : IDisposable
     }
 
     [Fact]
-    public void All_rows_and_ranges_come_in_order_without_sorting_them_anywhere()
+    public void Full_and_range_scans_need_no_temporary_sort()
     {
         Write(Sample());
         using var db = Open(Path);

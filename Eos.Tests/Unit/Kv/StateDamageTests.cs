@@ -58,7 +58,7 @@ public sealed class StateDamageTests : IDisposable
     [Theory]
     [InlineData(4)]
     [InlineData(Levels.VerifiedMetadata)]
-    public async Task A_key_whose_type_was_flipped_is_damage(int format)
+    public async Task A_key_with_a_flipped_type_is_detected_as_damage(int format)
     {
         await CreateAsync(format);
 
@@ -69,7 +69,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_row_stops_the_engine_instead_of_being_answered()
+    public async Task A_damaged_row_stops_the_engine_instead_of_being_returned()
     {
         await CreateAsync(Levels.VerifiedMetadata);
         Assert.NotEqual(0, FileDamage.FlipText(Path, Rule));
@@ -82,7 +82,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Damage_that_only_the_writer_meets_is_reported_and_the_file_can_be_closed()
+    public async Task Damage_that_only_the_writer_encounters_is_reported_and_the_file_can_be_closed()
     {
         const int PointerMapPage = 1024;
         await CreateAsync(Levels.VerifiedMetadata);
@@ -99,7 +99,7 @@ public sealed class StateDamageTests : IDisposable
     [InlineData("", 4)]
     [InlineData("", Levels.VerifiedMetadata)]
     [InlineData("-wal", 4)]
-    public async Task The_scrub_finds_damage_that_nobody_reads(string suffix, int format)
+    public async Task The_scrub_finds_damage_in_rows_that_are_never_read(string suffix, int format)
     {
         await CreateAsync(format);
         using var engine = StateFiles.Engine(Path, _ear, "scrub-interval = 100ms");
@@ -112,7 +112,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Old_rows_get_checksums_in_the_background_when_the_format_is_raised_and_after_an_interruption()
+    public async Task Old_rows_get_checksums_in_the_background_after_a_format_upgrade_or_an_interruption()
     {
         await CreateAsync(Levels.VerifiedMetadata - 1);
         Assert.Equal(["state.db"], _folder.Files());
@@ -133,7 +133,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Damaged_checksums_do_not_cost_a_state_whose_rows_are_right()
+    public async Task A_state_with_intact_rows_is_kept_if_only_its_checksums_are_damaged()
     {
         await CreateAsync(Levels.VerifiedMetadata);
         var rows = ReadRows();
@@ -147,7 +147,7 @@ public sealed class StateDamageTests : IDisposable
     [Theory]
     [InlineData(4)]
     [InlineData(Levels.VerifiedMetadata)]
-    public async Task A_damaged_state_that_can_not_be_rebuilt_is_refused_at_each_start_and_names_the_restore(int format)
+    public async Task A_damaged_state_that_cannot_be_rebuilt_fails_every_start_and_suggests_eos_restore(int format)
     {
         await CreateAsync(format);
         FileDamage.FlipText(Path, Rule);
@@ -164,7 +164,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_state_that_the_other_members_contradict_is_moved_aside_although_it_fits_its_own_digest()
+    public async Task A_state_that_diverges_from_the_majority_is_moved_aside_even_if_its_digest_matches()
     {
         await CreateAsync(Levels.VerifiedMetadata);
         Check().MarkDiverged();
@@ -188,7 +188,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_whose_file_was_damaged_is_written_again_when_it_is_requested_again()
+    public async Task A_damaged_snapshot_file_is_rewritten_on_the_next_request()
     {
         await CreateAsync(Levels.VerifiedMetadata);
         using var engine = StateFiles.Engine(Path, _ear);
@@ -201,7 +201,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_state_that_is_being_rebuilt_gives_no_stale_read_and_no_checkpoint()
+    public async Task A_state_that_is_being_rebuilt_rejects_stale_reads_and_checkpoints()
     {
         using var engine = StateFiles.Engine(Path, _ear);
         ((IStateMachine)engine).BeginRebuild(new LogIndex(1));

@@ -16,7 +16,7 @@ public sealed class StateFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Under_constant_overwriting_and_deleting_the_file_stays_small_and_shrinks_when_rows_go()
+    public async Task The_file_stays_small_under_constant_overwrites_and_shrinks_when_rows_are_deleted()
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(Path, ear, "behind-size = 256 KiB");
@@ -43,7 +43,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public async Task The_check_of_all_rows_finds_one_that_was_changed_behind_its_back()
+    public async Task Verification_finds_a_row_that_was_changed_externally()
     {
         using (var engine = StateFiles.Engine(Path, new EngineEar()))
         {
@@ -89,7 +89,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_copy_has_all_that_was_applied_and_another_member_can_start_from_it()
+    public async Task A_checkpoint_has_all_applied_entries_and_another_member_can_start_from_it()
     {
         using var engine = StateFiles.Engine(Path, new EngineEar(), "flush-interval = 10m");
         var feed = new EngineFeed(engine);
@@ -105,7 +105,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Compacting_gives_all_free_space_back()
+    public async Task Compaction_releases_all_free_space()
     {
         using var engine = StateFiles.Engine(Path, new EngineEar());
         var feed = new EngineFeed(engine);
@@ -126,7 +126,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [FullDiskFact]
-    public async Task Without_room_to_compact_the_state_stays_as_it_was_and_the_reason_is_told()
+    public async Task A_compaction_without_enough_free_space_reports_why_and_leaves_the_state_unchanged()
     {
         using var disk = new TinyMount(megabytes: 23);
         var ear = new EngineEar();
@@ -151,7 +151,7 @@ public sealed class StateFileTests : IDisposable
     [InlineData("another format", "format 7")]
     [InlineData("cut off", "damaged")]
     [InlineData("a false mark", "checksum")]
-    public void What_is_not_this_member_s_state_is_refused_with_its_name_and_the_cure(string what, string says)
+    public void A_foreign_or_damaged_state_file_is_rejected_with_its_path_and_the_reason(string what, string says)
     {
         if (what is "no database")
             File.WriteAllText(Path, new string('x', 5000));
@@ -260,7 +260,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [FullDiskFact]
-    public async Task A_full_disk_is_told_reading_goes_on_and_writing_when_there_is_space_again()
+    public async Task A_full_disk_is_reported_reads_continue_and_writes_resume_when_space_is_freed()
     {
         using var disk = new TinyMount(megabytes: 24);
         var ballast = System.IO.Path.Combine(disk.Path, "ballast");

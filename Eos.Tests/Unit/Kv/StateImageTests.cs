@@ -17,7 +17,7 @@ public class StateImageTests
     );
 
     [Fact]
-    public void What_was_written_is_read()
+    public void A_snapshot_image_round_trips()
     {
         var rows = new List<string>();
         var image = Image(Digest, Table);
@@ -41,7 +41,7 @@ public class StateImageTests
     }
 
     [Fact]
-    public void A_wrong_checksum_is_found_though_all_rows_are_right()
+    public void A_wrong_checksum_is_detected_even_if_all_rows_are_correct()
     {
         var image = Image(Digest, Table);
         image[^1] ^= 1;
@@ -49,21 +49,21 @@ public class StateImageTests
     }
 
     [Fact]
-    public void Rows_that_are_not_those_of_the_mark_are_found_though_the_checksum_is_right() =>
+    public void A_wrong_row_digest_is_detected_even_if_the_checksum_is_correct() =>
         Assert.Contains("digest", Refused(Image(Digest with { Low = Digest.Low + 1 }, Table)));
 
     [Fact]
-    public void Rows_out_of_order_are_found() => Assert.Contains("order", Refused(Image(Digest, [.. Table.Reverse()])));
+    public void Rows_out_of_order_are_detected() => Assert.Contains("order", Refused(Image(Digest, [.. Table.Reverse()])));
 
     [Fact]
-    public void The_snapshot_of_another_cluster_is_found() =>
+    public void A_snapshot_of_another_cluster_is_rejected() =>
         Assert.Contains("other", Refused(Image(Digest, Table, "other")));
 
     [Fact]
-    public void Half_of_it_is_found() => Assert.Contains("cut off", Refused(Image(Digest, Table)[..^5]));
+    public void A_truncated_snapshot_is_rejected() => Assert.Contains("cut off", Refused(Image(Digest, Table)[..^5]));
 
     [Fact]
-    public void The_snapshot_of_another_position_is_not_built()
+    public void A_snapshot_for_a_different_log_position_is_not_built()
     {
         using var folder = new TemporaryFolder();
         using var import = new StateImport(folder.Of("state.db"), StateFiles.Cluster, StateFiles.Knobs());

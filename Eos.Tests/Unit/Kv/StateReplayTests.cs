@@ -18,7 +18,7 @@ public sealed class StateReplayTests : IDisposable
     [Theory]
     [InlineData("replay.changes = 100", 1, 50)]
     [InlineData("replay.log-size = 64 KiB", 500, 65)]
-    public async Task One_row_that_is_overwritten_all_the_time_goes_to_the_file_after_so_many_changes_or_bytes_of_log(
+    public async Task A_constantly_overwritten_row_is_flushed_at_the_limit_of_changes_or_log_bytes(
         string bound,
         int size,
         int behind
@@ -47,7 +47,7 @@ public sealed class StateReplayTests : IDisposable
     [InlineData(100, 100)]
     [InlineData(99, 163)]
     [InlineData(1, 163)]
-    public async Task Applying_waits_for_a_file_that_can_not_be_written(ulong beforeTheRush, ulong max)
+    public async Task Applying_pauses_at_the_replay_limit_while_the_file_cannot_be_written(ulong beforeTheRush, ulong max)
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(Path, ear, "replay.changes = 100");

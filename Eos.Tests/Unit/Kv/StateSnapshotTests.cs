@@ -31,7 +31,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_member_that_gets_all_pieces_has_the_state_and_goes_on_from_there()
+    public async Task A_member_that_receives_all_chunks_has_the_state_and_continues_from_it()
     {
         var kept = await Kept(61);
         var ear = new EngineEar();
@@ -60,7 +60,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task The_state_is_built_while_the_pieces_arrive()
+    public async Task The_state_is_built_while_the_chunks_arrive()
     {
         var pieces = await Pieces(await Kept(61));
         using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar());
@@ -69,7 +69,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_disk_that_refuses_the_snapshot_is_told_and_that_it_works_again()
+    public async Task A_disk_error_during_a_snapshot_export_and_the_recovery_are_both_reported()
     {
         var kept = await Kept(61);
         Directory.CreateDirectory(_folder.Of("leader.db-export")); // This makes the export fail.
@@ -85,7 +85,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_transfer_goes_on_after_a_restart_and_the_new_state_is_there_after_the_next()
+    public async Task A_transfer_resumes_after_a_restart_and_the_installed_state_survives_another()
     {
         var pieces = await Pieces(await Kept(61));
         var half = pieces.Count / 2;
@@ -109,7 +109,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_crash_left_of_an_installation_is_cleared_and_what_is_still_wanted_stays()
+    public async Task Startup_deletes_leftover_snapshot_files_but_keeps_an_import_that_is_still_needed()
     {
         await _feed.Own("set a 1");
         await Kept(62);
@@ -156,7 +156,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task While_a_snapshot_is_fetched_it_stays_the_same_and_the_log_after_it_stays_too()
+    public async Task A_snapshot_and_the_log_after_it_are_retained_while_the_snapshot_is_fetched()
     {
         var kept = await Kept(61);
         var first = await Piece(kept, 0);
@@ -177,7 +177,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_that_nobody_reads_any_more_is_given_up()
+    public async Task A_snapshot_that_is_no_longer_read_is_deleted()
     {
         var ear = new EngineEar();
         using var engine = StateFiles.Engine(_folder.Of("short.db"), ear, "snapshot-hold = 10ms, keep.interval = 5ms");
@@ -208,7 +208,7 @@ public sealed class StateSnapshotTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_that_waits_behind_a_backup_holds_the_snapshot()
+    public async Task A_read_that_is_queued_behind_a_backup_retains_the_snapshot()
     {
         using var backup = new ManualResetEventSlim();
         using var errands = new StateErrands(_ => { });

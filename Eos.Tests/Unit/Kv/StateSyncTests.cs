@@ -20,7 +20,7 @@ public sealed class StateSyncTests : IDisposable
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(6)]
-    public async Task However_often_in_a_row_fsync_fails_each_entry_is_applied_once(int times)
+    public async Task Each_entry_is_applied_once_however_often_fsync_fails_in_a_row(int times)
     {
         const int Turns = 4;
         using var faults = new SqliteFaults(File);
@@ -48,7 +48,7 @@ public sealed class StateSyncTests : IDisposable
     }
 
     [Fact]
-    public async Task What_was_applied_in_memory_while_the_disk_failed_is_applied_again_from_the_log()
+    public async Task Entries_applied_in_memory_during_a_disk_failure_are_replayed_from_the_log()
     {
         var ear = new EngineEar();
         var readFrom = new List<LogIndex>();
@@ -68,7 +68,7 @@ public sealed class StateSyncTests : IDisposable
     }
 
     [Fact]
-    public async Task A_state_that_has_lost_what_the_log_no_longer_has_is_refused()
+    public async Task The_engine_stops_if_the_entries_that_the_state_lost_are_no_longer_in_the_log()
     {
         var ear = new EngineEar();
         using var failing = new FailingWhileApplying(File, ear);

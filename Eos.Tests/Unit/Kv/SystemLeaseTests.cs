@@ -10,7 +10,7 @@ public class SystemLeaseTests
     private readonly KvBench _kv = new();
 
     [Fact]
-    public void A_lease_is_one_holders_until_it_is_over_in_log_time()
+    public void A_lease_has_one_holder_until_it_expires_in_log_time()
     {
         var first = _kv.Give<LeaseGranted>(new AcquireLease("master", "a", 3 * Second));
         Assert.Equal((1UL, 4 * Second), (first.Token, first.Until));
@@ -26,7 +26,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void Renewing_keeps_the_token_and_never_shortens()
+    public void Renewing_keeps_the_token_and_never_shortens_the_lease()
     {
         var token = _kv.Give<LeaseGranted>(new AcquireLease("l", "a", 3 * Second)).Token;
         _kv.Now += Second;
@@ -47,7 +47,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void A_bound_lease_lives_and_ends_with_its_session()
+    public void A_bound_lease_is_renewed_and_expires_with_its_session()
     {
         var session = new Fence("node/a", _kv.Give<LeaseGranted>(new AcquireLease("node/a", "a", 3 * Second)).Token);
         var shard = _kv.Give<LeaseGranted>(new AcquireBound("shard/7", "a", session));
@@ -71,7 +71,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void A_session_that_is_taken_again_does_not_bring_its_old_leases_back()
+    public void Reacquiring_a_session_does_not_restore_its_old_leases()
     {
         var old = new Fence("node/a", _kv.Give<LeaseGranted>(new AcquireLease("node/a", "a", Second)).Token);
         _kv.Give<LeaseGranted>(new AcquireBound("shard/7", "a", old));
@@ -83,7 +83,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void A_role_goes_with_its_holder_s_session_and_to_nobody_without_one()
+    public void A_role_ends_with_its_holders_session_and_cannot_be_acquired_without_a_session()
     {
         _kv.Give<LeaseGranted>(new AcquireLease("node/a", "a", 3 * Second));
         _kv.Give<LeaseGranted>(new AcquireLease("node/b", "b", 60 * Second));
@@ -100,7 +100,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void Only_its_token_gives_a_lease_back()
+    public void A_lease_is_released_only_with_its_own_token()
     {
         var token = _kv.Give<LeaseGranted>(new AcquireLease("l", "a", Second)).Token;
         _kv.Give<Done>(new ReleaseLease("l", token + 1));
@@ -111,7 +111,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void Looking_shows_what_remains_also_of_those_that_are_over()
+    public void Listing_leases_shows_the_remaining_time_and_includes_expired_leases()
     {
         _kv.Give<LeaseGranted>(new AcquireLease("node/a", "a", Second));
         var session = new Fence("node/b", _kv.Give<LeaseGranted>(new AcquireLease("node/b", "b", 3 * Second)).Token);
@@ -131,7 +131,7 @@ public class SystemLeaseTests
     }
 
     [Fact]
-    public void Nonsense_is_refused()
+    public void Invalid_lease_names_and_durations_are_rejected()
     {
         Assert.Equal(Errno.Invalid, _kv.Give<Refused>(new AcquireLease("l", "a", TimeSpan.Zero)).Why);
         Assert.Equal(Errno.Invalid, _kv.Give<Refused>(new AcquireLease("l", "a", TimeSpan.MaxValue)).Why);

@@ -11,7 +11,7 @@ public class SystemStateTests
     private readonly KvBench _kv = new();
 
     [Fact]
-    public void Numbers_are_taken_once()
+    public void A_counter_never_returns_the_same_number_twice()
     {
         Assert.Equal(new NumbersTaken(1, 10), _kv.Give<NumbersTaken>(new TakeNumbers("file", 10)));
         Assert.Equal(new NumbersTaken(11, 1), _kv.Give<NumbersTaken>(new TakeNumbers("file", 1)));
@@ -25,7 +25,7 @@ public class SystemStateTests
     }
 
     [Fact]
-    public void The_configuration_changes_together_and_only_from_the_version_meant()
+    public void The_configuration_changes_atomically_and_only_from_the_expected_version()
     {
         var changes = ImmutableSortedDictionary<string, string?>
             .Empty.Add("space/a", "1")
@@ -49,7 +49,7 @@ public class SystemStateTests
     }
 
     [Fact]
-    public void A_fence_that_is_over_does_not_change_the_configuration()
+    public void A_configuration_change_with_an_expired_fence_is_rejected()
     {
         var fence = new Fence(
             "master",

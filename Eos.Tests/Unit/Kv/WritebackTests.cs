@@ -35,7 +35,7 @@ public sealed partial class WritebackTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_cannot_be_opened_fails_no_write_and_is_tried_again_a_step_later()
+    public void A_file_that_cannot_be_opened_fails_no_write_and_is_retried_at_the_next_step()
     {
         var attempts = 0;
         var writeback = new Writeback(() => throw new IOException($"attempt {++attempts}"));

@@ -7,7 +7,7 @@ public class ErasureCodeTests
 {
     /// <summary>Covers every pattern that loses as many stripes as there are parities, up to ten stripes.</summary>
     [Fact]
-    public void Any_losses_are_rebuilt_at_any_width()
+    public void Every_loss_pattern_is_rebuilt_at_every_width()
     {
         for (var total = 2; total <= 10; total++)
         for (var pattern = 1; pattern < (1 << total) - 1; pattern++)
@@ -22,7 +22,7 @@ public class ErasureCodeTests
     /// prime.
     /// </summary>
     [Fact]
-    public void Any_two_losses_are_rebuilt_at_each_width_of_raiddp()
+    public void Any_two_lost_stripes_are_rebuilt_at_every_raiddp_width()
     {
         for (var total = 5; total <= 16; total++)
         for (var first = 0; first < total; first++)
@@ -54,7 +54,7 @@ public class ErasureCodeTests
     [InlineData(64)]
     [InlineData(65)]
     [InlineData(100_003)]
-    public void Stripes_have_any_length(int length) => AssertRebuilt(8, 3, [0, 5, 9], length);
+    public void Stripes_of_any_length_are_rebuilt(int length) => AssertRebuilt(8, 3, [0, 5, 9], length);
 
     [Fact]
     public void The_caller_chooses_which_stripes_are_read()
@@ -86,7 +86,7 @@ public class ErasureCodeTests
     /// Stored files depend on these bytes, so neither the coefficients nor the parity may ever change.
     /// </summary>
     [Fact]
-    public void The_code_is_the_one_of_stored_files()
+    public void The_coefficients_and_parity_match_those_of_stored_files()
     {
         string[] rows = [.. CodeMatrix.ForParity(12, 4).Select(Convert.ToHexStringLower)];
         Assert.Equal(
@@ -115,11 +115,11 @@ public class ErasureCodeTests
     [InlineData(255, 1)]
     [InlineData(128, 128)]
     [InlineData(int.MaxValue, int.MaxValue)]
-    public void A_code_has_1_to_255_stripes(int data, int parity) =>
+    public void A_code_needs_data_and_parity_stripes_and_at_most_255_in_total(int data, int parity) =>
         Assert.Throws<ArgumentOutOfRangeException>(() => ErasureCode.Create(data, parity));
 
     [Fact]
-    public void Wrong_stripes_are_refused_before_anything_is_written()
+    public void Invalid_stripe_arguments_are_rejected_before_anything_is_written()
     {
         var code = ErasureCode.Create(2, 2);
         var stripes = CreateStripes(code, 8);

@@ -18,7 +18,7 @@ public class StripeGeometryTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void Each_byte_of_a_file_lies_in_one_place_of_one_stripe(int data)
+    public void Each_byte_of_a_file_maps_to_exactly_one_offset_in_one_stripe(int data)
     {
         foreach (var size in SizesAround(data))
         {
@@ -40,7 +40,7 @@ public class StripeGeometryTests
 
     [Theory]
     [MemberData(nameof(Widths))]
-    public void A_file_costs_no_more_than_its_bytes_rounded_up_to_the_stripes(int data)
+    public void The_padding_of_a_file_is_less_than_one_byte_per_data_stripe(int data)
     {
         foreach (var size in SizesAround(data))
             Assert.InRange(new StripeGeometry(data, size).StripeLength * data - size, 0, data - 1);

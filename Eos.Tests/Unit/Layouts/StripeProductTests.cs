@@ -12,23 +12,23 @@ public class StripeProductTests
     private const byte Untouched = 0xee;
 
     [VectorFact<Vector128<byte>, ShuffleVectors128>]
-    public void Vectors_of_SSSE3_or_NEON_agree() => AssertAgrees<Vector128<byte>, ShuffleVectors128>();
+    public void SSSE3_or_NEON_vectors_match_the_portable_result() => AssertAgrees<Vector128<byte>, ShuffleVectors128>();
 
     [VectorFact<Vector256<byte>, ShuffleVectors256>]
-    public void Vectors_of_AVX2_agree() => AssertAgrees<Vector256<byte>, ShuffleVectors256>();
+    public void AVX2_vectors_match_the_portable_result() => AssertAgrees<Vector256<byte>, ShuffleVectors256>();
 
     [VectorFact<Vector512<byte>, ShuffleVectors512>]
-    public void Vectors_of_AVX_512_agree() => AssertAgrees<Vector512<byte>, ShuffleVectors512>();
+    public void AVX_512_vectors_match_the_portable_result() => AssertAgrees<Vector512<byte>, ShuffleVectors512>();
 
     [VectorFact<Vector256<byte>, AffineVectors256>]
-    public void Vectors_of_GFNI_with_AVX2_agree() => AssertAgrees<Vector256<byte>, AffineVectors256>();
+    public void GFNI_with_AVX2_matches_the_portable_result() => AssertAgrees<Vector256<byte>, AffineVectors256>();
 
     [VectorFact<Vector512<byte>, AffineVectors512>]
-    public void Vectors_of_GFNI_with_AVX_512_agree() => AssertAgrees<Vector512<byte>, AffineVectors512>();
+    public void GFNI_with_AVX_512_matches_the_portable_result() => AssertAgrees<Vector512<byte>, AffineVectors512>();
 
     /// <summary>Covers the whole GFNI code path except the instruction itself, on any processor.</summary>
     [Fact]
-    public void Vectors_with_an_affine_transform_in_software_agree() =>
+    public void An_emulated_affine_transform_matches_the_portable_result() =>
         AssertAgrees<Vector512<byte>, SoftwareAffineVectors>();
 
     private static void AssertAgrees<TVector, TField>()

@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Logs;
 public class LogStateTests
 {
     [Fact]
-    public void The_oldest_lines_go()
+    public void The_oldest_lines_are_dropped_when_the_log_is_full()
     {
         var log = Enumerable
             .Range(0, 10)
@@ -16,7 +16,7 @@ public class LogStateTests
     }
 
     [Fact]
-    public void Lines_are_found_by_time_gravity_and_words_and_the_newest_fit()
+    public void Lines_are_filtered_by_time_severity_and_text_and_limited_to_the_newest()
     {
         var log = LogState
             .Create(Severity.Info)
@@ -31,7 +31,7 @@ public class LogStateTests
     }
 
     [Fact]
-    public void Ignored_sources_are_not_kept() =>
+    public void Lines_from_ignored_sources_are_not_kept() =>
         Assert.Empty(
             Texts(
                 (LogState.Create(Severity.Info) with { Ignored = ["user/X"] }).Add(Line(1, Severity.Error), 9),
@@ -49,7 +49,7 @@ public class LogStateTests
     [InlineData("/eos/*/mgm", false)]
     [InlineData("here:2", false)]
     [InlineData(".", false)]
-    public void A_node_knows_whether_it_is_meant(string wanted, bool isMeant) =>
+    public void A_node_is_matched_by_wildcard_address_name_or_queue_path(string wanted, bool isMeant) =>
         Assert.Equal(
             isMeant,
             LogRules.IsMeant(wanted, "here:1", "node1", new HashSet<string> { "fst" }, isHere: false)
@@ -79,7 +79,7 @@ public class LogStateTests
     )]
     [InlineData("endpointManager", "Removing receive buffers for [akka.tcp://eos@a:1]->[akka.tcp://eos@b:1]", true)]
     [InlineData("akka://eos/user/fst-1", "a client has left", false)]
-    public void Clients_that_leave_are_no_news_and_nodes_are(string source, string text, bool isNoise) =>
+    public void Client_disconnects_are_treated_as_noise_but_unreachable_nodes_are_not(string source, string text, bool isNoise) =>
         Assert.Equal(isNoise, LogRules.IsNoise(source, text));
 
     private static LogLine Line(int number, Severity severity) =>

@@ -24,10 +24,10 @@ public sealed class CutRulesTests
     }
 
     [Fact]
-    public void Nobody_goes_while_all_hear_each_other() => Assert.Null(CutRules.Leaver(Roll(All), All, A));
+    public void No_node_leaves_while_all_nodes_can_reach_each_other() => Assert.Null(CutRules.Leaver(Roll(All), All, A));
 
     [Fact]
-    public void Of_two_the_last_by_name_goes_whoever_says_so()
+    public void The_last_by_name_of_two_disconnected_nodes_leaves_whichever_reports_the_cut()
     {
         Assert.Equal(B, CutRules.Leaver(Roll(All, new Cut(A, B)), All, C));
         Assert.Equal(B, CutRules.Leaver(Roll(All, new Cut(B, A)), All, C));
@@ -35,22 +35,22 @@ public sealed class CutRulesTests
     }
 
     [Fact]
-    public void The_master_stays() => Assert.Equal(A, CutRules.Leaver(Roll(All, new Cut(A, B)), All, B));
+    public void The_master_stays_and_the_node_disconnected_from_it_leaves() => Assert.Equal(A, CutRules.Leaver(Roll(All, new Cut(A, B)), All, B));
 
     [Fact]
-    public void Who_is_cut_from_most_goes_even_as_master() =>
+    public void The_node_with_the_most_cut_links_leaves_even_if_it_is_the_master() =>
         Assert.Equal(A, CutRules.Leaver(Roll(All, new Cut(A, D), new Cut(E, A), new Cut(B, A)), All, A));
 
     [Fact]
-    public void Who_has_not_enrolled_goes_before_a_member() =>
+    public void An_unenrolled_node_leaves_before_an_enrolled_member() =>
         Assert.Equal(A, CutRules.Leaver(Roll([B, C], new Cut(B, A), new Cut(B, C)), All, null));
 
     [Fact]
-    public void Who_has_no_session_is_over_anyway() =>
+    public void A_cut_link_to_a_node_without_a_session_is_ignored() =>
         Assert.Null(CutRules.Leaver(Roll(All, new Cut(A, B)), All.Remove(B), null));
 
     [Fact]
-    public void Once_one_has_said_that_it_goes_the_other_stays()
+    public void Once_a_node_has_announced_that_it_leaves_its_disconnected_peer_stays()
     {
         var roll = Roll(All, new Cut(A, B), new Cut(C, D));
         Assert.Equal(D, CutRules.Leaver(roll, All, null));
@@ -59,18 +59,18 @@ public sealed class CutRulesTests
     }
 
     [Fact]
-    public void What_a_node_does_not_hear_is_read_as_it_was_written()
+    public void Cut_links_round_trip_through_their_stored_text()
     {
         Assert.Equal(new[] { new Cut(A, B), new Cut(A, C) }, Roll(All, new Cut(A, C), new Cut(A, B)).Cuts.ToArray());
         Assert.Empty(Cut.Parse("a:1", "no number"));
     }
 
     [Fact]
-    public void An_earlier_incarnation_that_said_so_does_not_count() =>
+    public void A_cut_reported_by_an_earlier_incarnation_is_ignored() =>
         Assert.Null(CutRules.Leaver(Roll(All, new Cut(A with { Uid = 99 }, B)), All, null));
 
     [Fact]
-    public void Silence_is_counted_in_looks()
+    public void A_node_is_unresponsive_after_a_number_of_unanswered_polls()
     {
         var contacts = Contacts.None.Ask(["a", "b"]).Hear("a");
         Assert.True(contacts.Answers("a", 2));

@@ -14,7 +14,7 @@ public sealed class DowningRulesTests
         nodes.ToImmutableDictionary(node => node, _ => TimeSpan.FromSeconds(1));
 
     [Fact]
-    public void A_session_holds_until_its_very_end()
+    public void A_session_is_valid_until_its_last_tick()
     {
         var rows = new[] { (First, 1L), (Again, 0L), (Other, -1L) }.Select(s => new LeaseRow(
             $"node-session/{s.Item1}",
@@ -27,15 +27,15 @@ public sealed class DowningRulesTests
     }
 
     [Fact]
-    public void A_member_without_a_session_that_holds_is_over() =>
+    public void A_member_without_a_valid_session_is_downed() =>
         Assert.Equal(First, Assert.Single(DowningRules.Over([First, Other], Holding(Other))));
 
     [Fact]
-    public void The_session_of_a_later_incarnation_at_the_same_place_does_not_help() =>
+    public void The_session_of_a_later_incarnation_at_the_same_address_does_not_prevent_downing() =>
         Assert.Equal(First, Assert.Single(DowningRules.Over([First], Holding(Again))));
 
     [Fact]
-    public void Nobody_is_over_while_all_sessions_hold() =>
+    public void No_member_is_downed_while_all_sessions_are_valid() =>
         Assert.Empty(DowningRules.Over([First, Other], Holding(First, Other)));
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class DowningRulesTests
     [InlineData(199, 200)]
     [InlineData(10, 50)]
     [InlineData(-3, 50)]
-    public void The_next_look_comes_just_after_a_session_could_end(int remainingMs, int expectedMs) =>
+    public void The_next_poll_is_just_after_the_earliest_session_could_expire(int remainingMs, int expectedMs) =>
         Assert.Equal(
             TimeSpan.FromMilliseconds(expectedMs),
             DowningRules.NextLook(
@@ -57,7 +57,7 @@ public sealed class DowningRulesTests
     [InlineData(null, 1000, false)]
     [InlineData(10, 19, false)]
     [InlineData(10, 20, true)]
-    public void A_node_that_could_not_renew_its_session_for_long_gives_itself_up(
+    public void A_node_that_cannot_renew_its_session_for_too_long_is_isolated(
         int? lastHeld,
         int now,
         bool isIsolated
@@ -72,7 +72,7 @@ public sealed class DowningRulesTests
         );
 
     [Fact]
-    public void An_incarnation_is_read_as_it_was_written()
+    public void An_incarnation_round_trips_through_text()
     {
         Assert.Equal(Again, Incarnation.Parse(Again.ToString()));
         Assert.Null(Incarnation.Parse("node1:2552"));

@@ -31,7 +31,7 @@ public sealed class MasterRulesTests
         Next(Next(MasterState.Start, Free(), 0).State, new MasterInput.Granted(7, At(0)), 0.1).State;
 
     [Fact]
-    public void A_standby_takes_a_free_role_and_starts_its_services_with_the_token_of_the_grant()
+    public void A_standby_acquires_a_free_role_and_starts_its_services_with_the_granted_token()
     {
         var asking = Next(MasterState.Start, Free(), 0);
         Assert.IsType<MasterEffect.Acquire>(Assert.Single(asking.Effects));
@@ -42,11 +42,11 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_standby_leaves_a_role_that_is_held_alone() =>
+    public void A_standby_does_not_try_to_acquire_a_role_that_is_held() =>
         Assert.Empty(Next(MasterState.Start, new MasterInput.Looked("b", MasterWishes.None, Everyone), 0).Effects);
 
     [Fact]
-    public void A_grant_that_comes_too_late_is_given_back()
+    public void A_grant_that_arrives_too_late_is_released()
     {
         var asking = Next(MasterState.Start, Free(), 0).State;
         var (state, effects) = Next(asking, new MasterInput.Granted(7, At(0)), 9.95);
@@ -55,7 +55,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void The_lease_is_renewed_at_half_time_and_the_renewal_is_repeated_until_it_is_answered()
+    public void The_lease_is_renewed_at_half_its_duration_and_the_renewal_is_retried_until_answered()
     {
         var master = Master();
         Assert.Empty(Next(master, new MasterInput.Tick(), 4.8).Effects);
@@ -69,7 +69,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_master_without_renewal_stops_its_services_before_the_lease_is_over_for_others()
+    public void A_master_that_cannot_renew_stops_its_services_before_the_lease_expires_for_others()
     {
         var (state, effects) = Next(Master(), new MasterInput.Tick(), 9.9);
         Assert.Equal(MasterPhase.Yielding, state.Phase);
@@ -80,11 +80,11 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_master_whose_lease_is_another_s_stops_at_once() =>
+    public void A_master_that_has_lost_its_lease_stops_immediately() =>
         Assert.IsType<MasterEffect.StopServices>(Next(Master(), new MasterInput.NotGranted(), 6).Effects[0]);
 
     [Fact]
-    public void A_master_whose_session_is_over_stops_at_once_and_has_nothing_to_give_back()
+    public void A_master_whose_session_has_expired_stops_immediately_and_releases_nothing()
     {
         var (state, effects) = Next(Master(), new MasterInput.SessionLost(), 1);
         Assert.IsType<MasterEffect.StopServices>(effects[0]);
@@ -93,7 +93,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void Whoever_has_the_lease_has_the_role_while_its_session_holds()
+    public void The_lease_holder_has_the_role_only_while_its_session_is_valid()
     {
         var node = new Incarnation("a:1", 5);
         var other = new Incarnation("a:1", 6);
@@ -106,7 +106,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_master_gives_the_role_to_the_node_that_is_wanted_once_its_services_have_ended()
+    public void A_master_hands_over_to_the_requested_node_once_its_services_have_stopped()
     {
         var (yielding, effects) = Next(
             Master(),
@@ -121,7 +121,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_master_settles_what_was_wanted_and_that_it_was_the_last_until_it_stands_so()
+    public void A_master_retries_clearing_the_move_request_and_recording_itself_as_the_last_master()
     {
         Assert.IsType<MasterEffect.Settle>(
             Assert.Single(
@@ -137,7 +137,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_wanted_node_that_does_not_live_does_not_get_the_role()
+    public void A_requested_node_that_is_offline_does_not_get_the_role()
     {
         Assert.IsType<MasterEffect.Settle>(
             Assert.Single(
@@ -148,14 +148,14 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void Others_leave_a_free_role_to_the_node_that_is_wanted()
+    public void Other_nodes_leave_a_free_role_to_the_requested_node()
     {
         Assert.Empty(Next(MasterState.Start, Free(wanted: "b"), 1).Effects);
         Assert.NotEmpty(Next(MasterState.Start, Free(wanted: "a"), 1).Effects);
     }
 
     [Fact]
-    public void Without_failover_only_the_last_master_or_the_wanted_node_takes_the_role()
+    public void Without_failover_only_the_last_master_or_the_requested_node_acquires_the_role()
     {
         Assert.Empty(Next(MasterState.Start, Free(failover: false, last: "b"), 1).Effects);
         Assert.NotEmpty(Next(MasterState.Start, Free(failover: false, last: "a"), 1).Effects);
@@ -164,7 +164,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_node_that_stops_ends_its_services_gives_the_role_back_and_takes_it_no_more()
+    public void A_stopping_node_stops_its_services_releases_the_role_and_does_not_reacquire_it()
     {
         var (yielding, effects) = Next(Master(), new MasterInput.Leave(), 1);
         Assert.Contains(new MasterEffect.StopServices(), effects);
@@ -175,7 +175,7 @@ public sealed class MasterRulesTests
     }
 
     [Fact]
-    public void A_grant_that_comes_while_the_node_stops_is_given_back()
+    public void A_grant_that_arrives_while_the_node_is_stopping_is_released()
     {
         var asking = Next(MasterState.Start, Free(), 0).State;
         var (stopping, none) = Next(asking, new MasterInput.Leave(), 0.1);

@@ -21,7 +21,7 @@ public sealed class SiteRulesTests
     [InlineData("aabbc", "", "a", "abc")]
     [InlineData("aaa", "", "", "")]
     [InlineData("---", "", "", "")]
-    public void The_home_site_has_most_voters_unless_one_is_named(
+    public void The_home_site_is_the_one_with_the_most_voters_unless_one_is_configured(
         string voters,
         string named,
         string home,
@@ -49,7 +49,7 @@ public sealed class SiteRulesTests
     }
 
     [Fact]
-    public void Swaps_spread_the_voters_over_the_sites_and_then_end() => Seeds.ForAll(200, random =>
+    public void Swaps_spread_the_voters_evenly_over_the_sites_and_terminate() => Seeds.ForAll(200, random =>
         {
             var all = Enumerable
                 .Range(0, random.Next(5, 12))
@@ -78,7 +78,7 @@ public sealed class SiteRulesTests
         });
 
     [Fact]
-    public void The_master_returns_home_unless_an_administrator_decides()
+    public void The_master_role_returns_to_the_home_site_unless_an_administrator_overrides_it()
     {
         Assert.Equal("b", MasterRules.Prefer(new("", true, "b"), "far", ["a", "b"]).Wanted);
         Assert.Equal("", MasterRules.Prefer(new("", true, "b"), "a", ["a", "b"]).Wanted);
@@ -87,7 +87,7 @@ public sealed class SiteRulesTests
     }
 
     [Fact]
-    public async Task A_dead_address_is_passed_over()
+    public async Task Connecting_skips_an_unreachable_address()
     {
         using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));

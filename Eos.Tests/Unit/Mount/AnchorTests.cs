@@ -25,7 +25,7 @@ public sealed class AnchorTests
     }
 
     [Fact]
-    public void A_missing_name_is_told_from_a_directory_that_has_moved()
+    public void A_missing_name_is_distinguished_from_a_directory_that_has_moved()
     {
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new RemoveFile(On(h, _directory), $"{D}/none")));
         _eos.Must(h => new Rename(h, D, $"{D}2", false));
@@ -33,7 +33,7 @@ public sealed class AnchorTests
     }
 
     [Fact]
-    public void Nothing_happens_in_a_directory_that_has_only_taken_the_path()
+    public void Requests_fail_as_stale_if_another_directory_has_taken_over_the_path()
     {
         _eos.Must(h => new Rename(h, D, $"{D}2", false));
         _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
@@ -58,7 +58,7 @@ public sealed class AnchorTests
     }
 
     [Fact]
-    public void A_file_is_changed_by_any_of_its_names_and_no_other_in_its_place()
+    public void A_request_anchored_to_a_file_changes_all_its_links_but_never_a_replacement_file()
     {
         _eos.Must(h => new MakeHardLink(h, F, $"{D}/g"));
         _eos.Must(h => new ChangeMode(On(h, _file), F, 0x100));
@@ -71,7 +71,7 @@ public sealed class AnchorTests
     }
 
     [Fact]
-    public void A_name_behind_a_number_needs_the_rights_of_its_whole_path()
+    public void A_name_under_a_directory_id_needs_access_to_the_whole_path()
     {
         var address = $"cid:{_directory.Number}/f";
         Assert.Equal(_file.Number, EntryAt(address).Id);

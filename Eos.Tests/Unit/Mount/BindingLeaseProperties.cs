@@ -70,7 +70,7 @@ public sealed class BindingLeaseProperties : IClock
     }
 
     [Fact]
-    public void A_change_waits_only_for_a_lease_and_only_until_its_mount_confirms()
+    public void A_change_waits_only_for_leases_on_its_directory_and_only_until_the_mount_confirms()
     {
         Exchange();
         Assert.True(_gate.NoteChange(new DirectoryId(Directory + 1)).IsCompleted);
@@ -83,7 +83,7 @@ public sealed class BindingLeaseProperties : IClock
     }
 
     [Fact]
-    public void A_change_of_the_configuration_ends_what_was_allowed_before()
+    public void A_configuration_change_invalidates_earlier_leases()
     {
         Exchange();
         var before = _seen!.Value.Asked;
@@ -94,7 +94,7 @@ public sealed class BindingLeaseProperties : IClock
     }
 
     [Fact]
-    public void A_mount_that_keeps_a_change_waiting_has_no_binding_leases_for_a_while()
+    public void A_mount_that_delays_a_change_temporarily_loses_its_binding_leases()
     {
         Exchange();
         Change();

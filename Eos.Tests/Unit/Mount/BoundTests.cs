@@ -18,7 +18,7 @@ public sealed class BoundTests : IClock, IGatewayLink
     public TransferSettings Transfer => throw new NotSupportedException("no bytes are moved");
 
     [Fact]
-    public void After_each_miss_more_files_go_the_default_way_and_after_a_hit_none()
+    public void Sending_data_with_the_open_backs_off_after_each_miss_and_resets_after_a_hit()
     {
         var carriage = new Carriage();
         var pauses = Enumerable.Range(0, 11).Select(_ => SkippedAfter(wasTaken: false)).ToList();
@@ -34,7 +34,7 @@ public sealed class BoundTests : IClock, IGatewayLink
     }
 
     [Fact]
-    public async Task The_listings_that_came_first_are_forgotten()
+    public async Task The_oldest_listings_are_evicted()
     {
         var nodes = new NodeTable(new Status(default, "/eos", EntryOf("", EntryKind.Directory, 1)));
         var listings = new Listings(new Leases(nodes, TimeSpan.FromSeconds(1), this));

@@ -23,7 +23,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void All_names_show_and_give_the_one_file()
+    public void All_links_list_and_open_the_same_file()
     {
         _eos.Must(h => new MakeHardLink(h, $"{D}/b", $"{D}/c"));
         _eos.Put($"{D}/c", size: 9, versions: 2);
@@ -38,7 +38,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void The_cleaning_of_old_files_leaves_it_alone()
+    public void The_cleanup_of_leftover_files_skips_a_hard_linked_file()
     {
         _eos.Now += TimeSpan.FromDays(3);
         var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, D))).Directory.Id;
@@ -61,7 +61,7 @@ public sealed class HardLinkTests
     [InlineData("mv", true)]
     [InlineData("mv from above", true)]
     [InlineData("ln -sf", false)]
-    public void The_last_name_gets_the_file_however_the_other_goes(string how, bool hasBin)
+    public void The_last_link_becomes_the_file_however_the_other_link_is_removed(string how, bool hasBin)
     {
         if (hasBin)
             Set(D, RecycleBin.Key, "/eos/dev/proc/recycle/");
@@ -86,7 +86,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void The_names_go_with_their_directory()
+    public void Hard_links_are_moved_and_removed_with_their_directory()
     {
         var hidden = _eos.Ls(D).Single(HiddenNames.IsShared);
         Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", "/eos/dev/a", false)));
@@ -101,7 +101,7 @@ public sealed class HardLinkTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void The_hidden_name_is_neither_removed_nor_replaced(bool hasBin)
+    public void The_hidden_name_cannot_be_removed_or_replaced(bool hasBin)
     {
         var hidden = $"{D}/{_eos.Ls(D).Single(HiddenNames.IsShared)}";
         if (hasBin)
@@ -119,7 +119,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void Each_name_is_removed_by_the_owner_and_rules_that_the_file_has_now()
+    public void Removing_a_link_is_authorized_by_the_current_owner_and_ACL_of_the_file()
     {
         const uint ann = 1001,
             bob = 1002;
@@ -141,7 +141,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void An_upload_that_the_last_name_overtakes_is_refused_and_not_hidden()
+    public void An_upload_to_a_link_that_becomes_the_last_one_meanwhile_is_rejected_as_stale()
     {
         var upload = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, $"{D}/b", 5, true, null)));
         _eos.Must(h => new RemoveFile(h, $"{D}/a"));
@@ -151,7 +151,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void What_can_have_no_further_name_is_refused()
+    public void A_hard_link_with_an_invalid_source_or_target_is_rejected()
     {
         _eos.Must(h => new MakeLink(h, $"{D}/symbolic", "a", false));
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{D}/symbolic", $"{D}/c")));
@@ -163,7 +163,7 @@ public sealed class HardLinkTests
     }
 
     [Fact]
-    public void A_file_has_two_thousand_names_and_keeps_its_bytes_until_the_last()
+    public void A_file_can_have_2000_links_and_keeps_its_data_until_the_last_one()
     {
         for (var names = 2; names < 2000; names++)
             _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/{names}"));

@@ -10,7 +10,7 @@ public sealed class HoleProperties
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void No_hole_covers_a_written_byte_and_few_holes_are_all_known(int seed)
+    public void No_hole_covers_a_written_byte_and_all_holes_are_tracked_if_there_are_few(int seed)
     {
         var random = new Random(seed);
         for (var file = 0; file < 300; file++)
@@ -47,10 +47,10 @@ public sealed class HoleProperties
     [InlineData("ffffffffffff0000-2000")]
     [InlineData("0-2000-3000")]
     [InlineData("x-y")]
-    public void A_malformed_text_has_no_holes(string text) =>
+    public void A_malformed_hole_list_is_treated_as_empty(string text) =>
         Assert.Equal("", Holes.Accept(new OpenHandle("", default) { Unwritten = text }));
 
     [Fact]
-    public void A_change_by_another_protocol_leaves_no_known_holes() =>
+    public void An_update_through_another_protocol_clears_the_known_holes() =>
         Assert.Equal("", Holes.After("0-2000", 0x3000, "", 0x3000));
 }

@@ -28,7 +28,7 @@ public sealed class LeaseTests : IClock
     public Instant Now { get; private set; } = new(1);
 
     [Fact]
-    public void What_was_seen_is_believed_from_the_next_renewal_until_its_directory_changes()
+    public void A_cached_entry_is_valid_from_the_next_renewal_until_its_directory_changes()
     {
         var file = See(_nodes.Tick());
         Assert.Null(LifeOf(file));
@@ -45,7 +45,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void What_was_seen_is_asked_for_again_within_a_minute_because_credentials_end()
+    public void A_cached_entry_is_revalidated_within_a_minute_because_credentials_expire()
     {
         var file = See(_nodes.Tick());
         Now += TimeSpan.FromSeconds(50);
@@ -54,7 +54,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void A_change_between_the_question_and_the_lease_recalls_it()
+    public void A_change_between_the_lookup_and_the_grant_recalls_the_lease()
     {
         var askedAt = _nodes.Tick();
         _book.NoteChange(Directory, Now);
@@ -69,7 +69,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void A_new_lease_does_not_cover_what_was_seen_under_a_recalled_one()
+    public void A_new_lease_does_not_cover_entries_cached_under_a_recalled_one()
     {
         var old = SeeLeased();
         _book.NoteChange(Directory, Now);
@@ -80,7 +80,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void Without_news_of_all_nodes_nothing_is_believed_longer_than_the_cache_says()
+    public void Without_recent_updates_from_all_nodes_entries_expire_after_the_cache_time()
     {
         var file = SeeLeased();
         Now += Cache / 4;
@@ -94,7 +94,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void A_recall_whose_answer_was_lost_is_told_again()
+    public void A_recall_is_resent_if_the_response_that_carried_it_was_lost()
     {
         var file = SeeLeased();
         _book.NoteChange(Directory, Now);
@@ -105,7 +105,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void A_mount_that_was_forgotten_has_no_leases()
+    public void A_mount_that_has_timed_out_loses_its_leases()
     {
         var file = SeeLeased();
         Now += TimeSpan.FromSeconds(31);
@@ -115,7 +115,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public async Task A_change_by_the_mount_itself_counts_at_once()
+    public async Task A_change_by_the_mount_itself_invalidates_the_cached_entry_immediately()
     {
         var file = SeeLeased();
         var askedBefore = _nodes.Tick();
@@ -125,7 +125,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public async Task A_listing_ends_with_a_change_of_one_of_its_files_by_the_mount_itself()
+    public async Task A_cached_listing_is_invalidated_when_the_mount_changes_one_of_its_files()
     {
         var listed = _leases.Ask(_caller);
         var file = See(listed.AskedAt);
@@ -137,7 +137,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void Without_a_lease_an_answer_counts_from_its_question_and_for_its_caller()
+    public void Without_a_lease_a_response_ages_from_its_request_and_is_valid_only_for_its_caller()
     {
         var asked = _leases.Ask(_caller);
         Now += Cache / 4;
@@ -148,7 +148,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void One_user_does_not_take_the_room_of_all()
+    public void The_number_of_mounts_with_leases_is_limited_per_user()
     {
         for (ulong mount = 0; mount < LeaseBook.MaxMountsPerUser; mount++)
             Assert.True(IsAdmitted(mount, uid: 5));
@@ -164,7 +164,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void No_lease_covers_a_file_that_has_names_in_other_directories()
+    public void No_lease_covers_a_file_with_hard_links_in_other_directories()
     {
         var file = SeeLeased();
         file.Stored = file.Stored with { IsSpread = true };
@@ -172,7 +172,7 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void A_log_that_has_lost_changes_says_so()
+    public void A_change_log_reports_that_it_has_dropped_changes()
     {
         var log = new ChangeLog();
         for (var i = 0; i <= ChangeLog.Room; i++)

@@ -29,7 +29,7 @@ public sealed class MountRulesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_open_that_has_lost_its_file_does_not_keep_the_directory(bool isUpdate)
+    public void An_open_whose_file_was_removed_does_not_block_removing_the_directory(bool isUpdate)
     {
         _eos.Put(F);
         var file = new FileId(File.Id);
@@ -42,7 +42,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void A_file_that_is_continued_keeps_owner_mode_and_inode()
+    public void A_rewritten_file_keeps_its_owner_mode_and_inode()
     {
         var before = File;
         Assert.Equal(Errno.Exists, _eos.Refusal(h => new TouchFile(h, F, true, false) { NewMode = 0 }));
@@ -55,7 +55,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Only_bytes_become_a_version_and_the_file_keeps_its_inode()
+    public void Only_a_non_empty_file_becomes_a_version_and_the_current_file_keeps_the_inode()
     {
         Set("sys.versioning", "3");
         Continue(Ann, 5);
@@ -74,7 +74,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Where_files_are_written_once_their_maker_gives_them_their_first_bytes_and_no_more()
+    public void In_a_write_once_directory_only_the_creator_can_write_a_file_and_only_once()
     {
         Set("sys.acl", "z:!u");
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new Look(h, F, MountProtocol.Rights.Write), Bob));
@@ -86,7 +86,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Times_are_set_apart_by_the_owner_and_by_who_may_write()
+    public void The_owner_and_users_with_write_access_can_set_atime_and_mtime_separately()
     {
         _eos.Must(h => new ChangeTimes(h, F, new Instant(7), new Instant(-8)), Bob);
         _eos.Must(h => new ChangeMode(h, D, 0x1ed));
@@ -98,7 +98,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Locks_of_two_mounts_exclude_each_other_where_they_overlap()
+    public void Locks_of_two_mounts_conflict_where_they_overlap()
     {
         var before = File;
         _eos.Must(h => Hold(h, 1, new(LockKind.Write, 0, 9), new(LockKind.Read, 10, 19)));
@@ -114,7 +114,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void A_silent_mount_loses_its_locks_only_if_another_has_come_and_then_hears_so()
+    public void An_unresponsive_mount_loses_its_locks_only_to_another_mount_and_its_renewal_then_fails()
     {
         var all = new RangeLock(LockKind.Write, 0, long.MaxValue);
         _eos.Must(h => Hold(h, 1, all));
@@ -133,7 +133,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Locks_that_nobody_renews_leave_the_file()
+    public void Locks_that_are_not_renewed_are_removed_from_the_file()
     {
         _eos.Must(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob);
         _eos.Now += LockClaim.Life;
@@ -148,7 +148,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void A_create_describes_no_file_but_its_own()
+    public void A_retried_create_never_returns_the_status_of_another_file()
     {
         var create = new TouchFile(_eos.HeadOfAnother(Bob), $"{D}/new", true, false)
         {
@@ -163,7 +163,7 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void An_append_is_told_from_an_equal_one_at_its_place()
+    public void An_append_is_distinguished_from_another_append_at_the_same_offset()
     {
         Continue(Ann, 5);
         var broken = Append();
@@ -185,7 +185,7 @@ public sealed class MountRulesTests
     [InlineData("update")]
     [InlineData("chown")]
     [InlineData("chmod by another")]
-    public void Set_ID_bits_are_the_owners_and_end_with_a_change(string change)
+    public void Set_ID_bits_can_be_set_only_by_the_owner_and_are_cleared_by_a_change(string change)
     {
         Continue(Ann, 5);
         Set("sys.acl", $"u:{Bob}:rwxm");
@@ -207,14 +207,14 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Who_may_neither_read_nor_write_takes_no_lock()
+    public void A_user_without_read_or_write_access_cannot_take_a_lock()
     {
         _eos.Must(h => new ChangeMode(h, D, 0x1c9));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob));
     }
 
     [Fact]
-    public void Extents_are_the_bytes_that_were_added_and_not_cut()
+    public void Extents_cover_exactly_the_bytes_that_were_added_and_not_truncated()
     {
         var random = new Random(1);
         var extents = new Extents();

@@ -36,7 +36,7 @@ public sealed class OpenStateTests
     [InlineData("upload")]
     [InlineData("rename")]
     [InlineData("remove the directory")]
-    public void The_bytes_of_an_open_file_stay_until_it_is_closed(string how)
+    public void The_data_of_a_removed_open_file_is_kept_until_it_is_closed(string how)
     {
         var held = Hold(A, HoldKind.Renew, Needs.Read);
         _eos.Put($"{D}/other");
@@ -60,7 +60,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void A_ticket_outlasts_permissions_and_names_but_only_for_its_user_rights_and_time()
+    public void A_ticket_survives_chmod_and_rename_but_is_limited_to_its_user_rights_and_lifetime()
     {
         var (reads, writes) = (Hold(A, HoldKind.Open, Needs.Read), Hold(A, HoldKind.Open, Needs.Write));
         _eos.Must(h => new Rename(h, F, $"{D}/g", false));
@@ -79,7 +79,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void The_ticket_of_a_new_file_does_not_change_what_is_written_once()
+    public void The_ticket_of_a_new_file_grants_no_update_rights_in_a_write_once_directory()
     {
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.acl", $"u:{Ann}:rwx!u"), "", false));
 
@@ -96,7 +96,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void Another_opener_waits_for_the_commit_and_the_file_is_then_shared_for_a_while()
+    public void Another_client_waits_for_the_commit_and_the_file_is_then_not_delegated_for_a_while()
     {
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
         Assert.True(held.IsDelegated);
@@ -134,7 +134,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void A_silent_mount_is_fenced_only_if_another_client_opens_the_file()
+    public void An_unresponsive_mount_is_fenced_only_if_another_client_opens_the_file()
     {
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
         _eos.Now += TimeSpan.FromMinutes(10);
@@ -157,7 +157,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void A_file_that_is_rewritten_and_renamed_is_still_the_open_one()
+    public void A_hold_follows_a_file_that_is_rewritten_and_renamed()
     {
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", "3"), "", false));
         var held = Hold(A, HoldKind.Renew, Needs.Write);
@@ -171,7 +171,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void An_append_is_known_by_its_mount_however_many_others_follow()
+    public void A_mount_recognizes_its_own_append_however_many_others_follow()
     {
         var held = Hold(A, HoldKind.Open, Needs.Write);
         var (lost, stored) = (Append(A), Append(A));
@@ -190,7 +190,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void An_operation_that_was_running_leaves_no_lane_without_the_id_of_the_mount()
+    public void Operations_carry_the_mount_id_even_if_it_was_set_while_an_operation_was_running()
     {
         var operations = new OpSequence();
         var running = operations.Begin();

@@ -33,7 +33,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void All_names_show_and_give_the_one_file()
+    public void All_links_list_and_open_the_same_file()
     {
         _eos.Must(h => new MakeHardLink(h, $"{B}/g", $"{C}/h"));
         _eos.Put($"{C}/h", size: 9);
@@ -53,7 +53,7 @@ public sealed class SpreadLinkTests
     [Theory]
     [InlineData(A, "f", B, "g")]
     [InlineData(B, "g", A, "f")]
-    public void The_last_name_is_an_ordinary_file(string first, string goes, string second, string stays)
+    public void The_last_remaining_link_becomes_an_ordinary_file(string first, string goes, string second, string stays)
     {
         _eos.Must(h => new RemoveFile(h, $"{first}/{goes}"), Ann);
 
@@ -66,7 +66,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void Programs_see_no_change_of_a_directory_whose_names_stay()
+    public void Changing_links_elsewhere_does_not_change_the_mtime_of_a_directory()
     {
         _eos.Now += TimeSpan.FromHours(1);
         var before = (Modified(A), Modified(B));
@@ -81,7 +81,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void The_file_follows_its_newest_name()
+    public void The_file_moves_to_the_directory_of_its_newest_link()
     {
         _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
         Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, A))).Faults);
@@ -95,7 +95,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void A_name_gives_no_right_that_the_directory_of_the_file_refuses()
+    public void A_link_grants_no_access_that_the_directory_of_the_file_denies()
     {
         _eos.Must(h => new ChangeOwner(h, A, $"{Ann}", "", false));
         _eos.Must(h => new ChangeMode(h, A, 0x1c0));
@@ -112,7 +112,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void Only_the_owner_links_a_file_that_he_may_not_change()
+    public void Only_the_owner_can_link_a_file_without_write_access()
     {
         _eos.Must(h => new ChangeMode(h, A, 0x16d));
 
@@ -128,7 +128,7 @@ public sealed class SpreadLinkTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_tree_in_the_recycle_bin_does_not_keep_the_file_from_its_other_names(bool isUsedFirst)
+    public void A_file_in_a_recycled_tree_stays_available_through_its_other_links(bool isUsedFirst)
     {
         Set(A, RecycleBin.Key, "/eos/dev/proc/recycle/");
         Assert.NotEmpty(Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, A))).RestoreKey);
@@ -146,7 +146,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void Two_last_names_that_go_at_once_leave_no_bytes()
+    public void Removing_the_last_two_links_concurrently_deletes_the_data()
     {
         _eos.LosesNotices = true;
         _eos.Must(h => new RemoveFile(h, $"{B}/g"));
@@ -162,7 +162,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void A_directory_is_woken_until_the_file_knows_of_its_removed_link_even_if_it_is_gone()
+    public void Even_a_removed_directory_retries_notifying_the_file_of_its_removed_link()
     {
         var directory = new DirectoryId(Look(B).Id);
         _eos.LosesNotices = true;
@@ -179,7 +179,7 @@ public sealed class SpreadLinkTests
     }
 
     [Fact]
-    public void The_check_names_a_link_that_its_file_does_not_count()
+    public void The_namespace_check_reports_a_link_that_its_file_does_not_count()
     {
         _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{C}/h"));
         Assert.Empty(FaultsOfLinks());
@@ -197,7 +197,7 @@ public sealed class SpreadLinkTests
 
     /// <summary>Requests run concurrently, are interrupted at any step, and are then retried or abandoned.</summary>
     [Fact]
-    public void Whatever_is_cut_short_each_name_has_its_file_and_each_file_its_count()
+    public void Links_and_link_counts_stay_consistent_wherever_requests_are_interrupted()
     {
         for (var seed = 0; seed < 100; seed++)
             new SpreadLinkTests().Stir(new Random(seed), $"seed {seed}");

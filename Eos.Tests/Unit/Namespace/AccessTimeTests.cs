@@ -38,7 +38,7 @@ public class AccessTimeTests
         ));
 
     [Fact]
-    public void Nothing_is_written_where_nobody_asked()
+    public void No_access_time_is_recorded_by_default()
     {
         Read();
         Assert.Equal(Instant.Epoch, File.Accessed);
@@ -46,7 +46,7 @@ public class AccessTimeTests
     }
 
     [Fact]
-    public void A_read_is_written_down_once_for_each_time_of_that_length()
+    public void The_access_time_is_updated_at_most_once_per_interval()
     {
         _eos.Instance.Set("global", SpaceKey("atime"), "60");
         var before = File;
@@ -63,7 +63,7 @@ public class AccessTimeTests
     }
 
     [Fact]
-    public void A_directory_says_it_for_its_files()
+    public void A_directory_attribute_overrides_the_access_time_interval_of_the_space()
     {
         _eos.Instance.Set("global", SpaceKey("atime"), "3600");
         Force("10");
@@ -88,7 +88,7 @@ public class AccessTimeTests
     }
 
     [Fact]
-    public void A_refused_read_and_a_stalled_instance_write_nothing()
+    public void No_access_time_is_recorded_for_a_denied_read_or_while_writes_are_stalled()
     {
         Force("1");
         _eos.Must(h => new ChangeMode(h, "/eos/dev/d", 0x1c0));
@@ -99,7 +99,7 @@ public class AccessTimeTests
     }
 
     [Fact]
-    public void Two_gateways_that_note_the_same_read_time_change_it_once()
+    public void Two_gateways_that_report_reads_in_the_same_interval_update_the_access_time_once()
     {
         Force("60");
         var directory = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, "/eos/dev/d/f"))).Parent;

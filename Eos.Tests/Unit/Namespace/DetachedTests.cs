@@ -46,7 +46,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void A_removed_file_is_found_by_its_number_until_all_its_replicas_are_deleted()
+    public void A_removed_file_is_found_by_its_id_until_all_its_replicas_are_deleted()
     {
         var (file, directory) = Put("/eos/dev/f");
         _eos.Must(h => new RemoveFile(h, "/eos/dev/f"));
@@ -69,7 +69,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void It_is_no_path_for_anything_else_and_counts_nowhere()
+    public void A_detached_file_is_invisible_to_other_operations_and_to_usage_totals()
     {
         var (file, directory) = Put("/eos/dev/f");
         _eos.Must(h => new RemoveFile(h, "/eos/dev/f"));
@@ -81,7 +81,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void Its_owner_and_administrators_see_it()
+    public void Only_its_owner_and_administrators_can_see_a_detached_file()
     {
         _eos.Must(h => new ChangeMode(h, "/eos/dev", 0x1ff));
         var (file, _) = Put("/eos/dev/f", 7);
@@ -95,7 +95,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void Removed_again_its_deletion_is_ordered_again_and_by_force_it_is_forgotten()
+    public void Removing_a_detached_file_resends_its_deletions_and_a_forced_removal_drops_its_record()
     {
         var model = DirectoryModel.Begun();
         model.Put("f", 10);
@@ -118,7 +118,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void By_force_it_goes_through_the_gateway_too()
+    public void A_forced_removal_through_the_gateway_drops_a_detached_file()
     {
         var (file, _) = Put("/eos/dev/f");
         _eos.Must(h => new RemoveFile(h, "/eos/dev/f"));
@@ -130,7 +130,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void A_directory_that_was_removed_itself_answers_for_its_files()
+    public void A_removed_directory_still_serves_requests_for_its_detached_files()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var (file, directory) = Put("/eos/dev/d/f");
@@ -145,7 +145,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void What_is_replaced_is_detached_and_what_has_moved_is_not()
+    public void A_replaced_file_is_detached_but_a_moved_file_is_not()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var (old, directory) = Put("/eos/dev/f");
@@ -161,7 +161,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void A_replica_that_a_file_has_given_up_shows_until_it_is_deleted()
+    public void A_dropped_replica_is_listed_as_unlinked_until_it_is_deleted()
     {
         var (file, directory) = Put("/eos/dev/f");
         _eos.Must(h => new DropReplica(h, "/eos/dev/f", Two));
@@ -185,7 +185,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void Deletions_that_wait_go_with_the_file_so_that_no_new_replica_falls_to_an_old_order()
+    public void Pending_deletions_move_with_the_file_so_that_they_cannot_delete_a_new_replica()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var (file, directory) = Put("/eos/dev/f");
@@ -202,7 +202,7 @@ public class DetachedTests
     [Theory]
     [InlineData("sys.versioning", "2")]
     [InlineData("sys.recycle", "/eos/dev/proc/recycle")]
-    public void They_go_with_it_to_its_versions_and_to_the_bin_too(string key, string value)
+    public void Pending_deletions_move_with_a_file_to_its_versions_or_the_recycle_bin(string key, string value)
     {
         var attributes = ImmutableSortedDictionary<string, string>.Empty.Add(key, value);
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
@@ -219,7 +219,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void A_directory_confirms_its_order_to_delete_a_file_that_had_left_and_is_back()
+    public void A_directory_confirms_a_replica_deletion_for_a_file_that_moved_away_and_back()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var (file, directory) = Put("/eos/dev/f");
@@ -231,7 +231,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void The_deletions_of_a_filesystem_are_forgotten_by_root()
+    public void Root_can_drop_the_pending_deletions_of_a_filesystem()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         var first = Put("/eos/dev/f").File;
@@ -259,7 +259,7 @@ public class DetachedTests
     }
 
     [Fact]
-    public void Many_records_are_kept_in_pages()
+    public void Many_detached_records_are_stored_in_pages()
     {
         var model = DirectoryModel.Begun();
         for (var i = 1u; i <= 1000; i++)

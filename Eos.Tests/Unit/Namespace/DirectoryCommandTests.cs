@@ -24,7 +24,7 @@ public class DirectoryCommandTests
 
     [Theory]
     [MemberData(nameof(NamedCommands))]
-    public void A_command_waits_for_an_entry_that_a_renaming_brings_under_its_name(Type command)
+    public void A_command_waits_while_its_name_is_held_for_an_incoming_rename(Type command)
     {
         var directory = DirectoryModel.Begun();
         directory.Ask<Done>(
@@ -62,7 +62,7 @@ public class DirectoryCommandTests
     /// Replies are stored in snapshots; otherwise a retry after a restart would get a different reply.
     /// </summary>
     [Fact]
-    public void An_answer_that_is_remembered_is_the_same_after_a_restart()
+    public void A_remembered_reply_is_the_same_after_a_restart()
     {
         var types = typeof(IRememberedReply)
             .Assembly.GetTypes()
@@ -85,7 +85,7 @@ public class DirectoryCommandTests
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void Every_message_for_a_directory_has_a_rule(Type type) =>
+    public void Every_directory_message_is_handled_by_a_rule(Type type) =>
         Assert.NotNull(DirectoryModel.Begun().Tell((IForDirectory)Samples.Of(type, new Random(1))));
 
     /// <summary>Returns the parameters of a command or event that name entries in its directory.</summary>

@@ -13,7 +13,7 @@ public class DirectoryRulesTests
     private readonly DirectoryModel _dir = DirectoryModel.Begun();
 
     [Fact]
-    public void A_commit_is_accepted_once_and_its_repetition_told_the_same()
+    public void A_commit_is_applied_once_and_a_retry_gets_the_same_reply()
     {
         var open = _dir.Open("f", 1);
         var commit = _dir.CommitOf(open);
@@ -25,7 +25,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void An_open_that_is_renewed_outlasts_its_expiry_and_is_not_stored_each_time()
+    public void Renewing_an_open_extends_its_expiry_without_persisting_every_renewal()
     {
         var open = _dir.Open("f", 1);
         Assert.Empty(_dir.Tell(new RenewOpen(DirectoryModel.Id, _dir.Call(), open.Id)).Events);
@@ -40,7 +40,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void An_upload_keeps_its_directory_only_while_its_data_server_renews_it()
+    public void An_upload_blocks_removing_its_directory_only_while_its_data_server_renews_it()
     {
         var open = _dir.Open("f", 1);
         var stored = 0;
@@ -59,7 +59,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void Only_the_latest_open_of_a_name_is_committed()
+    public void Only_the_latest_open_of_a_name_can_be_committed()
     {
         var first = _dir.Open("f", 1);
         var second = _dir.Open("f", 2);
@@ -68,7 +68,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void An_open_that_took_too_long_is_refused_and_ends_by_itself()
+    public void An_expired_open_cannot_be_committed_and_is_removed_automatically()
     {
         var open = _dir.Open("f", 1);
         _dir.Now += TimeSpan.FromHours(25);
@@ -80,7 +80,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_file_that_came_first_keeps_its_name_from_an_upload_that_may_not_overwrite()
+    public void An_upload_without_overwrite_fails_if_another_file_took_its_name_meanwhile()
     {
         var fresh = _dir.Open("f", 1, overwrite: false);
         _dir.Tell(new Rename(DirectoryModel.Id, _dir.Call(), "g", "f", false));
@@ -90,7 +90,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void An_upload_that_is_to_replace_one_file_replaces_no_other()
+    public void An_upload_that_replaces_a_specific_file_does_not_replace_another()
     {
         _dir.Put("f", 1);
         Assert.Equal(Errno.Stale, _dir.Ask<Refused>(Opening(2)).Why);
@@ -114,7 +114,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_removal_of_one_file_removes_no_other_of_its_name()
+    public void Removing_a_specific_file_does_not_remove_another_with_the_same_name()
     {
         _dir.Put("f", 1);
         Assert.Equal(Errno.Stale, _dir.Ask<Refused>(Removing(2)).Why);
@@ -124,7 +124,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void Replicas_of_a_removed_file_wait_until_the_filesystem_has_dropped_them()
+    public void Replica_deletions_are_retried_until_the_filesystem_confirms_them()
     {
         _dir.Put("f", 1);
         var removed = _dir.Tell(new RemoveFile(DirectoryModel.Id, _dir.Call(), "f"));
@@ -137,7 +137,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_sweep_is_told_what_to_keep_to_wait_for_and_to_drop()
+    public void A_sweep_gets_a_keep_wait_drop_or_unknown_verdict_for_each_replica()
     {
         _dir.Put("kept", 1);
         var open = _dir.Open("open", 2);
@@ -172,7 +172,7 @@ public class DirectoryRulesTests
     /// The destination has been unresponsive for so long that the source's record of departed files has expired.
     /// </summary>
     [Fact]
-    public void Replicas_of_a_file_on_its_way_elsewhere_are_kept_however_long_it_takes()
+    public void Replicas_of_a_file_being_handed_over_are_kept_however_long_it_takes()
     {
         var commit = _dir.CommitOf(_dir.Open("goes", 1));
         _dir.Ask<FstProtocol.Committed>(commit);
@@ -201,7 +201,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_directory_without_a_past_lets_nothing_be_deleted()
+    public void A_directory_that_was_never_created_allows_no_replica_to_be_deleted()
     {
         Assert.Equal(
             [FstProtocol.Ownership.Stranger],
@@ -244,7 +244,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_client_that_never_says_what_it_was_answered_is_slowed_down()
+    public void A_client_that_never_acknowledges_replies_is_throttled()
     {
         for (var i = 0; i < Outcomes.MaxPerClient; i++)
             _dir.Ask<ChildMade>(new MakeChild(DirectoryModel.Id, _dir.Call(), $"d{i}", new DirectoryId(100), null));
@@ -255,7 +255,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void In_a_sticky_directory_only_owners_take_away()
+    public void In_a_sticky_directory_only_the_owner_can_remove_a_file()
     {
         var sticky = DirectoryModel.Begun(mode: 0x7ff);
         sticky.Ask<FstProtocol.Committed>(sticky.CommitOf(sticky.Open("f", 1, caller: new Caller(7, 7))));
@@ -267,7 +267,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void A_shard_is_the_same_for_ever()
+    public void The_shard_of_a_directory_is_stable_and_shards_are_evenly_used()
     {
         Assert.Equal(
             new[] { 193, 206, 72, 32 },

@@ -10,7 +10,7 @@ public class DirectoryShardingTests
     [InlineData(1, 256)]
     [InlineData(123_456_789, 256)]
     [InlineData(ulong.MaxValue, 65_536)]
-    public void The_shard_of_stored_events_is_that_of_their_directory(ulong id, int shards)
+    public void A_directory_persistence_id_maps_to_the_shard_of_that_directory(ulong id, int shards)
     {
         var directory = new DirectoryId(id);
         Assert.Equal(
@@ -20,7 +20,7 @@ public class DirectoryShardingTests
     }
 
     [Fact]
-    public void The_numbers_have_a_shard_of_their_own() =>
+    public void The_id_allocator_has_its_own_shard() =>
         Assert.Equal(
             (IdAllocator.Name, new IdExtractor().ShardId(IdAllocator.Name)),
             DirectorySharding.ShardOf(IdAllocator.Name, 256)
@@ -31,5 +31,5 @@ public class DirectoryShardingTests
     [InlineData("dir-")]
     [InlineData("dir-xyz")]
     [InlineData("fst-1")]
-    public void What_is_not_of_the_namespace_has_none(string id) => Assert.Null(DirectorySharding.ShardOf(id, 256));
+    public void A_persistence_id_outside_the_namespace_has_no_shard(string id) => Assert.Null(DirectorySharding.ShardOf(id, 256));
 }

@@ -18,7 +18,7 @@ public class ExchangeTests
     [InlineData("a/link", "b/f")]
     [InlineData("b/f", "a/link")]
     [InlineData("a/d", "a/f")]
-    public void Both_names_change_or_none_wherever_it_is_cut(string one, string other)
+    public void An_exchange_swaps_both_names_or_neither_wherever_it_is_interrupted(string one, string other)
     {
         var ends = new HashSet<bool>();
         for (var cut = 0; cut < 150; cut++)
@@ -45,7 +45,7 @@ public class ExchangeTests
     }
 
     [Fact]
-    public void No_directory_comes_to_lie_below_itself()
+    public void An_exchange_cannot_move_a_directory_below_itself()
     {
         Fill();
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => Exchange(h, "a", "a/d/f")));

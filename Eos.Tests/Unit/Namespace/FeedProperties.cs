@@ -22,7 +22,7 @@ public class FeedProperties
     private sealed record Seen(TreeName? Self, string Looks);
 
     [Fact]
-    public void Each_entry_that_differs_for_users_has_a_row_and_a_refusal_has_none() => Seeds.ForAll(5, random =>
+    public void Every_visible_change_has_a_feed_row_and_a_rejected_request_has_none() => Seeds.ForAll(5, random =>
         {
             var kinds = new HashSet<ChangeKind>();
             Begin();
@@ -57,7 +57,7 @@ public class FeedProperties
         });
 
     [Fact]
-    public void A_new_file_takes_no_further_message_in_a_tree()
+    public void Creating_a_file_in_a_tree_with_a_change_feed_needs_no_extra_message()
     {
         Begin();
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/plain", false, null));

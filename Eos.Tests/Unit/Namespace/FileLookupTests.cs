@@ -21,7 +21,7 @@ public sealed class FileLookupTests
     }
 
     [Fact]
-    public void Each_is_found_and_follows_its_changes()
+    public void Every_file_is_found_by_id_even_after_its_id_changes()
     {
         for (var file = 1ul; file <= Files; file++)
             Assert.Equal($"{file % 10}-{file}", _entries.FileOf(new FileId(file))?.Name);
@@ -34,7 +34,7 @@ public sealed class FileLookupTests
     }
 
     [Fact]
-    public void A_batch_costs_less_than_reading_the_directory_twice()
+    public void A_batch_of_lookups_allocates_less_than_reading_the_directory_twice()
     {
         var reading = Allocated(() => Assert.Equal(Files, _entries.All.ToList().Count));
         var batch = Allocated(() =>

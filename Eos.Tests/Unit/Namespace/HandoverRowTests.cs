@@ -29,7 +29,7 @@ public sealed class HandoverRowTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Its_rows_stay_against_a_drain_until_it_has_arrived(bool becomesVersion)
+    public void A_file_being_handed_over_keeps_its_index_rows_during_a_drain(bool becomesVersion)
     {
         _eos.LosesCommands = true;
         if (becomesVersion)
@@ -50,7 +50,7 @@ public sealed class HandoverRowTests
     }
 
     [Fact]
-    public void A_file_that_returns_before_its_arrival_is_confirmed_keeps_its_rows()
+    public void A_file_that_is_restored_before_its_handover_is_confirmed_keeps_its_index_rows()
     {
         _eos.LosesCommands = true;
         _eos.Must(h => new RemoveFile(h, $"{D}/f"));

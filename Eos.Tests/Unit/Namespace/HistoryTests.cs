@@ -14,7 +14,7 @@ public class HistoryTests
     [InlineData(nameof(Lie.ForgetsWrites), "chaos:")]
     [InlineData(nameof(Lie.ReadsThePast), "chaos:")]
     [InlineData(nameof(Lie.CountsTwice), "was given twice")]
-    public async Task A_lie_is_noticed(string lie, string? fault)
+    public async Task A_store_that_returns_wrong_results_is_detected(string lie, string? fault)
     {
         using var store = new LyingStore(Enum.Parse<Lie>(lie));
         var history = new History();
@@ -34,7 +34,7 @@ public class HistoryTests
     }
 
     [Fact]
-    public void A_counter_that_goes_back_or_skips_is_noticed()
+    public void A_counter_that_goes_back_or_skips_is_detected()
     {
         var back = new History();
         var start = History.Now;

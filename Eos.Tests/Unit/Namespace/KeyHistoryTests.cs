@@ -31,7 +31,7 @@ public sealed class KeyHistoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_removed_file_or_folder_leaves_its_versions_below_a_marker(bool hasBin)
+    public void Removing_a_file_or_directory_keeps_its_versions_behind_a_delete_marker(bool hasBin)
     {
         if (hasBin)
             Eos.Must(h => new ChangeAttributes(
@@ -54,7 +54,7 @@ public sealed class KeyHistoryTests
     }
 
     [Fact]
-    public void A_file_that_is_overwritten_or_renamed_over_stays_as_a_version()
+    public void A_file_that_is_overwritten_or_renamed_over_is_kept_as_a_version()
     {
         var replaced = _bucket.Find("d/f")!.VersionId();
         Eos.Put($"{B}/d/f", Owner, 3);
@@ -74,7 +74,7 @@ public sealed class KeyHistoryTests
     [InlineData("upload")]
     [InlineData("made/.f.tmp")]
     [InlineData("far")]
-    public void An_object_from_before_versioning_in_a_directory_of_a_file_protocol_stays_too(string source)
+    public void An_unversioned_object_in_a_directory_made_by_mkdir_is_kept_when_replaced(string source)
     {
         Eos.Must(h => new MakeDirectory(h, $"{B}/made", false, null), Owner);
         _bucket.Versioning = BucketVersioning.Off;
@@ -91,7 +91,7 @@ public sealed class KeyHistoryTests
     }
 
     [Fact]
-    public void A_mount_that_empties_and_rewrites_a_file_makes_one_version()
+    public void A_mount_that_truncates_and_rewrites_a_file_creates_one_version()
     {
         foreach (var size in (ulong[])[0, 3])
         {
@@ -108,7 +108,7 @@ public sealed class KeyHistoryTests
     }
 
     [Fact]
-    public void A_version_is_not_removed_renamed_or_replaced_by_its_stored_name()
+    public void A_version_cannot_be_removed_renamed_or_replaced_through_its_stored_name()
     {
         var version = $"{B}/d/{Eos.Ls($"{B}/d")[0]}";
         Func<Head, IRequest>[] requests =
@@ -125,7 +125,7 @@ public sealed class KeyHistoryTests
     }
 
     [Fact]
-    public void A_file_that_has_left_its_bucket_and_a_whole_bucket_are_removed_for_good()
+    public void A_whole_bucket_and_a_file_moved_out_of_it_are_removed_permanently()
     {
         Eos.Must(h => new Rename(h, $"{B}/d/f", "/eos/dev/f", false));
         Eos.Put("/eos/dev/f");
@@ -138,7 +138,7 @@ public sealed class KeyHistoryTests
     [Theory]
     [InlineData("/eos/dev/above")]
     [InlineData("/eos/dev/above/b")]
-    public void A_client_that_sees_no_versions_removes_none_with_their_bucket(string tree)
+    public void A_client_that_cannot_see_versions_does_not_remove_them_with_their_bucket(string tree)
     {
         _bucket.Versioning = BucketVersioning.Off;
         _bucket.Put("older", 3, (ObjectAttributes.ETag, "3"));

@@ -20,7 +20,7 @@ public sealed class KeyMetadataTests
     private NamespaceInMemory Eos => _bucket.Eos;
 
     [Fact]
-    public void The_object_keeps_its_replicas_and_is_new_to_the_lifecycle_and_the_feed()
+    public void Replacing_metadata_keeps_the_replicas_and_counts_as_a_write_for_lifecycle_and_feed()
     {
         _bucket.Put("f", 3, (ObjectAttributes.ETag, "abc"), (ObjectAttributes.Tags, "a=b"));
         var before = _bucket.Find("f")!;
@@ -37,7 +37,7 @@ public sealed class KeyMetadataTests
     }
 
     [Fact]
-    public void A_lock_forbids_it_and_links_versions_and_other_owners_need_a_new_file()
+    public void Replacing_metadata_in_place_fails_for_locks_links_versioning_and_other_owners()
     {
         _bucket.Put("held", 3, (ObjectAttributes.LegalHold, "ON"));
         _bucket.Put("linked");
@@ -53,7 +53,7 @@ public sealed class KeyMetadataTests
     }
 
     [Fact]
-    public void Nodes_of_the_previous_release_get_neither_the_change_nor_a_source_to_fetch()
+    public void Replacing_metadata_and_joining_files_are_rejected_under_the_previous_format()
     {
         _bucket.Put("f");
         var (root, facts) = (RecycleBin.Keeper, Eos.Facts with { Roster = () => new(0, [], []) { Format = 4 } });

@@ -25,7 +25,7 @@ public sealed class KeyTests
     [InlineData("", true, 1)]
     [InlineData("/", true, 1)]
     [InlineData("/", false, 41)]
-    public void A_listing_sends_no_message_to_folders_that_this_node_holds(string delimiter, bool holds, int messages)
+    public void A_listing_sends_no_messages_to_directories_that_are_active_on_this_node(string delimiter, bool holds, int messages)
     {
         var awake = new AwakeDirectories();
         for (var i = 0; i < 40; i++)
@@ -49,7 +49,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_file_steps_aside_for_a_directory_and_comes_back()
+    public void A_file_gets_a_hidden_name_while_a_directory_needs_its_name()
     {
         _bucket.Put("a");
         _bucket.Put("a/b");
@@ -61,7 +61,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Directories_that_users_have_made_or_changed_stay_and_are_not_listed()
+    public void Empty_directories_that_users_created_or_changed_are_kept_but_not_listed()
     {
         Eos.Must(h => new MakeDirectory(h, $"{B}/own", false, null), Owner);
         string[] keys = ["own/f", "changed/f", "plain/deep/f"];
@@ -77,7 +77,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Links_in_a_bucket_lead_nowhere_and_a_bucket_is_the_directory_that_was_judged()
+    public void Symlinks_in_a_bucket_are_not_followed_and_the_bucket_must_be_the_authorized_directory()
     {
         Eos.Must(h => new MakeDirectory(h, "/eos/dev/secret", false, 0x1ff));
         Eos.Put("/eos/dev/secret/f");
@@ -96,7 +96,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_page_asks_as_many_directories_in_a_large_bucket_as_in_a_small_one()
+    public void A_listing_page_queries_no_more_directories_in_a_large_bucket_than_in_a_small_one()
     {
         int QuestionsWith(int folders)
         {
@@ -112,7 +112,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Others_have_the_rights_of_the_directories()
+    public void Other_users_are_subject_to_directory_permissions()
     {
         _bucket.Put("open/f");
         _bucket.Put("closed/f");
@@ -133,7 +133,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_change_that_expects_other_bytes_is_refused()
+    public void A_change_that_expects_different_content_is_rejected()
     {
         _bucket.Put("f");
         var first = _bucket.Find("f")!;
@@ -154,7 +154,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Another_protocol_that_writes_takes_the_tag_and_the_grants_away()
+    public void A_write_through_another_protocol_removes_the_ETag_and_the_grants()
     {
         _bucket.Put("f", 1, (ObjectAttributes.ETag, "abc"), (ObjectAttributes.Grants, "AllUsers:READ"));
         _bucket.Put("g", 1, (ObjectAttributes.ETag, "abc"));
@@ -170,7 +170,7 @@ public sealed class KeyTests
     [InlineData(ObjectAttributes.Retention, "COMPLIANCE,1700000100000", false)]
     [InlineData(ObjectAttributes.Retention, "GOVERNANCE,1700000100000", true)]
     [InlineData(ObjectAttributes.LegalHold, "ON", false)]
-    public void A_locked_version_stays_against_every_protocol_and_root(string key, string value, bool isBypassed)
+    public void A_locked_version_is_protected_from_every_protocol_and_from_root(string key, string value, bool isBypassed)
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         _bucket.Put("f", 1, (key, value));
@@ -217,7 +217,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void Only_the_owner_of_the_bucket_bypasses_governance()
+    public void Only_the_bucket_owner_can_bypass_governance_retention()
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         _bucket.Put("x/f", 1, (ObjectAttributes.Retention, "GOVERNANCE,1700000100000"));
@@ -234,7 +234,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void An_upload_that_began_before_versions_were_kept_leaves_them()
+    public void An_upload_that_began_before_versioning_was_enabled_keeps_existing_versions()
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         _bucket.Put("f", 1);
@@ -246,7 +246,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_listing_goes_on_where_the_way_down_takes_all_questions()
+    public void A_listing_makes_progress_even_if_descending_to_its_start_uses_up_the_query_limit()
     {
         var folder = "";
         for (var level = 0; level < 130; level++, folder += "a/")
@@ -262,7 +262,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_lifecycle_keeps_the_newest_versions_of_a_key_that_fills_pages()
+    public void A_lifecycle_keeps_the_newest_versions_of_a_key_whose_versions_span_several_pages()
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         const string rules =
@@ -278,7 +278,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void A_lifecycle_removes_keys_versions_markers_and_uploads_when_their_days_are_over()
+    public void A_lifecycle_removes_keys_versions_markers_and_uploads_when_they_expire()
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         const string rules =
@@ -305,7 +305,7 @@ public sealed class KeyTests
     }
 
     [Fact]
-    public void The_tracker_removes_an_upload_in_parts_that_was_left()
+    public void The_tracker_removes_an_abandoned_multipart_upload()
     {
         var at = _bucket.At("big") with { Upload = "1" };
         var folder = Assert.IsType<KeyFound>(Eos.Do(h => new PrepareKey(h, at), Owner)).Path;

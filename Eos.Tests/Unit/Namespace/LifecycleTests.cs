@@ -21,7 +21,7 @@ public sealed class LifecycleTests
     private NamespaceInMemory Eos => _bucket.Eos;
 
     [Fact]
-    public void An_object_ages_from_when_it_was_stored_whatever_time_its_client_gives()
+    public void An_object_ages_from_when_it_was_stored_regardless_of_its_mtime()
     {
         _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(After30Days));
         _bucket.Put("old", 1, (ObjectAttributes.ETag, "1"));
@@ -39,7 +39,7 @@ public sealed class LifecycleTests
     }
 
     [Fact]
-    public void A_version_ages_from_when_it_was_replaced_whatever_time_its_successor_has()
+    public void A_version_ages_from_when_it_was_replaced_regardless_of_its_successors_mtime()
     {
         const string rule =
             "<NoncurrentVersionExpiration><NoncurrentDays>30</NoncurrentDays></NoncurrentVersionExpiration>";
@@ -56,7 +56,7 @@ public sealed class LifecycleTests
     }
 
     [Fact]
-    public void A_directory_that_is_no_bucket_follows_no_lifecycle()
+    public void No_lifecycle_is_applied_to_a_directory_that_is_not_a_bucket()
     {
         _bucket.Configure(ObjectAttributes.Lifecycle, Lifecycle(After30Days));
         _bucket.Put("saved", 1);
@@ -74,7 +74,7 @@ public sealed class LifecycleTests
     [InlineData("user.s3.object-lock")]
     [InlineData("user.s3.grants")]
     [InlineData("user.s3.cors")]
-    public void A_setting_of_a_bucket_is_not_changed_as_an_attribute(string key)
+    public void Bucket_settings_cannot_be_changed_as_extended_attributes(string key)
     {
         _bucket.Configure(key, "stored");
         Func<Head, IRequest>[] requests =
@@ -100,7 +100,7 @@ public sealed class LifecycleTests
     [InlineData("<Filter><And><Prefix/><Tags><Key>k</Key></Tags></And></Filter>")]
     [InlineData("<Filter><Prefix><Value/></Prefix></Filter>")]
     [InlineData("<Filter/><ObjectSizeGreaterThan>9</ObjectSizeGreaterThan>")]
-    public void A_misspelt_rule_is_refused_and_a_stored_one_removes_nothing(string filter)
+    public void A_misspelled_rule_is_rejected_and_removes_nothing_if_already_stored(string filter)
     {
         var text = Lifecycle(filter + After30Days, $"<Filter><Prefix>log/</Prefix></Filter>{After30Days}");
         var refusal = Assert.Throws<EosException>(() => ExpiryRule.Validate(XElement.Parse(text)));

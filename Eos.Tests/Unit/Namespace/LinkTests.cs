@@ -15,7 +15,7 @@ public class LinkTests
         _eos.Must(h => new MakeLink(h, path, target, replace));
 
     [Fact]
-    public void A_link_is_followed_where_bytes_are_opened_and_names_are_looked_up()
+    public void Symlinks_are_followed_when_files_are_opened_and_paths_are_resolved()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/e", true, null));
         _eos.Put("/eos/dev/d/e/f", size: 7);
@@ -40,7 +40,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void The_link_itself_is_informed_of_removed_and_renamed()
+    public void Fileinfo_remove_and_rename_act_on_the_symlink_itself()
     {
         _eos.Put("/eos/dev/f");
         Link("/eos/dev/l", "f");
@@ -54,7 +54,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void A_loop_is_told_from_a_name_that_is_not_there()
+    public void A_symlink_loop_is_reported_as_a_loop_and_not_as_a_missing_entry()
     {
         Link("/eos/dev/to", "fro");
         Link("/eos/dev/fro", "to");
@@ -66,7 +66,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void What_has_the_name_is_replaced_only_if_that_is_asked_for_and_if_it_is_no_directory()
+    public void A_symlink_replaces_an_entry_only_on_request_and_never_replaces_a_directory()
     {
         _eos.Put("/eos/dev/f");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
@@ -79,7 +79,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void Whoever_follows_a_link_needs_the_right_to_enter_where_it_leads()
+    public void Following_a_symlink_needs_access_to_the_directory_of_its_target()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/mine", false, 0x1c0), 7);
         _eos.Put("/eos/dev/mine/f", 7);
@@ -89,7 +89,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void Touching_makes_an_empty_file_or_gives_it_the_time()
+    public void Touch_creates_an_empty_file_or_updates_its_timestamps()
     {
         _eos.Must(h => new TouchFile(h, "/eos/dev/t", true, false));
         var born = _eos.Now;
@@ -109,7 +109,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void Places_are_tagged_once_and_untagged_once()
+    public void A_location_tag_can_be_added_and_removed_only_once()
     {
         _eos.Must(h => new TouchFile(h, "/eos/dev/t", false, false));
         IRequest Tag(Head h, PlaceTag tag) => new TagPlace(h, "/eos/dev/t", new FsId(123456), tag);
@@ -123,7 +123,7 @@ public class LinkTests
     }
 
     [Fact]
-    public void A_number_stands_for_a_path()
+    public void A_file_or_directory_id_can_be_used_in_place_of_a_path()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         _eos.Put("/eos/dev/d/f", size: 5);

@@ -18,7 +18,7 @@ public class ManyEntriesTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void All_is_removed()
+    public void A_recursive_removal_removes_all_entries()
     {
         PutFiles(D, Many);
         MakeFolders(D, Many);
@@ -28,7 +28,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void All_change_their_owner()
+    public void A_recursive_chown_changes_all_entries()
     {
         PutFiles(D, Many);
         MakeFolders(D, Many);
@@ -43,7 +43,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void All_get_an_attribute_and_a_rule_of_access()
+    public void Recursive_attribute_and_ACL_changes_reach_all_directories()
     {
         MakeFolders(D, Many);
         var done = Assert.IsType<TreeDone>(
@@ -58,7 +58,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void All_of_a_tree_in_the_recycle_bin_is_purged()
+    public void A_large_tree_in_the_recycle_bin_is_purged_completely()
     {
         PutFiles(D + "/t", Many);
         MakeFolders(D + "/t", Many);
@@ -72,7 +72,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void Files_with_versions_are_removed_one_after_the_other()
+    public void Many_versioned_files_can_be_removed_in_sequence()
     {
         _eos.Must(h => new MakeDirectory(h, D, true, null));
         for (var i = 0; i < Many; i++)
@@ -85,7 +85,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void What_can_not_be_purged_is_told_and_nothing_says_success()
+    public void A_failed_purge_reports_the_error_and_no_success()
     {
         PutFiles(D + "/t", 3);
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle/"), "", false));
@@ -101,7 +101,7 @@ public class ManyEntriesTests
     /// acknowledge a response too early.
     /// </summary>
     [Fact]
-    public void However_many_answers_are_lost_each_entry_is_removed_and_counted_once()
+    public void Each_entry_is_removed_and_counted_once_however_many_responses_are_lost()
     {
         PutFiles(D, Many);
         MakeFolders(D, 50);
@@ -112,7 +112,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void Two_walks_at_once_do_not_disturb_each_other()
+    public void Two_concurrent_tree_removals_do_not_interfere()
     {
         PutFiles(D, Many);
         PutFiles("/eos/dev/e", Many);
@@ -132,7 +132,7 @@ public class ManyEntriesTests
 
     /// <summary>The subdirectory is removed after the walk has entered it.</summary>
     [Fact]
-    public void What_another_removal_takes_away_meanwhile_keeps_nothing_above_it()
+    public void A_subdirectory_removed_concurrently_does_not_block_the_removal_of_its_parents()
     {
         _eos.Must(h => new MakeDirectory(h, D + "/inner", true, null));
         PutFiles(D + "/inner", Many);
@@ -147,7 +147,7 @@ public class ManyEntriesTests
     }
 
     [Fact]
-    public void Another_gateway_completes_what_the_first_one_has_begun()
+    public void Another_gateway_completes_a_removal_that_the_first_one_started()
     {
         PutFiles(D, Many);
         var request = new RemoveTree(_eos.Head(), D);
@@ -162,7 +162,7 @@ public class ManyEntriesTests
 
     /// <summary>The client has already retried, received its response and continued.</summary>
     [Fact]
-    public void A_late_duplicate_of_a_removal_takes_nothing_away_that_has_come_since()
+    public void A_late_duplicate_of_a_tree_removal_does_not_remove_newer_entries()
     {
         PutFiles(D, 3);
         var request = new RemoveTree(_eos.Head(), D);

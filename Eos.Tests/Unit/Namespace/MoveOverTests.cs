@@ -45,7 +45,7 @@ public class MoveOverTests
     [Theory]
     [InlineData("d")]
     [InlineData("e")]
-    public void Where_versions_are_kept_it_becomes_one(string directory)
+    public void The_replaced_file_becomes_a_version_if_versioning_is_enabled(string directory)
     {
         Make("d", "sys.versioning=2");
         Make("e");
@@ -61,7 +61,7 @@ public class MoveOverTests
     }
 
     [Fact]
-    public void A_link_is_replaced_without_a_trace_and_nothing_is_kept_where_nobody_asked()
+    public void No_version_is_kept_of_a_replaced_symlink_or_if_versioning_is_disabled()
     {
         Make("d", "sys.versioning=2");
         Make("e");
@@ -79,7 +79,7 @@ public class MoveOverTests
     [Theory]
     [InlineData("d")]
     [InlineData("e")]
-    public void The_recycle_bin_takes_it(string directory)
+    public void The_replaced_file_goes_to_the_recycle_bin(string directory)
     {
         Make("d", $"{RecycleBin.Key}={RecycleBin.Root("dev")}");
         Make("e");
@@ -95,7 +95,7 @@ public class MoveOverTests
     }
 
     [Fact]
-    public void A_bin_without_room_refuses()
+    public void Replacing_a_file_fails_if_the_recycle_bin_is_full()
     {
         Make("d", $"{RecycleBin.Key}={RecycleBin.Root("dev")}");
         _eos.Instance.Set(RecycleBin.Section, "size", "1");
@@ -106,7 +106,7 @@ public class MoveOverTests
     }
 
     [Fact]
-    public void The_versions_of_the_file_that_comes_join_those_that_are_there()
+    public void The_versions_of_the_moved_file_are_merged_with_those_of_the_replaced_file()
     {
         Make("d", "sys.versioning=9");
         Make("e", "sys.versioning=9");
@@ -129,7 +129,7 @@ public class MoveOverTests
     [Theory]
     [InlineData("d/new")]
     [InlineData("e/new")]
-    public void It_is_kept_wherever_the_renaming_is_cut(string from)
+    public void The_replaced_file_is_kept_wherever_the_rename_is_interrupted(string from)
     {
         var ends = new HashSet<bool>();
         for (var cut = 0; cut < MaxMessages; cut++)

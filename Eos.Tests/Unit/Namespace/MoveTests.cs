@@ -27,7 +27,7 @@ public class MoveTests
         Assert.IsType<Status>(_eos.Do(h => new Stat(h, "/eos/dev/" + path))).Entry.Size;
 
     [Fact]
-    public void Files_and_links_go_where_they_are_told_and_replace_only_what_they_may()
+    public void Files_and_symlinks_move_to_the_target_and_overwrite_only_if_allowed()
     {
         Make("a", "b/c");
         _eos.Put("/eos/dev/a/f", size: 5);
@@ -52,7 +52,7 @@ public class MoveTests
     }
 
     [Fact]
-    public void Directories_go_where_they_are_told_but_not_below_themselves()
+    public void Directories_move_to_the_target_but_not_below_themselves()
     {
         Make("src/d1", "src/d2/e", "src/d4", "dst/d1");
         _eos.Put("/eos/dev/src/d2/e/f", size: 5);
@@ -77,7 +77,7 @@ public class MoveTests
     }
 
     [Fact]
-    public void A_link_takes_the_place_of_a_file_that_goes()
+    public void Rename_with_symlink_leaves_a_symlink_at_the_old_path()
     {
         Make("a", "b");
         _eos.Put("/eos/dev/a/f", size: 5);
@@ -94,7 +94,7 @@ public class MoveTests
     }
 
     [Fact]
-    public void Both_directories_must_allow_it()
+    public void A_move_needs_permission_in_both_directories()
     {
         Make("a", "b");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/mine", false, 0x1c0), 7);
@@ -117,7 +117,7 @@ public class MoveTests
     [InlineData("a/d", "b/e", "b/e")]
     [InlineData("a/d", "b/empty", "b/empty/d")]
     [InlineData("a/d", "b", "b/d")]
-    public void An_entry_is_in_one_place_wherever_it_is_cut(string from, string to, string end)
+    public void An_entry_is_in_exactly_one_place_wherever_its_move_is_interrupted(string from, string to, string end)
     {
         var ends = new HashSet<bool>();
         for (var cut = 0; cut < MaxMessages; cut++)
@@ -156,7 +156,7 @@ public class MoveTests
     [InlineData("a/f", "b/f")]
     [InlineData("a/d", "b/e")]
     [InlineData("a/d", "b")]
-    public void A_renaming_that_is_asked_for_again_happens_once(string from, string to)
+    public void A_retried_rename_is_applied_once(string from, string to)
     {
         for (var cut = 0; cut < MaxMessages; cut++)
         {

@@ -14,7 +14,7 @@ public class OutcomesTests
     private readonly DirectoryModel _dir = DirectoryModel.Begun();
 
     [Fact]
-    public void Of_an_upload_that_has_come_to_its_filesystem_only_a_number_is_kept()
+    public void Only_the_sequence_number_is_remembered_of_a_committed_or_abandoned_open()
     {
         var done = Open("a");
         var given = Open("b");
@@ -31,7 +31,7 @@ public class OutcomesTests
     }
 
     [Fact]
-    public void An_open_that_nobody_used_is_remembered_when_it_ends()
+    public void An_unused_open_that_expires_is_not_marked_as_answered()
     {
         var open = Open("a");
         _dir.Now += DirectoryModel.Settings.OpenExpiry;
@@ -43,7 +43,7 @@ public class OutcomesTests
     }
 
     [Fact]
-    public void Servers_that_commit_leave_nothing()
+    public void Commits_by_data_servers_add_no_client_records()
     {
         var before = _dir.State.Seen.Clients.Count;
         for (var i = 0; i < 10; i++)
@@ -57,7 +57,7 @@ public class OutcomesTests
     }
 
     [Fact]
-    public void However_many_clients_come_with_one_operation_each_a_bounded_number_is_remembered()
+    public void The_number_of_remembered_clients_is_bounded()
     {
         var last = default(OpId);
         for (var i = 0; i < 2 * Outcomes.MaxRemembered; i++)
@@ -76,7 +76,7 @@ public class OutcomesTests
     }
 
     [Fact]
-    public void Clients_of_whom_only_a_number_is_left_are_forgotten_before_those_who_may_still_ask()
+    public void Clients_without_stored_replies_are_evicted_before_those_that_may_still_retry()
     {
         var asks = new OpId(Guid.NewGuid(), 1);
         _dir.Ask<Done>(new ChangeMode(DirectoryModel.Id, new Call(asks, 1, Caller.Root), "", 0x1ff));
@@ -93,7 +93,7 @@ public class OutcomesTests
     /// response and have sent later operations.
     /// </summary>
     [Fact]
-    public void A_parent_learns_of_a_childs_new_owner_also_after_the_answer()
+    public void A_parent_records_a_childs_new_owner_even_after_the_operation_was_answered()
     {
         var client = Guid.NewGuid();
         var child = new DirectoryId(50);
@@ -106,7 +106,7 @@ public class OutcomesTests
     }
 
     [Fact]
-    public void An_old_question_about_a_move_that_was_answered_changes_nothing()
+    public void A_late_query_about_an_answered_move_changes_nothing()
     {
         var client = Guid.NewGuid();
         _dir.Ask<Done>(new ChangeMode(DirectoryModel.Id, new Call(new OpId(client, 8), 8, Caller.Root), "", 0x1ff));

@@ -28,7 +28,7 @@ public sealed class QuotaTests
 
     /// <summary>Covers scenario 84 of Eos.Tests/Scenarios.</summary>
     [Fact]
-    public void A_limit_is_set_at_a_path_that_is_an_option_or_the_last_argument()
+    public void Quota_set_takes_the_path_as_an_option_or_as_the_last_argument()
     {
         Assert.Equal(
             [
@@ -55,7 +55,7 @@ public sealed class QuotaTests
 
     /// <summary>Covers scenario 86 of Eos.Tests/Scenarios.</summary>
     [Fact]
-    public void A_correction_shows_until_the_node_is_counted_again()
+    public void A_manual_usage_correction_applies_until_the_quota_node_is_recomputed()
     {
         Set("u=3", "v=1T", "i=1M");
         _eos.Put(T + "/f", 3, 512);
@@ -84,7 +84,7 @@ public sealed class QuotaTests
 
     /// <summary>Covers scenario 87 of Eos.Tests/Scenarios.</summary>
     [Fact]
-    public void A_project_counts_for_all_who_have_no_quota_of_their_own()
+    public void A_project_quota_applies_to_all_users_without_a_quota_of_their_own()
     {
         Set("g=99", "v=1000", "i=1M");
         _eos.Put(T + "/a", 3, 400);
@@ -99,7 +99,7 @@ public sealed class QuotaTests
 
     /// <summary>Covers scenario 89 of Eos.Tests/Scenarios.</summary>
     [Fact]
-    public void What_is_booked_must_stay_below_the_limit_and_root_may_all()
+    public void Booked_space_must_stay_below_the_limit_except_for_root()
     {
         Set("u=3", "v=500", "i=0");
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f", 3, 500));
@@ -116,7 +116,7 @@ public sealed class QuotaTests
 
     /// <summary>Matches the off-by-one comparisons of CERN's EOS.</summary>
     [Fact]
-    public void A_user_may_have_one_file_more_than_the_limit_and_a_group_one_less()
+    public void A_user_may_have_one_file_more_than_the_limit_and_a_group_one_fewer()
     {
         Set("u=3", "v=0", "i=2");
         for (var i = 0; i < 3; i++)
@@ -141,7 +141,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void With_limits_for_user_and_group_both_must_allow()
+    public void User_and_group_limits_are_both_enforced()
     {
         Set("u=3", "v=1000", "i=0");
         Set("g=3", "v=500", "i=0");
@@ -150,7 +150,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void Opens_count_until_they_are_committed_and_a_commit_may_not_go_beyond()
+    public void Open_uploads_count_toward_the_quota_and_a_commit_cannot_exceed_it()
     {
         Set("u=3", "v=1000", "i=0");
         var first = Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, T + "/a", 600, true, null), 3));
@@ -162,7 +162,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void A_second_try_of_an_upload_takes_the_place_of_the_first()
+    public void A_retried_upload_reuses_the_quota_booked_by_the_first_attempt()
     {
         Set("u=3", "v=1000", "i=2");
         for (var i = 0; i < 2; i++)
@@ -191,7 +191,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void What_is_written_over_gives_its_place_unless_it_is_kept_as_a_version()
+    public void An_overwritten_file_frees_its_quota_unless_it_is_kept_as_a_version()
     {
         Set("u=3", "v=1000", "i=1");
         for (var i = 0; i < 2; i++)
@@ -211,7 +211,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void The_deepest_node_counts_and_what_is_below_it_counts_there_only()
+    public void Usage_counts_only_toward_the_deepest_quota_node()
     {
         _eos.Must(h => new MakeDirectory(h, T + "/p/q", true, 0x5ff));
         Set("u=3", "v=100", "i=0");
@@ -233,7 +233,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void Nothing_is_refused_where_quota_is_off_for_the_space()
+    public void No_quota_is_enforced_if_it_is_disabled_for_the_space()
     {
         Set("u=3", "v=10", "i=1");
         Say("space", "quota", ["default", "off"]);
@@ -241,7 +241,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void A_limit_is_taken_away_once_and_only_by_those_who_may()
+    public void A_limit_can_be_removed_only_once_and_changed_only_by_authorized_users()
     {
         Set("u=5", "v=10", "i=1");
         Assert.Equal(Errno.NotPermitted, RefusalOf(5, "quota", "set", [], "u=5", "v=1T", $"p={T}"));
@@ -266,7 +266,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void Users_see_their_own_rows_and_administrators_all_with_their_sum()
+    public void Users_see_their_own_quotas_and_administrators_see_all_with_a_total()
     {
         Set("u=5", "v=100", "i=10");
         Set("u=6", "v=200", "i=20");
@@ -287,7 +287,7 @@ public sealed class QuotaTests
     }
 
     [Fact]
-    public void Recounting_a_tree_changes_nothing_that_was_right()
+    public void Recomputing_a_tree_size_does_not_change_correct_totals()
     {
         _eos.Must(h => new MakeDirectory(h, T + "/a/b", true, 0x5ff));
         _eos.Put(T + "/a/b/f", 3, 10);

@@ -12,7 +12,7 @@ namespace Eos.Tests.Unit;
 public partial class RecycleOperationTests
 {
     [Fact]
-    public void The_cleaner_removes_what_is_older_than_the_lifetime()
+    public void The_cleaner_removes_entries_older_than_the_lifetime()
     {
         _eos.Put("/eos/dev/d/old", 3, 1);
         _eos.Must(h => new RemoveFile(h, "/eos/dev/d/old"), 3);
@@ -39,7 +39,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void With_a_ratio_the_cleaner_waits_until_the_bin_is_fuller_than_that()
+    public void With_a_ratio_the_cleaner_waits_until_the_bin_usage_exceeds_it()
     {
         var policy = RecyclePolicy.Parse([new("size", "1000"), new("ratio", "0.5")]);
         Assert.Null(RecycleBin.TooMuch(RecyclePolicy.Usual, default));
@@ -48,7 +48,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void The_cleaner_looks_and_removes_at_its_intervals()
+    public void The_cleaner_collects_and_removes_at_the_configured_intervals()
     {
         var policy = RecyclePolicy.Parse([new("collect-interval", "100"), new("remove-interval", "10")]);
         var now = new Instant(0);
@@ -64,7 +64,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void Settings_are_kept_shown_and_checked()
+    public void Recycle_settings_are_validated_stored_and_shown()
     {
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => With(h, "config", "lifetime", "2d"), 3));
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => With(h, "config", "lifetime", "10")));
@@ -83,7 +83,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_project_has_a_bin_that_its_acl_opens()
+    public void Access_to_a_project_bin_is_controlled_by_its_ACL()
     {
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => With(h, "project", "path", "/eos/dev/d"), 3));
         var options = NoOptions.SetItem("path", "/eos/dev/d").SetItem("acl", "u:5=rx");
@@ -109,7 +109,7 @@ public partial class RecycleOperationTests
     /// Uids 13 and 14 remove files; 5 may read the bin, 15 may write to it, 3 is an administrator and 6 has no access.
     /// </summary>
     [Fact]
-    public void What_one_had_in_a_project_is_ones_own_in_its_bin_too()
+    public void Users_can_list_restore_and_purge_their_own_entries_in_a_project_bin()
     {
         var options = NoOptions.SetItem("path", "/eos/dev/d").SetItem("acl", "u:5=rx");
         var id = Record(

@@ -25,7 +25,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_removed_file_lies_in_its_owners_bin_by_date_and_comes_back()
+    public void A_removed_file_is_stored_by_date_in_its_owners_bin_and_can_be_restored()
     {
         _eos.Put("/eos/dev/d/f", 3, 7);
         _eos.Must(h => new RemoveFile(h, "/eos/dev/d/f"), 3);
@@ -46,7 +46,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_name_that_is_taken_stops_a_restore_or_is_renamed()
+    public void A_restore_to_an_existing_name_fails_unless_forced_to_rename_the_existing_file()
     {
         _eos.Put("/eos/dev/d/f", 3, 1);
         _eos.Must(h => new RemoveFile(h, "/eos/dev/d/f"), 3);
@@ -65,7 +65,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void Only_the_owner_and_root_bring_things_back()
+    public void Only_the_owner_and_root_can_restore_an_entry()
     {
         _eos.Put("/eos/dev/d/f", 3, 1);
         _eos.Must(h => new RemoveFile(h, "/eos/dev/d/f"), 3);
@@ -79,7 +79,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_directory_that_is_missing_is_made_on_demand()
+    public void A_restore_creates_missing_parent_directories_on_request()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/e", false, null), 3);
         _eos.Put("/eos/dev/d/e/f", 3, 1);
@@ -92,7 +92,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void The_bin_takes_what_it_is_told_to_take()
+    public void The_settings_attributes_and_force_flag_determine_whether_a_file_is_recycled()
     {
         _eos.Put("/eos/dev/d/a", 3, 1);
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, "/eos/dev/d/a") { IsForced = true }, 3));
@@ -126,7 +126,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_full_bin_takes_nothing()
+    public void A_removal_fails_if_the_bin_is_full()
     {
         Config("inodes", "1");
         _eos.Put("/eos/dev/d/a", 3, 1);
@@ -138,7 +138,7 @@ public partial class RecycleOperationTests
 
     /// <summary>Covers the second half of scenario 99: the project quota on the bin's directory.</summary>
     [Fact]
-    public void A_bin_without_quota_takes_nothing()
+    public void A_removal_fails_if_the_quota_of_the_bin_is_exhausted()
     {
         foreach (var name in (string[])["a", "b", "c"])
             _eos.Put("/eos/dev/d/" + name, 3, 100);
@@ -169,7 +169,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void Purging_removes_for_good_what_is_named_or_all_of_ones_own()
+    public void Purge_permanently_removes_the_named_entry_or_all_of_the_callers_entries()
     {
         foreach (var name in (string[])["a", "b", "c"])
         {
@@ -193,7 +193,7 @@ public partial class RecycleOperationTests
     [Theory]
     [InlineData("/eos/dev/d/t", "1 bulk deletions and 0")]
     [InlineData("/eos/dev/d/t/u/f", "0 bulk deletions and 1")]
-    public void A_purge_by_key_that_is_cut_short_anywhere_succeeds_when_retried(string path, string counts)
+    public void A_purge_by_key_that_is_interrupted_anywhere_succeeds_when_retried(string path, string counts)
     {
         for (var (messages, isCut) = (0, true); isCut; messages++)
         {
@@ -211,7 +211,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_tree_lies_in_the_bin_as_one_thing_and_comes_back_whole()
+    public void A_tree_is_recycled_as_one_entry_and_restored_completely()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/t/u", true, null), 3);
         _eos.Put("/eos/dev/d/t/u/f", 3, 1);
@@ -239,7 +239,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_tree_below_one_that_is_removed_for_good_goes_to_the_bin_if_it_says_so()
+    public void A_subtree_with_a_recycle_attribute_is_recycled_when_its_parent_is_removed_permanently()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/plain/deep", true, null));
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/kept/deep", true, null));
@@ -266,7 +266,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_tree_below_that_names_another_bin_stays_with_all_above_it()
+    public void A_subtree_that_names_an_unknown_bin_is_kept_with_its_parents()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/wrong", true, null));
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/other", true, null));
@@ -288,7 +288,7 @@ public partial class RecycleOperationTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_restore_that_is_asked_for_again_happens_once(bool tree)
+    public void A_retried_restore_is_applied_once(bool tree)
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/t", false, null), 3);
         for (var i = 0; i < 2; i++)
@@ -325,7 +325,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void Versions_lie_in_the_bin_beside_their_file_and_come_back_with_it()
+    public void Versions_are_recycled_and_restored_with_their_file()
     {
         for (var i = 0; i < 3; i++)
             _eos.Put("/eos/dev/d/f", 3, 1, versions: 5);
@@ -338,7 +338,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void A_tree_goes_to_the_bin_only_if_all_in_it_might_be_removed()
+    public void A_tree_is_recycled_only_if_the_caller_may_remove_everything_in_it()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/t/u", true, null), 13);
         _eos.Put("/eos/dev/d/t/u/f", 14, 1);
@@ -353,7 +353,7 @@ public partial class RecycleOperationTests
     }
 
     [Fact]
-    public void Versions_go_with_their_file_where_there_is_no_bin()
+    public void Without_a_bin_versions_are_removed_with_their_file()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/v", false, null));
         _eos.Must(h => new ChangeAttributes(

@@ -12,7 +12,7 @@ public class RecycleRulesTests
     [InlineData("fxid:00000000000000ff", 255ul, false)]
     [InlineData("pxid:00000000000000ff", 255ul, true)]
     [InlineData("ff", 255ul, false)]
-    public void A_restore_key_names_a_file_or_a_tree(string text, ulong id, bool tree)
+    public void A_restore_key_identifies_a_file_or_a_tree(string text, ulong id, bool tree)
     {
         var key = RecycleKey.Parse(text)!.Value;
         Assert.Equal((id, tree), (key.Id, key.IsTree));
@@ -25,10 +25,10 @@ public class RecycleRulesTests
     [InlineData("fxid:xyz")]
     [InlineData("00000000000000001")]
     [InlineData("cxid:1")]
-    public void Other_texts_are_no_restore_key(string text) => Assert.Null(RecycleKey.Parse(text));
+    public void Malformed_restore_keys_are_rejected(string text) => Assert.Null(RecycleKey.Parse(text));
 
     [Fact]
-    public void An_entry_is_named_by_its_path_and_number()
+    public void A_bin_entry_is_named_after_its_path_and_id()
     {
         var path = EosPath.Parse("/eos/dev/a b/f").Path!;
         Assert.Equal("#:#eos#:#dev#:#a b#:#f.00000000000000ff", RecycleNames.Entry(path, new RecycleKey(255, false)));
@@ -41,7 +41,7 @@ public class RecycleRulesTests
     }
 
     [Fact]
-    public void A_long_path_loses_its_beginning_and_says_so()
+    public void A_long_path_is_truncated_at_the_start_and_recognized_as_truncated()
     {
         var path = EosPath.Parse("/eos/" + string.Join('/', Enumerable.Repeat("\U0001F600name", 100)) + "/f").Path!;
         foreach (var tree in new[] { true, false })
@@ -54,7 +54,7 @@ public class RecycleRulesTests
     }
 
     [Fact]
-    public void Folders_are_dated()
+    public void Bin_directories_are_named_by_date_and_owner()
     {
         Assert.Equal(["2026", "11", "05", "3"], RecycleNames.DatedFolder(Now, 3));
         Assert.Equal(new DateOnly(2026, 11, 5), RecycleNames.DayOf("2026", "11", "05"));
@@ -71,7 +71,7 @@ public class RecycleRulesTests
     [InlineData("dry-run", "yes", "dry_run", "yes")]
     [InlineData("enforce", "on", "enforced", "yes")]
     [InlineData("enable", "off", "enabled", "no")]
-    public void A_setting_is_taken_and_shown(string key, string value, string shown, string says) =>
+    public void A_valid_setting_is_parsed_and_shown(string key, string value, string shown, string says) =>
         Assert.Contains(new KeyValuePair<string, string>(shown, says), RecyclePolicy.Parse([new(key, value)]).Dump());
 
     [Theory]
@@ -87,11 +87,11 @@ public class RecycleRulesTests
     [InlineData("size", "4X")]
     [InlineData("inodes", "many")]
     [InlineData("colour", "green")]
-    public void A_wrong_setting_is_refused(string key, string value) =>
+    public void An_invalid_setting_is_rejected(string key, string value) =>
         Assert.Equal(Errno.Invalid, RecyclePolicy.Usual.With(key, value).Refusal!.Why);
 
     [Fact]
-    public void The_low_mark_is_ten_percent_below_the_ratio()
+    public void The_low_watermark_is_ten_percent_below_the_ratio()
     {
         var policy = RecyclePolicy.Parse([new("size", "4G"), new("inodes", "10k"), new("ratio", "0.8")]);
         Assert.Equal(0.7, policy.LowMark!.Value, 6);

@@ -55,7 +55,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_replica_that_was_made_becomes_a_place_of_the_file_once()
+    public void A_new_replica_is_attached_to_its_file_once()
     {
         var message = Attachment(Two);
         _directory.Ask<FstProtocol.Committed>(message);
@@ -66,7 +66,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void Of_two_copies_that_were_planned_for_the_same_places_one_counts()
+    public void Only_one_of_two_moves_planned_from_the_same_locations_is_accepted()
     {
         var condition = new PlaceCondition([One], TimeSpan.Zero);
         var first = Attachment(Two, replaces: One) with { Condition = condition };
@@ -80,7 +80,7 @@ public class ReplicaRulesTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_late_move_to_where_another_has_gone_drops_nothing(bool isCoded)
+    public void A_late_move_to_a_location_that_another_move_has_filled_drops_no_replica(bool isCoded)
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         var raid5 = LayoutId.CreateCoded(LayoutType.Raid5, 3, 1, ChecksumType.Adler32, 4);
@@ -98,7 +98,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_late_repetition_does_not_attach_bytes_that_were_deleted_since()
+    public void A_late_retry_does_not_attach_a_replica_that_has_since_been_deleted()
     {
         var there = Attachment(Two, replaces: One) with { Drops = 0 };
         _directory.Ask<FstProtocol.Committed>(there);
@@ -115,7 +115,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_late_attachment_does_not_bring_back_a_place_that_an_update_left_behind()
+    public void A_late_attachment_does_not_restore_a_location_that_an_update_dropped()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         _directory.Ask<FstProtocol.Committed>(Attachment(Three));
@@ -142,7 +142,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void An_attachment_in_flight_does_not_count_once_its_bytes_may_be_overwritten()
+    public void An_attachment_in_flight_is_not_accepted_once_its_replica_may_be_overwritten()
     {
         var inFlight = Attachment(Two, replaces: One) with { Drops = 0 };
 
@@ -156,7 +156,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_replica_whose_attachment_has_arrived_may_not_be_overwritten()
+    public void An_attached_replica_may_not_be_overwritten()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
 
@@ -166,7 +166,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void Background_work_yields_to_an_update_for_a_while()
+    public void Background_work_yields_to_a_running_update_for_a_limited_time()
     {
         var file = File();
         var plan = new OpenPlan(file.Id, file.Content.Layout, file.Content.Locations, null) { Updates = file.Open };
@@ -182,7 +182,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void What_a_replica_has_counts_when_an_administrator_says_so()
+    public void An_administrator_can_correct_the_size_and_checksum_of_a_file_from_a_replica()
     {
         var file = File();
         var correction = new FstProtocol.CorrectFile(
@@ -215,7 +215,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_lost_place_is_given_up_in_the_same_moment_and_its_bytes_go_when_they_can()
+    public void A_replaced_location_is_removed_atomically_and_its_replica_is_queued_for_deletion()
     {
         var decision = _directory.Tell(Attachment(Two, replaces: One));
         Assert.Equal([Two], File().Content.Locations.ToArray());
@@ -225,7 +225,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void Bytes_of_a_file_that_is_gone_or_has_others_now_are_not_attached()
+    public void A_replica_of_a_removed_or_changed_file_is_not_attached()
     {
         var message = Attachment(Two);
         Assert.Equal(Errno.Invalid, Refused(message with { Size = 99 }));
@@ -237,7 +237,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_file_is_found_after_it_was_renamed()
+    public void A_replica_is_attached_to_a_file_that_was_renamed_meanwhile()
     {
         var message = Attachment(Two);
         _directory.Ask<Done>(new DirectoryProtocol.Rename(DirectoryModel.Id, _directory.Call(), "f", "g", false));
@@ -247,7 +247,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_place_that_was_given_up_takes_no_new_replica_until_the_old_one_is_deleted()
+    public void A_dropped_location_accepts_no_new_replica_until_the_old_one_is_deleted()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         _directory.Ask<Done>(new DropReplica(DirectoryModel.Id, _directory.Call(), "f", Two));
@@ -268,7 +268,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_drop_is_refused_if_a_replica_that_it_relies_on_is_gone()
+    public void A_drop_is_rejected_if_a_replica_that_it_relies_on_is_gone()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         var verified = new VerifiedReplicas(File().Id, File().Open, File().Content.Generation, [Three]);
@@ -277,7 +277,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void Only_root_drops_replicas_and_never_the_last()
+    public void Only_root_can_drop_a_replica_and_never_the_last_one()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         Assert.Equal(
@@ -304,7 +304,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void Removing_a_file_lets_the_bytes_of_all_its_places_go()
+    public void Removing_a_file_deletes_its_replicas_at_all_locations()
     {
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
         var decision = _directory.Tell(new RemoveFile(DirectoryModel.Id, _directory.Call(), "f"));
@@ -313,7 +313,7 @@ public class ReplicaRulesTests
     }
 
     [Fact]
-    public void A_commit_that_lacks_a_replica_is_refused()
+    public void A_commit_that_lacks_a_planned_replica_is_rejected()
     {
         var plan = DirectoryModel.Plan(20) with { Locations = [One, Two] };
         var open = _directory

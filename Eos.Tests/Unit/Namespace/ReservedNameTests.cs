@@ -33,7 +33,7 @@ public sealed class ReservedNameTests
     [InlineData(".sys.h#.0000002a")]
     [InlineData(".sys.v#.kept/1700000000.0000002a")]
     [InlineData("versions/1700000000.0000002a")]
-    public void No_request_creates_a_reserved_name(string name)
+    public void No_request_can_create_a_reserved_name(string name)
     {
         _eos.Put($"{D}/kept");
         _eos.Put($"{D}/kept", versions: 1);
@@ -62,7 +62,7 @@ public sealed class ReservedNameTests
     }
 
     [Fact]
-    public void A_client_stages_an_upload_and_renames_nothing_else_to_such_a_name()
+    public void A_client_can_stage_an_upload_but_cannot_rename_an_entry_to_a_staging_name()
     {
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, Private, $"{D}/.sys.a#.p.1", false), Other));
         _eos.Put($"{D}/.sys.a#.f.1", Other);
@@ -75,7 +75,7 @@ public sealed class ReservedNameTests
     [Theory]
     [InlineData("thesis")]
     [InlineData("20260101.00000001")]
-    public void A_stored_directory_with_a_version_name_does_not_follow_its_file_into_the_bin(string file)
+    public void An_existing_directory_with_a_version_name_is_not_recycled_with_the_file(string file)
     {
         _eos.Put($"{Private}/{file}", Victim);
         _eos.RenameUnchecked(Private, ".sys.v#.x");
@@ -88,7 +88,7 @@ public sealed class ReservedNameTests
     }
 
     [Fact]
-    public void Real_versions_follow_a_tree_into_the_bin_whatever_their_directory_allows()
+    public void Real_versions_are_recycled_with_their_tree_regardless_of_their_directory_mode()
     {
         _eos.Put($"{D}/x", Other, versions: 1);
         _eos.Must(h => new RemoveDirectory(h, Private));
@@ -101,7 +101,7 @@ public sealed class ReservedNameTests
     }
 
     [Fact]
-    public void New_versions_displace_no_file_that_only_has_the_name_of_one()
+    public void New_versions_do_not_displace_files_that_are_only_named_like_versions()
     {
         string[] files = ["20260101.00000001", "20260102.00000001"];
         foreach (var file in files)
@@ -115,7 +115,7 @@ public sealed class ReservedNameTests
     }
 
     [Fact]
-    public void The_tracker_leaves_a_private_directory_that_has_the_name_of_an_upload()
+    public void The_tracker_skips_a_private_directory_that_is_named_like_an_upload()
     {
         _eos.Put($"{Private}/2026", Victim);
         _eos.RenameUnchecked(Private, ".sys.a#.p.1");

@@ -33,7 +33,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void Of_a_file_with_hard_links_only_the_last_name_counts()
+    public void A_hard_linked_file_sends_a_delete_event_only_when_its_last_link_is_removed()
     {
         var version = Archive(F);
         foreach (var link in (string[])["day2/f", "day2/g"])
@@ -49,7 +49,7 @@ public sealed class TapeDeleteTests
     [Theory]
     [InlineData(F)]
     [InlineData(A + "/day1")]
-    public void What_goes_to_the_bin_counts_when_it_is_purged(string removed)
+    public void A_recycled_file_sends_a_delete_event_when_it_is_purged(string removed)
     {
         var version = Archive(F);
         Set($"{A}/day1", RecycleBin.Key, "/eos/dev/proc/recycle");
@@ -62,7 +62,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void A_version_counts_when_it_is_displaced_or_purged()
+    public void A_version_sends_a_delete_event_when_it_is_displaced_or_purged()
     {
         Set($"{A}/day1", "sys.versioning", "1");
         var first = Archive(F);
@@ -77,7 +77,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void A_file_that_is_replaced_counts_and_one_that_is_renamed_does_not()
+    public void A_replaced_file_sends_a_delete_event_but_a_renamed_one_does_not()
     {
         var overwritten = Archive(F);
         var renamedOver = Archive(F);
@@ -92,7 +92,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void The_copy_of_a_changed_file_stays_until_the_new_contents_are_archived()
+    public void The_tape_copy_of_an_updated_file_is_kept_until_the_new_contents_are_archived()
     {
         var old = Archive(F);
         _eos.Commit(Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F))), 9);
@@ -104,7 +104,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void A_refused_removal_and_one_without_workflows_tell_nothing()
+    public void A_rejected_removal_and_one_that_skips_workflows_send_no_delete_event()
     {
         Archive(F);
         _eos.Must(h => new MakeDirectory(h, $"{A}/day1/stored", false, null));
@@ -119,7 +119,7 @@ public sealed class TapeDeleteTests
     }
 
     [Fact]
-    public void A_lost_notice_is_repeated_and_a_failed_one_is_queued_with_its_version()
+    public void A_lost_delete_event_is_resent_and_a_failed_one_is_queued_with_its_version()
     {
         var version = Archive(F);
         _eos.LosesNotices = true;

@@ -29,7 +29,7 @@ public class TreeChangeTests
     }
 
     [Fact]
-    public void Modes_are_changed_of_all_directories_also_of_those_that_can_not_be_read_afterwards()
+    public void Recursive_chmod_changes_all_directories_even_if_it_makes_them_unreadable()
     {
         var mode = Convert.ToUInt32("0", 8);
         _eos.Do(h => new ChangeOwner(h, "/eos/dev/t", "7", "7", false) { Recursive = true });
@@ -41,7 +41,7 @@ public class TreeChangeTests
     }
 
     [Fact]
-    public void Owners_are_changed_of_directories_and_files_and_of_links_only_if_they_are_meant() // scenario 31
+    public void Recursive_chown_changes_directories_and_files_but_symlinks_only_on_request() // scenario 31
     {
         Assert.Equal(
             (3ul, 4ul, 0ul),
@@ -57,7 +57,7 @@ public class TreeChangeTests
     }
 
     [Fact]
-    public void Attributes_and_rules_are_those_of_directories()
+    public void Recursive_attribute_and_ACL_changes_apply_only_to_directories()
     {
         Assert.Equal(
             (0ul, 4ul, 0ul),
@@ -80,7 +80,7 @@ public class TreeChangeTests
     }
 
     [Fact]
-    public void What_may_not_be_changed_is_told_and_the_rest_goes_on_and_a_file_is_a_tree_of_its_own()
+    public void A_recursive_change_reports_denied_entries_continues_and_also_accepts_a_single_file()
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/t/a", "7", "7", false));
         var done = Assert.IsType<TreeDone>(

@@ -15,7 +15,7 @@ public class TreeWalkTests
     public TreeWalkTests() => Make("t");
 
     [Fact]
-    public void A_walk_goes_by_names_a_directory_before_what_is_in_it()
+    public void A_walk_visits_entries_in_name_order_and_a_directory_before_its_contents()
     {
         Make("t/b", "t/a/y", "t/a/x", "t/a b");
         Put("t/c", "t/a/x/1", "t/a/w", "t/a.txt");
@@ -26,7 +26,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void In_whatever_order_directories_answer_the_walk_is_the_same()
+    public void A_walk_returns_the_same_result_in_whatever_order_directories_respond()
     {
         MakeTree("t", width: 4, depth: 4, files: 2);
         var expected = Find("t");
@@ -40,7 +40,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void Pages_of_directories_are_asked_for_side_by_side_but_few_of_one_node()
+    public void Directory_pages_are_requested_in_parallel_with_a_limit_per_node()
     {
         MakeTree("t", width: 60, depth: 1, files: 1);
         Find("t");
@@ -53,7 +53,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void However_large_the_tree_a_walk_holds_a_few_pages()
+    public void A_walk_holds_only_a_few_pages_however_large_the_tree_is()
     {
         MakeTree("t", width: 40, depth: 2, files: 0);
         Make("t/39/39" + string.Concat(Enumerable.Repeat("/x", 750)));
@@ -75,7 +75,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_directory_of_many_pages_is_read_page_by_page()
+    public void A_directory_with_many_pages_is_read_page_by_page()
     {
         for (var i = 0; i < 700; i++)
             Put($"t/f{i:d4}");
@@ -87,7 +87,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void What_is_found_is_sent_in_parts_that_are_not_too_large()
+    public void Results_are_sent_in_parts_of_limited_size()
     {
         Make("t/0", "t/1", "t/2");
         for (var i = 0; i < 2400; i++)
@@ -98,7 +98,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_walk_that_was_cut_off_goes_on_after_any_of_its_paths()
+    public void An_interrupted_walk_resumes_after_any_of_its_paths()
     {
         MakeTree("t", width: 3, depth: 3, files: 2);
         var all = Find("t");
@@ -108,7 +108,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_directory_that_vanishes_during_the_walk_is_no_error()
+    public void A_directory_that_is_removed_during_the_walk_is_not_an_error()
     {
         MakeTree("t", width: 5, depth: 2, files: 1);
         var answers = 0;
@@ -124,7 +124,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void Where_one_may_not_read_is_told_and_the_walk_goes_on()
+    public void An_unreadable_directory_is_reported_and_the_walk_continues()
     {
         Make("t/a/x", "t/b/x", "t/c/x");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/b2", false, 0x1c0), 7);
@@ -136,7 +136,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_user_finds_no_more_than_is_allowed_at_once()
+    public void The_number_of_find_results_is_limited_for_ordinary_users()
     {
         _eos.Configure("find-files = 10, find-directories = 20");
         for (var i = 0; i < 11; i++)
@@ -147,7 +147,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_rule_of_access_says_how_much_a_user_finds_before_the_settings_do()
+    public void An_access_rule_overrides_the_configured_find_limits()
     {
         _eos.Configure("find-files = 1, find-directories = 1");
         Make("t/d1", "t/d2");
@@ -165,7 +165,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void Files_links_and_directories_fit_by_what_is_known_of_them()
+    public void Find_filters_files_and_directories_by_their_metadata()
     {
         Make("t/d1", "t/d2");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/t/d3", false, 0x1e8), 7);
@@ -199,7 +199,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void At_the_deepest_level_directories_are_asked_only_for_what_their_parents_do_not_know()
+    public void Directories_at_the_max_depth_are_queried_only_for_data_that_their_parents_lack()
     {
         MakeTree("t", width: 30, depth: 1, files: 0);
         var told = _eos.Told.Count;
@@ -211,7 +211,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_tree_goes_in_any_order_of_answers_and_what_may_not_go_stays_with_all_above_it()
+    public void Tree_removal_works_in_any_response_order_and_keeps_protected_entries_and_their_parents()
     {
         foreach (var seed in Enumerable.Range(1, 5))
         {
@@ -230,7 +230,7 @@ public class TreeWalkTests
     }
 
     [Fact]
-    public void A_removal_of_a_tree_that_was_cut_short_is_completed_by_a_repetition()
+    public void An_interrupted_tree_removal_is_completed_by_a_retry()
     {
         for (var cut = 1; cut < 120; cut += 9)
         {

@@ -11,7 +11,7 @@ public class VersionOperationTests
     private readonly NamespaceInMemory _eos = new();
 
     [Fact]
-    public void What_is_overwritten_becomes_a_version_and_so_many_stay()
+    public void Overwritten_files_become_versions_up_to_the_configured_count()
     {
         Make("sys.versioning", "3");
         for (var i = 1; i <= 6; i++)
@@ -28,7 +28,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void A_directory_is_woken_until_its_version_has_arrived()
+    public void A_directory_retries_the_handover_of_a_version_until_it_has_arrived()
     {
         Make("sys.versioning", "3");
         Put();
@@ -46,7 +46,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void Versions_that_fall_out_wait_for_their_bytes_to_be_deleted()
+    public void The_replicas_of_displaced_versions_are_queued_for_deletion()
     {
         Make("sys.versioning", "1");
         for (var i = 1; i <= 3; i++)
@@ -60,7 +60,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void A_version_directory_takes_over_who_may_what_and_is_not_versioned_itself()
+    public void A_version_directory_inherits_permissions_and_is_not_versioned_itself()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, 0x1c0), 7);
         Set("/eos/dev/d", "sys.versioning", "3");
@@ -75,7 +75,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void The_request_may_ask_for_versions_where_the_directory_does_not()
+    public void A_request_can_override_the_versioning_setting_of_the_directory()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         Put();
@@ -89,7 +89,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void Versions_need_a_name_that_is_short_enough_and_no_file_in_their_place()
+    public void Versioning_fails_if_the_name_is_too_long_or_a_file_has_the_version_directory_name()
     {
         Make("sys.versioning", "3");
         var name = new string('n', 248);
@@ -100,7 +100,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void Sizes_out_of_bounds_are_refused_before_and_after_the_bytes()
+    public void Sizes_outside_the_limits_are_rejected_at_open_and_at_commit()
     {
         Make("sys.forced.minsize", "10");
         Set("/eos/dev/d", "sys.forced.maxsize", "20");
@@ -114,14 +114,14 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void More_is_booked_than_a_filesystem_has()
+    public void An_upload_fails_if_the_booking_size_exceeds_the_free_space()
     {
         Make("sys.forced.bookingsize", "1000000");
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/d/f", 1, true, null)));
     }
 
     [Fact]
-    public void Purging_leaves_the_newest_or_what_the_directory_says_or_nothing()
+    public void Purge_keeps_the_requested_or_configured_number_of_newest_versions()
     {
         Make("sys.versioning", "5");
         for (var i = 1; i <= 6; i++)
@@ -139,7 +139,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void A_version_that_is_taken_back_changes_places_with_the_file()
+    public void Restoring_a_version_swaps_it_with_the_current_file()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, 0x1c0));
         Set("/eos/dev/d", "sys.versioning", "5");
@@ -157,7 +157,7 @@ public class VersionOperationTests
     }
 
     [Fact]
-    public void A_locked_file_is_opened_by_its_audience_only()
+    public void A_locked_file_can_be_opened_only_by_the_user_and_application_of_the_lock()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
         Put();

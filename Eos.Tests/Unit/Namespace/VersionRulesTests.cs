@@ -10,7 +10,7 @@ public class VersionRulesTests
     private static readonly Instant Now = new(1_700_000_000_000_000_000);
 
     [Fact]
-    public void Names_of_versions_carry_time_and_file()
+    public void A_version_name_contains_the_time_and_the_file_id()
     {
         var version = Version(5, TimeSpan.FromSeconds(7));
         Assert.Equal("1699999993.00000005", version.Name);
@@ -28,10 +28,10 @@ public class VersionRulesTests
     [InlineData("12.0000000")]
     [InlineData("x.00000001")]
     [InlineData("12.0000000G")]
-    public void Other_names_are_no_versions(string name) => Assert.Null(HiddenNames.SecondsOf(name));
+    public void Other_names_are_not_parsed_as_versions(string name) => Assert.Null(HiddenNames.SecondsOf(name));
 
     [Fact]
-    public void The_newest_stay()
+    public void The_newest_versions_are_kept()
     {
         var five = Enumerable.Range(1, 5).Select(i => Version((ulong)i, TimeSpan.FromMinutes(10 - i))).ToList();
         Assert.Equal([five[1].Name, five[0].Name], VersionRules.Superfluous(five, 3, Now).ToArray());
@@ -41,7 +41,7 @@ public class VersionRulesTests
     }
 
     [Fact]
-    public void Versions_of_one_second_are_ordered_by_their_time_then_by_their_file()
+    public void Versions_from_the_same_second_are_ordered_by_exact_time_and_then_by_file_id()
     {
         var first = Version(9, TimeSpan.FromMilliseconds(900));
         var second = Version(3, TimeSpan.FromMilliseconds(500));
@@ -50,14 +50,14 @@ public class VersionRulesTests
     }
 
     [Fact]
-    public void What_is_no_version_stays()
+    public void An_entry_that_is_not_a_version_is_kept()
     {
         var other = Version(1, TimeSpan.Zero) with { Name = "notes" };
         Assert.Empty(VersionRules.Superfluous([other], 0, Now));
     }
 
     [Fact]
-    public void Of_each_bin_of_age_the_oldest_stays()
+    public void The_oldest_version_in_each_age_bin_is_kept()
     {
         var days = new[] { 0, 0.5, 1.2, 1.8, 3.5, 8, 13, 15, 25, 29, 31, 400 };
         var versions = days.Select((d, i) => Version((ulong)i + 1, TimeSpan.FromDays(d))).ToList();
@@ -68,7 +68,7 @@ public class VersionRulesTests
     }
 
     [Fact]
-    public void A_file_that_is_written_each_day_has_versions_of_all_ages()
+    public void A_file_that_is_written_daily_keeps_versions_of_all_ages()
     {
         var versions = new List<FileEntry>();
         for (var day = 0; day < 200; day++)
@@ -91,11 +91,11 @@ public class VersionRulesTests
     [InlineData("user.versioning", "2", 2)]
     [InlineData("sys.versioning", "no", 0)]
     [InlineData("sys.other", "3", 0)]
-    public void The_directory_says_how_many(string key, string value, int wanted) =>
+    public void The_version_count_is_read_from_the_directory_attributes(string key, string value, int wanted) =>
         Assert.Equal(wanted, VersionRules.Wanted(ImmutableDictionary<string, string>.Empty.Add(key, value)));
 
     [Fact]
-    public void Bad_values_are_refused()
+    public void Invalid_versioning_and_size_attributes_are_rejected()
     {
         Assert.Equal(Errno.Invalid, VersionRules.Check("sys.versioning", "-1")!.Why);
         Assert.Null(VersionRules.Check("sys.versioning", "7"));
@@ -105,7 +105,7 @@ public class VersionRulesTests
     }
 
     [Fact]
-    public void Sizes_have_bounds()
+    public void File_sizes_are_checked_against_the_min_and_max()
     {
         var bounds = ImmutableDictionary<string, string>
             .Empty.Add("sys.forced.minsize", "10")
@@ -116,7 +116,7 @@ public class VersionRulesTests
     }
 
     [Fact]
-    public void A_lock_is_open_to_its_audience_only_and_ends()
+    public void A_lock_admits_only_its_user_or_application_until_it_expires()
     {
         var now = Now.Seconds;
         var own = new LockRules.FileLock(now + 10, 2, "a");

@@ -19,7 +19,7 @@ public sealed class WriterRulesTests
     [InlineData("conversion")]
     [InlineData("eviction")]
     [InlineData("removal")]
-    public void An_update_holds_a_service_up_until_a_rename_replaces_its_file(string service)
+    public void An_open_update_blocks_services_until_a_rename_replaces_its_file(string service)
     {
         PutOnTape("f", 1);
         PutOnTape("g", 2);

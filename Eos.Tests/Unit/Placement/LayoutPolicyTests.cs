@@ -49,14 +49,14 @@ public class LayoutPolicyTests
         };
 
     [Fact]
-    public void Without_attributes_the_instance_decides_and_the_client_its_checksum()
+    public void Without_attributes_the_instance_default_applies_and_the_client_picks_the_checksum()
     {
         Assert.Equal(Default, Of(null));
         Assert.Equal(ChecksumType.Md5, Of(ChecksumType.Md5).Checksum);
     }
 
     [Fact]
-    public void The_attributes_of_default_replica_are_EOSs_layout_id()
+    public void The_default_replica_attributes_produce_the_same_layout_id_as_EOS()
     {
         var choice = Of(
             ChecksumType.Md5,
@@ -76,7 +76,7 @@ public class LayoutPolicyTests
     [InlineData("archive", "30640722")]
     [InlineData("qrain", "40640b52")]
     [InlineData("rs:8+3", "30640af2")]
-    public void Erasure_coded_layouts_have_EOSs_layout_ids(string layout, string id)
+    public void Erasure_coded_layouts_have_the_same_layout_ids_as_in_EOS(string layout, string id)
     {
         var choice = Of(
             null,
@@ -89,7 +89,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void The_number_of_stripes_can_be_chosen_within_EOSs_limits()
+    public void The_number_of_stripes_can_be_set_within_the_EOS_limits()
     {
         var ten = Of(null, ("sys.forced.layout", "raid6"), ("sys.forced.nstripes", "10")).Layout;
         Assert.Equal((10, 8), (ten.Stripes, ten.Needed));
@@ -105,7 +105,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void Replica_alone_means_two_and_plain_is_always_one()
+    public void The_replica_layout_defaults_to_two_copies_and_plain_always_has_one()
     {
         Assert.Equal(2, Of(null, ("sys.forced.layout", "replica")).Stripes);
         Assert.Equal(3, Of(null, ("sys.forced.nstripes", "3"), ("sys.forced.layout", "replica")).Stripes);
@@ -120,7 +120,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void The_users_word_is_the_last_unless_the_directory_forbids_it()
+    public void User_attributes_override_sys_attributes_unless_nouserlayout_is_set()
     {
         Assert.Equal(
             4,
@@ -143,7 +143,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void What_says_nothing_is_refused()
+    public void Invalid_layout_attributes_are_rejected()
     {
         Assert.Equal(Errno.NotSupported, Refused(("sys.forced.layout", "mirror")).Why);
         Assert.Equal(Errno.Invalid, Refused(("sys.forced.nstripes", "17")).Why);
@@ -155,7 +155,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void A_space_says_more_than_the_client_and_less_than_the_directory()
+    public void A_space_policy_overrides_the_client_and_directory_attributes_override_both()
     {
         var asked = Question() with
         {
@@ -192,7 +192,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void The_selected_space_says_more_than_the_default_one()
+    public void The_policy_of_the_selected_space_overrides_that_of_the_default_space()
     {
         var both = With(
             With(Question(), "default", Space(("layout", "replica"), ("nstripes", "3"))),
@@ -207,7 +207,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void A_space_is_the_clients_then_the_default_ones_policy_then_the_directorys()
+    public void The_directory_overrides_the_space_of_the_client_which_overrides_the_default_policy()
     {
         var q = With(With(With(Question(), "default", Space(("space", "first"))), "first", Space()), "second", Space());
         Assert.Equal("first", LayoutPolicy.FindSpace(q).Choice.Space);
@@ -227,7 +227,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void A_full_space_is_refused_unless_another_stands_in_or_a_sudoer_asks()
+    public void A_full_space_is_rejected_unless_it_has_an_alternative_or_the_caller_is_a_sudoer()
     {
         var full = With(With(Question(), "default", Space() with { IsFull = true }), "other", Space());
         Assert.Equal(Errno.NoSpace, LayoutPolicy.FindSpace(full).Refusal!.Why);
@@ -253,7 +253,7 @@ public class LayoutPolicyTests
     }
 
     [Fact]
-    public void Groups_placement_and_booking_are_the_directorys_before_the_clients()
+    public void Directory_attributes_override_the_client_for_group_placement_and_booking_size()
     {
         var asked = Question() with
         {

@@ -22,7 +22,7 @@ public sealed class LayoutWarningTests
     public LayoutWarningTests() => _eos.Must(h => new MakeDirectory(h, "/eos/dev/d", false, 0x1ed));
 
     [Fact]
-    public void Attributes_that_want_more_nodes_than_there_are()
+    public void Setting_attributes_that_need_more_nodes_than_exist_returns_a_warning()
     {
         Assert.Equal(
             OneNode,
@@ -43,7 +43,7 @@ public sealed class LayoutWarningTests
     }
 
     [Fact]
-    public void Attributes_of_a_tree_and_those_that_come_from_another_directory()
+    public void Recursive_and_linked_attributes_return_the_layout_warning()
     {
         var ofTree = _eos.Do(h =>
             Attributes(h, "/eos/dev/d", ("sys.forced.layout", "replica")) with
@@ -57,7 +57,7 @@ public sealed class LayoutWarningTests
     }
 
     [Fact]
-    public void Policies_of_a_space_and_the_layout_of_a_file()
+    public void Space_policies_and_file_layout_changes_return_the_layout_warning()
     {
         Assert.Equal(
             $"success: defining space default as policy.layout='replica'\nwarning: {OneNode}",
@@ -78,7 +78,7 @@ public sealed class LayoutWarningTests
     }
 
     [Fact]
-    public void A_node_that_is_alone_stores_once_until_it_is_not()
+    public void The_default_layout_has_one_copy_until_a_second_node_joins()
     {
         var config = ConfigurationFactory
             .ParseString("eos.gateway { replicas = 2, one-replica-alone = on }")

@@ -9,7 +9,7 @@ public class LoadHistoryTests
     private static readonly Load OneRequest = Load.OfRequest(TimeSpan.FromMilliseconds(2), isDone: true, Errno.None);
 
     [Fact]
-    public void The_hour_forgets_what_the_day_still_has_and_a_bin_that_is_used_again_begins_empty()
+    public void Samples_expire_from_the_hour_but_stay_in_the_day_and_a_reused_bin_starts_empty()
     {
         var history = new LoadHistory();
         history.Add(OneRequest, Begin);
@@ -32,7 +32,7 @@ public class LoadHistoryTests
     [InlineData(Errno.QuotaExceeded, 1, 0)]
     [InlineData(Errno.NoSpace, 0, 1)]
     [InlineData(Errno.None, 0, 1)]
-    public void A_mistake_of_the_caller_is_no_failure_of_the_instance(Errno why, ulong refused, ulong failed)
+    public void Client_errors_are_counted_as_refused_and_server_errors_as_failed(Errno why, ulong refused, ulong failed)
     {
         var load = Load.OfRequest(TimeSpan.Zero, isDone: false, why);
         Assert.Equal((refused, failed), (load.Refused, load.Failed));

@@ -55,7 +55,7 @@ public sealed class ManyDisksTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void The_groups_in_turn_give_what_all_filesystems_would(int seed)
+    public void Placement_group_by_group_matches_placement_over_all_filesystems(int seed)
     {
         var (chance, now, view) = (new Random(seed), Instant.Epoch, ViewState.Empty);
         var facts = new PlacementFacts(Silence);

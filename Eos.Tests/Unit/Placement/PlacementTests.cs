@@ -25,7 +25,7 @@ public class PlacementTests
         };
 
     [Fact]
-    public void Stripes_are_spread_evenly_over_nodes_and_then_over_places()
+    public void Stripes_are_spread_evenly_over_nodes_and_then_over_geotags()
     {
         Candidate[] all =
         [
@@ -44,7 +44,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Stripes_need_a_filesystem_each_and_what_few_nodes_can_not_keep_is_said()
+    public void Each_stripe_needs_its_own_filesystem_and_too_many_on_one_node_cause_a_warning()
     {
         Candidate[] five = [.. Enumerable.Range(1, 5).Select(i => Fs((uint)i, node: $"n{i}"))];
         Assert.Equal(Errno.NoSpace, Placement.Choose(Stripes(6, 2), five).Refusal!.Why);
@@ -61,7 +61,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Replicas_are_distinct_in_one_group_and_on_different_nodes()
+    public void Replicas_are_placed_in_one_group_on_different_nodes()
     {
         var all = new[]
         {
@@ -82,7 +82,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Headroom_is_never_touched_and_a_full_group_is_passed_over()
+    public void Headroom_is_never_used_and_a_full_group_is_skipped()
     {
         Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1, size: 900), [Fs(1)]).Refusal!.Why);
         Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1), [Fs(1, free: 50)]).Refusal!.Why);
@@ -91,7 +91,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Without_a_writable_filesystem_or_a_space_it_is_said_which()
+    public void No_writable_filesystem_and_too_few_filesystems_fail_with_different_errors()
     {
         Assert.Equal(Errno.NoNetwork, Placement.Choose(Wanted(1), [Fs(1, writable: false)]).Refusal!.Why);
         Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1), []).Refusal!.Why);
@@ -99,7 +99,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void The_emptier_filesystem_is_taken_more_often()
+    public void The_filesystem_with_more_free_space_is_chosen_more_often()
     {
         var all = new[] { Fs(1, free: 1100), Fs(2, free: 4100) };
         var first = Enumerable
@@ -109,7 +109,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Two_replicas_never_share_a_node_and_too_few_nodes_are_ENOSPC()
+    public void Placement_fails_with_ENOSPC_rather_than_put_two_replicas_on_one_node()
     {
         var (_, refusal) = Placement.Choose(
             Wanted(2),
@@ -120,7 +120,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void Replicas_stand_far_apart_where_geotags_say_so()
+    public void Replicas_are_placed_as_far_apart_as_the_geotags_allow()
     {
         var all = new[]
         {
@@ -139,7 +139,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void What_is_excluded_is_not_taken()
+    public void Excluded_filesystems_are_not_chosen()
     {
         var all = new[] { Fs(1, node: "n1"), Fs(2, node: "n2"), Fs(3, node: "n3") };
         for (ulong turn = 0; turn < 20; turn++)
@@ -151,7 +151,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void A_further_replica_goes_to_the_group_of_the_others_and_to_another_node()
+    public void An_additional_replica_is_placed_in_the_same_group_on_another_node()
     {
         var all = new[] { Fs(1, node: "n1"), Fs(2, node: "n1"), Fs(3, node: "n2"), Fs(4, "default.1", "n3") };
         for (ulong turn = 0; turn < 20; turn++)
@@ -166,7 +166,7 @@ public class PlacementTests
     }
 
     [Fact]
-    public void The_nearest_replica_is_read_then_the_least_busy_then_in_turns()
+    public void Reads_prefer_the_nearest_replica_then_the_least_busy_and_alternate_on_a_tie()
     {
         var holders = new[]
         {

@@ -12,14 +12,14 @@ public sealed class UploadPlacementTests
     [InlineData(3, 0, 1, 2)]
     [InlineData(1, 0, 2, 1)]
     [InlineData(6, 3, 1, 4)]
-    public void An_upload_takes_the_places_that_are_left(int places, int parities, int down, int expected) =>
+    public void An_upload_uses_the_filesystems_that_are_still_online(int places, int parities, int down, int expected) =>
         Assert.Equal(expected, UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Chosen.Length);
 
     [Theory]
     [InlineData(2, 0, 2, "2 replica(s); offline: 1, 2, 3, 4")]
     [InlineData(1, 0, 3, "1 replica(s)")]
     [InlineData(6, 2, 1, "5 stripes; offline: 1, 2")]
-    public void Too_few_places_are_a_reason_to_try_again(int places, int parities, int down, string reason)
+    public void An_upload_fails_with_TryAgain_if_too_few_filesystems_are_online(int places, int parities, int down, string reason)
     {
         var refusal = UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Refusal!;
         Assert.Equal(Errno.TryAgain, refusal.Why);
@@ -48,11 +48,11 @@ public sealed class UploadPlacementTests
         );
 
     [Fact]
-    public void A_layout_that_all_nodes_together_cannot_take_has_no_space() =>
+    public void A_layout_that_needs_more_nodes_than_exist_fails_with_NoSpace() =>
         Assert.Equal(Errno.NoSpace, UploadPlacement.Choose(Wanted(4, 0), Nodes(1), []).Refusal!.Why);
 
     [Fact]
-    public void Replicas_that_an_upload_has_left_out_are_made_but_not_those_that_were_dropped()
+    public void Content_is_incomplete_if_its_upload_skipped_a_replica_but_not_if_one_was_dropped()
     {
         var layout = LayoutId.Create(LayoutType.Replica, 3, ChecksumType.Adler32);
         var whole = new Content(1, new Checksum(ChecksumType.Adler32, ""), layout, [new(1), new(2), new(3)]);

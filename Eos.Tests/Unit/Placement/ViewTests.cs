@@ -55,7 +55,7 @@ public class ViewTests
 
     /// <summary>The placement cache must not hide a changed view or a filesystem report timeout.</summary>
     [Fact]
-    public void Placement_hears_of_a_new_view_at_once_and_of_a_silent_filesystem_within_a_second()
+    public void Placement_detects_a_new_view_immediately_and_a_report_timeout_within_a_second()
     {
         var facts = new PlacementFacts(Silence);
         var last = Now + Silence - TimeSpan.FromMilliseconds(500);
@@ -67,7 +67,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void Without_configuration_filesystems_are_what_they_report()
+    public void Without_configuration_the_view_is_built_from_filesystem_reports_alone()
     {
         Assert.Equal(3, Writable(_three));
         Assert.Equal("default.0", Assert.Single(ViewRules.Groups(_three, Now, Silence)).Name);
@@ -91,7 +91,7 @@ public class ViewTests
     [InlineData(-3, -3.5, "its clock is 3.0 s behind")]
     [InlineData(-0.1, -5, null)] // The second report was delayed in transit.
     [InlineData(-5, -0.1, null)]
-    public void A_clock_that_is_wrong_is_seen_by_two_reports(double first, double second, string? problem)
+    public void Clock_skew_is_reported_only_if_two_reports_show_it(double first, double second, string? problem)
     {
         var s = new[] { first, second }.Aggregate(ViewState.Empty, (all, ahead) =>
             all.Apply(Report(1, all.Version + 1) with { At = Now + TimeSpan.FromSeconds(ahead) }, Now)
@@ -102,7 +102,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void A_configured_status_counts_at_once_and_over_later_reports()
+    public void A_configured_status_applies_immediately_and_overrides_later_reports()
     {
         var drained = _three
             .Apply(
@@ -119,7 +119,7 @@ public class ViewTests
     [InlineData("off", 0, 0)]
     [InlineData("drain", 0, 3)]
     [InlineData("on", 3, 3)]
-    public void A_group_that_is_off_serves_nobody_and_one_that_drains_takes_nothing(
+    public void A_group_that_is_off_allows_no_access_and_a_draining_group_allows_only_reads(
         string status,
         int writable,
         int readable
@@ -131,7 +131,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void Groups_follow_their_space_unless_they_are_set_themselves()
+    public void A_group_inherits_the_status_of_its_space_unless_it_has_its_own()
     {
         Assert.Equal(0, Writable(_three.Apply(Configured(Space("default", "status", "off")))));
         Assert.Equal(
@@ -153,7 +153,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void What_is_lost_is_offline_at_once_until_it_reports_again_or_is_back()
+    public void A_lost_filesystem_is_offline_until_it_sends_a_new_report_or_is_marked_reachable()
     {
         var lost = _three.WithLost([new FsId(2), new FsId(9)], Now);
         Assert.Equal((2, true), (Writable(lost), Readable(lost).SequenceEqual([1u, 3u])));
@@ -169,7 +169,7 @@ public class ViewTests
 
     /// <summary>The port of a filesystem in the same process is never probed.</summary>
     [Fact]
-    public void Filesystems_of_other_processes_are_told_apart()
+    public void RemotePlaces_returns_only_the_filesystems_of_other_processes()
     {
         var s = _three.Apply(Report(1, 2), Now, isHere: true);
         var places = ViewRules.RemotePlaces(s, [new FsId(1), new FsId(2), new FsId(3), new FsId(4)]);
@@ -177,7 +177,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void A_filesystem_that_is_moved_belongs_to_the_other_space()
+    public void Changing_the_group_of_a_filesystem_moves_it_to_the_space_of_that_group()
     {
         var s = _three.Apply(Configured(("fs", "2#schedgroup", "archive.4")));
         Assert.Equal(
@@ -188,7 +188,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void A_registered_filesystem_is_shown_before_it_reports_and_an_unregistered_one_is_not_shown()
+    public void A_registered_filesystem_is_listed_before_it_reports_and_an_unregistered_one_is_hidden()
     {
         var s = _three.Apply(
             Configured(
@@ -217,7 +217,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void A_number_belongs_to_its_uuid()
+    public void A_filesystem_is_offline_if_its_uuid_differs_from_the_one_registered_for_its_fsid()
     {
         var s = _three.Apply(Configured(("fs", "1#uuid", "another"), ("fs", "1#schedgroup", "default.0")));
         Assert.Equal((2, Activity.Offline), (Writable(s), ViewRules.Filesystems(s, Now, Silence)[0].Active));
@@ -246,7 +246,7 @@ public class ViewTests
     }
 
     [Fact]
-    public void A_filesystem_goes_to_the_first_group_with_room_and_without_its_node()
+    public void A_filesystem_joins_the_first_group_that_is_not_full_and_does_not_contain_its_node()
     {
         var s = _three.Apply(
             Configured(
@@ -278,11 +278,11 @@ public class ViewTests
     [InlineData("attr.colour", "red", false)]
     [InlineData("scheduler.type", "geo", true)]
     [InlineData("nonsense", "1", false)]
-    public void Keys_of_spaces_are_known_and_their_values_say_something(string key, string value, bool isGood) =>
+    public void Space_configuration_keys_and_values_are_validated(string key, string value, bool isGood) =>
         Assert.Equal(isGood, SpaceKeys.Check(key, value) is null);
 
     [Fact]
-    public void Keys_of_filesystems_are_known_and_only_one_without_files_is_empty()
+    public void Filesystem_keys_are_validated_and_status_empty_requires_that_no_files_remain()
     {
         var full = ViewState.Empty.Apply(Report(1, files: 3), Now).Filesystems[new FsId(1)];
         Assert.Equal(Errno.Invalid, FsKeys.Check("configstatus", "empty", full)!.Why);

@@ -14,7 +14,7 @@ public class DigestWatchTests
     [InlineData("x y y", 2, DigestWatch.Verdict.Alone)]
     [InlineData("x y z", 2, DigestWatch.Verdict.Differ)]
     [InlineData("x y y", 3, DigestWatch.Verdict.Differ)]
-    public void A_member_is_alone_when_a_quorum_agrees_on_something_else(
+    public void The_verdict_is_Alone_only_if_a_quorum_agrees_on_a_different_digest(
         string digests,
         int quorum,
         DigestWatch.Verdict verdict
@@ -28,7 +28,7 @@ public class DigestWatchTests
     }
 
     [Fact]
-    public void What_is_long_ago_is_forgotten()
+    public void Only_the_most_recent_digests_are_kept()
     {
         var watch = DigestWatch.Empty;
         for (var i = 1ul; i <= 100; i++)

@@ -55,7 +55,7 @@ public sealed class EffectRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task What_follows_a_write_is_not_sent_before_it_is_stored()
+    public async Task A_vote_is_not_sent_before_it_is_persisted()
     {
         Round(new AskVote(new Term(7), LogPosition.Start, ByTransfer: true));
         Assert.Empty(_sent);
@@ -72,7 +72,7 @@ public sealed class EffectRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_piece_of_a_snapshot_that_arrives_broken_is_not_kept()
+    public async Task A_snapshot_chunk_with_a_wrong_checksum_is_discarded()
     {
         var bytes = Encoding.UTF8.GetBytes("k=v;;");
         var snapshot = new SnapshotInfo(
@@ -92,7 +92,7 @@ public sealed class EffectRunnerTests : IDisposable
 
     /// <summary>The lease expires during the read, so a quorum must confirm that there is no newer leader.</summary>
     [Fact]
-    public async Task A_value_that_was_read_under_a_lease_is_not_given_after_its_end()
+    public async Task A_read_is_repeated_after_a_quorum_check_if_the_lease_expires_while_it_runs()
     {
         Round(new Heartbeat(new Term(1), LogIndex.None, _runner.Now));
         await Said<Alive>();
@@ -128,7 +128,7 @@ public sealed class EffectRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_follower_applies_what_it_has_gathered_at_the_next_tick()
+    public async Task A_follower_applies_accumulated_entries_at_the_next_tick()
     {
         var term = new Term(1);
         var last = LogPosition.Start;

@@ -16,7 +16,7 @@ public sealed class ElectionRulesTests
     [InlineData(1, 5, false, false)]
     [InlineData(1, 6, true, false)]
     [InlineData(2, 5, true, false)]
-    public void A_voter_vetoes_who_would_lose_what_it_knows_to_be_committed(
+    public void A_voter_vetoes_a_candidate_whose_log_lacks_committed_entries(
         ulong term,
         ulong index,
         bool granted,
@@ -35,7 +35,7 @@ public sealed class ElectionRulesTests
     /// The candidate waits a full election timeout so that another member can win, and ignores further votes.
     /// </summary>
     [Fact]
-    public void Who_is_vetoed_gives_up()
+    public void A_vetoed_candidate_becomes_a_follower()
     {
         _member.Stands();
         var term = _member.State.Term;
@@ -50,7 +50,7 @@ public sealed class ElectionRulesTests
     }
 
     [Fact]
-    public void Who_is_merely_refused_asks_again_soon_and_may_still_be_elected()
+    public void A_candidate_that_is_denied_a_vote_retries_soon_and_can_still_be_elected()
     {
         _member.Stands();
         var term = _member.State.Term;
@@ -62,7 +62,7 @@ public sealed class ElectionRulesTests
 
     /// <summary>A candidate that only the former leader would vote for must not be able to raise the term.</summary>
     [Fact]
-    public void A_deposed_leader_refuses_challengers_for_as_long_as_its_followers_do()
+    public void A_deposed_leader_rejects_pre_votes_for_as_long_as_its_followers_do()
     {
         _member.Leads();
         _member.Hears(Second, new Alive(_member.State.Term, _member.Now));
@@ -83,7 +83,7 @@ public sealed class ElectionRulesTests
     [Theory]
     [InlineData(-1, RoleKind.Follower)]
     [InlineData(0, RoleKind.PreCandidate)]
-    public void Who_refuses_a_shorter_log_stands_at_once_if_it_misses_the_leader_too(int lateMs, RoleKind role)
+    public void A_voter_that_rejects_a_shorter_log_starts_a_pre_vote_if_its_leader_has_timed_out(int lateMs, RoleKind role)
     {
         _member.Follows(Second, new Term(1), LogPosition.Start, entries: 6, committed: new LogIndex(5));
         _member.Pass(_member.State.Settings.ElectionMin + TimeSpan.FromMilliseconds(lateMs));

@@ -14,7 +14,7 @@ public class EntryFramesTests
     [InlineData(16384)]
     [InlineData(2097151)]
     [InlineData(2097152)]
-    public void What_is_written_is_read(int length)
+    public void Entries_of_various_lengths_round_trip(int length)
     {
         var entries = new[] { RaftLogs.Payload(1, length), [7], [], RaftLogs.Payload(2, length) };
         ReadOnlyMemory<byte> payload = EntryFrames.Write([.. entries.Select(e => new Entry(e))]);
@@ -28,7 +28,7 @@ public class EntryFramesTests
     }
 
     [Fact]
-    public void Payloads_that_end_within_an_entry_are_refused()
+    public void Truncated_or_malformed_payloads_are_rejected()
     {
         var whole = EntryFrames.Write([new Entry(RaftLogs.Payload(1, 300))]);
         foreach (var cut in new[] { 1, 2, 100 })

@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit.Raft;
 public sealed class LogCatchUpTests
 {
     [Fact]
-    public void Sixteen_messages_are_under_way_in_each_round_trip()
+    public void Sixteen_append_messages_are_in_flight_per_round_trip()
     {
         var leader = new OneMember();
         leader.Leads();

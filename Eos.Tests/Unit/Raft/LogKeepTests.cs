@@ -8,7 +8,7 @@ namespace Eos.Tests.Unit.Raft;
 public sealed class LogKeepTests
 {
     [Fact]
-    public void What_lies_before_a_snapshot_goes_once_so_many_bytes_were_stored_after_it()
+    public void Entries_before_a_snapshot_are_trimmed_once_enough_bytes_are_stored_after_it()
     {
         var keep = new LogKeep(1000);
         Store(keep, 900);
@@ -22,7 +22,7 @@ public sealed class LogKeepTests
     }
 
     [Fact]
-    public void A_log_that_hardly_grows_keeps_everything_whatever_the_number_of_its_snapshots()
+    public void A_log_below_the_size_limit_is_not_trimmed_regardless_of_the_number_of_snapshots()
     {
         var keep = new LogKeep(1000);
         for (var i = 1ul; i <= 900; i++)

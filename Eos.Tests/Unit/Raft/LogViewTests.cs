@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.Raft;
 public class LogViewTests
 {
     [Fact]
-    public void The_tail_forgets_batches_by_number_and_by_size_and_counts_what_it_holds()
+    public void The_in_memory_tail_is_limited_by_batch_count_and_size_and_tracks_its_size()
     {
         var log = LogView.Empty;
         for (var i = 1ul; i <= 20; i++)

@@ -12,7 +12,7 @@ public class MemberTraceTests
         new(folder, Epoch: 1, new Term(term), new LogPosition(new Term(term), new LogIndex(last)));
 
     [Fact]
-    public void A_hello_that_others_have_overtaken_speaks_against_nobody_and_teaches_nothing()
+    public void An_outdated_hello_is_neither_rejected_nor_recorded()
     {
         _traces.Learn(Member, Trace(4, 20), epoch: 1);
         var late = Trace(3, 14);
@@ -25,7 +25,7 @@ public class MemberTraceTests
     [InlineData(3, 20, "f1", "had come to term 4")]
     [InlineData(4, 14, "f1", "had entry 20")]
     [InlineData(4, 20, "f2", "not the one that it had")]
-    public void A_member_that_begins_again_must_have_what_it_had(ulong term, ulong last, string folder, string why)
+    public void A_restarted_member_is_rejected_if_its_term_or_log_regressed_or_its_folder_changed(ulong term, ulong last, string folder, string why)
     {
         _traces.Learn(Member, Trace(4, 20), epoch: 1);
         var told = _traces.Validate(Member, Trace(term, last, folder), isMet: false, _traces.Find(Member));

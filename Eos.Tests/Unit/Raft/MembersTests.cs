@@ -10,7 +10,7 @@ public sealed class MembersTests
     [Theory]
     [InlineData(Change.Remove)]
     [InlineData(Change.Demote)]
-    public void A_leader_changes_others_and_not_itself(Change change)
+    public void A_leader_can_remove_or_demote_other_members_but_not_itself(Change change)
     {
         var member = new OneMember();
         member.Leads();

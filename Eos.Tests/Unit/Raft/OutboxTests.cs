@@ -12,7 +12,7 @@ public class OutboxTests
     private static readonly Term Term = new(1);
 
     [Fact]
-    public void Entries_that_follow_each_other_are_one_message_until_it_is_full()
+    public void Consecutive_appends_are_merged_into_one_message_up_to_the_size_limit()
     {
         var outbox = new Outbox(1000);
         for (var i = 1ul; i <= 20; i++)
@@ -28,7 +28,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void The_last_acknowledgement_says_it_all()
+    public void Consecutive_acknowledgements_are_merged_into_one_with_the_highest_index()
     {
         var outbox = new Outbox(1000);
         outbox.Add(A, new Appended(Term, new LogIndex(5), new Instant(1)));
@@ -47,7 +47,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void Entries_with_a_hole_between_them_stay_apart()
+    public void Appends_with_a_gap_between_them_are_not_merged()
     {
         var outbox = new Outbox(1 << 20);
         outbox.Add(A, Append(1));
@@ -56,7 +56,7 @@ public class OutboxTests
     }
 
     [Fact]
-    public void A_follower_outside_the_quorum_gets_its_entries_once_per_tick_until_it_answers_first()
+    public void A_follower_outside_the_quorum_is_sent_entries_once_per_tick_until_it_replies_first()
     {
         var leader = new OneMember();
         leader.Leads();

@@ -19,7 +19,7 @@ public sealed class PieceWindowTests
     [InlineData(100, 10)]
     [InlineData(1, 1000)]
     [InlineData(300, 2)]
-    public void A_snapshot_travels_at_the_speed_of_the_link_and_leaves_room_for_heartbeats(int ms, int megabytes)
+    public void A_snapshot_transfer_uses_the_full_bandwidth_without_starving_heartbeats(int ms, int megabytes)
     {
         var size = (ulong)(60 * megabytes * Megabyte);
 
@@ -31,7 +31,7 @@ public sealed class PieceWindowTests
     }
 
     [Fact]
-    public void Lost_pieces_are_sent_again()
+    public void Lost_chunks_are_sent_again()
     {
         var transfer = Send((ulong)(1000 * Piece), 0.1, 100 * Megabyte, lost: number => number is 0 or 200 or 700);
 
@@ -39,7 +39,7 @@ public sealed class PieceWindowTests
     }
 
     [Fact]
-    public void A_member_that_has_half_from_an_earlier_leader_gets_the_other_half()
+    public void A_transfer_resumes_after_the_data_received_from_an_earlier_leader()
     {
         var transfer = Send((ulong)(100 * Piece), 0.1, 100 * Megabyte, _ => false, received: (ulong)(50 * Piece));
 

@@ -32,7 +32,7 @@ public sealed class RaftLogSyncTests : IDisposable
     [InlineData(3)]
     [InlineData(4)]
     [InlineData(7)]
-    public async Task However_often_in_a_row_fsync_fails_the_log_ends_as_one_whose_disk_never_failed(int times)
+    public async Task Repeated_fsync_failures_leave_the_same_log_contents_as_a_healthy_disk(int times)
     {
         var file = _folder.Of("log.db");
         var whole = _folder.Of("whole.db");

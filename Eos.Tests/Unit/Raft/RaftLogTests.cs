@@ -14,7 +14,7 @@ public sealed class RaftLogTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task What_was_stored_is_there_when_the_log_is_opened_again()
+    public async Task Stored_entries_term_and_vote_survive_reopening_the_log()
     {
         using (var log = Open(File))
         {
@@ -40,7 +40,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_leader_replaces_what_was_not_committed()
+    public async Task Uncommitted_entries_are_replaced_by_those_of_a_new_leader()
     {
         using (var log = Open(File))
         {
@@ -54,7 +54,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task Reading_stops_at_the_size_asked_for_and_knows_what_came_before()
+    public async Task A_read_stops_at_the_size_limit_and_returns_the_preceding_position()
     {
         using var log = Open(File);
         await log.StoreAsync(
@@ -67,7 +67,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task After_trimming_the_log_begins_at_the_end_of_a_batch()
+    public async Task Trimming_rounds_down_to_a_batch_boundary()
     {
         using (var log = Open(File))
         {
@@ -82,7 +82,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_snapshot_replaces_the_log_that_does_not_have_its_position_and_trims_the_one_that_has()
+    public async Task A_snapshot_trims_a_log_that_contains_its_position_and_replaces_any_other_log()
     {
         using (var log = Open(File))
         {
@@ -108,7 +108,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task The_file_stays_bounded_under_constant_append_and_trim_and_gives_back_a_burst()
+    public async Task The_log_file_stays_bounded_under_append_and_trim_and_shrinks_after_a_burst()
     {
         using var log = Open(File);
         var next = 1ul;
@@ -142,7 +142,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public void The_log_of_another_member_or_cluster_is_refused_by_name()
+    public void The_log_of_another_member_or_cluster_is_rejected_with_its_path_in_the_error()
     {
         Open(File).Dispose();
         foreach (
@@ -156,7 +156,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public void A_missing_a_foreign_a_used_and_a_newer_file_are_refused_and_left_alone()
+    public void A_missing_foreign_locked_or_newer_log_file_is_rejected_and_left_unchanged()
     {
         Assert.Contains("is gone", Assert.Throws<RaftLogRefused>(() => Open(File, create: false)).Message);
         System.IO.File.WriteAllText(_folder.Of("text"), new string('x', 5000));
@@ -180,7 +180,7 @@ public sealed class RaftLogTests : IDisposable
     [InlineData("DELETE FROM hard")]
     [InlineData("DELETE FROM terms")]
     [InlineData("INSERT INTO terms VALUES (0, 1); UPDATE terms SET first = 3 WHERE term = 1")]
-    public async Task A_row_that_was_changed_is_found_at_opening(string change)
+    public async Task A_modified_row_is_detected_when_the_log_is_opened(string change)
     {
         using (var log = Open(File))
             await log.StoreAsync(Persist(2, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
@@ -193,7 +193,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_flipped_bit_that_hides_the_last_entry_is_found_by_a_start_that_verifies()
+    public async Task A_flipped_bit_that_hides_the_last_entry_is_detected_when_opening_with_verify()
     {
         using (var log = Open(File))
             await log.StoreAsync(Persist(2, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
@@ -214,7 +214,7 @@ public sealed class RaftLogTests : IDisposable
     [Theory]
     [InlineData("UPDATE batches SET payload = x'00' WHERE first = 2")]
     [InlineData("DELETE FROM batches WHERE first = 2")]
-    public async Task A_row_in_the_middle_that_was_changed_or_is_gone_is_found_when_it_is_read(string change)
+    public async Task A_modified_or_missing_row_in_the_middle_of_the_log_is_detected_on_read(string change)
     {
         using (var log = Open(File))
             await log.StoreAsync(Persist(2, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
@@ -230,7 +230,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task What_could_not_be_read_once_is_read_again_in_the_order_in_which_it_was_asked()
+    public async Task Failed_reads_are_retried_in_their_original_order()
     {
         using (var log = Open(File))
             await log.StoreAsync(Persist(1, null, null, Batch(1, 1), Batch(1, 2), Batch(1, 3)));
@@ -266,7 +266,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_torn_last_page_is_found_at_opening()
+    public async Task A_truncated_last_page_is_detected_when_the_log_is_opened()
     {
         using (var log = Open(File))
             await log.StoreAsync(
@@ -279,7 +279,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public async Task A_write_that_leaves_a_hole_breaks_the_log_for_good()
+    public async Task A_write_that_would_leave_a_gap_fails_the_log_permanently()
     {
         var said = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = Open(File, health: e => said.TrySetResult(e));
@@ -320,7 +320,7 @@ public sealed class RaftLogTests : IDisposable
     }
 
     [Fact]
-    public void The_bytes_of_a_membership_are_for_ever() =>
+    public void The_binary_encoding_of_a_membership_is_stable() =>
         Assert.Equal(
             "08051206" + "0a04613a3737" + "12060a04623a3737" + "1a060a04633a3737",
             Convert.ToHexStringLower(

@@ -11,7 +11,7 @@ public sealed class RaftNodeFilesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Somebody_else_on_the_same_folder_is_refused_before_the_state_is_touched()
+    public void A_second_open_of_the_same_folder_is_rejected_before_the_state_is_opened()
     {
         var opened = 0;
         using (RaftNodeFiles.Open(Parts(() => opened++)))

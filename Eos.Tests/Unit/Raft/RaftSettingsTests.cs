@@ -13,7 +13,7 @@ public class RaftSettingsTests
     [InlineData("default", 1000, 1500, 250)]
     [InlineData("relaxed", 5000, 10000, 500)]
     [InlineData("tight", 100, 150, 75)]
-    public void Presets_have_QuarkDBs_times(string preset, int min, int max, int heartbeat)
+    public void Timeout_presets_match_those_of_QuarkDB(string preset, int min, int max, int heartbeat)
     {
         var s = Of($"eos.raft.timeouts = {preset}");
         Assert.Equal(
@@ -34,11 +34,11 @@ public class RaftSettingsTests
     [InlineData("eos.raft.window = 0", "window")]
     [InlineData("eos.raft.tail-batches = 1", "tail-batches")]
     [InlineData("eos.raft.timeouts = hurried", "hurried")]
-    public void What_cannot_work_is_refused_by_its_name(string hocon, string name) =>
+    public void An_invalid_setting_is_rejected_with_its_name_in_the_error(string hocon, string name) =>
         Assert.Contains(name, Assert.Throws<ConfigurationException>(() => Of(hocon)).Message);
 
     [Fact]
-    public void Members_agree_on_times_and_drift_and_choose_the_rest()
+    public void The_settings_fingerprint_covers_timeouts_and_clock_drift_but_not_local_tuning()
     {
         Assert.Equal(Of().Fingerprint, Of("eos.raft { window = 3, keep-entries = 5 }").Fingerprint);
         Assert.NotEqual(Of().Fingerprint, Of("eos.raft.timeouts = tight").Fingerprint);

@@ -12,7 +12,7 @@ public class RaftStartTests
     private static readonly Membership Later = Founders with { Epoch = 3 };
 
     [Fact]
-    public void Who_is_in_the_list_founds_the_group_who_is_not_waits_and_no_list_is_a_group_of_one()
+    public void Only_listed_members_found_the_group_and_an_empty_list_means_a_single_member_group()
     {
         Assert.Equal([A], RaftStart.Founders(A, []).Voters);
         Assert.Equal(3, RaftStart.Founders(A, [.. Founders.Voters]).Voters.Count);
@@ -20,7 +20,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void An_empty_member_starts_from_the_founders()
+    public void A_member_with_an_empty_log_starts_with_the_founding_membership()
     {
         var s = Start(Log(0, 0), At(0, 0));
         Assert.Equal((LogIndex.None, Founders), s.Memberships[^1]);
@@ -28,7 +28,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void One_that_has_always_been_alone_stands_at_once_others_wait()
+    public void Only_a_member_that_has_always_been_the_sole_voter_becomes_leader_at_startup()
     {
         var now = new Instant(1_000_000);
         var alone = Membership.FromVoters([A]);
@@ -48,7 +48,7 @@ public class RaftStartTests
 
     /// <summary>No leader lease can depend on a member that has never had a term.</summary>
     [Fact]
-    public void Founders_elect_their_first_leader_at_once_and_those_that_start_again_wait()
+    public void New_members_hold_the_first_election_immediately_but_restarted_members_wait()
     {
         var soon = new Instant(1_000_000) + Start(Log(0, 0), At(0, 0)).Settings.Heartbeat * 2;
         Assert.Equal((RoleKind.PreCandidate, true), StandsAndElects(Start(Log(0, 0), At(0, 0))));
@@ -66,7 +66,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void One_that_elects_itself_tells_observers_nothing_of_a_term_that_its_disk_may_not_have()
+    public void A_sole_voter_sends_nothing_to_observers_until_its_new_term_is_persisted()
     {
         var now = new Instant(1_000_000);
         var observer = new MemberId("o:1");
@@ -86,7 +86,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void The_state_says_who_belongs_to_the_group_and_the_log_what_came_later()
+    public void Membership_is_restored_from_the_state_and_then_from_later_log_entries()
     {
         var old = Membership.FromVoters([A]) with { Epoch = 1 };
         var s = Start(Log(1, 10, (4, old), (8, Later)), At(1, 6) with { Membership = old with { Epoch = 2 } });
@@ -96,7 +96,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void A_log_that_ends_before_the_state_is_refused_unless_a_snapshot_was_on_its_way()
+    public void A_log_that_ends_before_the_state_is_rejected_unless_a_snapshot_was_being_installed()
     {
         Assert.Contains("lost entries", Assert.Throws<RaftLogRefused>(() => Start(Log(1, 5), At(1, 6))).Message);
         Assert.Contains(
@@ -110,7 +110,7 @@ public class RaftStartTests
     }
 
     [Fact]
-    public void A_state_that_ends_before_the_log_begins_or_is_another_members_is_refused()
+    public void A_state_that_ends_before_the_log_begins_or_belongs_to_another_member_is_rejected()
     {
         var trimmed = Log(1, 9) with { View = Log(1, 9).View.StartAfter(At(1, 7).Position) };
         Assert.Contains("lost what was applied", Assert.Throws<RaftLogRefused>(() => Start(trimmed, At(1, 6))).Message);

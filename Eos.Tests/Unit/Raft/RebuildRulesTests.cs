@@ -13,7 +13,7 @@ public sealed class RebuildRulesTests
     private readonly OneMember _member = new(keepEntries: 10);
 
     [Fact]
-    public void It_votes_by_its_log_and_acknowledges_entries_but_does_not_stand()
+    public void A_member_without_state_votes_and_accepts_entries_but_does_not_start_an_election()
     {
         LoseState();
         Assert.Empty(_member.Hears(Second, new StandNow(First)));
@@ -30,7 +30,7 @@ public sealed class RebuildRulesTests
     [Theory]
     [InlineData(20)]
     [InlineData(25)]
-    public void It_installs_a_snapshot_that_its_log_continues_and_keeps_the_entries_after_it(ulong index)
+    public void A_member_without_state_installs_a_snapshot_that_its_log_continues_and_keeps_the_log(ulong index)
     {
         LoseState();
         Assert.Equal(20ul, Heartbeat().NeedsSnapshotOf.Value);
@@ -45,7 +45,7 @@ public sealed class RebuildRulesTests
     }
 
     [Fact]
-    public void The_leader_sends_it_a_snapshot_once_it_has_one_that_is_new_enough()
+    public void The_leader_sends_a_requested_snapshot_once_it_has_one_that_is_recent_enough()
     {
         _member.Leads();
         _member.Snapshots();

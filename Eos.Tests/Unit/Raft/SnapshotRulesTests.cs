@@ -13,7 +13,7 @@ public sealed class SnapshotRulesTests
     private readonly OneMember _member = new(keepEntries: 10);
 
     [Fact]
-    public void Entries_are_kept_for_a_follower_that_lags_and_comes_further()
+    public void Entries_are_retained_for_a_lagging_follower_that_makes_progress()
     {
         _member.Leads();
         var has = _member.Last;
@@ -31,7 +31,7 @@ public sealed class SnapshotRulesTests
     }
 
     [Fact]
-    public void An_idle_leader_trims_its_log_when_the_follower_that_lagged_has_caught_up()
+    public void An_idle_leader_trims_its_log_once_a_lagging_follower_has_caught_up()
     {
         _member.Leads();
         _member.Has(Third, _member.Last);
@@ -47,7 +47,7 @@ public sealed class SnapshotRulesTests
 
     /// <summary>Simulates a follower with a failing disk, which replies to heartbeats but stores no entries.</summary>
     [Fact]
-    public void The_log_stays_bounded_with_a_follower_that_answers_and_takes_nothing()
+    public void The_log_stays_bounded_if_a_follower_responds_but_makes_no_progress()
     {
         _member.Leads();
         _member.Has(Third, _member.Last);
@@ -68,7 +68,7 @@ public sealed class SnapshotRulesTests
     }
 
     [Fact]
-    public void Who_lacks_nothing_may_have_been_still_for_as_long_as_it_likes()
+    public void Entries_are_retained_for_an_up_to_date_follower_after_a_long_idle_period()
     {
         _member.Leads();
         _member.Has(Third, _member.Last);
@@ -122,7 +122,7 @@ public sealed class SnapshotRulesTests
     /// the snapshot.
     /// </summary>
     [Fact]
-    public void A_snapshot_that_is_in_use_only_when_more_is_committed_is_where_the_log_begins()
+    public void The_log_begins_at_an_installed_snapshot_even_if_later_entries_are_already_committed()
     {
         var term = new Term(1);
         var snapshot = new LogPosition(new Term(1), new LogIndex(10));
@@ -144,7 +144,7 @@ public sealed class SnapshotRulesTests
     }
 
     [Fact]
-    public void A_snapshot_that_contradicts_what_is_committed_ends_the_member()
+    public void Installing_a_snapshot_that_conflicts_with_committed_entries_throws()
     {
         _member.Follows(Second, new Term(2), LogPosition.Start, entries: 12, committed: new LogIndex(12));
         var other = _member.SnapshotOf(new LogPosition(new Term(1), new LogIndex(10)));

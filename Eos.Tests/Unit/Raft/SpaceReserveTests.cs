@@ -8,7 +8,7 @@ public sealed class SpaceReserveTests
     private const int Size = 4 << 20;
 
     [FullDiskFact]
-    public void It_is_given_up_on_a_full_disk_and_made_again_when_there_is_room()
+    public void The_reserve_is_released_on_a_full_disk_and_restored_when_space_is_free_again()
     {
         using var disk = new TinyMount(12);
         var said = new List<string?>();
@@ -33,7 +33,7 @@ public sealed class SpaceReserveTests
     }
 
     [FullDiskFact]
-    public void A_disk_that_is_too_small_for_it_has_none()
+    public void No_reserve_is_created_on_a_disk_that_is_too_small()
     {
         using var disk = new TinyMount(7);
         new SpaceReserve(disk.Path, Size, trouble => Assert.Fail($"{trouble}")).Check();

@@ -40,7 +40,7 @@ public sealed class TickScheduleTests
     }
 
     [Fact]
-    public void A_follower_stands_exactly_at_its_deadline()
+    public void A_follower_starts_an_election_exactly_at_its_deadline()
     {
         _member.Follows(Second, new Term(1), LogPosition.Start, entries: 1, LogIndex.None);
         var deadline = _member.State.Deadline;

@@ -13,7 +13,7 @@ public class AuthenticationTests
     private const string Asked = $"password = \"{Secret}\", require-password-for-localhost = on";
 
     [Fact]
-    public async Task Nothing_is_done_for_a_stranger()
+    public async Task Commands_are_rejected_until_the_client_authenticates()
     {
         await using var endpoint = await RespDouble.StartAsync(Asked);
         await RespServerTests.PlayAsync(
@@ -40,7 +40,7 @@ public class AuthenticationTests
     }
 
     [Fact]
-    public async Task Localhost_is_believed_unless_it_is_asked_too()
+    public async Task Localhost_needs_no_password_by_default_and_AUTH_fails_if_none_is_set()
     {
         await using var endpoint = await RespDouble.StartAsync($"password = \"{Secret}\"");
         await RespServerTests.PlayAsync(endpoint, "get a => nil");
@@ -55,7 +55,7 @@ public class AuthenticationTests
     }
 
     [Fact]
-    public async Task A_stranger_can_send_no_more_than_it_takes_to_authenticate()
+    public async Task An_unauthenticated_client_can_send_only_small_requests()
     {
         await using var endpoint = await RespDouble.StartAsync(Asked);
         using var many = await endpoint.ConnectAsync();
@@ -79,7 +79,7 @@ public class AuthenticationTests
     }
 
     [Fact]
-    public async Task The_challenge()
+    public async Task HMAC_authentication_requires_a_valid_signature_of_an_unexpired_challenge()
     {
         await using var endpoint = await RespDouble.StartAsync(Asked);
         using var client = await endpoint.ConnectAsync();
@@ -118,7 +118,7 @@ public class AuthenticationTests
     [InlineData("", "192.0.2.7", false)]
     [InlineData("open = on", "192.0.2.7", true)]
     [InlineData($"password = \"{Secret}\"", "192.0.2.7", true)]
-    public void Without_a_password_only_the_own_machine_is_served_unless_the_endpoint_is_said_to_be_open(
+    public void Without_a_password_only_localhost_is_served_unless_the_endpoint_is_configured_as_open(
         string settings,
         string from,
         bool isServed
@@ -129,7 +129,7 @@ public class AuthenticationTests
         );
 
     [LinuxFact]
-    public async Task A_password_is_long_and_its_file_is_private()
+    public async Task A_password_must_be_long_and_its_file_must_be_private()
     {
         await Assert.ThrowsAsync<ConfigurationException>(() => RespDouble.StartAsync("password = short"));
         using var folder = new TemporaryFolder();

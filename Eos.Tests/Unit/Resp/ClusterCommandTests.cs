@@ -16,7 +16,7 @@ public class ClusterCommandTests
     );
 
     [Fact]
-    public async Task All_slots_are_the_leaders()
+    public async Task All_slots_are_assigned_to_the_leader()
     {
         await using var server = await RespDouble.StartAsync();
         server.Group.Cluster = Group;
@@ -72,7 +72,7 @@ public class ClusterCommandTests
     [InlineData("{foo}bar", 12182)]
     [InlineData("a{foo}{x}", 12182)]
     [InlineData("{}foo", 9500)]
-    public async Task Keys_have_the_slots_of_Redis(string key, int slot)
+    public async Task Keys_hash_to_the_same_slots_as_in_Redis(string key, int slot)
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();
@@ -80,7 +80,7 @@ public class ClusterCommandTests
     }
 
     [Fact]
-    public async Task Keys_are_counted_page_by_page()
+    public async Task DBSIZE_counts_keys_page_by_page()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();

@@ -9,7 +9,7 @@ public class FlushTests
     private const int Keys = 100_000;
 
     [Fact]
-    public async Task Entries_of_others_are_applied_while_all_is_flushed()
+    public async Task Writes_of_other_clients_are_applied_while_FLUSHALL_runs()
     {
         await using var endpoint = await RespDouble.StartAsync("flush-rows = 1000");
         using var client = await endpoint.ConnectAsync();
@@ -34,7 +34,7 @@ public class FlushTests
     }
 
     [Fact]
-    public async Task In_a_transaction_it_is_one_entry_and_alone_it_keeps_its_place()
+    public async Task FLUSHALL_is_one_entry_in_a_transaction_and_keeps_its_order_in_a_pipeline()
     {
         await using var endpoint = await RespDouble.StartAsync("flush-rows = 1");
         using var client = await endpoint.ConnectAsync();
@@ -52,7 +52,7 @@ public class FlushTests
     }
 
     [Fact]
-    public async Task Where_it_ends_early_the_client_is_told_and_may_ask_again()
+    public async Task An_interrupted_FLUSHALL_returns_an_error_and_can_be_retried()
     {
         await using var endpoint = await RespDouble.StartAsync("flush-rows = 1");
         using var client = await endpoint.ConnectAsync();

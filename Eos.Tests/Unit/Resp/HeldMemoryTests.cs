@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit.Resp;
 public class HeldMemoryTests
 {
     [Fact]
-    public async Task Halves_of_large_requests_hold_no_more_than_was_sent()
+    public async Task Partial_large_requests_hold_no_more_memory_than_was_sent()
     {
         await using var endpoint = await RespDouble.StartAsync();
         var halves = new List<RespClient>();

@@ -10,7 +10,7 @@ namespace Eos.Tests.Unit.Resp;
 public class PubSubTests
 {
     [Fact]
-    public async Task Messages_reach_channels_and_patterns()
+    public async Task Published_messages_reach_channel_and_pattern_subscribers()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var listener = await endpoint.ConnectAsync();
@@ -36,7 +36,7 @@ public class PubSubTests
     }
 
     [Fact]
-    public async Task With_push_types_other_commands_stay_allowed()
+    public async Task With_push_types_activated_a_subscriber_can_run_other_commands()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var listener = await endpoint.ConnectAsync();
@@ -53,7 +53,7 @@ public class PubSubTests
     }
 
     [Fact]
-    public async Task Version_3_gets_pushes()
+    public async Task RESP3_subscribers_receive_push_messages()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var listener = await endpoint.ConnectAsync();
@@ -67,7 +67,7 @@ public class PubSubTests
     }
 
     [Fact]
-    public async Task Versioned_hashes_tell_their_changes()
+    public async Task Changes_to_versioned_hashes_are_published()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var listener = await endpoint.ConnectAsync();
@@ -81,7 +81,7 @@ public class PubSubTests
     }
 
     [Fact]
-    public async Task Subscribers_are_sent_to_the_new_leader()
+    public async Task Subscribers_are_redirected_to_the_new_leader()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var listener = await endpoint.ConnectAsync();
@@ -95,7 +95,7 @@ public class PubSubTests
 
     /// <summary>The client receives the reply before the server's flush has completed.</summary>
     [Fact]
-    public async Task Where_to_go_is_said_also_when_it_comes_while_an_answer_is_being_sent()
+    public async Task A_redirect_is_sent_even_if_it_is_raised_while_a_reply_is_being_flushed()
     {
         await using var endpoint = await RespDouble.StartAsync();
         var asked = new Pipe();
@@ -123,7 +123,7 @@ public class PubSubTests
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     [Fact]
-    public async Task A_subscriber_that_does_not_read_is_let_go_and_others_are_not_hurt()
+    public async Task A_subscriber_that_does_not_read_is_disconnected_without_affecting_others()
     {
         await using var endpoint = await RespDouble.StartAsync("push-queue = 64 KiB");
         using var slow = await endpoint.ConnectAsync();

@@ -12,7 +12,7 @@ public class ReplyBoundTests
     private const string LongTimeouts = "write-timeout = 300s\n";
 
     [Fact]
-    public async Task Replies_that_nobody_reads_are_bounded_and_come_in_order_when_they_are_read()
+    public async Task Unread_replies_use_bounded_memory_and_are_delivered_in_order()
     {
         await using var endpoint = await RespDouble.StartAsync(
             LongTimeouts + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
@@ -37,7 +37,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task Many_who_do_not_read_are_bounded_together_and_others_are_served()
+    public async Task Clients_that_do_not_read_share_a_total_limit_and_other_clients_are_still_served()
     {
         await using var endpoint = await RespDouble.StartAsync(
             LongTimeouts + "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
@@ -67,7 +67,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task A_client_that_goes_without_reading_leaves_nothing()
+    public async Task Memory_is_released_when_a_client_disconnects_with_unread_replies()
     {
         await using var endpoint = await RespDouble.StartAsync(
             "query-bytes = 2 MiB, backlog-bytes = 4 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
@@ -97,7 +97,7 @@ public class ReplyBoundTests
     [InlineData("HGETALL h")]
     [InlineData("HVALS h")]
     [InlineData("VHGETALL v")]
-    public async Task A_reply_too_large_is_an_error_and_the_connection_goes_on(string command)
+    public async Task An_oversized_reply_becomes_an_error_and_the_connection_stays_open(string command)
     {
         await using var endpoint = await RespDouble.StartAsync("max-reply = 16 MiB");
         using var client = await endpoint.ConnectAsync();
@@ -122,7 +122,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task Pages_end_when_they_are_large()
+    public async Task Scan_pages_are_limited_in_bytes()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();
@@ -160,7 +160,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task Values_that_are_taken_away_are_not_lost_for_want_of_room()
+    public async Task Popped_values_are_not_lost_when_the_reply_limit_is_reached()
     {
         await using var endpoint = await RespDouble.StartAsync(LongTimeouts);
         using var client = await endpoint.ConnectAsync();
@@ -182,7 +182,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task Transactions_of_all_clients_are_bounded()
+    public async Task Queued_transactions_of_all_clients_share_a_memory_limit()
     {
         await using var endpoint = await RespDouble.StartAsync(
             "backlog-bytes = 1 MiB, query-bytes = 2 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
@@ -210,7 +210,7 @@ public class ReplyBoundTests
     }
 
     [Fact]
-    public async Task Names_of_channels_are_bounded()
+    public async Task The_total_size_of_subscribed_channel_names_is_limited()
     {
         await using var endpoint = await RespDouble.StartAsync("channel-bytes = 4 KiB");
         using var client = await endpoint.ConnectAsync();

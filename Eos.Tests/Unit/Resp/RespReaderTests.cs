@@ -22,7 +22,7 @@ public class RespReaderTests
     private static string Refusal(string text) => Assert.Throws<RespProtocolException>(() => Read(text)).Message;
 
     [Fact]
-    public void Arrays_of_bulk_strings_are_commands_also_with_empty_words_and_any_bytes() =>
+    public void Arrays_of_bulk_strings_are_parsed_including_empty_and_binary_arguments() =>
         Assert.Equal(
             ["SET|a\r\nb|", "GET|\0\xff"],
             Read("*3\r\n$3\r\nSET\r\n$4\r\na\r\nb\r\n$0\r\n\r\n*2\r\n$3\r\nGET\r\n$2\r\n\0\xff\r\n")
@@ -35,7 +35,7 @@ public class RespReaderTests
     [InlineData("SET a \"\"\r\n", "SET|a|")]
     [InlineData("\r\n\r\nPING\r\n", "PING")]
     [InlineData("*0\r\n*-1\r\nPING\r\n", "PING")]
-    public void Lines_typed_by_hand_are_commands_and_empty_ones_are_nothing(string text, string args) =>
+    public void Inline_commands_are_parsed_and_empty_requests_are_skipped(string text, string args) =>
         Assert.Equal([args], Read(text));
 
     [Theory]
@@ -44,7 +44,7 @@ public class RespReaderTests
     [InlineData("*1\r\n$4\r\nPING\r")]
     [InlineData("PIN")]
     [InlineData("*")]
-    public void Half_a_request_waits(string text) => Assert.Empty(Read(text));
+    public void An_incomplete_request_yields_no_command(string text) => Assert.Empty(Read(text));
 
     [Theory]
     [InlineData("*x\r\n", "invalid multibulk length")]
@@ -59,11 +59,11 @@ public class RespReaderTests
     [InlineData("*1\r\n$2\r\nabXX", "invalid bulk length")]
     [InlineData("SET \"a\r\n", "unbalanced quotes")]
     [InlineData("SET \"a\"b\r\n", "unbalanced quotes")]
-    public void What_is_no_request_is_a_protocol_error(string text, string why) =>
+    public void A_malformed_request_is_a_protocol_error(string text, string why) =>
         Assert.StartsWith("Protocol error: " + why, Refusal(text));
 
     [Fact]
-    public void One_request_has_a_bound_as_a_whole()
+    public void The_total_size_of_a_request_is_limited()
     {
         var arg = "$1048576\r\n" + new string('x', 1 << 20) + "\r\n";
         Assert.Single(Read("*2\r\n" + arg + arg));
@@ -74,7 +74,7 @@ public class RespReaderTests
     [Theory]
     [InlineData(2, 1_500_000, "an argument has 1500000 bytes, the limit is 1048576")]
     [InlineData(4, 1_048_576, "the arguments have 3145728 bytes or more, the limit is 2097152")]
-    public void A_request_that_is_too_large_is_read_over_and_those_behind_it_are_whole(int args, int size, string why)
+    public void An_oversized_request_is_skipped_and_later_requests_are_parsed_correctly(int args, int size, string why)
     {
         var large = $"*{args}\r\n" + string.Concat(Enumerable.Repeat($"${size}\r\n{new string('x', size)}\r\n", args));
         var reader = new RespReader(Limits);
@@ -93,7 +93,7 @@ public class RespReaderTests
     }
 
     [Fact]
-    public async Task Requests_before_a_malformed_one_are_given_out_and_a_closed_pipe_ends_it()
+    public async Task Requests_before_a_malformed_one_are_returned_and_a_closed_pipe_ends_reading()
     {
         var pipe = new Pipe();
         await pipe.Writer.WriteAsync("PING\r\nECHO a\r\n*1\r\nX"u8.ToArray());

@@ -8,7 +8,7 @@ namespace Eos.Tests.Unit.Resp;
 public class RespServerTests
 {
     [Fact]
-    public async Task Connection_commands()
+    public async Task Connection_commands_return_the_expected_replies()
     {
         await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
@@ -45,7 +45,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Data_commands_and_their_errors()
+    public async Task Data_commands_return_the_expected_replies_and_errors()
     {
         await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
@@ -64,7 +64,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Version_3_has_maps_sets_and_one_null()
+    public async Task RESP3_replies_use_maps_sets_and_a_single_null_type()
     {
         await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
@@ -90,7 +90,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Replies_are_in_order_and_consecutive_writes_are_one_entry()
+    public async Task Replies_keep_their_order_and_consecutive_writes_share_one_log_entry()
     {
         await using var endpoint = await RespDouble.StartAsync("entry-commands = 10");
         using var client = await endpoint.ConnectAsync();
@@ -112,7 +112,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Transactions()
+    public async Task Transactions_run_on_EXEC_and_are_dropped_by_DISCARD_or_a_queueing_error()
     {
         await using var endpoint = await RespDouble.StartAsync();
         await PlayAsync(
@@ -152,7 +152,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task A_transaction_too_large_is_refused_as_a_whole()
+    public async Task An_oversized_transaction_is_rejected_as_a_whole()
     {
         await using var endpoint = await RespDouble.StartAsync("entry-bytes = 1 KiB, max-transaction = 2 KiB");
         using var client = await endpoint.ConnectAsync();
@@ -167,7 +167,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task A_follower_sends_clients_to_the_leader_and_reads_stale_on_request()
+    public async Task A_follower_redirects_clients_to_the_leader_and_serves_stale_reads_on_request()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();
@@ -217,7 +217,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task A_monitor_sees_the_commands_of_others_but_no_password()
+    public async Task MONITOR_shows_the_commands_of_other_clients_and_redacts_passwords()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var watcher = await endpoint.ConnectAsync();
@@ -230,7 +230,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Clients_are_listed_and_can_be_let_go()
+    public async Task Clients_can_be_listed_and_killed()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var victim = await endpoint.ConnectAsync();
@@ -245,7 +245,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Quit_and_the_end_of_input_close_after_the_last_answer()
+    public async Task QUIT_and_end_of_input_close_the_connection_after_the_last_reply()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var quitter = await endpoint.ConnectAsync();
@@ -264,7 +264,7 @@ public class RespServerTests
     }
 
     [Fact]
-    public async Task Every_command_of_the_table_has_a_description()
+    public async Task Every_command_appears_in_COMMAND_LIST_and_COMMAND_DOCS()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();

@@ -14,7 +14,7 @@ public sealed class RespTlsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Commands_large_values_and_the_goodbye_go_through()
+    public async Task Commands_large_values_and_QUIT_work_over_TLS()
     {
         await using var endpoint = await StartAsync();
         await using var client = await ConnectAsync(endpoint.Server.Port);
@@ -35,7 +35,7 @@ public sealed class RespTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_speaks_in_the_clear_or_never_ends_the_handshake_is_let_go()
+    public async Task A_client_that_sends_plain_text_or_stalls_the_handshake_is_disconnected()
     {
         await using var endpoint = await StartAsync("ssl.handshake-timeout = 5s");
         using var silent = await RespClient.ConnectAsync(endpoint.Server.Port);
@@ -54,7 +54,7 @@ public sealed class RespTlsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_that_is_not_to_be_had_is_named()
+    public async Task A_missing_certificate_fails_startup_and_the_error_names_the_setting_or_path()
     {
         Assert.Contains(
             "needs eos.resp.ssl.certificate.path",

@@ -38,7 +38,7 @@ public class RespWriterTests
     }
 
     [Fact]
-    public void Version_2_has_five_kinds() =>
+    public void RESP2_encodes_every_value_with_its_five_types() =>
         Assert.Equal(
             "+OK\r\n-ERR two  "
                 + "lines\r\n:-9223372036854775808\r\n$4\r\na\r\nb\r\n$0\r\n\r\n$-1\r\n*-1\r\n:1\r\n$3\r\n0.1\r\n$4\r\n-inf\r\n$4\r\ntext\r\n"
@@ -47,7 +47,7 @@ public class RespWriterTests
         );
 
     [Fact]
-    public void Version_3_has_words_for_more() =>
+    public void RESP3_encodes_values_with_its_additional_types() =>
         Assert.Equal(
             "+OK\r\n-ERR two  "
                 + "lines\r\n:-9223372036854775808\r\n$4\r\na\r\nb\r\n$0\r\n\r\n_\r\n_\r\n#t\r\n,0.1\r\n,-inf\r\n=8\r\ntxt:text\r\n"
@@ -58,6 +58,6 @@ public class RespWriterTests
     [Theory]
     [InlineData(RespVersion.Two)]
     [InlineData(RespVersion.Three)]
-    public void A_client_reads_as_many_answers_as_were_written(RespVersion version) =>
+    public void A_client_parses_as_many_replies_as_were_written(RespVersion version) =>
         Assert.Equal(15, RespReplies.Of(Encoding.UTF8.GetBytes(Written(version, Everything))).Count);
 }

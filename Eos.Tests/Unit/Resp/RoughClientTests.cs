@@ -17,7 +17,7 @@ public class RoughClientTests
     [InlineData("*x\r\n", "-ERR Protocol error: invalid multibulk length")]
     [InlineData("GET \"a\r\n", "-ERR Protocol error: unbalanced quotes in request")]
     [InlineData("PING\r\n*1\r\n$x\r\n", "+PONG")]
-    public async Task A_malformed_request_is_told_and_ends_the_connection(string bytes, string answer)
+    public async Task A_malformed_request_gets_an_error_reply_and_closes_the_connection(string bytes, string answer)
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var healthy = await endpoint.ConnectAsync();
@@ -31,7 +31,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task A_value_that_is_too_large_is_refused_and_the_connection_goes_on()
+    public async Task An_oversized_value_is_rejected_and_the_connection_stays_open()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();
@@ -52,7 +52,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task Random_bytes_and_torn_commands_hurt_nobody_else()
+    public async Task Random_bytes_and_truncated_commands_do_not_affect_other_clients()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var healthy = await endpoint.ConnectAsync();
@@ -90,7 +90,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task Thousands_of_tiny_pieces_are_put_together()
+    public async Task Commands_sent_byte_by_byte_are_reassembled()
     {
         await using var endpoint = await RespDouble.StartAsync();
         using var client = await endpoint.ConnectAsync();
@@ -102,7 +102,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task Requests_beyond_the_backlog_are_not_read()
+    public async Task The_server_stops_reading_requests_when_the_backlog_is_full()
     {
         await using var endpoint = await RespDouble.StartAsync("backlog-commands = 100, backlog-bytes = 1 MiB");
         using var client = await endpoint.ConnectAsync();
@@ -127,7 +127,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task All_connections_together_hold_no_more_than_the_total()
+    public async Task The_backlog_of_all_connections_stays_within_the_total_limit()
     {
         await using var endpoint = await RespDouble.StartAsync(
             "backlog-commands = 100000, backlog-bytes = 16 MiB, max-reply = 16 MiB, backlog-total = 32 MiB"
@@ -156,7 +156,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task A_client_that_does_not_read_is_let_go()
+    public async Task A_client_that_does_not_read_is_disconnected()
     {
         await using var endpoint = await RespDouble.StartAsync("write-timeout = 300ms, backlog-commands = 200");
         using var slow = await endpoint.ConnectAsync();
@@ -170,7 +170,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task Too_many_clients_are_told_so()
+    public async Task A_client_beyond_max_clients_gets_an_error_and_is_disconnected()
     {
         await using var endpoint = await RespDouble.StartAsync("max-clients = 2");
         using var first = await endpoint.ConnectAsync();
@@ -193,7 +193,7 @@ public class RoughClientTests
     }
 
     [Fact]
-    public async Task Silent_clients_are_let_go_when_that_is_asked_for()
+    public async Task The_idle_timeout_disconnects_idle_clients_but_not_subscribers()
     {
         await using var endpoint = await RespDouble.StartAsync("idle-timeout = 4s");
         using var listener = await endpoint.ConnectAsync();

@@ -52,7 +52,7 @@ public class AccessRulesTests
             is null;
 
     [Fact]
-    public void Mode_bits_give_rights_to_owner_group_and_others()
+    public void Mode_bits_grant_permissions_to_owner_group_and_others()
     {
         Assert.True(May(Owner, Directory(), Intent.Create));
         Assert.False(May(Ann, Directory(), Intent.Enter));
@@ -64,7 +64,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Denied_reads_and_writes_have_their_numbers()
+    public void Denied_reads_fail_with_EACCES_and_denied_writes_with_EPERM()
     {
         Assert.Equal(Errno.AccessDenied, AccessRules.Check(Ann, Directory(), Intent.Enter)!.Why);
         Assert.Equal(Errno.AccessDenied, AccessRules.Check(Ann, Directory(), Intent.Read)!.Why);
@@ -73,7 +73,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void The_daemon_reads_everything_but_does_not_pass_a_denial_to_enter()
+    public void The_daemon_user_can_read_everything_unless_an_ACL_denies_it_traversal()
     {
         var daemon = new Caller(Caller.DaemonUser, 2);
         Assert.True(May(daemon, Directory(), Intent.Read));
@@ -84,7 +84,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Rules_add_to_the_bits_and_denials_take_from_both()
+    public void ACL_grants_add_to_the_mode_bits_and_ACL_denials_override_both()
     {
         Assert.True(May(Ann, Directory("u:7:rx"), Intent.Read));
         Assert.True(May(Ann, Directory("u:7:rw"), Intent.Read, File(5))); // The r flag implies traversal.
@@ -100,7 +100,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void What_is_immutable_is_read_only()
+    public void An_immutable_directory_is_read_only()
     {
         Assert.True(May(Owner, Directory("z:i"), Intent.Read));
         foreach (var intent in new[] { Intent.Create, Intent.Update, Intent.Delete, Intent.RenameIn, Intent.RenameOut })
@@ -109,7 +109,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void One_may_remove_own_files_in_spite_of_a_denial_and_the_owner_of_the_directory_all()
+    public void A_delete_denial_does_not_apply_to_the_owner_of_the_file_or_of_the_directory()
     {
         var directory = Directory("u:7:rwx!d,u:5:!d");
         Assert.True(May(Ann, directory, Intent.Delete, File(7)));
@@ -126,7 +126,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Updates_can_be_denied_alone()
+    public void Updates_can_be_denied_without_denying_creation()
     {
         Assert.True(May(Ann, Directory("u:7:rwx!u"), Intent.Create));
         Assert.False(May(Ann, Directory("u:7:rwx!u"), Intent.Update, File(7)));
@@ -135,7 +135,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void What_is_written_once_is_neither_changed_nor_removed()
+    public void Write_once_files_cannot_be_updated_or_removed()
     {
         var directory = Directory("u:7:rwox");
         Assert.True(May(Ann, directory, Intent.Create));
@@ -147,7 +147,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void In_a_sticky_directory_only_owners_take_away()
+    public void In_a_sticky_directory_only_owners_can_remove_or_update_entries()
     {
         var directory = Directory(mode: 0x3ff);
         Assert.False(May(Ann, directory, Intent.Delete, File(8)));
@@ -160,7 +160,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void An_owners_rules_count_where_the_system_says_so()
+    public void User_ACLs_apply_only_if_sys_eval_useracl_is_set()
     {
         Assert.False(May(Ann, Directory(user: "u:7:rwx"), Intent.Read));
         Assert.True(May(Ann, Directory(user: "u:7:rwx", evaluates: true), Intent.Create));
@@ -170,7 +170,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void A_file_may_have_rules_of_its_own()
+    public void A_file_can_have_its_own_ACL()
     {
         Assert.True(May(Ann, Directory(), Intent.Read, File(5, "u:7:rx")));
         Assert.False(May(Ann, Directory(), Intent.Read, File(5, "u:7:w")));
@@ -187,7 +187,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void A_token_takes_the_place_of_bits_and_rules()
+    public void A_token_replaces_mode_bits_and_ACLs()
     {
         var token = new TokenGrant("rx", ["/eos/dev/d"], true);
         Assert.True(May(Ann with { Token = token }, Directory("u:7:!r"), Intent.Read));
@@ -196,7 +196,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Rules_are_taken_apart_once_for_the_same_attributes()
+    public void An_ACL_is_parsed_only_once_while_the_attributes_are_unchanged()
     {
         var directory = Directory("u:7:rx");
         Assert.Same(directory.Acl, directory.Acl);
@@ -208,7 +208,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Long_rules_that_many_directories_have_are_one_text_and_taken_apart_once()
+    public void Directories_with_the_same_long_ACL_share_one_string_and_one_parsed_rule_set()
     {
         var bytes = RecordShapes.Directory.Encode(
             Directory(string.Join(',', Enumerable.Range(100, 5_000).Select(i => $"u:{i}:rx")))
@@ -221,7 +221,7 @@ public class AccessRulesTests
     }
 
     [Fact]
-    public void Of_many_rules_those_about_the_caller_are_looked_at_and_say_the_same_as_all()
+    public void Evaluating_only_the_rules_that_match_the_caller_gives_the_same_result_as_all_rules()
     {
         var random = new Random(1);
         for (var i = 0; i < 200; i++)

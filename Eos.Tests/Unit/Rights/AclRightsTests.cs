@@ -32,11 +32,11 @@ public class AclRightsTests
     [InlineData("k:key:r", true)]
     [InlineData("k:other:r", false)]
     [InlineData("z:r", true)]
-    public void A_rule_is_for_users_groups_keys_or_everybody(string sys, bool matches) =>
+    public void A_rule_matches_by_user_group_egroup_or_key_or_applies_to_everyone(string sys, bool matches) =>
         Assert.Equal(matches, Of(sys).Grants(AclFlags.Read));
 
     [Fact]
-    public void Grants_add_up_a_denial_beats_them_and_what_is_allowed_again_beats_that()
+    public void Grants_accumulate_denials_override_grants_and_plus_flags_override_denials()
     {
         Assert.True(Of("u:7:r,g:70:w").Grants(AclFlags.Read));
         Assert.True(Of("u:7:r,g:70:w").Grants(AclFlags.Write));
@@ -47,14 +47,14 @@ public class AclRightsTests
     }
 
     [Fact]
-    public void Write_once_is_more_only_with_a_w_from_another_rule()
+    public void Write_once_is_lifted_by_a_w_flag_from_another_rule()
     {
         Assert.True(Of("u:7:rwox").IsWriteOnce);
         Assert.False(Of("u:7:rwox,g:70:w").IsWriteOnce);
     }
 
     [Fact]
-    public void What_an_owner_says_allows_nothing_again_and_gives_no_power_over_system_attributes()
+    public void A_user_ACL_cannot_override_denials_or_grant_system_privileges()
     {
         var rights = Of("z:!d!u", "u:7:rwqcAX+d+u");
         Assert.True(rights.Grants(AclFlags.Read));
@@ -68,7 +68,7 @@ public class AclRightsTests
 
     /// <summary>A rule has the same effect in the file's system ACL as in the directory's.</summary>
     [Fact]
-    public void The_order_of_rules_says_nothing() => Seeds.ForAll(100, random =>
+    public void The_order_and_origin_of_system_ACL_rules_do_not_affect_the_result() => Seeds.ForAll(100, random =>
         {
             var rules = Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)).ToArray();
             var expected = Of(string.Join(',', rules));
@@ -78,7 +78,7 @@ public class AclRightsTests
         });
 
     [Fact]
-    public void More_grants_give_more_and_more_denials_less() => Seeds.ForAll(100, random =>
+    public void Adding_a_grant_never_removes_a_permission_and_adding_a_denial_never_adds_one() => Seeds.ForAll(100, random =>
         {
             var rules = string.Join(',', Enumerable.Range(0, random.Next(1, 6)).Select(_ => AnyRule(random)));
             var before = Of(rules);
@@ -89,7 +89,7 @@ public class AclRightsTests
         });
 
     [Fact]
-    public void Any_rule_is_written_as_it_was_read() => Seeds.ForAll(100, random =>
+    public void Random_rules_round_trip_through_text() => Seeds.ForAll(100, random =>
         {
             var text = AnyRule(random);
             var (rules, bad) = AclText.Parse(text, false);

@@ -14,7 +14,7 @@ public class AclTextTests
     [InlineData("z:rx+u!w")]
     [InlineData("u:7:rwxAXtm!d!uqcaip")]
     [InlineData("")]
-    public void A_text_is_written_as_it_was_read(string text) =>
+    public void ACL_text_round_trips(string text) =>
         Assert.Equal(text, AclText.Write(AclText.Parse(text, isUser: false).Rules));
 
     [Theory]
@@ -22,7 +22,7 @@ public class AclTextTests
     [InlineData("u:7:rwx!d!m+u", "u:7:rwx!m!d+u")]
     [InlineData("u:7:!x!w!racqrx", "u:7:rxqca!r!w!x")]
     [InlineData("u:7:ipmrwo", "u:7:rwomip")]
-    public void Flags_are_written_in_the_order_of_EOS(string text, string written) =>
+    public void Flags_are_written_in_the_same_order_as_in_EOS(string text, string written) =>
         Assert.Equal(written, AclText.Write(AclText.Parse(text, isUser: false).Rules));
 
     [Theory]
@@ -41,11 +41,11 @@ public class AclTextTests
     [InlineData("x:7:rw")]
     [InlineData("u:-1:rw")]
     [InlineData("z:")]
-    public void What_is_no_rule_is_refused(string text) =>
+    public void Malformed_rules_are_rejected(string text) =>
         Assert.Equal(Errno.Invalid, AclText.Parse(text, isUser: false).Bad?.Why);
 
     [Fact]
-    public void Owners_can_neither_prepare_nor_issue_tokens()
+    public void A_user_ACL_cannot_contain_the_prepare_or_token_flags()
     {
         Assert.NotNull(AclText.Parse("u:7:rp", isUser: true).Bad);
         Assert.NotNull(AclText.Parse("u:7:rt", isUser: true).Bad);
@@ -53,7 +53,7 @@ public class AclTextTests
     }
 
     [Fact]
-    public void Names_of_users_and_groups_become_numbers()
+    public void User_and_group_names_are_converted_to_ids()
     {
         Assert.Equal(
             "u:7:rw,g:8:r,egroup:ann:x,u:bob:r,z:r",
@@ -90,7 +90,7 @@ public class AclTextTests
     [InlineData("", "u:7:rwx!d", null, "u:7:rwx!d")]
     [InlineData("z:r", "z=", null, "")]
     [InlineData("", "egroup:zp=rw!m", null, "egroup:zp:rw!m")]
-    public void One_rule_is_edited_among_the_others(string before, string edit, uint? position, string after) =>
+    public void An_edit_changes_one_rule_and_keeps_the_others(string before, string edit, uint? position, string after) =>
         Assert.Equal(
             after,
             AclText.Write(
@@ -107,6 +107,6 @@ public class AclTextTests
     [InlineData("u:7=d")]
     [InlineData("u:ann=r")]
     [InlineData("rwx")]
-    public void What_is_no_edit_is_refused(string edit) =>
+    public void Malformed_edits_are_rejected(string edit) =>
         Assert.Equal(Errno.Invalid, AclEdit.Parse(edit, isUser: false).Bad?.Why);
 }

@@ -37,7 +37,7 @@ public class AttributeLinkTests
         };
 
     [Fact]
-    public void Its_rules_open_the_directory_for_everything_that_is_done_there()
+    public void A_linked_ACL_grants_access_for_all_operations_in_the_directory()
     {
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeDirectory(h, "/eos/dev/d/a", false, null), 9));
         Set("/eos/dev/rules", EntryAcl.SysKey, "u:9:rwx");
@@ -55,7 +55,7 @@ public class AttributeLinkTests
     }
 
     [Fact]
-    public void What_it_forbids_is_forbidden_and_its_change_counts_at_once()
+    public void Denials_in_a_linked_ACL_are_enforced_and_changes_apply_immediately()
     {
         Set("/eos/dev/rules", EntryAcl.SysKey, "u:7:!w");
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeDirectory(h, "/eos/dev/d/a", false, null), 7));
@@ -65,7 +65,7 @@ public class AttributeLinkTests
     }
 
     [Fact]
-    public void Its_own_rules_take_the_place_of_those()
+    public void The_ACL_of_the_directory_itself_replaces_the_linked_ACL()
     {
         Set("/eos/dev/rules", EntryAcl.SysKey, "u:9:rwx");
         Set("/eos/dev/d", EntryAcl.SysKey, "u:10:rwx");
@@ -74,7 +74,7 @@ public class AttributeLinkTests
     }
 
     [Fact]
-    public void It_says_whose_new_entries_are()
+    public void A_linked_sys_owner_auth_sets_the_owner_of_new_entries()
     {
         Set("/eos/dev/rules", EntryAcl.SysKey, "u:9:rwx");
         Set("/eos/dev/rules", OwnershipRules.OwnerKey, "*");
@@ -87,7 +87,7 @@ public class AttributeLinkTests
     }
 
     [Fact]
-    public void A_touched_file_is_the_directory_owners_where_the_directory_says_so_itself()
+    public void Sys_owner_auth_on_a_directory_gives_touched_files_to_the_directory_owner()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/own", false, null), 7);
         Set("/eos/dev/own", OwnershipRules.OwnerKey, "*");
@@ -96,7 +96,7 @@ public class AttributeLinkTests
     }
 
     [Fact]
-    public void Sizes_and_masks_count_and_a_link_to_nothing_does_not_matter()
+    public void Linked_size_limits_and_masks_apply_and_a_dangling_link_is_ignored()
     {
         Set("/eos/dev/rules", "sys.forced.maxsize", "10");
         Set("/eos/dev/rules", OwnershipRules.MaskKey, "770");
@@ -112,7 +112,7 @@ public class AttributeLinkTests
 
     /// <summary>Covers a cycle of links and a link to a subdirectory.</summary>
     [Fact]
-    public void Links_of_links_are_not_followed()
+    public void Attribute_links_are_not_followed_transitively()
     {
         Set("/eos/dev/rules", AttributeRules.LinkKey, "/eos/dev/d");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/conf", false, null), 7);

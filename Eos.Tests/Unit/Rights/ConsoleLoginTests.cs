@@ -17,7 +17,7 @@ public sealed class ConsoleLoginTests
     private readonly RightsWorld _world = new();
 
     [Fact]
-    public void A_link_counts_once_within_ten_minutes_and_only_as_it_was_signed()
+    public void A_link_is_valid_once_for_ten_minutes_and_only_if_unmodified()
     {
         var code = CodeFor(_world.As(Owner));
         Assert.Equal(Errno.AccessDenied, Why(LogIn(code.Replace($".{Owner}.", ".0."))));
@@ -35,7 +35,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void A_session_needs_its_secret_and_ends_after_twelve_hours_with_all_that_it_has_begun()
+    public void A_session_needs_its_secret_and_expires_after_12_hours_with_its_derived_sessions()
     {
         var first = LoginBy(CodeFor(_world.As(Owner)));
         Assert.Null(UidOf(first + "x"));
@@ -48,7 +48,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void A_logout_ends_the_sessions_and_links_that_have_come_of_the_same_login()
+    public void Logout_revokes_all_sessions_and_links_derived_from_the_same_login()
     {
         var (first, other) = (LoginBy(CodeFor(_world.As(Owner))), LoginBy(CodeFor(_world.As(Owner))));
         var second = LoginBy(CodeFor(With(first)));
@@ -61,7 +61,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void Only_root_makes_a_link_in_a_role()
+    public void Only_root_can_create_a_link_while_assuming_a_role()
     {
         Assert.Equal(Errno.NotPermitted, Why(Ask(InRole(Sudoer, 0), "link")));
         Assert.Equal(Owner, UidOf(LoginBy(CodeFor(InRole(0, Owner)))));
@@ -74,7 +74,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void Rows_of_ended_sessions_go_and_a_user_has_a_hundred_at_most()
+    public void Ended_sessions_are_purged_and_a_user_can_have_at_most_100_sessions()
     {
         for (var i = 0; i < 100; i++)
             LoginBy(CodeFor(_world.As(Owner)));
@@ -87,7 +87,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void Only_root_ends_the_sessions_of_others()
+    public void Only_root_can_end_the_sessions_of_other_users()
     {
         var login = LoginBy(CodeFor(_world.As(Owner)));
         Assert.IsType<Report>(Ask(_world.As(Sudoer), "logout"));
@@ -99,7 +99,7 @@ public sealed class ConsoleLoginTests
     }
 
     [Fact]
-    public void Nobody_and_bearers_of_tokens_and_passwords_get_no_link() =>
+    public void Anonymous_token_and_password_callers_cannot_get_a_link() =>
         Assert.All(
             [
                 Logins.AtEndpoint(_world, Claim.Nobody),

@@ -59,7 +59,7 @@ public class OwnershipOperationTests
     private bool Lists(string path, uint uid) => _eos.Do(h => new List(h, path, "", false), uid) is Listing;
 
     [Fact]
-    public void A_mode_and_an_owner_are_given_to_directories_and_files_by_path()
+    public void Chmod_and_chown_change_directories_and_files_by_path()
     {
         Chmod("/eos/dev/d", "755");
         Chmod("/eos/dev/d/f", "600");
@@ -75,7 +75,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Rules_have_names_for_people_and_numbers_where_they_are_kept() // Scenarios 64, 66
+    public void ACLs_are_stored_with_numeric_ids_and_displayed_with_names() // Scenarios 64, 66
     {
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new EditAcl(h, "/none", "u:daemon=!x", null, null)));
         Acl("/eos/dev/d", "u:daemon=!x");
@@ -100,7 +100,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Files_in_a_closed_directory_are_opened_by_rules() // Scenarios 67, 77
+    public void ACLs_grant_access_to_files_in_a_private_directory() // Scenarios 67, 77
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "2", "2", false));
         Chmod("/eos/dev/d", "700");
@@ -116,7 +116,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Removal_and_change_can_be_denied() // Scenarios 69, 71, 74
+    public void ACLs_can_deny_removal_and_updates() // Scenarios 69, 71, 74
     {
         Chmod("/eos/dev/d", "700");
         Acl("/eos/dev/d", "u:nobody:rwx!d");
@@ -133,7 +133,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Owners_rules_need_the_systems_word() // Scenario 72
+    public void User_ACLs_require_sys_eval_useracl_and_cannot_override_system_denials() // Scenario 72
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "ann", "", false));
         Chmod("/eos/dev/d", "700");
@@ -149,7 +149,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Edits_at_the_same_time_lose_nothing() // Scenario 81
+    public void Concurrent_ACL_edits_are_all_applied() // Scenario 81
     {
         var heads = Enumerable
             .Range(0, 8)
@@ -166,7 +166,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Attributes_of_files_are_set_read_and_taken_away() // Scenarios 46, 47
+    public void File_attributes_can_be_set_read_and_removed() // Scenarios 46, 47
     {
         Set("/eos/dev/d/f", ("user.x", "value\"quote"), ("user.y", "v1&v2"));
         Assert.Equal(
@@ -183,7 +183,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void System_attributes_are_shown_to_those_who_may_change_them() // Scenario 44
+    public void System_attributes_are_visible_only_to_users_who_can_change_them() // Scenario 44
     {
         Set("/eos/dev/d", ("sys.forced.space", "default"), ("user.tag", "t"));
         Assert.Equal(["sys.eos.btime", "sys.forced.space", "user.tag"], Attributes("/eos/dev/d").Keys);
@@ -193,7 +193,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void A_linked_directory_lends_its_attributes_until_they_are_folded()
+    public void Linked_attributes_are_visible_and_fold_removes_local_duplicates()
     {
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/origin", false, null));
         Set("/eos/dev/origin", ("sys.forced.maxsize", "2"), ("user.a", "1"), ("user.b", "2"));
@@ -230,7 +230,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Who_is_named_makes_directories_as_the_owner_of_the_parent() // Scenario 54
+    public void A_user_listed_in_sys_owner_auth_creates_directories_as_the_owner_of_the_parent() // Scenario 54
     {
         _eos.Must(h => new ChangeOwner(h, "/eos/dev/d", "ann", "zp", false));
         Set("/eos/dev/d", ("sys.owner.auth", "sss:nobody-no-such-user"));
@@ -244,7 +244,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void A_directory_that_was_given_away_belongs_to_its_new_owner_in_a_sticky_parent_too()
+    public void After_chown_the_new_owner_can_remove_a_directory_from_a_sticky_parent()
     {
         Chmod("/eos/dev/d", "1777");
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/d/sub", false, null));
@@ -258,7 +258,7 @@ public class OwnershipOperationTests
     }
 
     [Fact]
-    public void Missing_parents_are_made_where_the_first_one_that_is_there_allows_it()
+    public void Missing_parents_are_created_if_the_nearest_existing_ancestor_allows_it()
     {
         Chmod("/eos/dev/d", "755");
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeDirectory(h, "/eos/dev/d/x/y", true, null), 7));

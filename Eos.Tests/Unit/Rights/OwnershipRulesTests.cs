@@ -72,7 +72,7 @@ public class OwnershipRulesTests
         )?.Why;
 
     [Fact]
-    public void A_mode_that_is_given_keeps_inheritance_unless_it_says_so()
+    public void Chmod_keeps_the_setgid_bit_of_a_directory_unless_the_mode_includes_4000()
     {
         Assert.Null(Chmod(Owner, Convert.ToUInt32("755", 8)));
         Assert.Equal(Convert.ToUInt32("2755", 8), Self.Mode);
@@ -86,7 +86,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void Only_ctime_changes_with_the_mode()
+    public void Chmod_updates_only_the_ctime()
     {
         var self = Self.Times;
         var file = File.Times;
@@ -98,7 +98,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void Owners_and_those_with_m_change_the_mode()
+    public void Chmod_is_allowed_for_owners_admins_and_users_with_the_m_flag()
     {
         Assert.Equal(Errno.NotPermitted, Chmod(Ann, 0x1ff));
         Set("sys.acl", "u:7:m");
@@ -121,7 +121,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void The_privileged_and_those_with_c_change_owners()
+    public void Chown_is_allowed_for_root_sudoers_and_users_with_the_c_flag()
     {
         Assert.Equal(Errno.NotPermitted, Chown(Owner, 7));
         Assert.Null(Chown(new Caller(9, 9) { IsSudoer = true }, 5, 6));
@@ -134,7 +134,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void With_c_in_user_acl_an_owner_gives_no_directory_away()
+    public void The_c_flag_in_a_user_ACL_does_not_allow_giving_a_directory_to_another_user()
     {
         Set("sys.eval.useracl", "1");
         Set("user.acl", "u:5:rwxc");
@@ -142,7 +142,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void With_c_of_the_owners_rules_one_takes_and_an_owner_gives()
+    public void The_c_flag_in_a_user_ACL_allows_taking_over_a_file_and_giving_away_an_owned_file()
     {
         Set("sys.eval.useracl", "1");
         Set("user.acl", "z:rwc");
@@ -155,7 +155,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void System_attributes_are_for_sudoers_and_holders_of_A_and_X()
+    public void Setting_system_attributes_requires_sudo_or_the_A_or_X_flag()
     {
         Assert.Equal(Errno.NotPermitted, TrySet(Owner, "sys.forced.space", "default"));
         Assert.Null(TrySet(new Caller(9, 9) { IsSudoer = true }, "sys.forced.space", "default"));
@@ -169,7 +169,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void User_attributes_are_the_owners_of_the_directory_and_of_the_file()
+    public void User_attributes_can_be_changed_only_by_the_owner_of_the_entry()
     {
         Assert.Null(TrySet(Owner, "user.a", "value\"quote & v2"));
         Assert.Equal("value\"quote & v2", Self.Attributes["user.a"]);
@@ -190,11 +190,11 @@ public class OwnershipRulesTests
     [InlineData("sys.mask", "9")]
     [InlineData("sys.forced.nstripes", "many")]
     [InlineData("other", "1")]
-    public void A_value_that_says_nothing_is_refused(string key, string value) =>
+    public void Invalid_attribute_names_and_values_are_rejected(string key, string value) =>
         Assert.Equal(Errno.Invalid, TrySet(Caller.Root, key, value));
 
     [Fact]
-    public void Rules_are_edited_where_they_are_and_with_the_last_one_the_attribute_goes()
+    public void ACL_edits_update_the_attribute_and_removing_the_last_rule_removes_it()
     {
         Assert.Null(Acl(Caller.Root, "u:7=rwx"));
         Assert.Null(Acl(Caller.Root, "u:8=r", position: 1));
@@ -209,7 +209,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void An_owner_edits_rules_that_count()
+    public void The_owner_can_edit_the_user_ACL_only_if_sys_eval_useracl_is_set()
     {
         Assert.Equal(Errno.Invalid, Acl(Owner, "u:7=r", ofUser: true));
         Set("sys.eval.useracl", "1");
@@ -219,7 +219,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void A_file_that_is_replaced_loses_its_rules_unless_it_evaluates_its_owners()
+    public void An_overwritten_file_loses_its_ACL_unless_it_has_sys_eval_useracl()
     {
         Set("sys.acl", "u:7:r", "f");
         Set("user.tag", "t", "f");
@@ -232,7 +232,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void A_new_directory_takes_over_what_its_parent_has_and_a_hidden_one_is_not_versioned()
+    public void A_new_directory_inherits_attributes_but_a_version_directory_does_not_get_versioning()
     {
         Set("sys.acl", "u:7:rwx");
         Set("sys.versioning", "3");
@@ -243,7 +243,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void Who_is_named_acts_as_the_owner_for_what_is_new()
+    public void New_entries_of_a_user_listed_in_sys_owner_auth_belong_to_the_directory_owner()
     {
         Chmod(Caller.Root, 0x1ff);
         Set("sys.owner.auth", "sss:nobody-no-such-user,krb5:ann");
@@ -268,7 +268,7 @@ public class OwnershipRulesTests
     [InlineData("é", 32_769, "the value of 'user.long' has 65538 bytes, the limit is 65536")]
     [InlineData("\U0001F600", 16_384, null)]
     [InlineData("\U0001F600", 16_385, "the value of 'user.long' has 65540 bytes, the limit is 65536")]
-    public void A_value_has_at_most_64_KiB_of_UTF_8(string letter, int count, string? refusal)
+    public void An_attribute_value_is_limited_to_64_KiB_of_UTF_8(string letter, int count, string? refusal)
     {
         var value = string.Concat(Enumerable.Repeat(letter, count));
         var set = new SetAttributes(
@@ -285,7 +285,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void Rules_are_added_until_their_text_has_64_KiB()
+    public void Rules_can_be_added_until_the_ACL_text_reaches_64_KiB()
     {
         var rules = string.Join(',', Enumerable.Range(10_000, 5_957).Select(i => $"u:{i}:rx"));
         Set("sys.acl", rules);
@@ -297,7 +297,7 @@ public class OwnershipRulesTests
     }
 
     [Fact]
-    public void All_attributes_of_an_entry_have_at_most_256_KiB_but_it_can_always_be_marked_as_removed()
+    public void Attributes_are_limited_to_256_KiB_per_entry_except_for_the_recycle_bin_marker()
     {
         var whole = new string('x', AttributeRules.MaxValue);
         for (var i = 0; i < 3; i++)

@@ -27,7 +27,7 @@ public sealed class RecycleRightsTests
     }
 
     [Fact]
-    public void A_refused_removal_leaves_the_file_and_its_versions()
+    public void A_denied_removal_keeps_the_file_and_its_versions()
     {
         _eos.Put($"{Home}/f", Owner, 2);
 
@@ -39,7 +39,7 @@ public sealed class RecycleRightsTests
     }
 
     [Fact]
-    public void Removing_a_file_takes_no_directory_of_that_name()
+    public void RemoveFile_does_not_move_a_directory_to_the_recycle_bin()
     {
         _eos.Must(h => new MakeDirectory(h, $"{Home}/d", false, null), Owner);
 
@@ -49,7 +49,7 @@ public sealed class RecycleRightsTests
     }
 
     [Fact]
-    public void Nothing_is_restored_into_a_directory_that_the_owner_may_no_longer_write()
+    public void Restore_fails_if_the_user_can_no_longer_write_to_the_directory()
     {
         _eos.Must(h => new RemoveFile(h, $"{Home}/f"), Owner);
         _eos.Must(h => new ChangeOwner(h, Home, $"{Stranger}", $"{Stranger}", OfLink: false));
@@ -62,7 +62,7 @@ public sealed class RecycleRightsTests
     }
 
     [Fact]
-    public void A_stranger_purges_nothing_of_another_bin()
+    public void Purge_does_not_affect_the_recycle_bin_of_another_user()
     {
         _eos.Must(h => new RemoveFile(h, $"{Home}/f"), Owner);
 

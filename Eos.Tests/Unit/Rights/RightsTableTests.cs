@@ -72,7 +72,7 @@ public sealed class RightsTableTests
     private static Operation Named(string command) => Operations.All.Single(o => o.Command == command);
 
     [Fact]
-    public void Every_request_has_its_line()
+    public void Every_request_type_has_a_row_in_the_permission_table()
     {
         var world = new RightsWorld();
         var tried = Operations.All.Select(o => o.Ask(world, world.As(0))).ToList();
@@ -90,7 +90,7 @@ public sealed class RightsTableTests
 
     /// <summary>Run <c>EOS_ACCEPT=1 dotnet test --filter RightsTable</c> to regenerate the table in the page.</summary>
     [Fact]
-    public void The_page_says_what_is_tried()
+    public void The_documentation_page_matches_the_permission_table()
     {
         var text = File.ReadAllText(RepositoryFile.Path(Page));
         var before = text[..(text.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length)];
@@ -125,7 +125,7 @@ public sealed class RightsTableTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Root_and_owners_and_roles_and_groups_may_what_the_table_says(string command)
+    public void Root_owner_admin_sudoer_and_group_have_the_permissions_in_the_table(string command)
     {
         var operation = Named(command);
         Try(operation, true, new RightsWorld(), w => w.As(0));
@@ -139,7 +139,7 @@ public sealed class RightsTableTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void A_rule_gives_the_right_with_its_flags_and_not_with_all_others(string command)
+    public void An_ACL_allows_an_operation_only_if_it_has_all_required_flags(string command)
     {
         var operation = Named(command);
         if (operation.IsOpen)
@@ -158,7 +158,7 @@ public sealed class RightsTableTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void A_token_gives_the_right_in_its_paths_and_nowhere_else(string command)
+    public void A_token_allows_an_operation_only_within_its_paths(string command)
     {
         var operation = Named(command);
         if (operation.IsOpen)
@@ -179,7 +179,7 @@ public sealed class RightsTableTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Each_way_of_login_has_the_rights_of_its_user(string command)
+    public void Every_authentication_method_grants_the_permissions_of_its_user(string command)
     {
         var operation = Named(command);
         foreach (var way in Logins.Whole)
@@ -191,7 +191,7 @@ public sealed class RightsTableTests
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Macaroons_and_tokens_of_issuers_narrow_the_rights_of_their_user(string command)
+    public void Macaroons_and_OAuth2_tokens_only_restrict_the_permissions_of_their_user(string command)
     {
         var operation = Named(command);
         var isScoped = operation.Owner && !ClosedToScopes.Contains(command);
@@ -206,7 +206,7 @@ public sealed class RightsTableTests
     }
 
     [Fact]
-    public void Commands_of_administrators_are_theirs_and_no_tokens()
+    public void Admin_commands_require_privileges_and_cannot_be_run_with_a_token()
     {
         var world = new RightsWorld();
         var token = new TokenGrant(Flags, ["/"], true);

@@ -43,7 +43,7 @@ public sealed class ScopeTests
     [InlineData("STAGE", "stat stage")]
     [InlineData("UPLOAD,DELETE", "stat create replace update truncate mkdir remove")]
     [InlineData("MANAGE,DELETE", "stat mkdir rename displace remove")]
-    public void An_activity_allows_its_requests_and_no_others(string activities, string allowed) =>
+    public void A_macaroon_activity_allows_only_its_requests(string activities, string allowed) =>
         Assert.Equal(allowed, Allowed(w => Bearer(w, Logins.Macaroon(w, Owner, D, $"activity:{activities}"))));
 
     [Theory]
@@ -57,13 +57,13 @@ public sealed class ScopeTests
     [InlineData("storage.read:/dev/d/tw storage.read storage.read:dev/d", "")]
     [InlineData("storage.read:/dev/t/../d storage.read:/dev%2Fd storage.all:/", "")]
     [InlineData("openid compute.create", "")]
-    public void A_scope_allows_its_requests_at_its_path(string scope, string allowed) =>
+    public void A_token_scope_allows_only_its_requests_under_its_path(string scope, string allowed) =>
         Assert.Equal(allowed, Allowed(w => Logins.WithScopes(w, Owner, scope)));
 
     [Theory]
     [InlineData("sub")]
     [InlineData("way")]
-    public void A_bearer_does_not_move_a_file_to_where_he_may_read_it(string directory)
+    public void A_token_cannot_move_a_file_into_a_path_where_it_has_read_access(string directory)
     {
         _world.Eos.Must(h => new MakeLink(h, $"{D}/way", "sub", false), Owner);
         var bearer = Logins.WithScopes(_world, Owner, "storage.create:/dev/d storage.read:/dev/d/sub");
@@ -98,7 +98,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void The_directories_above_a_scope_can_be_seen_and_made_but_not_listed_or_removed()
+    public void Parent_directories_of_a_scope_allow_stat_and_mkdir_but_not_listing_or_removal()
     {
         Head Next() => Logins.WithScopes(_world, Owner, "storage.read:/dev/d/a/b/f storage.modify:/dev/d/a/b/f");
 
@@ -110,7 +110,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_link_leads_out_of_no_scope_also_when_the_bearer_names_it_in_a_caveat()
+    public void A_symbolic_link_cannot_escape_a_scope_even_if_a_caveat_names_it()
     {
         var text = Logins.Macaroon(_world, Owner, $"{D}/sub");
         Assert.IsType<Done>(_world.Eos.Do(new MakeLink(Bearer(_world, text), $"{D}/sub/out", D, false)));
@@ -123,7 +123,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_macaroon_for_a_path_with_a_link_counts_where_the_link_has_led()
+    public void A_macaroon_for_a_path_through_a_symbolic_link_applies_to_the_resolved_path()
     {
         _world.Eos.Must(h => new MakeLink(h, $"{T}/link", $"{D}/sub", false), Owner);
         var text = Logins.Macaroon(_world, Owner, $"{T}/link/new");
@@ -133,7 +133,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_bearer_who_may_not_download_does_not_read_what_he_has_open()
+    public void A_token_without_a_read_scope_opens_files_write_only()
     {
         Assert.True(IsWriteOnly("storage.modify:/dev"));
         Assert.False(IsWriteOnly("storage.modify:/dev/d storage.read:/"));
@@ -146,7 +146,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_bearer_issues_nothing_and_is_never_root_or_a_sudoer()
+    public void A_token_holder_cannot_issue_credentials_and_is_never_root_or_a_sudoer()
     {
         var text = Logins.Macaroon(_world, Sudoer, "/");
         var head = Bearer(_world, text);
@@ -159,7 +159,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_macaroon_ends_with_its_time_its_generation_and_its_key()
+    public void A_macaroon_is_rejected_after_expiry_a_generation_change_or_the_removal_of_its_key()
     {
         var text = Logins.Macaroon(_world, Owner, D);
         var now = _world.Eos.Now;
@@ -175,7 +175,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_password_is_its_users_alone_and_ends_when_it_is_removed()
+    public void A_password_is_valid_only_for_its_user_and_only_until_it_is_removed()
     {
         var claim = Logins.By("password", _world, Owner).Claim;
         var password = claim.Login.Split(':')[1];
@@ -192,7 +192,7 @@ public sealed class ScopeTests
     }
 
     [Fact]
-    public void A_user_has_16_passwords_at_most_and_makes_none_for_others()
+    public void A_user_can_have_at_most_16_passwords_and_cannot_create_any_for_other_users()
     {
         for (var count = 0; count < 16; count++)
             Logins.By("password", _world, Owner);

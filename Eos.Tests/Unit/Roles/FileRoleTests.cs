@@ -28,7 +28,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void Versions_have_the_permissions_that_their_file_has_now()
+    public void Versions_use_the_current_permissions_of_their_file()
     {
         Set(D, "sys.versioning", "5");
         _eos.Put($"{D}/f", Ann);
@@ -55,7 +55,7 @@ public sealed class FileRoleTests
     [Theory]
     [InlineData(1, 2)]
     [InlineData(3600, 0)]
-    public void Versions_return_to_a_name_when_its_backup_is_removed_soon(int seconds, int kept)
+    public void Versions_move_back_to_the_original_name_if_a_backup_file_is_removed_promptly(int seconds, int kept)
     {
         Set(D, "sys.versioning", "5");
         _eos.Put($"{D}/f", Ann);
@@ -73,7 +73,7 @@ public sealed class FileRoleTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_hard_link_gives_its_maker_the_file_only_if_he_may_still_read_it(bool isShutOut)
+    public void A_hard_link_to_a_removed_file_is_readable_only_if_its_creator_still_had_access(bool isShutOut)
     {
         Set(D, "sys.acl", $"u:{Bob}:rwx");
         _eos.Put($"{D}/f", Ann);
@@ -92,7 +92,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void The_first_save_of_a_file_makes_its_first_version()
+    public void Saving_through_a_backup_file_creates_the_first_version()
     {
         Set(D, "sys.versioning", "5");
         _eos.Put($"{D}/f");
@@ -122,7 +122,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void A_WebDAV_lock_holds_the_names_of_a_file_until_it_is_released()
+    public void A_WebDAV_lock_prevents_removal_of_a_hard_linked_file_until_it_is_released()
     {
         _eos.Put($"{D}/f", Ann);
         _eos.Must(h => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{D}/g"), Ann);
@@ -152,7 +152,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void A_staged_upload_passes_no_rule_by_its_name()
+    public void A_staged_upload_cannot_bypass_directory_rules_through_rename_or_links()
     {
         Set(D, "sys.forced.minsize", "5");
         _eos.Must(h => new MakeDirectory(h, $"{D}/.sys.a#.f.1", false, null), Ann);
@@ -168,7 +168,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void A_tree_that_leaves_an_LRU_rule_loses_its_copies_of_it()
+    public void A_tree_moved_out_of_a_directory_loses_the_LRU_rules_that_it_inherited()
     {
         Set(D, "sys.lru.expire.match", "*:1d");
         _eos.Must(h => new MakeDirectory(h, $"{D}/t/below", true, null));
@@ -181,7 +181,7 @@ public sealed class FileRoleTests
     }
 
     [Fact]
-    public void A_silent_upload_frees_its_quota_and_may_go_on()
+    public void An_idle_upload_releases_its_quota_and_can_still_commit()
     {
         var directory = DirectoryModel.Begun();
         var open = directory.Open("f", 1);

@@ -21,7 +21,7 @@ public sealed class ObjectRoleTests
         string.Join(' ', _bucket.List(versions: true).Select(row => $"{row.Key}:{row.File!.Content.Size}"));
 
     [Fact]
-    public void A_hard_link_is_an_object_that_an_upload_replaces_for_good()
+    public void A_hard_linked_file_is_an_object_and_an_upload_replaces_it_permanently()
     {
         _bucket.Put("f", 1);
         Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{B}/f", "/eos/dev/snapshot"));
@@ -38,7 +38,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void A_key_gets_its_name_when_any_protocol_removes_the_folder_that_had_it()
+    public void An_object_takes_over_its_name_when_the_directory_of_that_name_is_removed()
     {
         _bucket.Put("a/f", 1);
         _bucket.Put("a", 2);
@@ -50,7 +50,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void A_write_in_place_and_a_rename_leave_the_version_under_its_id()
+    public void An_in_place_write_and_a_rename_keep_the_previous_version_under_its_id()
     {
         Enable();
         _bucket.Put("f", 1);
@@ -68,7 +68,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void The_default_retention_holds_a_file_and_the_folders_above_it()
+    public void The_default_retention_prevents_renaming_a_file_and_its_parent_directories()
     {
         Enable();
         _bucket.Configure(ObjectAttributes.ObjectLock, "COMPLIANCE,Days,1");
@@ -98,7 +98,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void A_null_version_that_a_marker_replaces_goes_to_the_recycle_bin()
+    public void A_null_version_replaced_by_a_delete_marker_moves_to_the_recycle_bin()
     {
         Eos.Must(h => new ChangeAttributes(h, B, NoOptions.Add("sys.recycle", "/eos/dev/proc/recycle"), "", false));
         _bucket.Put("f", 1);
@@ -112,7 +112,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void The_longest_name_has_versions()
+    public void A_key_with_the_max_name_length_can_have_versions()
     {
         var key = new string('k', EosPath.MaxName);
         _bucket.Put(key, 1);
@@ -124,7 +124,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void Two_completions_of_one_upload_make_one_version()
+    public void Completing_an_upload_twice_creates_one_version()
     {
         Enable();
         var id = ObjectAttributes.DeriveVersionId("upload");
@@ -136,7 +136,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void Paging_lists_each_version_once_whatever_is_removed_behind_it() => Seeds.ForAll(30, random =>
+    public void Paging_lists_each_version_once_even_if_listed_versions_are_removed_between_pages() => Seeds.ForAll(30, random =>
         {
             var bucket = new BucketInMemory { Versioning = BucketVersioning.Enabled };
             for (var i = 0; i < 12; i++)
@@ -171,7 +171,7 @@ public sealed class ObjectRoleTests
         });
 
     [Fact]
-    public void A_write_in_place_in_a_suspended_bucket_leaves_the_old_id_to_the_old_contents()
+    public void An_in_place_write_in_a_suspended_bucket_keeps_the_old_contents_under_the_old_id()
     {
         Enable();
         _bucket.Put("f", 1);
@@ -187,7 +187,7 @@ public sealed class ObjectRoleTests
     [InlineData("put", "f:2 f:1")]
     [InlineData("rm", "f:0 f:1")]
     [InlineData("hold", "f:1")]
-    public void A_hard_link_becomes_a_file_of_its_own_before_it_is_kept_or_locked(string how, string history)
+    public void A_hard_link_becomes_an_independent_file_before_it_is_versioned_or_locked(string how, string history)
     {
         _bucket.Put("f", 1);
         Eos.Must(h => new MountProtocol.MakeHardLink(h, $"{B}/f", "/eos/dev/other"));
@@ -212,7 +212,7 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void A_trial_tells_that_versions_would_keep_a_directory()
+    public void A_dry_run_of_a_recursive_removal_fails_with_NotEmpty_if_versions_would_remain()
     {
         Enable();
         _bucket.Put("d/f", 1);

@@ -17,7 +17,7 @@ public sealed class SmallOverwriteTests
     private NamespaceInMemory Eos => _bucket.Eos;
 
     [Fact]
-    public void It_gets_the_attributes_that_a_staged_upload_gets()
+    public void A_direct_overwrite_gets_the_same_attributes_as_a_staged_upload()
     {
         foreach (var key in (string[])["direct", "staged"])
         {
@@ -34,7 +34,7 @@ public sealed class SmallOverwriteTests
     }
 
     [Fact]
-    public void It_leaves_links_versions_and_running_uploads_to_the_staged_path()
+    public void A_direct_overwrite_is_rejected_for_links_versioned_objects_and_files_being_uploaded()
     {
         foreach (var key in (string[])["target", "shared", "busy"])
             _bucket.Put(key);
@@ -52,7 +52,7 @@ public sealed class SmallOverwriteTests
     [Theory]
     [InlineData(false, Errno.Exists)]
     [InlineData(true, Errno.Stale)]
-    public void It_replaces_no_file_that_came_after_its_open(bool existed, Errno error)
+    public void A_direct_overwrite_does_not_replace_a_file_that_was_written_after_its_open(bool existed, Errno error)
     {
         if (existed)
             _bucket.Put("f");

@@ -29,7 +29,7 @@ public sealed class ClockRulesTests
     [Theory]
     [InlineData(Day, 0)]
     [InlineData(-Day, -Day)]
-    public void Only_a_jump_forward_ends_when_the_clock_returns(long jump, long afterwards)
+    public void Only_a_forward_jump_is_cleared_when_the_clock_is_corrected(long jump, long afterwards)
     {
         var jumped = Next(Trusted, "boot", Start + jump, Start + jump);
 
@@ -42,14 +42,14 @@ public sealed class ClockRulesTests
     [InlineData(-Day, 0, -Day)]
     [InlineData(40 * Day, 0, 40 * Day)]
     [InlineData(40 * Day, 39 * Day, 0)]
-    public void After_a_reboot_an_earlier_time_or_a_long_stop_of_all_nodes_is_a_jump(
+    public void After_a_reboot_an_earlier_time_or_a_long_downtime_of_all_nodes_counts_as_a_jump(
         long now,
         long others,
         long jump
     ) => Assert.Equal(jump, Next(Trusted, "other", Start + now, Start + now, Start + others).Jump);
 
     [Fact]
-    public void A_reboot_does_not_end_a_jump() =>
+    public void A_reboot_does_not_clear_a_jump() =>
         Assert.Equal(Day, Next(Trusted with { Jump = Day }, "other", Start + Day, Start + Day).Jump);
 
     [Theory]
@@ -57,7 +57,7 @@ public sealed class ClockRulesTests
     [InlineData(-3600, 0, "node2:8001")]
     [InlineData(3600, 0, "node2:8001")]
     [InlineData(3600, 61, "")]
-    public void Only_a_node_that_is_online_disagrees(int ahead, int silence, string found)
+    public void A_clock_difference_is_reported_only_for_online_nodes(int ahead, int silence, string found)
     {
         var eos = new NamespaceInMemory();
         var report = eos.View.Filesystems[new FsId(1)].Report;
@@ -72,7 +72,7 @@ public sealed class ClockRulesTests
     }
 
     [Fact]
-    public void A_release_ends_the_pause_of_one_restore_and_of_jumps_but_not_a_disagreement()
+    public void Releasing_the_pause_clears_a_restore_and_clock_jumps_but_not_a_clock_disagreement()
     {
         var rows = ImmutableSortedDictionary<string, string>
             .Empty.Add(DeletionRows.ClockKey("a", ""), DeletionRows.Encode(Trusted with { Jump = Day }))

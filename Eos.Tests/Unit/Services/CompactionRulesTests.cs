@@ -8,7 +8,7 @@ public class CompactionRulesTests
     private static readonly CompactionState Master = CompactionState.Start with { IsMaster = true };
 
     [Fact]
-    public void It_is_off_then_starts_then_compacts_and_is_off_again()
+    public void A_one_time_compaction_goes_from_off_to_starting_to_compacting_and_back_to_off()
     {
         Assert.Equal("status=off waitstart=0 interval=0 ratio=1.0:1", Master.Text(At(0)));
         var set = CompactionRules.Set(Master, new UpkeepProtocol.Set(true, At(100), At(0)), At(10));
@@ -25,7 +25,7 @@ public class CompactionRulesTests
     }
 
     [Fact]
-    public void With_an_interval_it_waits_for_the_next_time_until_it_is_switched_off()
+    public void A_periodic_compaction_is_rescheduled_until_it_is_disabled()
     {
         var (running, _) = CompactionRules.Tick(
             CompactionRules.Set(Master, new UpkeepProtocol.Set(true, At(0), At(60)), At(0)),
@@ -50,7 +50,7 @@ public class CompactionRulesTests
     }
 
     [Fact]
-    public void Elsewhere_than_on_the_master_it_is_blocked()
+    public void Compaction_is_blocked_on_a_node_that_is_not_the_master()
     {
         var set = CompactionRules.Set(CompactionState.Start, new UpkeepProtocol.Set(true, At(0), At(60)), At(0));
         Assert.Equal("status=blocked waitstart=0 interval=60 ratio=1.0:1", set.Text(At(0)));

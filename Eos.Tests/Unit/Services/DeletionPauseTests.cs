@@ -26,7 +26,7 @@ public sealed class DeletionPauseTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void No_retention_ends(bool isAfterRestore)
+    public void Retention_does_not_expire_while_deletion_is_paused(bool isAfterRestore)
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         _bucket.Put("f", 1, (ObjectAttributes.Retention, "COMPLIANCE,1700000100000"));
@@ -42,7 +42,7 @@ public sealed class DeletionPauseTests
     }
 
     [Fact]
-    public void A_new_version_removes_no_old_one()
+    public void Old_versions_are_not_purged_while_deletion_is_paused()
     {
         Set(AfterJump);
         for (var i = 0; i < 4; i++)
@@ -55,7 +55,7 @@ public sealed class DeletionPauseTests
     }
 
     [Fact]
-    public void The_cleaner_of_the_bin_removes_nothing()
+    public void The_recycle_bin_cleaner_removes_nothing_while_deletion_is_paused()
     {
         var bin = NoOptions.Add(RecycleBin.Key, "/eos/dev/proc/recycle/");
         Memory.Must(h => new ChangeAttributes(h, "/eos/dev", bin, "", false));
@@ -73,7 +73,7 @@ public sealed class DeletionPauseTests
     }
 
     [Fact]
-    public void After_a_restore_a_directory_repeats_no_deletion_and_ends_no_upload()
+    public void After_a_restore_a_directory_neither_retries_deletions_nor_expires_uploads()
     {
         Memory.Put($"{B}/f");
         var ordered = new List<FileId>();
@@ -101,7 +101,7 @@ public sealed class DeletionPauseTests
     }
 
     [Fact]
-    public void After_a_restore_the_repair_drops_no_surplus_copy()
+    public void After_a_restore_repair_does_not_drop_surplus_replicas()
     {
         Memory.Put($"{B}/f");
         Memory.AddFilesystem(2);

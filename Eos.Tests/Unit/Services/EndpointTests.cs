@@ -25,7 +25,7 @@ public sealed class EndpointTests
         """{"state":"starting","parts":{"master":"here"}}""",
         EndpointStanding.Offline
     )]
-    public async Task An_answer_says_how_it_is(string status, string page, EndpointStanding expected) =>
+    public async Task The_HTTP_response_determines_the_endpoint_status(string status, string page, EndpointStanding expected) =>
         Assert.Equal(
             expected,
             await AskAsync(
@@ -35,22 +35,22 @@ public sealed class EndpointTests
         );
 
     [Fact]
-    public async Task What_takes_the_connection_and_does_not_answer_is_offline() =>
+    public async Task An_endpoint_that_accepts_the_connection_but_does_not_respond_is_offline() =>
         Assert.Equal(EndpointStanding.Offline, await AskAsync(null, TimeSpan.FromMilliseconds(200)));
 
     [Fact]
-    public async Task What_answers_something_that_is_no_HTTP_is_online() =>
+    public async Task An_endpoint_that_responds_with_another_protocol_is_online() =>
         Assert.Equal(EndpointStanding.Online, await AskAsync("SSH-2.0-OpenSSH_9.6\r\n", TimeSpan.FromSeconds(60)));
 
     [Fact]
-    public async Task A_page_that_is_too_long_is_not_read() =>
+    public async Task An_oversized_response_body_is_not_read() =>
         Assert.Equal(
             EndpointStanding.Online,
             await AskAsync("HTTP/1.1 200 OK\r\nContent-Length: 999999999\r\n\r\nx", TimeSpan.FromSeconds(60))
         );
 
     [Fact]
-    public void The_master_is_the_best_then_what_answers_then_what_nobody_has_asked_and_the_first_of_equals()
+    public void Selection_prefers_the_master_then_online_then_unprobed_endpoints_in_list_order()
     {
         var all = Endpoint.Parse("a,b,c:1095,d:1096:8001");
         Assert.Equal("a:1094:8000", EndpointStandings.None.Best(all).ToString());

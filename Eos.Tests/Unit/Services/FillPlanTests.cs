@@ -9,7 +9,7 @@ public sealed class FillPlanTests
         Threshold = 0.05;
 
     [Fact]
-    public void In_500_groups_of_20_filesystems_it_ends_within_the_threshold_after_few_more_bytes_than_needed()
+    public void Balancing_500_groups_converges_and_moves_at_most_20_percent_more_than_needed()
     {
         var random = new Random(5);
         var (moved, needed) = (0.0, 0.0);
@@ -46,7 +46,7 @@ public sealed class FillPlanTests
     }
 
     [Fact]
-    public void A_file_that_would_turn_the_imbalance_round_stays()
+    public void A_file_is_not_moved_if_that_would_reverse_the_imbalance()
     {
         var plan = FillPlan.Around([new FillLevel("a", 30, 100), new FillLevel("b", 10, 100)], Threshold, Threshold);
 

@@ -23,7 +23,7 @@ public sealed class HealthRulesTests
     [InlineData(6, 2, "aaabbc", 0, 2)]
     [InlineData(6, 2, "abcdef", 2, 2)]
     [InlineData(6, 2, "abc", 0, 0)]
-    public void The_nodes_with_the_most_copies_fail_first(int stripes, int parities, string on, int nodes, int disks)
+    public void Fault_tolerance_assumes_that_the_nodes_with_the_most_copies_fail_first(int stripes, int parities, string on, int nodes, int disks)
     {
         var layout = new LayoutChoice(parities > 0 ? LayoutType.Raid6 : LayoutType.Replica, stripes, default, 0, "")
         {
@@ -34,27 +34,27 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
-    public void One_of_three_healthy_voters_may_fail() =>
+    public void Three_healthy_voters_tolerate_one_failure() =>
         Assert.Equal(("", 1), Judge(Roster(Info(1) with { Voters = Voters }, Info(2), Info(3))));
 
     [Theory]
     [InlineData(Voters)]
     [InlineData("")]
-    public void A_dead_voter_is_a_warning_also_if_its_node_is_forgotten(string namedByLeader) =>
+    public void A_dead_voter_causes_a_warning_even_if_its_node_is_not_in_the_roster(string namedByLeader) =>
         Assert.Equal(
             ("voter h3:1 is missing from the metadata store", 0),
             Judge(Roster(Info(1) with { Voters = namedByLeader }, Info(2)))
         );
 
     [Fact]
-    public void A_running_voter_that_the_leader_does_not_reach_is_a_warning() =>
+    public void A_running_voter_that_the_leader_cannot_reach_causes_a_warning() =>
         Assert.Equal(
             ("voter node2 is missing from the metadata store", 0),
             Judge(Roster(Info(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Info(2), Info(3)))
         );
 
     [Fact]
-    public void The_trouble_of_a_member_travels_on_its_node_info()
+    public void A_problem_of_a_member_is_reported_through_its_node_info()
     {
         var info = NodeInfo.Parse($"{Info(2) with { MemberTrouble = "its disk is full" }}")!;
 
@@ -77,7 +77,7 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
-    public void A_space_is_full_when_only_one_node_has_room_for_two_replicas()
+    public void A_two_replica_space_is_full_if_only_one_node_has_free_space()
     {
         _eos.AddFilesystem(2);
         Administer("space", "config", "default", "space.policy.layout=replica");
@@ -87,7 +87,7 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
-    public void A_node_may_not_stop_with_the_last_copy_of_a_replicated_file()
+    public void A_node_cannot_be_stopped_if_it_has_the_last_online_copy_of_a_replicated_file()
     {
         _eos.Put("/eos/dev/plain");
         _eos.AddFilesystem(2);
@@ -101,7 +101,7 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
-    public void A_node_may_not_stop_while_the_disk_of_another_is_checked()
+    public void A_node_cannot_be_stopped_while_a_disk_of_another_node_is_being_checked()
     {
         _eos.AddFilesystem(2);
         ChangeReport(2, report => report with { Health = report.Health with { IsComparing = true } });
@@ -110,7 +110,7 @@ public sealed class HealthRulesTests
     }
 
     [Fact]
-    public void An_offline_node_with_the_name_of_a_running_one_is_named_by_its_address()
+    public void An_offline_node_that_shares_its_name_with_a_running_node_is_shown_by_address()
     {
         var roster = Roster(Info(1), Info(2), Info(3));
 

@@ -25,7 +25,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
     [InlineData("balancer")]
     [InlineData("groupbalancer")]
     [InlineData("geobalancer")]
-    public void A_round_of_a_balancer_takes_memory_in_proportion_to_the_view(string name)
+    public void A_balancer_round_allocates_at_most_32_MiB(string name)
     {
         var facts = FactsWith([name], hasTrouble: false);
         Assert.NotEmpty(Create(name).Sources(facts));

@@ -21,7 +21,7 @@ public sealed class LruRulesTests
     [InlineData("*:10m", "any", false)]
     [InlineData("x)|(.*:1s", "any", false)]
     [InlineData("[[:alpha:]]*:1s", "any", false)]
-    public void A_file_of_two_hours_and_2000_bytes_expires_by(string rules, string name, bool expires)
+    public void Expiry_rules_match_files_by_name_age_and_size(string rules, string name, bool expires)
     {
         var content = new Content(2000, Checksum.None, default, []);
         var file = new FileRecord(

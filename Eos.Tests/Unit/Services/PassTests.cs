@@ -16,7 +16,7 @@ public sealed class PassTests
     public PassTests() => _pass.Begin(At(0));
 
     [Fact]
-    public void It_rests_ten_times_as_long()
+    public void The_next_pass_is_due_after_ten_times_the_duration_of_the_last()
     {
         _pass.End(At(10));
 
@@ -24,7 +24,7 @@ public sealed class PassTests
     }
 
     [Fact]
-    public void It_is_due_when_the_clock_is_set_back_far()
+    public void A_pass_is_due_if_the_clock_is_set_far_back()
     {
         _pass.End(At(10));
 
@@ -34,7 +34,7 @@ public sealed class PassTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_waits_only_for_its_interval_if_a_filesystem_has_come_or_gone(bool isDuringThePass)
+    public void The_next_pass_waits_only_for_the_interval_if_the_set_of_filesystems_changed(bool isDuringThePass)
     {
         if (isDuringThePass)
             _pass.EndRest();

@@ -26,7 +26,7 @@ public sealed class RepairPlanTests
     [InlineData("ggggba", "Degraded", "Repair 5")]
     [InlineData("gggadd", "Offline", "Stuck NetworkUnreachable")]
     [InlineData("gggddd", "Lost", "Stuck InputOutput")]
-    public void The_places_of_a_file_give_its_state_and_the_next_step(string letters, string state, string step)
+    public void The_locations_of_a_file_determine_its_state_and_the_next_repair_step(string letters, string state, string step)
     {
         var health = Judge(
             letters.Length < 4 ? Two : Raid6,
@@ -37,7 +37,7 @@ public sealed class RepairPlanTests
     }
 
     [Fact]
-    public void A_stripe_that_is_there_twice_counts_once_and_is_dropped()
+    public void A_duplicate_stripe_counts_once_and_the_extra_copy_is_dropped()
     {
         var health = Judge(
             Raid6,
@@ -48,7 +48,7 @@ public sealed class RepairPlanTests
     }
 
     [Fact]
-    public void Of_good_replicas_those_on_one_node_or_on_a_draining_disk_go_first()
+    public void Surplus_replicas_on_a_shared_node_or_a_draining_disk_are_dropped_first()
     {
         var (one, two, three) = (PlaceOf('g', 1), PlaceOf('g', 2), PlaceOf('g', 3) with { Filled = 0.9 });
 
@@ -57,7 +57,7 @@ public sealed class RepairPlanTests
     }
 
     [Fact]
-    public void From_any_places_the_steps_end_and_never_lower_the_good_copies()
+    public void Repair_terminates_for_random_locations_and_never_reduces_the_number_of_good_copies()
     {
         var random = new Random(21);
         for (var round = 0; round < 3000; round++)

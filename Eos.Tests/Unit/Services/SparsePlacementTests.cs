@@ -29,7 +29,7 @@ public sealed class SparsePlacementTests
         _eos.Ordered.OfType<ReplicaOrder>().Where(order => order.Kind == OrderKind.Copy).Select(order => order.Fs);
 
     [Fact]
-    public void A_drain_copies_a_file_that_fits_without_its_holes()
+    public void A_drain_copies_a_sparse_file_if_its_allocated_size_fits()
     {
         var item = Extend(replicas: 1);
         Assert.Equal(Errno.NoSpace, Drain()?.Why);
@@ -50,7 +50,7 @@ public sealed class SparsePlacementTests
     }
 
     [Fact]
-    public void An_adjustment_copies_a_file_that_fits_without_its_holes()
+    public void AdjustReplicas_copies_a_sparse_file_if_its_allocated_size_fits()
     {
         Extend(replicas: 2);
         Assert.Equal(Errno.NoSpace, _eos.Refusal(h => new AdjustReplicas(h, Path, KeepsAll: false)));
@@ -61,7 +61,7 @@ public sealed class SparsePlacementTests
     }
 
     [Fact]
-    public void The_target_of_a_move_decides_whether_the_file_fits()
+    public void An_explicit_move_leaves_the_free_space_check_to_the_target()
     {
         Extend(replicas: 1);
 

@@ -29,7 +29,7 @@ public sealed class ViewPlanTests
     [InlineData("engine=minmax min_threshold=30 max_threshold=40", "default.0 default.1", "default.2")]
     [InlineData("engine=freespace", "default.1 default.2", "default.0")]
     [InlineData("engine=freespace blocklist=default.0", "default.2", "default.1")]
-    public void The_engine_of_the_group_balancer_says_who_gives_and_who_takes(string keys, string over, string under)
+    public void The_group_balancer_engine_determines_the_source_and_target_groups(string keys, string over, string under)
     {
         foreach (var key in keys.Split(' '))
             Administer("space", "default", $"space.groupbalancer.{key}");
@@ -41,7 +41,7 @@ public sealed class ViewPlanTests
     }
 
     [Fact]
-    public void A_drain_that_moves_nothing_stalls_and_expires()
+    public void A_drain_without_progress_stalls_and_then_expires()
     {
         Administer("fs", $"{First}", "configstatus=drain");
         Assert.Equal(DrainStatus.Draining, Tick(TimeSpan.Zero));
@@ -51,7 +51,7 @@ public sealed class ViewPlanTests
     }
 
     [Fact]
-    public void A_dead_disk_is_not_drained_while_an_upload_to_it_is_open()
+    public void The_drain_of_a_dead_disk_does_not_finish_while_an_upload_to_it_is_open()
     {
         Administer("fs", $"{First}", "configstatus=draindead");
         for (var i = 0; i < 4; i++)

@@ -43,7 +43,7 @@ public sealed class WorstCaseToleranceTests
     [InlineData(1, 2, 1, 1, 0, 1)]
     [InlineData(1, 2, 2, 1, 0, 0)]
     [InlineData(2, 2, 5, 5, 0, 0)]
-    public void Failures_are_subtracted(
+    public void Failed_disks_and_nodes_are_subtracted_from_the_tolerance(
         int nodes,
         int disks,
         int lostDisks,
@@ -60,7 +60,7 @@ public sealed class WorstCaseToleranceTests
     [InlineData(FstProtocol.ConfigStatus.DrainDead, "0")]
     [InlineData(FstProtocol.ConfigStatus.Off, "0")]
     [InlineData(FstProtocol.ConfigStatus.Drain, "1")]
-    public void A_disk_that_stops_serving_counts_at_once(FstProtocol.ConfigStatus status, string tolerated)
+    public void A_disk_that_stops_serving_reads_lowers_the_tolerance_immediately(FstProtocol.ConfigStatus status, string tolerated)
     {
         ChangeReport(Holder, report => report with { Status = status });
 
@@ -69,7 +69,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void A_broken_disk_counts_at_once()
+    public void A_broken_disk_lowers_the_tolerance_immediately()
     {
         var broken = new FstProtocol.FsHealth(FstProtocol.BootStatus.OperationError, Errno.InputOutput, "broken");
         ChangeReport(Holder, report => report with { Health = broken });
@@ -78,7 +78,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void A_dead_disk_without_files_does_not_count()
+    public void A_dead_disk_without_files_does_not_lower_the_tolerance()
     {
         var unused = _eos.View.Filesystems.Keys.Except(_file.Content.Locations).First();
         ChangeReport(unused, report => report with { Status = FstProtocol.ConfigStatus.DrainDead });
@@ -87,7 +87,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void A_copy_that_its_disk_reports_as_missing_counts_at_once()
+    public void A_replica_reported_as_missing_lowers_the_tolerance_immediately()
     {
         ChangeReport(Holder, report => report with { Missing = [_file.Id] });
 
@@ -95,7 +95,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void A_stored_finding_counts_at_once()
+    public void A_recorded_checksum_error_lowers_the_tolerance_immediately()
     {
         var key = ServiceRows.Key(_file.Id, Holder);
         byte[] fault = [(byte)CopyFault.DiskChecksum];
@@ -105,7 +105,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void A_dropped_replica_counts_at_once()
+    public void A_dropped_replica_lowers_the_tolerance_immediately()
     {
         _eos.Must(h => new TagPlace(h, Path, Holder, PlaceTag.Remove));
 
@@ -113,7 +113,7 @@ public sealed class WorstCaseToleranceTests
     }
 
     [Fact]
-    public void An_offline_node_counts_before_its_disks_are_marked_offline()
+    public void An_offline_node_lowers_the_tolerance_before_its_disks_are_marked_offline()
     {
         var node = new NodeInfo(new("h:1", 1), "node", "1", Levels.OfThisBuild) { DataPlace = $"node{Holder}:8001" };
         var report = new HealthReport(default, [], []) { Places = _eos.Facts.Places, Roster = new(1, [node], []) };

@@ -12,22 +12,22 @@ public sealed class BackupHealthTests
     [InlineData(3, "Ok: the last good backup is 3 h old")]
     [InlineData(47, "Ok: the last good backup is 47 h old")]
     [InlineData(73, "Warning: the last good backup is 3 days old, and one is due every 24 h")]
-    public void The_age_is_told_and_warned_of_after_two_intervals(int hours, string said) =>
+    public void The_backup_age_is_reported_and_becomes_a_warning_after_two_intervals(int hours, string said) =>
         Assert.Equal([said], Said(hours, Daily));
 
     [Fact]
-    public void The_newest_of_all_nodes_counts_and_each_failure_is_told() =>
+    public void The_newest_backup_of_any_node_is_used_and_every_failure_is_reported() =>
         Assert.Equal(
             ["Ok: the last good backup is 4 h old", "Warning: the last backup on host1 has failed: no space"],
             Said(100, Daily with { Trouble = "no space" }, Daily with { Node = "host2", Made = 5 * Day })
         );
 
     [Fact]
-    public void A_backup_by_hand_is_never_late() =>
+    public void A_manual_backup_is_never_overdue() =>
         Assert.StartsWith("Ok: ", Assert.Single(Said(10_000, Daily with { Interval = 0 })));
 
     [Fact]
-    public void Backups_on_data_disks_are_mentioned_only_when_there_is_no_recent_one()
+    public void Backups_on_data_disks_are_reported_only_if_there_is_no_recent_backup()
     {
         var automatic = Daily with { Gap = Day, Trouble = "no space" };
         const string Due = "and one on the data disks is due every 24 h: no space";

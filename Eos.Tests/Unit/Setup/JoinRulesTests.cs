@@ -15,7 +15,7 @@ public sealed class JoinRulesTests
     [Theory]
     [InlineData("host1:8000")]
     [InlineData("[::1]:8000")]
-    public void A_token_is_read_as_it_was_printed_and_refused_when_it_is_cut(string place)
+    public void A_join_token_round_trips_and_is_rejected_if_truncated(string place)
     {
         var token = JoinToken.Create(place);
         Assert.Equal(token, JoinToken.Parse($" {token}\r\n"));
@@ -24,7 +24,7 @@ public sealed class JoinRulesTests
     }
 
     [Fact]
-    public void A_message_opens_only_unchanged_with_its_key_and_as_what_it_is()
+    public void A_sealed_message_opens_only_if_unmodified_and_with_the_right_key_and_type()
     {
         var key = JoinToken.Create("host1:8000").Key;
         var message = key.Seal(Request);
@@ -40,7 +40,7 @@ public sealed class JoinRulesTests
     }
 
     [Fact]
-    public void Candidates_that_come_in_any_order_make_the_largest_odd_group_up_to_five()
+    public void Candidates_joining_in_any_order_form_the_largest_odd_group_of_up_to_five_voters()
     {
         for (var seed = 0; seed < 300; seed++)
         {
@@ -86,7 +86,7 @@ public sealed class JoinRulesTests
     }
 
     [Fact]
-    public void A_candidate_that_an_administrator_has_removed_is_not_added_again()
+    public void A_candidate_removed_by_an_administrator_is_not_added_again()
     {
         var alone = Membership.FromVoters(Named("voter", 1));
         var removed = ImmutableSortedDictionary<string, string?>.Empty.Add("gone:1", VoterRules.Added);

@@ -22,7 +22,7 @@ public sealed class ManualPagesTests
     [InlineData("eos backup --fo", "--folder")]
     [InlineData("eos server --d", "--data --disk")]
     [InlineData("eos cp /et", "")]
-    public void A_line_is_completed(string line, string args) =>
+    public void Completion_suggests_matching_commands_and_options(string line, string args) =>
         Assert.Equal(
             args,
             string.Join(
@@ -36,7 +36,7 @@ public sealed class ManualPagesTests
         );
 
     [Fact]
-    public void The_man_page_has_every_command_and_no_text_of_it_is_taken_for_roff()
+    public void The_man_page_lists_every_command_and_escapes_roff_control_characters()
     {
         var lines = ManPage.Write([("up", ".so /etc/passwd\n'x \\fB")], _client).ToList();
         Assert.All(_client.Subcommands.Where(c => !c.Hidden), c =>

@@ -32,7 +32,7 @@ public sealed class NodeCheckTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_good_node_passes_and_nothing_is_left_behind()
+    public async Task A_valid_configuration_passes_and_the_check_leaves_no_files_behind()
     {
         var (code, output) = await CheckAsync("--disk", _folder.Of("disk"));
         Assert.Equal(0, code);
@@ -75,7 +75,7 @@ public sealed class NodeCheckTests : IDisposable
     [InlineData("used/file", Errno.NotADirectory)]
     [InlineData("unmounted/eos", Errno.NoEntry)]
     [InlineData("first/within", Errno.Invalid)]
-    public async Task A_disk_that_is_none_is_refused_by_the_check_and_at_the_start(string disk, Errno why)
+    public async Task An_unusable_disk_path_is_rejected_by_the_check_and_at_startup(string disk, Errno why)
     {
         Directory.CreateDirectory(_folder.Of("used"));
         await File.WriteAllTextAsync(_folder.Of("used/file"), "");
@@ -85,7 +85,7 @@ public sealed class NodeCheckTests : IDisposable
     }
 
     [Fact]
-    public async Task A_folder_remembers_its_host_and_refuses_another()
+    public async Task A_data_folder_stores_its_host_name_and_rejects_a_different_one()
     {
         Assert.Equal("host1", (await SetUpAsync("--host", "host1.example.org")).Name);
         Directory.CreateDirectory(_folder.Of("data/qdb"));

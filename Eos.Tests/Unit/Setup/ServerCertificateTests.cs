@@ -37,7 +37,7 @@ public sealed class ServerCertificateTests : IClock, IDisposable
     }
 
     [Fact]
-    public void Changed_PEM_files_are_read_again_and_damaged_ones_leave_the_former_certificate()
+    public void Changed_PEM_files_are_reloaded_and_corrupt_ones_keep_the_previous_certificate()
     {
         Write("first");
         var certificate = Open(SettingsFor(_folder.Of("cert")) with { KeyPath = _folder.Of("key") });

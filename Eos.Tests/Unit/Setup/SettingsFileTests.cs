@@ -22,7 +22,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("utf-16", "\r\n", true)]
     [InlineData("utf-16BE", "\n", true)]
     [InlineData("latin1", "\r\n", false)]
-    public void It_is_read_as_editors_save_it(string encoding, string lineEnd, bool hasMark)
+    public void Common_encodings_and_line_endings_are_accepted(string encoding, string lineEnd, bool hasMark)
     {
         var code = Encoding.GetEncoding(encoding);
         var text = Sample.Replace("\n", lineEnd).Replace("  gateway", "\u00a0\tgateway");
@@ -43,7 +43,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("include \"missing.conf\"", "missing.conf to include")]
     [InlineData("include \"eos.conf\"", "without end")]
     [InlineData("e\0o\0s\0", "line 1: this is no text")]
-    public void A_mistake_is_named_with_its_line(string text, string said) =>
+    public void A_syntax_error_is_reported_with_its_line_or_cause(string text, string said) =>
         Assert.Contains(
             said,
             Assert.Throws<ConfigurationException>(() => Read(text)).Message,
@@ -51,7 +51,7 @@ public sealed class SettingsFileTests : IDisposable
         );
 
     [Fact]
-    public void Includes_count_where_they_stand_and_lie_beside_the_file_that_names_them()
+    public void Includes_are_expanded_in_place_and_resolved_relative_to_the_including_file()
     {
         Directory.CreateDirectory(_folder.Of("more"));
         File.WriteAllText(_folder.Of("more/site.conf"), "{ space = far, geotag = a\r include file(\"group.conf\") }");
@@ -62,7 +62,7 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Fact]
-    public void Variables_of_the_environment_are_text_and_keys_of_the_file_count_too()
+    public void Substitutions_resolve_keys_of_the_file_and_insert_environment_variables_literally()
     {
         var config = Read(
             "base = /srv\na = ${ODD}\nb = ${base}/eos\nc = kept\nc = ${?NOT_SET}\nd = x${?NOT_SET}\ne = \"${ODD}\"\nf = ${?ODD}"
@@ -74,7 +74,7 @@ public sealed class SettingsFileTests : IDisposable
     }
 
     [Fact]
-    public void Whatever_is_cut_out_of_a_file_it_is_read_or_refused_as_a_mistake_of_settings()
+    public void A_randomly_damaged_file_is_either_parsed_or_reported_as_a_configuration_error()
     {
         var random = new Random(7);
         var whole = Sample + "\nx = [1, \"2\", {y = ${?ODD}}]\nz = \"\"\"a\nb\"\"\"\n";
@@ -109,7 +109,7 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("eos.http.enable-ssl = maybe", "eos.http.enable-ssl")]
     [InlineData("eos.backup.interval = daily", "eos.backup.interval")]
     [InlineData("eos.qdb.voters = 4", "eos.qdb.voters must be 1, 3, 5, 7 or 9, but is 4")]
-    public void A_wrong_key_or_value_is_named(string text, string said)
+    public void An_unknown_key_or_invalid_value_is_named_in_the_error(string text, string said)
     {
         File.WriteAllText(_folder.Of("eos.conf"), text);
         Assert.Contains(said, Mistakes("--config", _folder.Of("eos.conf")).First(), StringComparison.Ordinal);
@@ -120,18 +120,18 @@ public sealed class SettingsFileTests : IDisposable
     [InlineData("eos.persistence.journal.raft.circuit-breaker.max-failures = 3")]
     [InlineData("akka.loglevel = WARNING\nmy.base = 1\neos.node {}\neos.qdb.members = []")]
     [InlineData("")]
-    public void What_the_engine_knows_and_own_keys_are_no_mistake(string text)
+    public void Custom_presets_Akka_settings_and_user_defined_keys_are_accepted(string text)
     {
         File.WriteAllText(_folder.Of("eos.conf"), text);
         Assert.Empty(Mistakes("--config", _folder.Of("eos.conf")));
     }
 
     [Fact]
-    public void All_defaults_as_a_file_are_no_mistake() =>
+    public void The_reference_configuration_is_accepted_as_a_settings_file() =>
         Assert.Empty(Mistakes("--config", RepositoryFile.Path("hocon/eos.reference.conf")));
 
     [Fact]
-    public void Set_is_checked_too_and_takes_lists()
+    public void The_set_option_is_validated_and_accepts_lists()
     {
         Assert.Contains("the nearest is eos.fst.headroom", Assert.Single(Mistakes("--set", "eos.fst.headrom=1G")));
         Assert.Contains("no key", Assert.Single(Mistakes("--set", "eos{=1")));

@@ -43,7 +43,7 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_bad_block_comes_from_another_disk_and_is_told()
+    public async Task A_corrupt_block_is_read_from_another_replica_and_reported()
     {
         const int Bad = (5 * BlockTable.UsualBlockSize) + 77;
         await WriteAsync(ToWrite);
@@ -65,7 +65,7 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
-    public async Task Bytes_that_do_not_follow_the_last_ones_are_refused_and_nothing_stays()
+    public async Task A_non_sequential_write_is_rejected_and_leaves_nothing_on_disk()
     {
         var checks = new UploadChecks(null, []);
         var admission = Admit(ToWrite);
@@ -80,7 +80,7 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
-    public async Task An_update_changes_all_replicas_at_once_or_none()
+    public async Task An_update_changes_all_replicas_atomically()
     {
         await WriteAsync(ToWrite);
         var changed = (byte[])Bytes.Clone();
@@ -133,7 +133,7 @@ public sealed class DataServerTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task After_a_failed_or_unknown_sync_close_repeats_the_error_and_every_replica_is_whole(bool isStored)
+    public async Task After_a_failed_or_unknown_sync_close_repeats_the_error_and_all_replicas_are_intact(bool isStored)
     {
         await WriteAsync(ToWrite);
         await using (var file = (await _head.OpenUpdateAsync(Admit(ToUpdate), null, default)).Value!)
@@ -165,7 +165,7 @@ public sealed class DataServerTests : IDisposable
     [InlineData(1, "missing")]
     [InlineData(0, "short")]
     [InlineData(0, "damaged")]
-    public async Task An_update_that_meets_a_bad_replica_has_it_repaired_and_goes_on(int place, string how)
+    public async Task An_update_triggers_the_repair_of_a_bad_replica_and_then_continues(int place, string how)
     {
         await WriteAsync(ToWrite);
         var path = ((FolderDisk)_gates[place].Disk).PathOf(ToWrite.File);
@@ -191,7 +191,7 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_may_only_write_reads_nothing_of_a_file_that_he_changes()
+    public async Task A_write_only_capability_cannot_read_the_file_that_it_updates()
     {
         await WriteAsync(ToWrite);
         var writeOnly = Admit(ToUpdate with { IsWriteOnly = true });
@@ -201,7 +201,7 @@ public sealed class DataServerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_capability_for_another_node_is_no_way_in()
+    public async Task A_capability_is_rejected_on_another_node_and_its_max_size_is_enforced()
     {
         var elsewhere = ToWrite with { Places = [new ReplicaPlace(new FsId(9), "other", 1)] };
         var text = SignedCapability.Sign(elsewhere, Keys.Current);

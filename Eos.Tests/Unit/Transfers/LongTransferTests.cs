@@ -17,7 +17,7 @@ public sealed class LongTransferTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_writer_may_pause_for_longer_than_all_limits()
+    public async Task A_writer_can_pause_for_longer_than_all_timeouts()
     {
         var second = TimeSpan.FromSeconds(1);
         var shortTimeout = DataPort.Settings with { ClientTimeout = second, PeerTimeout = second, MinRate = 240 };
@@ -40,7 +40,7 @@ public sealed class LongTransferTests : IDisposable
     }
 
     [Fact]
-    public async Task Other_servers_serve_a_reader_whose_capability_has_expired_since_it_began()
+    public async Task Peers_serve_a_reader_whose_capability_expired_after_the_open()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(1, 1_000_000);

@@ -20,7 +20,7 @@ public sealed class OrderBookTests : ActorTest
     };
 
     [Fact]
-    public void A_repetition_waits_for_the_first_and_gets_its_result()
+    public void A_repeated_order_waits_for_the_first_and_gets_its_result()
     {
         Take(_order);
         Assert.True(_book.Answer(_order, File, TestActor, Start));
@@ -33,7 +33,7 @@ public sealed class OrderBookTests : ActorTest
     }
 
     [Fact]
-    public void An_order_that_is_not_repeated_is_given_up_and_has_no_result()
+    public void An_order_that_is_not_renewed_is_canceled_and_stores_no_result()
     {
         var work = Take(_order);
         _book.Answer(_order, File, ActorRefs.Nobody, Start + TimeSpan.FromSeconds(4));
@@ -47,7 +47,7 @@ public sealed class OrderBookTests : ActorTest
     }
 
     [Fact]
-    public void A_later_master_ends_the_orders_of_an_earlier_one_but_not_those_of_commands()
+    public void A_new_master_cancels_the_orders_of_the_old_master_but_not_those_of_user_commands()
     {
         var old = Take(_order);
         var command = Take(_order with { Id = OpSource.Fresh().Next(), Token = 0, Lease = TimeSpan.Zero });

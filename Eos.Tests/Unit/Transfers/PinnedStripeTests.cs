@@ -36,7 +36,7 @@ public sealed class PinnedStripeTests
     }
 
     [Fact]
-    public async Task A_pin_at_a_data_port_lasts_as_long_as_its_request()
+    public async Task A_pin_on_a_data_port_is_held_until_its_request_ends()
     {
         using var folder = new TemporaryFolder();
         await using var port = await DataPort.StartAsync(folder.Path);
@@ -57,7 +57,7 @@ public sealed class PinnedStripeTests
     }
 
     [Fact]
-    public async Task An_empty_file_has_its_modification_time()
+    public async Task An_empty_file_reports_its_modification_time()
     {
         using var files = new StripedFiles("raid6");
         var modified = new Instant(1_700_000_000_000_000_000);

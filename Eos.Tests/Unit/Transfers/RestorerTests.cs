@@ -65,7 +65,7 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_sparse_copy_leaves_nothing_on_a_disk_that_fills_up_meanwhile()
+    public async Task A_sparse_copy_leaves_nothing_behind_if_the_disk_fills_up_during_the_copy()
     {
         using var files = new StripedFiles("raid6");
         var gate = GateWithFreeSpace(3 * Block);
@@ -90,7 +90,7 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stray_stripe_is_overwritten_only_after_its_attachments_are_fenced()
+    public async Task A_stray_stripe_is_overwritten_only_after_its_pending_attachments_are_fenced()
     {
         using var files = new StripedFiles("raid6");
         var read = await files.StoreAsync(Bytes);
@@ -114,7 +114,7 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stripe_that_is_sent_overwrites_none_and_is_kept_only_with_its_checksum()
+    public async Task A_received_stripe_needs_a_valid_checksum_and_never_overwrites_an_existing_one()
     {
         using var files = new StripedFiles("raid6");
         var read = await files.StoreAsync(Bytes);
@@ -139,7 +139,7 @@ public sealed class RestorerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_rebuilt_stripe_has_the_holes_of_the_file_and_no_others()
+    public async Task A_rebuilt_stripe_has_the_same_holes_as_the_lost_one()
     {
         using var files = new StripedFiles("raid6");
         var sparse = await files.ChangeAsync(await files.StoreAsync(new byte[8 * Block]), async file =>

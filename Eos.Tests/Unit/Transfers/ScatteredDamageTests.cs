@@ -14,7 +14,7 @@ public sealed class ScatteredDamageTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Each_cell_comes_from_the_stripes_that_are_good_there()
+    public async Task Each_cell_is_read_from_the_stripes_that_are_intact_at_its_offset()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(1, 8_000_000);
@@ -29,7 +29,7 @@ public sealed class ScatteredDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Stripes_that_were_removed_under_a_reader_are_not_called_damaged()
+    public async Task Stripes_removed_during_a_read_are_reported_as_stale_not_as_damaged()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(3, 3_000_000);
@@ -52,7 +52,7 @@ public sealed class ScatteredDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task Each_block_comes_from_a_replica_that_has_it_right()
+    public async Task Each_block_is_read_from_a_replica_in_which_it_is_intact()
     {
         await using var first = await DataPort.StartAsync(_folder.Of("first"));
         await using var second = await DataPort.StartAsync(_folder.Of("second"), id: 2);
@@ -73,7 +73,7 @@ public sealed class ScatteredDamageTests : IDisposable
     }
 
     [Fact]
-    public async Task A_reader_takes_its_own_replica_again_when_that_was_repaired_and_the_other_has_moved()
+    public async Task A_reader_reopens_its_repaired_local_replica_when_the_other_replica_is_gone()
     {
         await using var first = await DataPort.StartAsync(_folder.Of("first"));
         await using var second = await DataPort.StartAsync(_folder.Of("second"), id: 2);

@@ -9,7 +9,7 @@ namespace Eos.Tests.Unit.Transfers;
 public sealed class StripeChangeTests
 {
     [Fact]
-    public async Task An_update_goes_on_when_missing_stripes_are_repaired()
+    public async Task An_update_continues_after_missing_stripes_are_repaired()
     {
         using var files = new StripedFiles("rs:3+2");
         var stored = await files.StoreAsync([1, 2, 3]);
@@ -26,7 +26,7 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
-    public async Task A_hole_that_would_take_hours_to_sum_is_refused_at_once()
+    public async Task A_hole_that_would_take_hours_to_checksum_is_rejected_immediately()
     {
         using var files = new StripedFiles("raid5", ChecksumType.Md5);
         await using var file = await files.OpenUpdateAsync(await files.StoreAsync([1, 2, 3]));
@@ -35,7 +35,7 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
-    public async Task A_terabyte_of_holes_is_made_and_cut_without_being_encoded()
+    public async Task A_terabyte_hole_is_created_and_truncated_without_being_encoded()
     {
         const long Size = 1L << 40;
         using var files = new StripedFiles("raid6");
@@ -54,7 +54,7 @@ public sealed class StripeChangeTests
     [Theory]
     [InlineData("rs:3+2", ChecksumType.Adler32)]
     [InlineData("raid5", ChecksumType.Adler32)]
-    public async Task Whatever_is_changed_the_file_is_that_of_the_model_also_with_stripes_missing(
+    public async Task Random_updates_match_the_model_even_when_read_with_a_stripe_missing(
         string layout,
         ChecksumType type
     )
@@ -84,7 +84,7 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
-    public async Task A_change_that_a_place_can_not_take_leaves_the_file_as_it_was()
+    public async Task An_update_that_fails_on_one_filesystem_leaves_the_file_unchanged()
     {
         using var files = new StripedFiles("rs:2+1");
         var bytes = HttpFiles.Bytes(1, 300_000);
@@ -99,7 +99,7 @@ public sealed class StripeChangeTests
     }
 
     [Fact]
-    public async Task Old_and_new_stripes_are_never_taken_for_one_file()
+    public async Task Stripes_of_different_generations_are_never_combined()
     {
         using var files = new StripedFiles("rs:2+1");
         var bytes = HttpFiles.Bytes(1, 300_000);

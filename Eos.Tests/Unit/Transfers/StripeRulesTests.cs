@@ -7,7 +7,7 @@ namespace Eos.Tests.Unit.Transfers;
 public class StripeRulesTests
 {
     [Fact]
-    public void New_places_and_those_that_lost_their_stripes_share_the_missing_ones()
+    public void New_locations_and_locations_that_lost_their_stripes_rebuild_different_stripes()
     {
         // Filesystems 5 and 6 have lost their stripes, and filesystem 7 is a new location.
         StripePlace[] there = [new(new FsId(1), 0, false), new(new FsId(2), 4, false), new(new FsId(3), 1, false)];
@@ -21,7 +21,7 @@ public class StripeRulesTests
     }
 
     [Fact]
-    public void The_record_of_a_damaged_stripe_and_the_place_that_is_taken_over_say_which_it_is()
+    public void The_stripe_index_comes_from_the_local_record_or_from_the_replaced_location()
     {
         StripePlace[] there = [new(new FsId(1), 0, false), new(new FsId(2), 2, false)];
         var question = new StripeQuestion(4, new FsId(3), [.. there], 3);
@@ -30,7 +30,7 @@ public class StripeRulesTests
     }
 
     [Fact]
-    public void What_is_not_known_is_not_guessed()
+    public void The_choice_fails_if_the_missing_stripe_is_uncertain_or_no_stripe_is_missing()
     {
         var silent = new StripeQuestion(
             3,
@@ -48,7 +48,7 @@ public class StripeRulesTests
     }
 
     [Fact]
-    public void A_move_from_a_place_that_cannot_read_its_stripe_makes_that_stripe_or_none()
+    public void A_move_from_a_location_with_an_unreadable_stripe_rebuilds_that_stripe_or_fails()
     {
         StripePlace[] there = [new(new FsId(1), 0, false), new(new FsId(2), 1, false), new(new FsId(3), null, false)];
         var oneIsAway = new StripeQuestion(4, new FsId(5), [.. there], null) { Replaces = new FsId(3) };

@@ -13,7 +13,7 @@ public sealed class StripeTests
     [InlineData("raid5")]
     [InlineData("raid6")]
     [InlineData("rs:3+2")]
-    public async Task A_file_of_any_size_is_read_back_without_any_of_the_stripes_that_may_be_lost(string layout)
+    public async Task A_file_of_any_size_is_readable_after_any_tolerated_loss_of_stripes(string layout)
     {
         using var files = new StripedFiles(layout);
         foreach (var size in StripeGeometryTests.SizesAround(files.Layout.Needed))
@@ -34,7 +34,7 @@ public sealed class StripeTests
     [InlineData("raiddp")]
     [InlineData("archive")]
     [InlineData("qrain")]
-    public async Task A_file_in_many_stripes_is_read_back_without_any_that_may_be_lost(string layout)
+    public async Task A_file_with_a_wide_layout_is_readable_after_any_tolerated_loss_of_stripes(string layout)
     {
         using var files = new StripedFiles(layout);
         var bytes = HttpFiles.Bytes(1, 1001);
@@ -47,7 +47,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task A_reader_knows_the_generation_of_a_changed_file()
+    public async Task A_reader_reports_the_generation_of_an_updated_file()
     {
         using var files = new StripedFiles("raid6");
         var changed = await files.ChangeAsync(await files.StoreAsync([1, 2, 3]), file =>
@@ -60,7 +60,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task One_more_loss_is_an_error_and_never_short_data()
+    public async Task Losing_more_stripes_than_parities_returns_an_error_instead_of_partial_data()
     {
         using var files = new StripedFiles("raid6");
         var capability = await files.StoreAsync(HttpFiles.Bytes(1, 1_000_000));
@@ -69,7 +69,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task Any_part_is_read_while_stripes_fail_on_the_way()
+    public async Task Random_ranges_are_readable_while_random_stripes_are_offline()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(3, 3_000_001);
@@ -86,7 +86,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task Stripes_that_do_not_come_in_time_are_computed()
+    public async Task Stripes_that_time_out_are_reconstructed_from_parity()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(6, 2_000_000);
@@ -97,7 +97,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task A_damaged_stripe_is_replaced_while_another_one_is_gone()
+    public async Task A_damaged_stripe_is_reconstructed_and_reported_while_another_is_offline()
     {
         using var files = new StripedFiles("raid6");
         var bytes = HttpFiles.Bytes(4, 900_000);
@@ -109,7 +109,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task A_stripe_of_an_earlier_open_counts_as_missing()
+    public async Task A_stripe_from_an_earlier_upload_is_treated_as_missing()
     {
         using var files = new StripedFiles("raid5");
         var old = await files.StoreAsync(HttpFiles.Bytes(1, 500));
@@ -123,7 +123,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task A_write_succeeds_with_one_stripe_more_than_it_takes_to_read()
+    public async Task A_write_requires_one_more_stripe_than_a_read()
     {
         using var files = new StripedFiles("raid6");
         files.Stop(3);
@@ -142,7 +142,7 @@ public sealed class StripeTests
     }
 
     [Fact]
-    public async Task A_small_file_takes_no_more_than_its_bytes_and_their_parity()
+    public async Task The_stripes_of_a_small_file_are_not_padded()
     {
         using var files = new StripedFiles("raid6");
         var capability = await files.StoreAsync([7]);

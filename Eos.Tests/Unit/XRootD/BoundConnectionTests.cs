@@ -15,7 +15,7 @@ public sealed class BoundConnectionTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_bytes_of_a_write_come_by_the_connection_that_it_names_before_or_after_it()
+    public async Task Write_data_can_arrive_on_the_bound_connection_before_or_after_the_request()
     {
         await using var port = await DataPort.StartAsync(_folder.Path);
         using var first = await RootClient.OpenedAsync(port.RootPort);

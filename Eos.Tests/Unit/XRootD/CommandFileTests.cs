@@ -24,7 +24,7 @@ public sealed class CommandFileTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task The_answer_has_the_form_that_its_client_reads()
+    public async Task The_response_has_the_format_that_the_EOS_client_expects()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         port.Gateway.Directory("/eos/dev/a&b").File("/eos/dev/a&b/c&d", 5);
@@ -67,7 +67,7 @@ public sealed class CommandFileTests : IDisposable
     [InlineData("%41+&;|$(x)`")]
     [InlineData("line\nend")]
     [InlineData("ünï \u2028")]
-    public async Task Texts_arrive_as_they_were_sent(string text)
+    public async Task Arguments_with_special_characters_arrive_unchanged(string text)
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -90,7 +90,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_path_says_nothing_of_its_caller()
+    public async Task Query_keys_inside_a_path_do_not_change_the_role_of_the_caller()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -100,7 +100,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Json_has_the_result_under_the_name_of_the_command()
+    public async Task JSON_output_has_the_result_under_the_name_of_the_command()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -125,7 +125,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Bad_commands_are_answered_and_bad_handles_refused()
+    public async Task Invalid_commands_return_an_error_code_and_invalid_handles_are_rejected()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -145,7 +145,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Answers_of_one_client_are_bounded()
+    public async Task The_size_and_number_of_open_responses_per_client_are_limited()
     {
         CommandRunner run = (_, args, _, output, _, _) =>
         {
@@ -170,7 +170,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task A_long_command_is_announced_and_ends_with_its_connection()
+    public async Task A_slow_command_responds_asynchronously_and_is_canceled_when_its_connection_closes()
     {
         var runs = 0;
         var ended = new TaskCompletionSource();
@@ -203,7 +203,7 @@ public sealed class CommandFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Mounts_and_routes_of_EOS_ask_about_the_instance_and_paths()
+    public async Task Queries_from_EOS_mounts_and_routes_about_the_instance_and_paths_are_answered()
     {
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         port.Gateway.File("/eos/dev/f", 513);

@@ -28,7 +28,7 @@ public sealed class CommandTests
     private static readonly (string Query, string Arguments)[] Rows = [.. CommandRows.Keyed, .. CommandRows.Messages];
 
     [Fact]
-    public void Each_command_becomes_the_words_that_do_the_same()
+    public void Each_command_is_translated_to_the_equivalent_arguments()
     {
         foreach (var (query, expected) in Rows)
             Assert.Equal(
@@ -38,7 +38,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public void The_command_line_knows_all_these_words()
+    public void The_command_line_parser_accepts_all_translated_arguments()
     {
         var problems = Rows.Select(row =>
                 (row.Arguments, Line.Parse(new ClientCommand(row.Query).Arguments(), true).Problem)
@@ -49,7 +49,7 @@ public sealed class CommandTests
     }
 
     [Fact]
-    public void Each_command_is_run_for_clients_or_has_a_reason_why_not()
+    public void Every_command_is_either_served_to_EOS_clients_or_listed_as_client_only()
     {
         var served = Rows.Select(row => Line.Parse(new ClientCommand(row.Query).Arguments(), true).Parsed)
             .Select(parsed => VerbOf(parsed.CommandResult))
@@ -72,11 +72,11 @@ public sealed class CommandTests
     [InlineData("mgm.cmd.proto=KgP/", Errno.Invalid)]
     [InlineData("mgm.cmd.proto=KgH/", Errno.Invalid)]
     [InlineData("", Errno.NotSupported)]
-    public void What_is_no_command_is_refused(string query, Errno why) =>
+    public void Unknown_and_malformed_commands_are_rejected(string query, Errno why) =>
         Assert.Equal(why, Assert.Throws<EosException>(() => new ClientCommand(query).Arguments()).Why);
 
     [Fact]
-    public void Files_of_the_machine_that_runs_it_can_not_be_named()
+    public void A_command_cannot_refer_to_local_files_of_the_server()
     {
         foreach (var path in new[] { "file:/etc/passwd", "/etc/passwd\0", "etc" })
             Assert.Throws<EosException>(() => new ClientCommand(Query((5, Write((43, path + "\0x"))))).Arguments());
@@ -93,7 +93,7 @@ public sealed class CommandTests
     [InlineData(Errno.NotSupported, "find", "--", "file:/etc/hostname")]
     [InlineData(Errno.Invalid, "source", "--", "/etc/hostname")]
     [InlineData(Errno.Invalid, "reconnect")]
-    public async Task Commands_in_a_node_use_nothing_of_it(Errno why, params string[] args)
+    public async Task Commands_run_on_a_node_cannot_use_its_local_files_or_connection(Errno why, params string[] args)
     {
         var gateway = new FakeGateway();
         var caller = new EosClient(gateway, GatewayProtocol.Claim.Nobody);
@@ -111,7 +111,7 @@ public sealed class CommandTests
         );
 
     [Fact]
-    public void Days_come_as_a_time()
+    public void A_timestamp_filter_of_find_is_converted_to_days()
     {
         var then = (int)(SystemClock.Instance.Now.Seconds - (3 * 24 * 3600) - 7);
         var args = new ClientCommand(Query((5, Write((17, true), (37, then), (43, "/eos"))))).Arguments();

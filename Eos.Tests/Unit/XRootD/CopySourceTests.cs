@@ -37,7 +37,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task The_source_gets_its_own_keys_and_its_redirect_is_followed(bool isWholeUrl)
+    public async Task The_source_receives_its_own_query_keys_and_its_redirect_is_followed(bool isWholeUrl)
     {
         var query = $"cap={DataPort.Signed(await _port.StoreAsync(1, "bytes"u8.ToArray()))}";
         var asked = AnswerOpenAsync(
@@ -54,7 +54,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task An_error_of_the_source_keeps_its_number_and_text(bool isDelayed)
+    public async Task An_error_from_the_source_keeps_its_code_and_message(bool isDelayed)
     {
         var error = Reply.Error(RootError.NotAuthorized, "tpc authorization expired");
         _ = isDelayed ? AnswerOpenAsync(Reply.WaitForAnswer(5), error.AsAttention(0)) : AnswerOpenAsync(error);
@@ -66,7 +66,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nothing_is_sent_in_the_clear_to_a_source_that_is_named_with_TLS()
+    public async Task A_copy_from_a_roots_source_fails_instead_of_falling_back_to_plain_text()
     {
         _ = AnswerOpenAsync();
 

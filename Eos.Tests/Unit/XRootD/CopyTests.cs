@@ -37,7 +37,7 @@ public sealed class CopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_fetches_a_file_for_a_client()
+    public async Task The_target_server_pulls_a_file_from_the_source_for_a_client()
     {
         var bytes = HttpFiles.Bytes(1, (9 << 20) + 3);
         var read = await _source.StoreAsync(1, bytes);
@@ -59,7 +59,7 @@ public sealed class CopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_copy_that_did_not_come_to_its_end_stores_nothing()
+    public async Task An_incomplete_copy_stores_nothing()
     {
         using var client = await RootClient.OpenedAsync(_target.RootPort);
         await OpenTargetAsync(client, _target.ToWrite(3), "short");
@@ -89,7 +89,7 @@ public sealed class CopyTests : IAsyncLifetime
     [InlineData("192.0.2.1", "127.0.0.1:1094", "127.0.0.1:1094")]
     [InlineData("127.0.0.1", "192.0.2.1:1094", "192.0.2.1:1094")]
     [InlineData("127.0.0.1", "169.254.0.9:1094", null)]
-    public void Clients_do_not_reach_by_a_server_what_is_not_theirs(string client, string source, string? reached)
+    public void A_copy_source_cannot_be_a_link_local_address_or_for_remote_clients_a_local_service(string client, string source, string? reached)
     {
         IPAddress[] own = [IPAddress.Parse("192.0.2.1"), IPAddress.Parse("2001:db8::1")];
         var sources = new CopySources(IPAddress.Parse(client), new IPEndPoint(own[0], 1095), own);
@@ -98,7 +98,7 @@ public sealed class CopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task By_TLS_everything_is_as_without()
+    public async Task Uploads_work_over_TLS()
     {
         var certificate = OwnCertificate.Write(_folder);
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");

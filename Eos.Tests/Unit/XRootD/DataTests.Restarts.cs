@@ -10,7 +10,7 @@ public sealed partial class DataTests
     [Theory]
     [InlineData("&oss.asize=900000")]
     [InlineData("")]
-    public async Task An_upload_goes_on_after_restarts_and_all_replicas_get_all_bytes(string announced)
+    public async Task An_upload_resumes_after_restarts_and_all_replicas_are_complete(string announced)
     {
         await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
         var bytes = HttpFiles.Bytes(30, 900_000);
@@ -35,7 +35,7 @@ public sealed partial class DataTests
     [Theory]
     [InlineData("some\0\0\0\0\0\0")]
     [InlineData("some")]
-    public async Task An_upload_does_not_go_on_with_what_a_power_cut_has_left(string left)
+    public async Task An_upload_cannot_resume_if_a_power_failure_lost_part_of_its_data(string left)
     {
         var written = await InterruptAsync();
         await File.WriteAllTextAsync(Directory.GetFiles(_folder.Of("00000000")).Single(), left);
@@ -44,7 +44,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task Interrupted_uploads_are_left_by_the_sweep_and_go_when_their_time_is_over()
+    public async Task Interrupted_uploads_survive_the_sweep_and_are_deleted_when_they_expire()
     {
         var written = await InterruptAsync();
         var disk = _port.Gate.Disk;
@@ -60,7 +60,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_running_upload_is_not_taken_for_an_interrupted_one()
+    public async Task A_running_upload_is_not_treated_as_interrupted()
     {
         var written = _port.ToWrite(32);
         await OpenAsync(ForNew, written);
@@ -72,7 +72,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_writer_that_comes_back_waits_for_a_filesystem_that_boots()
+    public async Task A_reconnecting_writer_waits_for_a_booting_filesystem()
     {
         var written = await InterruptAsync();
         _port.Gate.Admission = _ => new EosException(Errno.TryAgain, "it is booting");
@@ -85,7 +85,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_change_in_place_does_not_go_on_without_its_first_part()
+    public async Task An_in_place_update_cannot_resume_if_a_restart_lost_its_unsynced_changes()
     {
         var path = await PathToChangeAsync();
         await _client.AskAsync(Open, ForChange, path);
@@ -95,7 +95,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_continued_copy_is_stored_when_its_last_byte_is_answered()
+    public async Task A_continued_copy_is_committed_before_its_last_write_is_acknowledged()
     {
         await _client.AskAsync(Open, ForChange, await PathToChangeAsync() + "&oss.asize=12");
         await _client.AskAsync(Write, At(0, 10), "!");
@@ -105,7 +105,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task Opening_a_committed_upload_again_drops_no_replica_of_it()
+    public async Task Reopening_a_committed_upload_does_not_drop_any_replica()
     {
         await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
         var written = _port.ToWrite(34, behind);

@@ -6,7 +6,7 @@ namespace Eos.Tests.Unit.XRootD;
 public sealed partial class DataTests
 {
     [Fact]
-    public async Task A_client_that_comes_back_goes_on_with_its_upload()
+    public async Task A_reconnecting_client_resumes_its_upload()
     {
         var bytes = HttpFiles.Bytes(6, 300_000);
         var written = _port.ToWrite(6);
@@ -29,7 +29,7 @@ public sealed partial class DataTests
 
     /// <summary>A client reports success if its connection breaks after the last write but before the close.</summary>
     [Fact]
-    public async Task A_file_is_stored_when_the_last_byte_that_was_announced_is_answered()
+    public async Task A_file_of_announced_size_is_committed_before_its_last_write_is_acknowledged()
     {
         var written = _port.ToWrite(15);
         await _client.AskAsync(Open, ForNew, PathOf(written) + "&oss.asize=10");
@@ -50,7 +50,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_file_of_which_nothing_has_come_is_not_stored_empty()
+    public async Task An_upload_that_received_none_of_its_announced_bytes_is_not_stored_as_empty()
     {
         await _client.AskAsync(Open, Again, PathOf(_port.ToWrite(16)) + "&oss.asize=10");
         Assert.Equal("none of 10 bytes have come", (await _client.AskAsync(Close, "00000000")).Message);
@@ -58,7 +58,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_file_of_which_bytes_were_refused_is_not_stored_without_them()
+    public async Task An_upload_with_a_rejected_write_is_not_stored()
     {
         await OpenAsync(ForNew, _port.ToWrite(18, max: 5));
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "some ")).Status);
@@ -69,7 +69,7 @@ public sealed partial class DataTests
 
     /// <summary>XRootD clients abort the copy on any error, so the server sends a redirect instead.</summary>
     [Fact]
-    public async Task A_client_begins_again_elsewhere_when_a_further_server_of_its_file_is_lost()
+    public async Task A_client_is_redirected_to_restart_its_upload_when_a_downstream_server_is_lost()
     {
         await using var behind = await DataPort.StartAsync(_folder.Of("behind"), id: 2);
         var path = PathOf(_port.ToWrite(19, behind)) + "&oss.asize=5&mgm.at=10.0.0.1:1094&mgm.for=8&mgm.refused=7";
@@ -86,7 +86,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task A_client_that_comes_back_to_a_server_which_was_started_again_begins_again()
+    public async Task A_client_that_reopens_an_upload_that_cannot_resume_is_redirected_to_restart_it()
     {
         const string keys = "&mgm.at=10.0.0.1:1094&mgm.for=8";
         var written = _port.ToWrite(20);
@@ -99,7 +99,7 @@ public sealed partial class DataTests
     }
 
     [Fact]
-    public async Task An_upload_whose_client_stays_away_is_dropped()
+    public async Task An_upload_is_discarded_if_its_client_does_not_reconnect_in_time()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Of("impatient"),

@@ -47,7 +47,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_written_is_read_by_both_protocols()
+    public async Task A_file_written_over_XRootD_is_readable_over_XRootD_and_HTTP()
     {
         var bytes = HttpFiles.Bytes(1, (3 << 20) + 77);
         var written = _port.ToWrite(1);
@@ -66,7 +66,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Damaged_pages_come_again_while_later_ones_wait()
+    public async Task A_corrupt_page_is_reported_and_can_be_resent_while_later_pages_are_kept()
     {
         var bytes = HttpFiles.Bytes(2, 20_000);
         var written = _port.ToWrite(2);
@@ -83,7 +83,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_file_with_a_damaged_page_or_a_gap_is_not_stored()
+    public async Task A_file_with_a_corrupt_page_or_a_gap_is_not_stored()
     {
         await OpenAsync(ForNew, _port.ToWrite(3));
         var packed = Packed(0, HttpFiles.Bytes(3, 100));
@@ -101,7 +101,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_that_wait_for_others_do_so_on_the_disk_in_any_amount()
+    public async Task Large_amounts_of_out_of_order_data_are_buffered_on_disk()
     {
         await OpenAsync(ForNew, _port.ToWrite(13));
         var piece = new byte[16 << 20];
@@ -114,7 +114,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Vectors()
+    public async Task Vector_writes_and_reads_work_and_a_read_beyond_the_end_fails()
     {
         var written = _port.ToWrite(4);
         await OpenAsync(ForNew, written);
@@ -133,7 +133,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_close_that_takes_long_is_announced_and_answered_later()
+    public async Task A_slow_close_gets_a_wait_response_and_is_answered_asynchronously()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Of("slow"),
@@ -162,7 +162,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Downloads_are_as_slow_as_their_capability_says()
+    public async Task Downloads_are_throttled_to_the_rate_in_their_capability()
     {
         var stored = await _port.StoreAsync(17, new byte[300_000]);
         await OpenAsync(ForReading, stored with { Pace = new CapabilityPace(1_000_000, false) });
@@ -172,7 +172,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Bytes_go_by_a_further_connection()
+    public async Task Read_data_can_be_sent_on_a_bound_connection()
     {
         var read = await _port.StoreAsync(8, "some bytes"u8.ToArray());
         using var second = await RootClient.ConnectAsync(_port.RootPort);
@@ -186,7 +186,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nobody_reads_or_writes_without_a_capability()
+    public async Task Reads_and_writes_are_rejected_without_a_valid_capability()
     {
         var read = await _port.StoreAsync(9, "secret"u8.ToArray());
         Assert.Equal(3010, (await _client.AskAsync(Open, ForReading, "/eos/dev/x")).Number);
@@ -198,7 +198,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Questions_about_names_go_to_where_the_client_came_from()
+    public async Task Namespace_queries_are_redirected_to_the_gateway_that_sent_the_client()
     {
         var read = await _port.StoreAsync(10, "x"u8.ToArray());
         Assert.Equal(3013, (await _client.AskAsync(Query, "0003", "/eos/dev/x")).Number);
@@ -211,7 +211,7 @@ public sealed partial class DataTests : IAsyncLifetime
     [InlineData("00000000000000000000000000000004000007dd")] // A wrong handshake.
     [InlineData("00000000000000000000000000000004000007dc" + "01000bc20000000000000000000000000000000000000000")]
     [InlineData("00000000000000000000000000000004000007dc" + "01000bbf0000000000000000000000000000000070000000")]
-    public async Task Garbage_ends_its_own_connection_only(string hex)
+    public async Task Malformed_input_closes_only_its_own_connection(string hex)
     {
         using var rude = await RootClient.ConnectAsync(_port.RootPort);
         await rude.SendAsync(Convert.FromHexString(hex));
@@ -221,7 +221,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task There_is_a_limit_to_open_files()
+    public async Task The_number_of_open_files_per_client_is_limited()
     {
         await using var port = await DataPort.StartAsync(
             _folder.Of("small"),
@@ -240,7 +240,7 @@ public sealed partial class DataTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Errors_of_the_commit_are_those_of_the_close()
+    public async Task A_commit_error_is_returned_by_close()
     {
         await OpenAsync(ForNew, _port.ToWrite(12));
         _port.Gate.Verdict = _ => new EosException(Errno.QuotaExceeded, "no quota left");

@@ -16,7 +16,7 @@ public class FrameTests
     private static readonly byte[] File = [.. Enumerable.Range(0, 16384).Select(i => (byte)i)];
 
     [Fact]
-    public async Task Plain_answers()
+    public async Task Ok_text_error_and_redirect_responses_match_the_wire_format()
     {
         Assert.Equal("0100000000000000", await SentAsync(Reply.Done));
         Assert.Equal("0100000000000011" + Hex("adler32 23dd04df\0"), await SentAsync(Reply.Text("adler32 23dd04df")));
@@ -31,7 +31,7 @@ public class FrameTests
     }
 
     [Fact]
-    public async Task A_late_answer_is_announced_and_comes_on_stream_0()
+    public async Task An_asynchronous_response_is_announced_and_then_sent_on_stream_0()
     {
         Assert.Equal("01000fa60000001000000258" + Hex("in progress\0"), await SentAsync(Reply.WaitForAnswer(600)));
         Assert.Equal(
@@ -49,7 +49,7 @@ public class FrameTests
     )]
     [InlineData(16380, 4, "01000fa7000000188441d4dd01001e0000000000000000080000000000003ffcc110bcbcfcfdfeff")]
     [InlineData(16384, 0, "01000fa700000018da3f589501001e0000000000000000000000000000004000")]
-    public async Task Pages_that_are_read(int offset, int length, string expected)
+    public async Task Page_read_responses_match_the_wire_format(int offset, int length, string expected)
     {
         var sent = new MemoryStream();
         var writer = new ResponseWriter(sent, default);
@@ -58,7 +58,7 @@ public class FrameTests
     }
 
     [Fact]
-    public async Task Pages_that_are_written()
+    public async Task Page_write_responses_list_the_pages_with_bad_checksums()
     {
         Assert.Equal(
             "01000fa700000018188c963d01001a0000000000000000000000000000000000",
@@ -83,7 +83,7 @@ public class FrameTests
     }
 
     [Fact]
-    public async Task Requests()
+    public async Task Requests_are_parsed_from_the_wire_format()
     {
         var open = await ReceivedAsync("01000bc201a4052200000000000000000000000000000007" + Hex("/f/p16k"));
         Assert.Equal((Stream, RequestCode.Open, "/f/p16k"), (open.Stream, open.Code, open.Text));
@@ -111,11 +111,11 @@ public class FrameTests
     [InlineData("01000bc201a4")]
     [InlineData("01000bc201a40522000000000000000000000000ffffffff")] // Negative length.
     [InlineData("01000bc201a4052200000000000000000000000040000000")] // 1 GiB of text
-    public async Task What_is_no_request_is_refused(string hex) =>
+    public async Task Truncated_or_malformed_requests_are_rejected(string hex) =>
         await Assert.ThrowsAsync<InvalidDataException>(() => ReceivedAsync(hex));
 
     [Fact]
-    public void Lists_of_names()
+    public void Directory_listings_match_the_wire_format()
     {
         Assert.Equal("m\nh\0", Listed(withStat: false, "m", "h"));
         Assert.Equal("", Listed(withStat: false));
@@ -127,7 +127,7 @@ public class FrameTests
     }
 
     [Fact]
-    public async Task Attributes()
+    public async Task Extended_attribute_requests_and_responses_match_the_wire_format()
     {
         var set = AttributeRequest.Parse(
             await ReceivedAsync(
@@ -151,7 +151,7 @@ public class FrameTests
     }
 
     [Fact]
-    public void Words_without_a_value_are_answered_by_themselves() =>
+    public void A_configuration_query_echoes_keys_that_have_no_value() =>
         Assert.Equal(
             Hex("0:adler32,1:crc32c,2:md5\ntpcdlg\n"),
             Bytes(ServerResponses.Answer("chksum tpcdlg", "server"))

@@ -27,7 +27,7 @@ public sealed class GsiTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [XRootDFact]
-    public async Task XRootDs_programs_prove_who_they_are_by_a_proxy()
+    public async Task XRootD_tools_authenticate_with_a_proxy_certificate()
     {
         var server = _authority.Sign("localhost");
         var pkcs12 = _folder.Of("server.p12");
@@ -69,7 +69,7 @@ public sealed class GsiTests : IDisposable
         ).Write();
 
     [Fact]
-    public void A_proxy_and_its_proxies_are_their_user()
+    public void A_proxy_chain_resolves_to_its_user_certificate()
     {
         var first = GridAuthority.MakeProxy(_ann, mayLeadTo: 1);
         var second = GridAuthority.MakeProxy(first, mayLeadTo: 0);
@@ -82,7 +82,7 @@ public sealed class GsiTests : IDisposable
     }
 
     [Fact]
-    public void A_proxy_that_its_user_has_not_made_or_that_does_less_is_none()
+    public void A_forged_misnamed_expired_or_restricted_proxy_is_rejected()
     {
         var ben = _authority.Sign("Ben");
         var stolen = new GridCertificate(_ann.Certificate, ben.Key);
@@ -96,7 +96,7 @@ public sealed class GsiTests : IDisposable
 
     /// <summary>The expected hash is the one that OpenSSL 3 prints for this name.</summary>
     [Fact]
-    public void Authorities_are_found_by_the_hash_of_their_names() =>
+    public void The_hash_of_a_CA_name_matches_OpenSSL() =>
         Assert.Equal("008f3a16", NameHash.Of(new X500DistinguishedName("CN=Ünï Authority, O=\"Two  Words \", DC=org")));
 
     private static X509Certificate2 Find(params GridCertificate[] chain) =>
@@ -136,7 +136,7 @@ public sealed class GsiTests : IDisposable
     }
 
     [Fact]
-    public void A_proxy_counts_from_ten_minutes_before_its_start()
+    public void A_proxy_is_accepted_up_to_ten_minutes_before_its_start_time()
     {
         var proxy = GridAuthority.MakeProxy(_ann).Certificate;
         var start = Instant.Epoch + (proxy.NotBefore.ToUniversalTime() - DateTime.UnixEpoch);

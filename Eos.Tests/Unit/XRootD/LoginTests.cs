@@ -22,7 +22,7 @@ public sealed class LoginTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task Who_proves_to_have_a_key_is_vouched_for_and_others_go_another_way()
+    public async Task A_valid_sss_key_yields_a_signed_ticket_but_a_unix_login_does_not()
     {
         await using var port = await StartAsync("sss", "unix", "host");
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -43,7 +43,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Without_unix_and_host_nobody_is_served_who_has_no_credential()
+    public async Task Without_the_unix_and_host_protocols_a_client_without_credentials_is_rejected()
     {
         await using var port = await StartAsync("ztn", "sss");
         using var client = await RootClient.OpenedAsync(port.RootPort);
@@ -55,7 +55,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_nothing_can_be_offered_nobody_gets_in()
+    public async Task Login_fails_if_no_authentication_protocol_is_available()
     {
         await using var port = await NamespacePort.StartAsync(
             _folder.Of("disk"),
@@ -65,7 +65,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Tokens_are_taken_by_TLS()
+    public async Task Token_authentication_is_offered_only_over_TLS()
     {
         var certificate = OwnCertificate.Write(_folder);
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
@@ -84,7 +84,7 @@ public sealed class LoginTests : IDisposable
     [InlineData("[]")]
     [InlineData("[sss, sss]")]
     [InlineData("[sss, pwd]")]
-    public void An_order_that_makes_no_sense_is_refused(string order) =>
+    public void An_empty_duplicate_or_unknown_protocol_order_is_rejected(string order) =>
         Assert.Contains(
             "order",
             Assert

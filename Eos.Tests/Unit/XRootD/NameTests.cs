@@ -37,7 +37,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_opens_a_file_is_sent_to_its_bytes_with_a_capability()
+    public async Task An_open_is_redirected_to_the_data_port_with_a_capability()
     {
         const string path = "/eos/dev/new file";
         var sent = await _client.AskAsync(Open, ForNew, path + "?oss.asize=5");
@@ -57,7 +57,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reader_that_opens_again_gets_its_version_or_is_told_that_it_is_gone()
+    public async Task A_reader_that_reopens_a_file_gets_the_same_version_or_a_stale_handle_error()
     {
         const string path = "/eos/dev/pinned";
         using var reader = await RootClient.OpenedAsync(_port.RootPort, told: "xrd.rn=v5.5.3");
@@ -79,7 +79,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reader_that_opens_again_at_its_data_port_is_told_that_its_version_is_gone()
+    public async Task Reopening_a_deleted_version_at_the_data_port_returns_a_stale_handle_error()
     {
         var stored = await _port.Data.StoreAsync(77, [1, 2, 3]);
         var url = DataPort.Url(stored, "&mgm.version=any&mgm.first=1");
@@ -92,7 +92,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_upload_that_begins_again_is_one_of_a_whole_file_and_goes_elsewhere()
+    public async Task A_restarted_upload_creates_a_new_file_and_excludes_the_failed_filesystems()
     {
         const string recovering = "01a4 0460";
         var sent = await _client.AskAsync(
@@ -106,7 +106,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Refusals_have_their_numbers()
+    public async Task Errors_are_mapped_to_XRootD_error_codes()
     {
         Assert.Equal(3010, (await _client.AskAsync(Open, ForNew, "/eos/dev/denied?oss.asize=5")).Number);
         Assert.Equal(3016, (await _client.AskAsync(Open, ForReading, "/eos/dev")).Number);
@@ -126,18 +126,18 @@ public sealed class NameTests : IAsyncLifetime
     [InlineData(Stat, "", "relative", "a path begins with a slash; invalid argument")]
     [InlineData(3032, "", "x", "request 3032 is not supported; operation not supported")]
     [InlineData(Close, "", "", "files are open at data ports only; bad file descriptor")]
-    public async Task Refusals_have_the_words_of_their_errno_once(int code, string head, string path, string text) =>
+    public async Task Error_messages_contain_the_errno_text_only_once(int code, string head, string path, string text) =>
         Assert.Equal(text, (await _client.AskAsync(code, head, path)).WholeMessage);
 
     [Fact]
-    public async Task Another_instance_is_named_by_its_port_of_this_protocol()
+    public async Task A_route_to_another_instance_redirects_to_its_XRootD_port()
     {
         var sent = await _client.AskAsync(Open, ForReading, NamespacePort.Routed + "x");
         Assert.Equal((RootAnswer.Redirect, 1094, "far.example.org"), (sent.Status, sent.Number, sent.Message));
     }
 
     [Fact]
-    public async Task Names_are_listed_and_located_here()
+    public async Task The_namespace_port_answers_list_and_locate_requests_itself()
     {
         _port.Gateway.File("/eos/dev/a", 1).File("/eos/dev/b", 2).File("/eos/dev/c", 3).File("/eos/dev/d", 4);
         Assert.Equal("a\nb\nc\nd", (await _client.AskAsync(List, "", "/eos//dev/")).Text);
@@ -152,7 +152,7 @@ public sealed class NameTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Callers_say_who_they_are_and_are_believed_nothing()
+    public async Task An_identity_stated_by_the_client_is_forwarded_but_not_trusted()
     {
         Assert.Equal(3030, (await _client.AskAsync(Auth, "00000000000000000000000067736900", "gsi\0")).Number);
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Auth, "", "unix\0ann users\0")).Status);

@@ -12,7 +12,7 @@ public sealed class PortTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_port_that_was_chosen_and_is_taken_is_an_error_that_names_the_setting()
+    public async Task A_configured_port_that_is_in_use_causes_an_error_that_names_the_setting()
     {
         await using var first = await DataPort.StartAsync(_folder.Of("first"));
         var refused = await Assert.ThrowsAsync<EosException>(() =>
@@ -27,7 +27,7 @@ public sealed class PortTests : IDisposable
     }
 
     [Fact]
-    public async Task A_client_that_takes_nothing_loses_its_connection_to_the_next_one()
+    public async Task A_client_that_does_not_read_is_disconnected_and_frees_its_connection_slot()
     {
         const int open = 3010,
             read = 3013;
@@ -52,7 +52,7 @@ public sealed class PortTests : IDisposable
     }
 
     [Fact]
-    public async Task Nodes_that_choose_no_port_serve_beside_each_other()
+    public async Task Nodes_with_default_port_settings_can_run_on_the_same_host()
     {
         var defaults = RootSettings.From(new Settings(Settings.Reference, "eos.root"));
         await using var first = await DataPort.StartAsync(_folder.Of("first"), root: defaults);

@@ -24,7 +24,7 @@ public sealed class SssKeytabTests : IDisposable
     [InlineData("\r\n", "\r\n")]
     [InlineData("  \t\r\n# the next is for services\r\n\r\n", " \n\n")]
     [InlineData("\n  # ", "")]
-    public void Keys_are_read_as_editors_save_them(string between, string end)
+    public void Common_encodings_line_endings_and_comments_are_accepted(string between, string end)
     {
         // The last two encodings write a byte order mark, as Windows editors do.
         foreach (var encoding in new[] { new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode })
@@ -58,7 +58,7 @@ public sealed class SssKeytabTests : IDisposable
     [InlineData("0 u:ann u:ben n:eos N:1 k:" + Secret, "twice")]
     [InlineData("0 u:ann n:eos N:1 k:" + Secret + Secret + Secret + Secret, "64 bytes")]
     [InlineData("0 u:ann n:eos N:1 k:001122", "3 bytes")]
-    public void A_wrong_line_is_named_and_what_stands_in_it_is_not(string line, string why)
+    public void An_invalid_line_is_reported_by_number_without_revealing_its_key(string line, string why)
     {
         Write(Ann + "\r\n# comment\r\n" + line + "\r\n" + All);
         var message = Assert.Throws<InvalidDataException>(() => SssKeytab.Read(Keytab)).Message;
@@ -69,7 +69,7 @@ public sealed class SssKeytabTests : IDisposable
     }
 
     [Fact]
-    public void Keys_that_others_can_read_are_not_used()
+    public void A_group_readable_keytab_is_rejected_unless_its_name_ends_in_grp()
     {
         SssClient.WriteKeytab(Keytab, Ann, mode: UnixFileMode.UserRead | UnixFileMode.GroupRead);
         Assert.Contains("chmod 600", Assert.Throws<InvalidDataException>(() => SssKeytab.Read(Keytab)).Message);
@@ -78,7 +78,7 @@ public sealed class SssKeytabTests : IDisposable
     }
 
     [Fact]
-    public void The_file_is_read_again_when_it_changes_and_the_log_tells_once_what_is_wrong()
+    public void The_keytab_is_reloaded_when_it_changes_and_each_problem_is_logged_once()
     {
         var sss = new SssAuthentication(Keytab, SystemClock.Instance, _log);
         Assert.Null(sss.Offer(isSecure: false));

@@ -37,7 +37,7 @@ public sealed class SssTests : IDisposable
     [InlineData("anybody", "nobody")] // The name that the client states.
     [InlineData("allusers", "nobody")]
     [InlineData("ann", "ann")]
-    public async Task A_real_client_is_who_its_key_says(string user, string name)
+    public async Task A_recorded_client_credential_maps_to_the_user_that_its_key_specifies(string user, string name)
     {
         var credentials = Convert.FromHexString(string.Concat(Recorded.Where(char.IsAsciiHexDigit)));
         var identity = await With(Client.Line("eostest", user)).CheckAsync(credentials, Login, default);
@@ -45,7 +45,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task A_credential_counts_once()
+    public async Task A_credential_cannot_be_replayed()
     {
         var sss = With(Client.Line("eostest", "ann"));
         var credentials = Client.Prove(_clock.Now, SssClient.At(Here));
@@ -57,7 +57,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task A_credential_counts_for_some_seconds()
+    public async Task A_credential_is_accepted_only_within_12_seconds_of_the_server_time()
     {
         var sss = With(Client.Line("eostest", "ann"));
         foreach (var seconds in new[] { -12, 12 })
@@ -75,7 +75,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task Another_key_or_none_or_an_expired_one_proves_nothing()
+    public async Task A_wrong_unknown_or_expired_key_is_rejected()
     {
         var other = new SssClient(Client.Number, new string('a', 64));
         var sss = With(
@@ -90,7 +90,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task A_credential_belongs_to_a_connection_unless_the_name_of_the_key_ends_with_a_plus()
+    public async Task A_credential_is_bound_to_the_client_address_unless_the_key_name_ends_with_a_plus()
     {
         var elsewhere = new IPEndPoint(IPAddress.Loopback, 1);
         var bound = With(Client.Line("eostest", "ann"));
@@ -105,7 +105,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task A_token_may_come_with_the_key()
+    public async Task A_credential_can_carry_a_token()
     {
         var sss = With(Client.Line("eostest", "anybody"));
         var credentials = Client.Prove(_clock.Now, (1, "ann"), (5, "zteos64:abc"), SssClient.At(Here));
@@ -114,7 +114,7 @@ public sealed class SssTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_torn_or_changed_proves_nothing()
+    public async Task A_truncated_or_modified_credential_is_rejected()
     {
         var sss = With(Client.Line("eostest", "ann"));
         var whole = Client.Prove(_clock.Now, SssClient.At(Here));
