@@ -40,7 +40,7 @@ internal static class AdminMessages
         };
 
     /// <summary>The field types of the messages, other than numbers, booleans and strings.</summary>
-    public static IEnumerable<Type> Parts =>
+    public static IEnumerable<Type> FieldTypes =>
         [
             typeof(DirectoryId),
             typeof(Errno),

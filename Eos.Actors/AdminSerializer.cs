@@ -14,7 +14,9 @@ internal sealed class AdminSerializer(ExtendedActorSystem system) : Serializer(s
     public const int Id = 1954;
 
     /// <summary>Created on first use, so that Hyperion does not initialize at node startup.</summary>
-    private static readonly Lazy<HyperionCodec> Codec = new(() => new([.. AdminMessages.All, .. AdminMessages.Parts]));
+    private static readonly Lazy<HyperionCodec> Codec = new(() =>
+        new([.. AdminMessages.All, .. AdminMessages.FieldTypes])
+    );
 
     public override int Identifier => Id;
 

@@ -33,7 +33,7 @@ public sealed record EosHandles(IActorRef Directories, IActorRef Views, IActorRe
     internal IActorRef? Uplink { get; init; }
 
     /// <summary>Returns the storage format that this node currently writes.</summary>
-    internal Func<int> Format { get; init; } = () => Kernel.Levels.OfThisBuild.Formats.Highest;
+    internal Func<int> Format { get; init; } = () => Kernel.Levels.Current.Formats.Highest;
 }
 
 /// <summary>Refers to a filesystem running in this process: its actor and its interface for data endpoints.</summary>

@@ -42,7 +42,7 @@ internal static class FilesystemStart
         var settings = FilesystemSettings.From(new Settings(config, "eos.fst"));
         var packed = disk is FolderDisk folder ? WithPacks(folder, handles, identity.Id, settings) : null;
         disk = packed ?? disk;
-        var index = NodeShards.KeepsRows(system)
+        var index = NodeShards.UsesRaftJournal(system)
             ? new IndexReader(KvGroup.Get(system).Client.LookAsync, handles.Uplink)
             : null;
         var gates = Ports.GetOrCreateValue(system).GetOrAdd((identity.Host, identity.Port), _ => new Gates());
@@ -73,9 +73,9 @@ internal static class FilesystemStart
                 ),
         };
         var actor = system.StartActor(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
-        LeaveInOrder(system, identity.Id, actor, settings.LeaveTimeout);
+        AddGracefulShutdownTask(system, identity.Id, actor, settings.LeaveTimeout);
         if (packed is not null)
-            _ = CloseAfterAsync(actor, system, packed);
+            _ = DisposeOnTerminationAsync(actor, system, packed);
         _ = RegisterAsync(gates, Gate(actor), actor);
         return new EosFilesystem(actor, Gate(actor));
 
@@ -84,7 +84,7 @@ internal static class FilesystemStart
 
         Task<IAnswer> ReadIndexAsync(ScanIndex scan) => index!.ReadAsync(scan, settings.Sweep.RetryInterval);
 
-        ScanParts ScanPartsOf(IndexReader rows) =>
+        ScanDependencies ScanPartsOf(IndexReader rows) =>
             new(
                 identity,
                 Gate,
@@ -115,13 +115,13 @@ internal static class FilesystemStart
         folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
         return new PackedDisk(
             folder,
-            () => handles.Format() >= Levels.OfPacks ? settings.ItemBytes : 0,
+            () => handles.Format() >= Levels.PacksFormat ? settings.ItemBytes : 0,
             PackLimits.Default
         )
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
             ChecksumsIndex = () => handles.Format() >= Levels.VerifiedMetadata,
-            MarksCleanStop = () => handles.Format() >= Levels.OfPacks,
+            MarksCleanStop = () => handles.Format() >= Levels.PacksFormat,
         };
     }
 
@@ -129,7 +129,7 @@ internal static class FilesystemStart
     {
         if (handles.Store is not { } store)
             return null;
-        Func<FileId, Task<DirectoryId?>>? find = NodeShards.KeepsRows(system)
+        Func<FileId, Task<DirectoryId?>>? find = NodeShards.UsesRaftJournal(system)
             ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, StoreRows.Timeout)
             : null;
         return new DiskAdmission(disk.Folder, store, new FileIdGuard(disk, store, handles.Directories, find));
@@ -142,7 +142,7 @@ internal static class FilesystemStart
         gates.TryRemove(KeyValuePair.Create(gate.Id, gate));
     }
 
-    private static async Task CloseAfterAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)
+    private static async Task DisposeOnTerminationAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)
     {
         system.RegisterOnTermination(disk.Dispose);
         await filesystem.WatchAsync().ConfigureAwait(false);
@@ -154,7 +154,7 @@ internal static class FilesystemStart
     {
         try
         {
-            return disk is FolderDisk folder && folder.Volume.FindRoom(folder.Root).Device is not 0 and var device
+            return disk is FolderDisk folder && folder.Volume.GetFreeSpace(folder.Root).Device is not 0 and var device
                 ? Throttles.GetOrCreateValue(system).GetOrAdd(device, _ => new Throttle())
                 : new Throttle();
         }
@@ -168,7 +168,7 @@ internal static class FilesystemStart
     /// Adds a shutdown task that stops new redirects to the filesystem, and lets running transfers finish before the
     /// directories move to other nodes.
     /// </summary>
-    private static void LeaveInOrder(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan timeout)
+    private static void AddGracefulShutdownTask(ActorSystem system, FsId id, IActorRef filesystem, TimeSpan timeout)
     {
         var name = $"filesystem {id}: transfers end";
         var phase = system.IsEmbedded() ? Embedding.StopPhase : CoordinatedShutdown.PhaseBeforeServiceUnbind;

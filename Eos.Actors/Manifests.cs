@@ -59,7 +59,7 @@ public static class Manifests
         .. NodeAdminProtocol.Manifests,
         .. RunnerWire.Manifests,
         .. TrafficProtocol.Manifests,
-        .. KeeperProtocol.Manifests,
+        .. LeaseManagerProtocol.Manifests,
         .. UplinkWire.Manifests,
     ];
 

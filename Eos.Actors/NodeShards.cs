@@ -39,16 +39,16 @@ internal static class NodeShards
             views,
             DirectorySettings.From(new Settings(config, "eos.namespace")),
             clock,
-            HoldsOf(system, shards)
+            CreateSessionCheck(system, shards)
         )
         {
-            KeepsRows = KeepsRows(system),
+            KeepsRows = UsesRaftJournal(system),
             View = () => view.State,
             Awake = awake,
             Changed = changed,
             Format = format,
             FindHome = hidden =>
-                KeepsRows(system)
+                UsesRaftJournal(system)
                     ? FileIndex.HomeOf(KvGroup.Get(system).Client, hidden, stores.Patience)
                     : Task.FromResult<DirectoryId?>(null),
             Pages = stores.Pages,
@@ -75,7 +75,7 @@ internal static class NodeShards
                 new DirectoryExtractor(shards)
             );
 
-    public static IActorRef StartNumbers(ActorSystem system, NodeRoster? roster, IClock clock)
+    public static IActorRef StartIdAllocator(ActorSystem system, NodeRoster? roster, IClock clock)
     {
         var sharding = ClusterSharding.Get(system);
         var settings = SettingsOf(system);
@@ -137,15 +137,15 @@ internal static class NodeShards
             : settings;
     }
 
-    public static bool KeepsRows(ActorSystem system) => PersistencePlugins.Find(system).Journal == RaftJournal.Id;
+    public static bool UsesRaftJournal(ActorSystem system) => PersistencePlugins.Find(system).Journal == RaftJournal.Id;
 
     /// <summary>
     /// Returns a check for whether this node may answer for its directories. With the Raft journal, they are fenced by
     /// shard leases, so the node's session must be valid.
     /// </summary>
-    private static Func<bool> HoldsOf(ActorSystem system, int shards)
+    private static Func<bool> CreateSessionCheck(ActorSystem system, int shards)
     {
-        if (!KeepsRows(system))
+        if (!UsesRaftJournal(system))
             return () => true;
         var group = KvGroup.Get(system);
         group.FenceBy(id =>
@@ -162,7 +162,7 @@ internal static class NodeShards
     /// </summary>
     private static ulong? LowestId(ActorSystem system, IClock clock)
     {
-        if (!KeepsRows(system))
+        if (!UsesRaftJournal(system))
             return 0;
         var session = KvGroup.Get(system).Session.Begun;
         if (!session.IsCompletedSuccessfully)
@@ -180,7 +180,7 @@ internal static class NodeShards
         var settings = JournalSettings.From(new Settings(system.Settings.Config, "eos.journal"));
         return new SleepStores(
             snapshots,
-            KeepsRows(system)
+            UsesRaftJournal(system)
                 ? new RaftEventReader((ExtendedActorSystem)system, KvGroup.Get(system), settings)
                 : new LocalEventReader(system, persistence.JournalFor(plugins.Journal)),
             plugins.Snapshots == RaftSnapshotStore.Id

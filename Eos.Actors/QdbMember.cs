@@ -81,7 +81,7 @@ public static class QdbMember
             settings,
             card,
             BootClock.Instance,
-            Chance()
+            RandomSeed()
         )
         {
             CheckState = check.Run,
@@ -163,6 +163,6 @@ public static class QdbMember
         return new MemberId(address.HasGlobalScope ? $"{address.Host}:{address.Port}" : $"{system.Name}:0");
     }
 
-    private static ulong Chance() =>
+    private static ulong RandomSeed() =>
         BinaryPrimitives.ReadUInt64LittleEndian(OpSource.Fresh().Next().Client.ToByteArray());
 }

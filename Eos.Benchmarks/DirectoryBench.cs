@@ -34,14 +34,14 @@ public sealed class DirectoryBench : IBenchmark
             new Instant(1_700_000_000_000_000_000),
             DirectorySettings.From(new Settings(Settings.Reference, "eos.namespace"))
         );
-        var state = Full(Creates, facts); // Warms up.
+        var state = CreateDirectory(Creates, facts); // Warms up.
         foreach (var size in new[] { Creates, 100_000, max }.Where(s => s <= max).Distinct())
         {
             if (state.Entries.Count < size)
                 state = Create(state, state.Entries.Count, size - state.Entries.Count, facts);
             Rate($"creates a second, {state.Entries.Count:N0} entries", state, facts);
         }
-        Rate("creates a second, none before", Full(0, facts), facts);
+        Rate("creates a second, none before", CreateDirectory(0, facts), facts);
 
         var manifest = Manifests.Find(typeof(DirectoryState))!;
         var before = GC.GetTotalMemory(forceFullCollection: true);
@@ -80,7 +80,7 @@ public sealed class DirectoryBench : IBenchmark
     }
 
     /// <summary>Creates a directory with the given number of files.</summary>
-    internal DirectoryState Full(int size, Facts facts)
+    internal DirectoryState CreateDirectory(int size, Facts facts)
     {
         var root = new DirectoryRecord(
             Id,
@@ -90,7 +90,7 @@ public sealed class DirectoryBench : IBenchmark
             Times.At(facts.Now),
             ImmutableSortedDictionary<string, string>.Empty
         );
-        return Create(Tell(DirectoryState.Unborn, new Begin(Id, NextCall(), root), facts), 0, size, facts);
+        return Create(Process(DirectoryState.Unborn, new Begin(Id, NextCall(), root), facts), 0, size, facts);
     }
 
     private DirectoryState Create(DirectoryState state, int first, int count, Facts facts)
@@ -99,8 +99,8 @@ public sealed class DirectoryBench : IBenchmark
         {
             var plan = new OpenPlan(new FileId((ulong)i + 1), Layout, [new FsId(1), new FsId(2)], null);
             var call = NextCall();
-            state = Tell(state, new OpenFile(Id, call, $"file.{i:d9}", Overwrite: true, plan), facts);
-            state = Tell(
+            state = Process(state, new OpenFile(Id, call, $"file.{i:d9}", Overwrite: true, plan), facts);
+            state = Process(
                 state,
                 new FstProtocol.CommitFile(
                     Id,
@@ -118,7 +118,7 @@ public sealed class DirectoryBench : IBenchmark
         return state;
     }
 
-    private static DirectoryState Tell(DirectoryState state, IForDirectory message, Facts facts)
+    private static DirectoryState Process(DirectoryState state, IForDirectory message, Facts facts)
     {
         var decision = DirectoryRules.Decide(state, message, facts);
         if (decision.Events.IsEmpty)

@@ -14,7 +14,7 @@ public sealed class DisksBench : IBenchmark
 {
     private const int Opens = 50_000;
     private const uint GroupSize = 25;
-    private static readonly TimeSpan Silence = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan OfflineAfter = TimeSpan.FromMinutes(1);
     private ulong _reports;
 
     public string Name => "disks";
@@ -25,14 +25,14 @@ public sealed class DisksBench : IBenchmark
     {
         foreach (var (disks, used) in new (uint, uint)[] { (500, 500), (50_000, 500), (50_000, 50_000) })
         {
-            var facts = new PlacementFacts(Silence);
+            var facts = new PlacementFacts(OfflineAfter);
             var view = ViewState.Empty;
             for (var fs = 1u; fs <= disks; fs++)
                 view = view.Apply(ReportOf(fs), Instant.Epoch);
 
             await MeasureAsync("a report", (_, _) => 2);
             await MeasureAsync("that and an open for reading", (fs, _) =>
-                ViewRules.Holders(view, [new FsId(fs), new FsId((fs % used) + 1)], Instant.Epoch, Silence).Length
+                ViewRules.Holders(view, [new FsId(fs), new FsId((fs % used) + 1)], Instant.Epoch, OfflineAfter).Length
             );
             await MeasureAsync("that and an open for writing", (_, turn) =>
             {

@@ -20,7 +20,8 @@ public sealed class FileBench : IBenchmark
 
     public string Name => "file";
 
-    public string Purpose => "upload and download of a large file at the data port, compared with cp and cksum: [MiB, default 1024]";
+    public string Purpose =>
+        "upload and download of a large file at the data port, compared with cp and cksum: [MiB, default 1024]";
 
     public async Task Run(string[] args)
     {

@@ -13,14 +13,14 @@ public sealed class FindBench : IBenchmark
 {
     private const int Nodes = 3;
     private const int Rounds = 3;
-    private const int Makers = 600;
-    private const int InOne = 1000;
-    private const int Hot = 30;
-    private const int FilesInHot = 20;
-    private const int Askers = 100;
+    private const int CreateConcurrency = 600;
+    private const int DirectoriesPerParent = 1000;
+    private const int HotDirectories = 30;
+    private const int FilesPerHotDirectory = 20;
+    private const int StatClients = 100;
     private const string Root = "/eos/dev/find";
     private const string HotRoot = "/eos/dev/hot";
-    private static readonly TimeSpan Easy = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LightLoadInterval = TimeSpan.FromMilliseconds(100);
 
     public string Name => "find";
 
@@ -45,12 +45,12 @@ public sealed class FindBench : IBenchmark
                 ]
             );
             var clients = nodes
-                .Places.Select(place => new EosClient(
+                .Addresses.Select(place => new EosClient(
                     ClusterLink.To([place], nodes.Keytab),
                     new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench")
                 ))
                 .ToList();
-            await MakeAsync(clients, count, files);
+            await CreateTreeAsync(clients, count, files);
             await nodes.RestartAsync();
             foreach (var endpoint in clients)
                 await endpoint.StatAsync("/eos/dev");
@@ -64,13 +64,15 @@ public sealed class FindBench : IBenchmark
         }
     }
 
-    private static async Task MakeAsync(List<EosClient> clients, int count, int files)
+    private static async Task CreateTreeAsync(List<EosClient> clients, int count, int files)
     {
         var clock = Stopwatch.StartNew();
-        var parents = (count + InOne - 1) / InOne;
+        var parents = (count + DirectoriesPerParent - 1) / DirectoriesPerParent;
         await EachAsync(parents, i => clients[i % Nodes].MakeDirectoryAsync($"{Root}/p{i}", parents: true));
-        await EachAsync(Hot, i => clients[i % Nodes].MakeDirectoryAsync($"{HotRoot}/d{i}", parents: true));
-        await EachAsync(Hot * FilesInHot, i => clients[i % Nodes].TouchAsync(HotFile(i), placed: false));
+        await EachAsync(HotDirectories, i => clients[i % Nodes].MakeDirectoryAsync($"{HotRoot}/d{i}", parents: true));
+        await EachAsync(HotDirectories * FilesPerHotDirectory, i =>
+            clients[i % Nodes].TouchAsync(HotFile(i), placed: false)
+        );
         await EachAsync(count, i => clients[i % Nodes].MakeDirectoryAsync($"{Root}/p{i % parents}/d{i}"));
         if (files > 0)
             await EachAsync(count, i =>
@@ -78,12 +80,12 @@ public sealed class FindBench : IBenchmark
             );
         Console.WriteLine(
             FormattableString.Invariant(
-                $"{count:N0} directories{(files > 0 ? " with a file in each" : "")} made in {clock.Elapsed.TotalSeconds:F0} s, {await AwakeAsync(clients):N0} awake"
+                $"{count:N0} directories{(files > 0 ? " with a file in each" : "")} made in {clock.Elapsed.TotalSeconds:F0} s, {await CountLoadedAsync(clients):N0} awake"
             )
         );
 
         // Wait until the directories have reported their totals, so that nothing else loads them later.
-        await QuietAsync(clients[0], (ulong)(files > 0 ? count : 0));
+        await WaitForTotalsAsync(clients[0], (ulong)(files > 0 ? count : 0));
     }
 
     private static async Task MeasureAsync(
@@ -95,24 +97,24 @@ public sealed class FindBench : IBenchmark
     )
     {
         await LoadAsync(gateways, TimeSpan.FromSeconds(5), null);
-        var before = await AwakeAsync(gateways);
+        var before = await CountLoadedAsync(gateways);
         await CompareAsync(
-            FormattableString.Invariant($"{Askers / Easy.TotalSeconds:N0} a second"),
+            FormattableString.Invariant($"{StatClients / LightLoadInterval.TotalSeconds:N0} a second"),
             gateways,
             time,
-            Easy
+            LightLoadInterval
         );
         await CompareAsync(
-            FormattableString.Invariant($"{Askers} clients that ask again at once"),
+            FormattableString.Invariant($"{StatClients} clients that ask again at once"),
             gateways,
             time,
             null
         );
         var clock = Stopwatch.StartNew();
-        var spent = nodes.All.Sum(n => n.Spent.TotalMicroseconds);
+        var spent = nodes.All.Sum(n => n.CpuTime.TotalMicroseconds);
         var found = await FindAsync(gateways, CancellationToken.None);
-        var cpu = (nodes.All.Sum(n => n.Spent.TotalMicroseconds) - spent) / found.Directories;
-        var after = await AwakeAsync(gateways);
+        var cpu = (nodes.All.Sum(n => n.CpuTime.TotalMicroseconds) - spent) / found.Directories;
+        var after = await CountLoadedAsync(gateways);
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -134,12 +136,12 @@ public sealed class FindBench : IBenchmark
         {
             alone.Add(await LoadAsync(clients, time, every));
             using var enough = new CancellationTokenSource();
-            var finding = FindAgainAsync(clients, enough.Token);
+            var finding = RepeatFindAsync(clients, enough.Token);
             beside.Add(await LoadAsync(clients, time, every));
             await enough.CancelAsync();
             await finding;
         }
-        var ratios = alone.Zip(beside, (a, b) => b.High / a.High).Order().ToList();
+        var ratios = alone.Zip(beside, (a, b) => b.P99 / a.P99).Order().ToList();
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -153,11 +155,11 @@ public sealed class FindBench : IBenchmark
     {
         double Median(Func<Latencies, double> of) => rounds.Select(of).Order().ElementAt(Rounds / 2);
         return FormattableString.Invariant(
-            $"p50 {Median(l => l.Median):F2} ms, p99 {Median(l => l.High):F2} ms at {Median(l => l.Rate):N0}/s"
+            $"p50 {Median(l => l.Median):F2} ms, p99 {Median(l => l.P99):F2} ms at {Median(l => l.Rate):N0}/s"
         );
     }
 
-    private static async Task FindAgainAsync(List<EosClient> clients, CancellationToken enough)
+    private static async Task RepeatFindAsync(List<EosClient> clients, CancellationToken enough)
     {
         try
         {
@@ -180,7 +182,7 @@ public sealed class FindBench : IBenchmark
         var clock = Stopwatch.StartNew();
         var taken = await Task.WhenAll(
             Enumerable
-                .Range(0, Askers)
+                .Range(0, StatClients)
                 .Select(async asker =>
                 {
                     var own = new List<double>();
@@ -188,7 +190,7 @@ public sealed class FindBench : IBenchmark
                     for (var n = 0; clock.Elapsed < time; n++)
                     {
                         var due = every is { } pause
-                            ? pause * (n + (double)asker / Askers) - clock.Elapsed
+                            ? pause * (n + (double)asker / StatClients) - clock.Elapsed
                             : TimeSpan.Zero;
                         if (due > TimeSpan.Zero)
                             await Task.Delay(due);
@@ -204,13 +206,13 @@ public sealed class FindBench : IBenchmark
     }
 
     /// <summary>Returns the number of loaded directories on all nodes, as reported by <c>ns stat</c>.</summary>
-    private static async Task<int> AwakeAsync(List<EosClient> clients)
+    private static async Task<int> CountLoadedAsync(List<EosClient> clients)
     {
         var all = await Task.WhenAll(clients.Select(d => d.StatisticsAsync()));
         return all.Sum(s => int.Parse(s.Figures["ns.directories.awake"], CultureInfo.InvariantCulture));
     }
 
-    private static async Task QuietAsync(EosClient endpoint, ulong files)
+    private static async Task WaitForTotalsAsync(EosClient endpoint, ulong files)
     {
         await ServerProcess.UntilAsync(
             async () => ((GatewayProtocol.DirectoryInformation)await endpoint.InfoAsync(Root)).Tree.Files >= files,
@@ -219,14 +221,15 @@ public sealed class FindBench : IBenchmark
         await Task.Delay(TimeSpan.FromSeconds(5)); // Longer than settle-after.
     }
 
-    private static string HotFile(int i) => $"{HotRoot}/d{i % Hot}/f{i / Hot % FilesInHot}";
+    private static string HotFile(int i) =>
+        $"{HotRoot}/d{i % HotDirectories}/f{i / HotDirectories % FilesPerHotDirectory}";
 
     private static async Task EachAsync(int count, Func<int, Task> one)
     {
         var next = -1;
         await Task.WhenAll(
             Enumerable
-                .Range(0, Math.Min(Makers, count))
+                .Range(0, Math.Min(CreateConcurrency, count))
                 .Select(async _ =>
                 {
                     for (var i = Interlocked.Increment(ref next); i < count; i = Interlocked.Increment(ref next))
@@ -235,5 +238,5 @@ public sealed class FindBench : IBenchmark
         );
     }
 
-    private sealed record Latencies(double Median, double High, double Rate);
+    private sealed record Latencies(double Median, double P99, double Rate);
 }

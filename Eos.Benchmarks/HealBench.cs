@@ -15,7 +15,7 @@ public sealed class HealBench : IBenchmark
         SmallFile = 64 << 10;
 
     /// <summary>The time after the uploads at which the disks are considered idle.</summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan IdleDelay = TimeSpan.FromSeconds(3);
 
     /// <summary>The interval between status polls, each of which takes CPU time from the repair.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
@@ -134,11 +134,11 @@ public sealed class HealBench : IBenchmark
         );
         await ConfigureAsync(client, closed, "rw");
 
-        await Task.Delay(Rest);
+        await Task.Delay(IdleDelay);
         if (hasUser)
-            await UserP99Async(client, Task.Delay(Rest)); // Warms up the nodes.
+            await UserP99Async(client, Task.Delay(IdleDelay)); // Warms up the nodes.
         var calm = hasUser ? await UserP99Async(client, Task.Delay(TimeSpan.FromSeconds(10))) : 0;
-        var before = await DoneAsync(client);
+        var before = await RepairedBytesAsync(client);
         await ConfigureAsync(client, lost, "off");
         var spent = Spent();
         var clock = Stopwatch.StartNew();
@@ -150,7 +150,7 @@ public sealed class HealBench : IBenchmark
 
         var seconds = clock.Elapsed.TotalSeconds;
         spent = Spent() - spent;
-        var made = await DoneAsync(client) - before;
+        var made = await RepairedBytesAsync(client) - before;
         var copySeconds = size == SmallFile ? 0 : await CopySecondsAsync(folder, made, bytes);
         await client.AdministerAsync("service", "config", ["repair", "grace=900"]);
         await ConfigureAsync(client, lost, "rw");
@@ -159,14 +159,14 @@ public sealed class HealBench : IBenchmark
         );
         return new Result(made, seconds, spent, copySeconds, calm, busy);
 
-        double Spent() => nodes.All.Sum(node => node.Spent.TotalSeconds);
+        double Spent() => nodes.All.Sum(node => node.CpuTime.TotalSeconds);
     }
 
     private static async Task AwaitBytesAsync(EosClient client, ulong bytes)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         using var pace = new PeriodicTimer(PollInterval);
-        while (await DoneAsync(client) < bytes)
+        while (await RepairedBytesAsync(client) < bytes)
             await pace.WaitForNextTickAsync(limit.Token);
     }
 
@@ -198,7 +198,7 @@ public sealed class HealBench : IBenchmark
     }
 
     /// <summary>Returns the number of bytes that the repair service has written.</summary>
-    private static async Task<ulong> DoneAsync(EosClient client) =>
+    private static async Task<ulong> RepairedBytesAsync(EosClient client) =>
         ulong.Parse(
             (await client.AdministerAsync("service", "status", ["repair"]))
                 .Records[0]

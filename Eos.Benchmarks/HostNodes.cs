@@ -21,7 +21,7 @@ internal sealed class HostNodes : IAsyncDisposable
     public string Keytab { get; private set; } = "";
 
     /// <summary>The addresses at which clients reach the nodes.</summary>
-    public IEnumerable<string> Places => _remoting.Select(port => $"127.0.0.1:{port}");
+    public IEnumerable<string> Addresses => _remoting.Select(port => $"127.0.0.1:{port}");
 
     /// <summary>Starts the nodes. The first one creates the keytab that they all share.</summary>
     /// <param name="settings">Returns the settings of each node, as key=value.</param>
@@ -61,7 +61,7 @@ internal sealed class HostNodes : IAsyncDisposable
                 ];
                 foreach (var setting in settings(i))
                     arguments.AddRange(["--set", setting]);
-                foreach (var place in nodes.Places)
+                foreach (var place in nodes.Addresses)
                     arguments.AddRange(["--member", place]);
                 nodes._starts.Add((data, arguments));
                 nodes.Start(i);
@@ -82,7 +82,7 @@ internal sealed class HostNodes : IAsyncDisposable
     /// <summary>Creates a client that acts as root.</summary>
     public EosClient Connect() =>
         new(
-            ClusterLink.To(Places, Keytab),
+            ClusterLink.To(Addresses, Keytab),
             new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench"),
             TimeSpan.FromMinutes(2)
         );

@@ -9,7 +9,8 @@ public sealed class MountBench : IBenchmark
 
     public string Name => "mount";
 
-    public string Purpose => "programs on a mount, compared with bindfs and SeaweedFS: [MiB, 1024] [files, 10000] [rounds, 5]";
+    public string Purpose =>
+        "programs on a mount, compared with bindfs and SeaweedFS: [MiB, 1024] [files, 10000] [rounds, 5]";
 
     public async Task Run(string[] args)
     {
@@ -29,7 +30,7 @@ public sealed class MountBench : IBenchmark
             MakeTree(Path.Combine(folder, "tree"), files);
             await all[0].RunAsync($"head -c {mebibytes}M /dev/urandom > $L/large; tar -C $L -cf $L/tree.tar tree");
             await CompareAsync(all, mebibytes, files, rounds);
-            await CompareFarAsync(all);
+            await CompareSlowLinkAsync(all);
         }
         finally
         {
@@ -61,7 +62,7 @@ public sealed class MountBench : IBenchmark
     }
 
     /// <summary>Measures the slow mounts on the existing clone, in one round, since only the first is cold.</summary>
-    private static async Task CompareFarAsync(List<MountedFolder> all)
+    private static async Task CompareSlowLinkAsync(List<MountedFolder> all)
     {
         const string status = "git -C clone status --short > /dev/null";
         (string Name, string Line)[] lines =
@@ -74,7 +75,7 @@ public sealed class MountBench : IBenchmark
         {
             Console.Write($"{name, -34}");
             foreach (var mount in all)
-                Console.Write(mount.HasFarPoint ? $"{await mount.RunAsync(line, isFar: true), 11:f3}" : $"{"-", 11}");
+                Console.Write(mount.HasSlowMount ? $"{await mount.RunAsync(line, isFar: true), 11:f3}" : $"{"-", 11}");
             Console.WriteLine();
         }
     }

@@ -10,12 +10,12 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public string Name => name;
 
-    public string Point { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "mount")).FullName;
+    public string MountPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "mount")).FullName;
 
     /// <summary>A second mount point over a 20 ms link, used only for network file systems.</summary>
-    public string FarPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "far")).FullName;
+    public string SlowMountPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "far")).FullName;
 
-    public bool HasFarPoint => IsMounted(FarPoint);
+    public bool HasSlowMount => IsMounted(SlowMountPoint);
 
     private string Data => Directory.CreateDirectory(Path.Combine(folder, name, "data")).FullName;
 
@@ -34,12 +34,12 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         var socket = Path.Combine(Data, "node1", "socket");
         var program = Path.Combine(Path.GetDirectoryName(node)!, "eos");
         string[] options = ["--path", "/eos/dev", "--foreground"];
-        await MountAsync(Point, program, ["mount", Point, "--socket", socket, .. options]);
+        await MountAsync(MountPoint, program, ["mount", MountPoint, "--socket", socket, .. options]);
 
         var farSocket = Path.Combine(Data, "far");
         var (near, far) = (new UnixDomainSocketEndPoint(farSocket), new UnixDomainSocketEndPoint(socket));
         _processes.Push(new SlowLink(near, far, (PortInRedirect(dataPort), PortInRedirect(SlowPortOf(dataPort)))));
-        await MountAsync(FarPoint, program, ["mount", FarPoint, "--socket", farSocket, .. options]);
+        await MountAsync(SlowMountPoint, program, ["mount", SlowMountPoint, "--socket", farSocket, .. options]);
 
         // Returns the encoded port field of a redirect, followed by the tag of the next field.
         static byte[] PortInRedirect(int port)
@@ -50,7 +50,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         }
     }
 
-    public Task MountBindfsAsync() => MountAsync(Point, "bindfs", "-f", "--no-allow-other", Data, Point);
+    public Task MountBindfsAsync() => MountAsync(MountPoint, "bindfs", "-f", "--no-allow-other", Data, MountPoint);
 
     /// <summary>Mounts SeaweedFS (master, volume and filer in one process), which by default never syncs.</summary>
     public async Task MountSeaweedAsync()
@@ -61,10 +61,10 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         );
         string[] args = ["server", "-filer", "-ip=127.0.0.1", "-master.telemetry=false", $"-dir={Data}", .. roles];
         _processes.Push(ServerProcess.Start("weed", Data, "server.log", args));
-        await AnswersAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
-        await AnswersAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
-        await MountWeedAsync(Point, ports[4], ports[5], "direct");
-        await MountWeedAsync(FarPoint, SlowPortOf(ports[4]), SlowPortOf(ports[5]), "filerProxy");
+        await WaitForResponseAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
+        await WaitForResponseAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
+        await MountWeedAsync(MountPoint, ports[4], ports[5], "direct");
+        await MountWeedAsync(SlowMountPoint, SlowPortOf(ports[4]), SlowPortOf(ports[5]), "filerProxy");
 
         Task MountWeedAsync(string point, int http, int grpc, string access) =>
             MountAsync(
@@ -85,7 +85,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
     {
         var start = new ProcessStartInfo(
             "bash",
-            ["-euo", "pipefail", "-c", $"cd '{(isFar ? FarPoint : Point)}'; {line}"]
+            ["-euo", "pipefail", "-c", $"cd '{(isFar ? SlowMountPoint : MountPoint)}'; {line}"]
         );
         start.Environment["L"] = folder;
         var began = Stopwatch.GetTimestamp();
@@ -98,7 +98,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var point in ((string[])[Point, FarPoint]).Where(IsMounted))
+        foreach (var point in ((string[])[MountPoint, SlowMountPoint]).Where(IsMounted))
             await ServerProcess.RunAsync("fusermount3", "-uz", point);
         foreach (var process in _processes)
             await process.DisposeAsync();
@@ -114,7 +114,7 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         return link.Port;
     }
 
-    private Task AnswersAsync(string field, params string[] args) =>
+    private Task WaitForResponseAsync(string field, params string[] args) =>
         ServerProcess.UntilAsync(
             async () =>
                 (await ServerProcess.RunAsync("curl", ["-s", "--noproxy", "*", .. args])).Contains(

@@ -37,7 +37,7 @@ public sealed class NamespaceBench : IBenchmark
             await using var nodes = await HostNodes.StartAsync(folder, Nodes, "qdb,mgm,fst", _ =>
                 ["eos.resp.port=0", "eos.http.mgm-port=0", "eos.http.fst-port=0"]
             );
-            var links = nodes.Places.Select(place => ClusterLink.To([place], nodes.Keytab)).ToList();
+            var links = nodes.Addresses.Select(place => ClusterLink.To([place], nodes.Keytab)).ToList();
             var gateways = links
                 .Select(link => new EosClient(link, new GatewayProtocol.Claim(0, 0, "root", "localhost", "bench")))
                 .ToList();
@@ -108,14 +108,14 @@ public sealed class NamespaceBench : IBenchmark
             var own = new List<double>();
             for (var round = 0; round < rounds; round++)
             {
-                var spent = nodes.All.Select(n => n.Spent.TotalMicroseconds).ToList();
+                var spent = nodes.All.Select(n => n.CpuTime.TotalMicroseconds).ToList();
                 var mine = Process.GetCurrentProcess().TotalProcessorTime;
                 var clock = Stopwatch.StartNew();
                 var done = await LoadAsync(gateways, clients, time, one);
                 if (done == 0)
                     break;
                 rates.Add(done / clock.Elapsed.TotalSeconds);
-                cpu.Add(nodes.All.Select((n, i) => n.Spent.TotalMicroseconds - spent[i]).Sum() / done);
+                cpu.Add(nodes.All.Select((n, i) => n.CpuTime.TotalMicroseconds - spent[i]).Sum() / done);
                 own.Add((Process.GetCurrentProcess().TotalProcessorTime - mine).TotalMicroseconds / done);
             }
             if (rates.Count == 0 || rounds < Rounds)

@@ -42,7 +42,7 @@ public sealed class NodesBench : IBenchmark
         var count = Number(args, 0, defaultValue: 1000, max: 5000);
         var disks = Number(args, 1, defaultValue: 10, max: 1000);
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
-        List<MadeUpNode> nodes = [];
+        List<SimulatedDiskNode> nodes = [];
         try
         {
             await using var gateways = await HostNodes.StartAsync(folder, 2, "qdb,mgm", _ => Settings);
@@ -50,11 +50,11 @@ public sealed class NodesBench : IBenchmark
             await client.StatAsync("/eos", CancellationToken.None);
             var without = await MeasureAsync("no such nodes", gateways);
 
-            var config = MadeUpNode.Configuration(gateways.Keytab);
-            var list = new GatewayList([.. gateways.Places], HasOld: false);
+            var config = SimulatedDiskNode.Configuration(gateways.Keytab);
+            var list = new GatewayList([.. gateways.Addresses], HasOld: false);
             for (var number = 1; number <= count; number++)
             {
-                nodes.Add(new MadeUpNode(config, number, disks, list));
+                nodes.Add(new SimulatedDiskNode(config, number, disks, list));
                 if (number % 20 == 0)
                     await Task.WhenAll(nodes.Select(node => node.Ready)).WaitAsync(TimeSpan.FromMinutes(1));
             }
@@ -62,7 +62,7 @@ public sealed class NodesBench : IBenchmark
 
             foreach (var busy in (int[])[0, disks])
             {
-                nodes.ForEach(node => node.Busy = busy);
+                nodes.ForEach(node => node.BusyDisks = busy);
                 await MeasureAsync(
                     $"{count:N0} nodes with {disks} disks, {busy} of them written to",
                     gateways,
@@ -98,10 +98,10 @@ public sealed class NodesBench : IBenchmark
         List<double[]> rounds = [];
         while (rounds.Count <= Report.Rounds)
         {
-            var before = gateways.All.Select(gateway => gateway.Spent).ToList();
+            var before = gateways.All.Select(gateway => gateway.CpuTime).ToList();
             var clock = Stopwatch.StartNew();
             await Task.Delay(Round);
-            var shares = gateways.All.Select((gateway, i) => (gateway.Spent - before[i]) / clock.Elapsed * 1000);
+            var shares = gateways.All.Select((gateway, i) => (gateway.CpuTime - before[i]) / clock.Elapsed * 1000);
             rounds.Add([.. shares.OrderDescending()]);
         }
 
@@ -115,9 +115,9 @@ public sealed class NodesBench : IBenchmark
     }
 
     /// <summary>Adds the nodes to the roster like real ones, since gateways read the roster every second.</summary>
-    private static async Task WriteNodeInfosAsync(HostNodes gateways, List<MadeUpNode> nodes)
+    private static async Task WriteNodeInfosAsync(HostNodes gateways, List<SimulatedDiskNode> nodes)
     {
-        using var system = MadeUpNode.ToGroup(gateways.Keytab, gateways.Places);
+        using var system = SimulatedDiskNode.CreateStoreClient(gateways.Keytab, gateways.Addresses);
         var group = KvGroup.Get(system);
         foreach (var some in nodes.Chunk(100))
         {

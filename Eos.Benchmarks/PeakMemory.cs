@@ -9,21 +9,21 @@ internal sealed class PeakMemory : IDisposable
     private readonly Timer _timer;
     private long _max;
 
-    public PeakMemory() => _timer = new Timer(_ => Look(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(20));
+    public PeakMemory() => _timer = new Timer(_ => Sample(), null, TimeSpan.Zero, TimeSpan.FromMilliseconds(20));
 
     /// <summary>The peak heap size minus the initial heap size, in bytes.</summary>
-    public long Grown
+    public long GrowthBytes
     {
         get
         {
-            Look();
+            Sample();
             return Interlocked.Read(ref _max) - _before;
         }
     }
 
     public void Dispose() => _timer.Dispose();
 
-    private void Look()
+    private void Sample()
     {
         var now = GC.GetTotalMemory(forceFullCollection: false);
         for (

@@ -73,7 +73,7 @@ public sealed class RaftBench : IBenchmark
         private readonly List<ActorSystem> _systems = [];
         private readonly List<IActorRef> _members = [];
         private IActorRef _leader = ActorRefs.Nobody;
-        private (long Operations, TimeSpan Processor) _spent = (0, Process.GetCurrentProcess().TotalProcessorTime);
+        private (long Operations, TimeSpan Processor) _lastSample = (0, Process.GetCurrentProcess().TotalProcessorTime);
         private long _operations;
 
         public static async Task<Group> Start(int count, string settings)
@@ -110,8 +110,9 @@ public sealed class RaftBench : IBenchmark
         {
             var now = (_operations, Process.GetCurrentProcess().TotalProcessorTime);
             var cost =
-                (now.TotalProcessorTime - _spent.Processor).TotalMicroseconds / (now._operations - _spent.Operations);
-            _spent = now;
+                (now.TotalProcessorTime - _lastSample.Processor).TotalMicroseconds
+                / (now._operations - _lastSample.Operations);
+            _lastSample = now;
             return cost;
         }
 
@@ -168,23 +169,23 @@ public sealed class RaftBench : IBenchmark
     private sealed class Round(int count) : ISubmission, IReading
     {
         private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private int _open = count;
+        private int _pending = count;
 
         public Task Done => _done.Task;
 
         public ReadOnlyMemory<byte> Entry => Bytes;
 
-        public void Applied(object outcome) => One();
+        public void Applied(object outcome) => CompleteOne();
 
-        public void Answered(object answer) => One();
+        public void Answered(object answer) => CompleteOne();
 
         public void Refused(MemberId? leader, string why) => _done.TrySetException(new InvalidOperationException(why));
 
         public void Unknown(string why) => _done.TrySetException(new InvalidOperationException(why));
 
-        private void One()
+        private void CompleteOne()
         {
-            if (Interlocked.Decrement(ref _open) == 0)
+            if (Interlocked.Decrement(ref _pending) == 0)
                 _done.SetResult();
         }
     }

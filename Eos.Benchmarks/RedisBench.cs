@@ -11,7 +11,7 @@ namespace Eos.Benchmarks;
 public sealed class RedisBench : IBenchmark
 {
     private const int Keys = 100_000;
-    private const string Beside = "beside=";
+    private const string OtherCheckoutPrefix = "beside=";
     private static readonly string Value = new('x', 100);
 
     private sealed record Case(string Name, int Clients, int Pipeline, int Requests, string[] Command);
@@ -91,7 +91,7 @@ public sealed class RedisBench : IBenchmark
                 }
             }
             Print(found);
-            PrintParts(found);
+            PrintCpuByComponent(found);
         }
         finally
         {
@@ -102,9 +102,11 @@ public sealed class RedisBench : IBenchmark
     /// <summary>Returns the server program of the checkout named by <c>beside=</c>, or null if none is named.</summary>
     private static string? FindOtherProgram(string[] args)
     {
-        if (args.FirstOrDefault(a => a.StartsWith(Beside, StringComparison.Ordinal)) is not { } arg)
+        if (args.FirstOrDefault(a => a.StartsWith(OtherCheckoutPrefix, StringComparison.Ordinal)) is not { } arg)
             return null;
-        var program = Path.GetFullPath(Path.Combine(arg[Beside.Length..], "artifacts", "host", "Eos.Host.dll"));
+        var program = Path.GetFullPath(
+            Path.Combine(arg[OtherCheckoutPrefix.Length..], "artifacts", "host", "Eos.Host.dll")
+        );
         return File.Exists(program)
             ? program
             : throw new EosException(Errno.NoEntry, $"{program} does not exist; run ./eos build in that checkout");
@@ -157,8 +159,10 @@ public sealed class RedisBench : IBenchmark
                 var cost = string.Join(
                     ' ',
                     Enumerable
-                        .Range(0, results[0].Cost.Count)
-                        .Select(i => Median(results, r => r.Cost[i]).ToString("N1", CultureInfo.InvariantCulture))
+                        .Range(0, results[0].CpuPerCommand.Count)
+                        .Select(i =>
+                            Median(results, r => r.CpuPerCommand[i]).ToString("N1", CultureInfo.InvariantCulture)
+                        )
                 );
                 Console.WriteLine(
                     string.Create(
@@ -173,20 +177,22 @@ public sealed class RedisBench : IBenchmark
     }
 
     /// <summary>Prints the CPU time of the Eos nodes by component, with the leader first.</summary>
-    private static void PrintParts(Dictionary<(string System, string Case), List<LoadResult>> found)
+    private static void PrintCpuByComponent(Dictionary<(string System, string Case), List<LoadResult>> found)
     {
         Console.WriteLine();
-        Console.WriteLine($"{"CPU us/command", -18} {string.Join("  ", ThreadTimes.Parts.Select(p => $"{p, -15}"))}");
+        Console.WriteLine(
+            $"{"CPU us/command", -18} {string.Join("  ", ThreadTimes.Components.Select(p => $"{p, -15}"))}"
+        );
         foreach (var c in Cases)
         {
             var results = found[("eos", c.Name)];
-            var cells = ThreadTimes.Parts.Select(part =>
+            var cells = ThreadTimes.Components.Select(part =>
                 string.Join(
                     ' ',
                     Enumerable
-                        .Range(0, results[0].Parts.Count)
+                        .Range(0, results[0].CpuByComponent.Count)
                         .Select(i =>
-                            Median(results, r => r.Parts[i][part]).ToString("N1", CultureInfo.InvariantCulture)
+                            Median(results, r => r.CpuByComponent[i][part]).ToString("N1", CultureInfo.InvariantCulture)
                         )
                 )
             );
@@ -199,11 +205,11 @@ public sealed class RedisBench : IBenchmark
 }
 
 /// <summary>The result of one load run. Latencies are in milliseconds.</summary>
-/// <param name="Cost">
+/// <param name="CpuPerCommand">
 /// The CPU time per command of each server, in microseconds, starting with the server that received the load.
 /// </param>
-internal sealed record LoadResult(double PerSecond, double P50, double P99, IReadOnlyList<double> Cost)
+internal sealed record LoadResult(double PerSecond, double P50, double P99, IReadOnlyList<double> CpuPerCommand)
 {
     /// <summary>The CPU time per command of each server, by component. Empty if it was not measured.</summary>
-    public IReadOnlyList<IReadOnlyDictionary<string, double>> Parts { get; init; } = [];
+    public IReadOnlyList<IReadOnlyDictionary<string, double>> CpuByComponent { get; init; } = [];
 }

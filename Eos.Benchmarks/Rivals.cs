@@ -57,14 +57,14 @@ internal sealed class RedisServer(ServerProcess process, int port) : IAsyncDispo
 internal sealed class EtcdServers : IAsyncDisposable
 {
     private const int Count = 3;
-    private static readonly TimeSpan Time = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan LoadDuration = TimeSpan.FromSeconds(4);
     private readonly List<ServerProcess> _nodes = [];
     private readonly int[] _clientPorts = ServerProcess.FreePorts(Count);
-    private readonly HttpClient _http = Multiplexing();
+    private readonly HttpClient _http = CreateHttpClient();
 
     private int _leader;
 
-    private static HttpClient Multiplexing()
+    private static HttpClient CreateHttpClient()
     {
         var handler = DirectHttp.Handler(TimeSpan.FromSeconds(15));
         handler.EnableMultipleHttp2Connections = true;
@@ -123,7 +123,7 @@ internal sealed class EtcdServers : IAsyncDisposable
     public async Task<LoadResult> LoadAsync(bool writes, int clients, int keys, string value)
     {
         var servers = new[] { _nodes[_leader] }.Concat(_nodes.Where((_, i) => i != _leader)).ToList();
-        var before = servers.Select(s => s.Spent).ToList();
+        var before = servers.Select(s => s.CpuTime).ToList();
         var clock = Stopwatch.StartNew();
         var times = await Task.WhenAll(
             Enumerable
@@ -136,7 +136,7 @@ internal sealed class EtcdServers : IAsyncDisposable
             all.Length / seconds,
             all[all.Length / 2],
             all[all.Length * 99 / 100],
-            [.. servers.Select((s, i) => (s.Spent - before[i]).TotalMicroseconds / all.Length)]
+            [.. servers.Select((s, i) => (s.CpuTime - before[i]).TotalMicroseconds / all.Length)]
         );
     }
 
@@ -151,13 +151,13 @@ internal sealed class EtcdServers : IAsyncDisposable
     {
         var times = new List<double>();
         var uri = new Uri($"http://127.0.0.1:{_clientPorts[_leader]}/etcdserverpb.KV/{(writes ? "Put" : "Range")}");
-        while (clock.Elapsed < Time)
+        while (clock.Elapsed < LoadDuration)
         {
             var begun = Stopwatch.GetTimestamp();
             var key = Encoding.ASCII.GetBytes($"key:{random.Next(keys):d12}");
             using var request = new HttpRequestMessage(HttpMethod.Post, uri)
             {
-                Content = new ByteArrayContent(writes ? Message(key, value) : Message(key)),
+                Content = new ByteArrayContent(writes ? EncodeGrpcFrame(key, value) : EncodeGrpcFrame(key)),
                 Version = HttpVersion.Version20,
                 VersionPolicy = HttpVersionPolicy.RequestVersionExact,
             };
@@ -177,7 +177,7 @@ internal sealed class EtcdServers : IAsyncDisposable
     }
 
     /// <summary>Encodes a gRPC frame whose message has the given fields 1, 2, …, each under 128 bytes.</summary>
-    private static byte[] Message(params byte[][] fields)
+    private static byte[] EncodeGrpcFrame(params byte[][] fields)
     {
         var body = fields
             .SelectMany((field, i) => new[] { (byte)((i + 1) << 3 | 2), (byte)field.Length }.Concat(field))

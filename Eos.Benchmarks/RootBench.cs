@@ -18,8 +18,8 @@ public sealed class RootBench : IBenchmark
     private const int SmallSize = 4096;
     private const int Commands = 1000;
     private const string Python = "/usr/bin/python3";
-    private const string Ours = "/eos/dev",
-        Theirs = "/f";
+    private const string EosPath = "/eos/dev",
+        XRootDPath = "/f";
 
     public string Name => "root";
 
@@ -28,7 +28,9 @@ public sealed class RootBench : IBenchmark
     public async Task Run(string[] args)
     {
         if (!ServerProcess.Exists("xrdcp"))
-            throw new InvalidOperationException("this benchmark requires xrdcp and xrdfs (Debian package xrootd-client)");
+            throw new InvalidOperationException(
+                "this benchmark requires xrdcp and xrdfs (Debian package xrootd-client)"
+            );
         var mebibytes = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : 1024;
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
@@ -46,10 +48,10 @@ public sealed class RootBench : IBenchmark
                     "eos.gateway.one-replica-alone=on",
                 ]
             );
-            await using var rival = await StartRivalAsync(folder, ports[1]);
-            List<Target> targets = [new(ports[0], Ours)];
+            await using var rival = await StartXRootDAsync(folder, ports[1]);
+            List<Target> targets = [new(ports[0], EosPath)];
             if (rival is not null)
-                targets.Add(new Target(ports[1], Theirs));
+                targets.Add(new Target(ports[1], XRootDPath));
             foreach (var target in targets)
                 await ServerProcess.UntilAsync(() => IsUpAsync(target), $"the server at port {target.Port}");
             await CompareAsync(folder, targets);
@@ -67,10 +69,10 @@ public sealed class RootBench : IBenchmark
             File.Exists(Python) && (await ServerProcess.RunAsync(Python, "-c", "import XRootD; print(1)")).Length > 0;
         if (!hasLibrary)
             Console.Error.WriteLine("skipping vector reads: the Debian package python3-xrootd is not installed");
-        var lines = LargeLines.Where(line => hasLibrary || !line.Command.Contains(Python));
-        foreach (var (name, command) in lines.Concat(SmallLines))
+        var lines = LargeFileCases.Where(line => hasLibrary || !line.Command.Contains(Python));
+        foreach (var (name, command) in lines.Concat(SmallFileCases))
         {
-            if (SmallLines.Contains((name, command)))
+            if (SmallFileCases.Contains((name, command)))
                 for (var round = Rounds; round < Rounds + WarmUpRounds; round++)
                     await TimeAsync(folder, command, targets[0], round);
             var times = targets.Select(_ => new List<double>()).ToList();
@@ -87,7 +89,7 @@ public sealed class RootBench : IBenchmark
     /// <summary>
     /// The shell commands to time. <c>$URL</c> is the URL of the directory <c>$DIR</c> on <c>$SERVER</c>.
     /// </summary>
-    private static readonly (string Name, string Command)[] LargeLines =
+    private static readonly (string Name, string Command)[] LargeFileCases =
     [
         ("upload", "xrdcp -f -s large $URL/large"),
         ("upload, -C adler32", "xrdcp -f -s -C adler32 large $URL/large"),
@@ -98,8 +100,8 @@ public sealed class RootBench : IBenchmark
         ("100 vector reads of 1000 ranges", $"{Python} vectors.py $URL/large"),
     ];
 
-    /// <inheritdoc cref="LargeLines"/>
-    private static readonly (string Name, string Command)[] SmallLines =
+    /// <inheritdoc cref="LargeFileCases"/>
+    private static readonly (string Name, string Command)[] SmallFileCases =
     [
         (
             $"upload of {SmallFiles} small files",
@@ -110,7 +112,7 @@ public sealed class RootBench : IBenchmark
     ];
 
     /// <summary>A script that reads random 1 KiB ranges of a file with the library that ROOT uses.</summary>
-    private const string Vectors = """
+    private const string VectorReadScript = """
         import random, sys
         from XRootD import client
         random.seed(1)
@@ -161,23 +163,23 @@ public sealed class RootBench : IBenchmark
         var small = Directory.CreateDirectory(Path.Combine(folder, "small")).FullName;
         for (var i = 0; i < SmallFiles; i++)
             await File.WriteAllBytesAsync(Path.Combine(small, $"f{i}"), bytes[..SmallSize]);
-        await File.WriteAllTextAsync(Path.Combine(folder, "vectors.py"), Vectors);
+        await File.WriteAllTextAsync(Path.Combine(folder, "vectors.py"), VectorReadScript);
         var commands = Enumerable.Range(0, Commands).Select(CommandOf);
         await File.WriteAllLinesAsync(Path.Combine(folder, "commands"), commands.Append("exit"));
     }
 
     /// <summary>Starts the XRootD server, which cannot run as root. Returns null if it is not installed.</summary>
-    private static async Task<ServerProcess?> StartRivalAsync(string folder, int port)
+    private static async Task<ServerProcess?> StartXRootDAsync(string folder, int port)
     {
         if (!ServerProcess.Exists("xrootd"))
             return null;
         var own = Directory.CreateDirectory(Path.Combine(folder, "xrootd")).FullName;
-        Directory.CreateDirectory(Path.Combine(own, "data" + Theirs));
+        Directory.CreateDirectory(Path.Combine(own, "data" + XRootDPath));
         await File.WriteAllTextAsync(
             Path.Combine(own, "xrootd.cf"),
             $"""
             xrd.port {port}
-            all.export {Theirs}
+            all.export {XRootDPath}
             oss.localroot {own}/data
             all.adminpath {own}/admin
             all.pidpath {own}/admin

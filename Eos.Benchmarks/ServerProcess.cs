@@ -24,7 +24,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>The user and system CPU time that the process has used so far.</summary>
-    public TimeSpan Spent
+    public TimeSpan CpuTime
     {
         get
         {
@@ -34,7 +34,7 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>The CPU time used so far by each component of an Eos node, in microseconds.</summary>
-    private IReadOnlyDictionary<string, double> Parts => ThreadTimes.Of(_process.Id, Spent);
+    private IReadOnlyDictionary<string, double> CpuByComponent => ThreadTimes.Of(_process.Id, CpuTime);
 
     /// <summary>Starts a program through the shell and redirects its output to a log file.</summary>
     public static ServerProcess Start(string program, string folder, string log, params string[] arguments)
@@ -83,7 +83,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         IReadOnlyList<ServerProcess> servers
     )
     {
-        var before = servers.Select(s => s.Parts).ToList();
+        var before = servers.Select(s => s.CpuByComponent).ToList();
         var lines = (await RunAsync("redis-benchmark", ["-p", $"{port}", .. arguments])).Split(
             '\n',
             StringSplitOptions.RemoveEmptyEntries
@@ -94,11 +94,11 @@ internal sealed class ServerProcess : IAsyncDisposable
             .Select(f => double.Parse(f.Trim('"'), CultureInfo.InvariantCulture))
             .ToArray();
         var parts = servers
-            .Select((s, i) => s.Parts.ToDictionary(p => p.Key, p => (p.Value - before[i][p.Key]) / requests))
+            .Select((s, i) => s.CpuByComponent.ToDictionary(p => p.Key, p => (p.Value - before[i][p.Key]) / requests))
             .ToList();
         return new LoadResult(figures[0], figures[3], figures[5], [.. parts.Select(p => p.Values.Sum())])
         {
-            Parts = parts,
+            CpuByComponent = parts,
         };
     }
 

@@ -8,10 +8,10 @@ namespace Eos.Benchmarks;
 /// <summary>A relay that delays all bytes by 10 ms in each direction. Connection setup is not delayed.</summary>
 internal sealed class SlowLink : IAsyncDisposable
 {
-    private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan OneWayDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly Socket _listener;
-    private readonly CancellationTokenSource _ending = new();
+    private readonly CancellationTokenSource _shutdown = new();
     private readonly Task _accepting;
     private readonly (byte[] Old, byte[] New)? _swap;
 
@@ -32,10 +32,10 @@ internal sealed class SlowLink : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _ending.CancelAsync();
+        await _shutdown.CancelAsync();
         await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _listener.Dispose();
-        _ending.Dispose();
+        _shutdown.Dispose();
     }
 
     private async Task RelayAsync(Socket near, EndPoint place)
@@ -46,11 +46,11 @@ internal sealed class SlowLink : IAsyncDisposable
             await far.ConnectAsync(place);
             if (place is IPEndPoint)
                 near.NoDelay = far.NoDelay = true;
-            await Task.WhenAny(CarryAsync(near, far), CarryAsync(far, near));
+            await Task.WhenAny(ForwardAsync(near, far), ForwardAsync(far, near));
         }
     }
 
-    private Task CarryAsync(Socket from, Socket to)
+    private Task ForwardAsync(Socket from, Socket to)
     {
         var onTheWay = Channel.CreateBounded<(long Left, byte[] Bytes)>(1024);
         return Task.WhenAll(ReceiveAsync(), DeliverAsync());
@@ -73,7 +73,7 @@ internal sealed class SlowLink : IAsyncDisposable
         {
             await foreach (var (left, bytes) in onTheWay.Reader.ReadAllAsync())
             {
-                if (OneWay - Stopwatch.GetElapsedTime(left) is { Ticks: > 0 } rest)
+                if (OneWayDelay - Stopwatch.GetElapsedTime(left) is { Ticks: > 0 } rest)
                     await Task.Delay(rest);
                 await to.SendAsync(bytes);
             }
@@ -86,12 +86,14 @@ internal sealed class SlowLink : IAsyncDisposable
             return bytes;
         return old.Length == wanted.Length
             ? [.. bytes[..at], .. wanted, .. Swap(bytes[(at + old.Length)..])]
-            : throw new InvalidOperationException("the replacement bytes must have the same length as the original bytes");
+            : throw new InvalidOperationException(
+                "the replacement bytes must have the same length as the original bytes"
+            );
     }
 
     private async Task AcceptAsync(EndPoint far)
     {
         while (true)
-            _ = RelayAsync(await _listener.AcceptAsync(_ending.Token), far);
+            _ = RelayAsync(await _listener.AcceptAsync(_shutdown.Token), far);
     }
 }

@@ -27,7 +27,7 @@ public sealed class StateBench : IBenchmark
         if (Option(args, "--keys") is { } more)
         {
             foreach (var keys in new[] { 10_000, int.Parse(more) })
-                await Opening(parent, keys);
+                await MeasureOpen(parent, keys);
             return;
         }
         foreach (var (size, keys) in new[] { (1, 100_000), (64, 100_000), (1000, 100_000), (64, 1), (64, 300_000) })
@@ -40,7 +40,7 @@ public sealed class StateBench : IBenchmark
                 HashSet(Scatter(i, 100_000))
             );
         await Get(parent);
-        await Opening(parent, 10_000);
+        await MeasureOpen(parent, 10_000);
     }
 
     private static string? Option(string[] args, string name) =>
@@ -107,7 +107,7 @@ public sealed class StateBench : IBenchmark
         );
     }
 
-    private static async Task Opening(string parent, int keys)
+    private static async Task MeasureOpen(string parent, int keys)
     {
         var bench = new Bench(parent);
         var clock = Stopwatch.StartNew();
@@ -118,7 +118,7 @@ public sealed class StateBench : IBenchmark
             bench.Close();
             var opening = Stopwatch.StartNew();
             bench.Open();
-            await bench.Found(Key(Scatter(keys / 2, keys)));
+            await bench.RequireKey(Key(Scatter(keys / 2, keys)));
             return opening.Elapsed.TotalMilliseconds;
         });
         Console.WriteLine($"    {await bench.Memory()}");
@@ -211,7 +211,7 @@ public sealed class StateBench : IBenchmark
         public void Ask(ImmutableArray<IReading> readings) =>
             _engine.Read(_last, TimeSpan.Zero, readings, () => true, _ => { });
 
-        public async Task Found(ReadOnlyMemory<byte> key)
+        public async Task RequireKey(ReadOnlyMemory<byte> key)
         {
             var answer = new TaskCompletionSource<KvFate>(TaskCreationOptions.RunContinuationsAsynchronously);
             Ask([new KvReading(new UserReads([new Request([Ascii("get"), key])]), answer.SetResult)]);

@@ -21,14 +21,15 @@ namespace Eos.Benchmarks;
 public sealed class StoredDirectoryBench : IBenchmark
 {
     private const int Creates = 5_000;
-    private const int OnTheirWay = 64;
+    private const int CreatesInFlight = 64;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
-    private readonly Dictionary<string, double> _first = [];
+    private readonly Dictionary<string, double> _baselineRates = [];
     private bool _isWarm;
 
     public string Name => "directory-stored";
 
-    public string Purpose => "one directory on the Raft journal: activation time, creates per second, and listing while passivated";
+    public string Purpose =>
+        "one directory on the Raft journal: activation time, creates per second, and listing while passivated";
 
     public async Task Run(string[] args)
     {
@@ -37,7 +38,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                 ? [.. args.Select(a => int.Parse(a, CultureInfo.InvariantCulture))]
                 : [0, 10_000, 1_000_000];
         await Measure(10_000); // Warm-up.
-        _first.Clear();
+        _baselineRates.Clear();
         _isWarm = true;
         foreach (var size in sizes)
             await Measure(size);
@@ -59,7 +60,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                 persistence,
                 pages,
                 id,
-                new DirectoryBench().Full(size, new Facts(SystemClock.Instance.Now, settings))
+                new DirectoryBench().CreateDirectory(size, new Facts(SystemClock.Instance.Now, settings))
             );
 
             var parts = new DirectoryParts(
@@ -94,13 +95,17 @@ public sealed class StoredDirectoryBench : IBenchmark
 
             var before = GC.GetTotalMemory(forceFullCollection: true);
             var directory = await WakeAsync("", parts);
-            Line(size, "memory after activation", (GC.GetTotalMemory(forceFullCollection: true) - before) / 1024.0, "KiB");
-            await ListAsync($"while active, with a {parts.MostClean >> 20} MiB page cache", directory, after => new ReadPage(
-                DirectoryBench.Id,
-                new OpId(Guid.Empty, 3),
-                after,
-                EntryPages.MaxEntries
-            ));
+            Line(
+                size,
+                "memory after activation",
+                (GC.GetTotalMemory(forceFullCollection: true) - before) / 1024.0,
+                "KiB"
+            );
+            await ListAsync(
+                $"while active, with a {parts.MostClean >> 20} MiB page cache",
+                directory,
+                after => new ReadPage(DirectoryBench.Id, new OpId(Guid.Empty, 3), after, EntryPages.MaxEntries)
+            );
             await directory.GracefulStop(Timeout, new Stop());
 
             before = GC.GetTotalMemory(forceFullCollection: true);
@@ -156,9 +161,7 @@ public sealed class StoredDirectoryBench : IBenchmark
                     size,
                     $"listed {how}",
                     names / clock.Elapsed.TotalSeconds,
-                    FormattableString.Invariant(
-                        $"names/s, peak heap growth {peak.Grown >> 20} MiB"
-                    )
+                    FormattableString.Invariant($"names/s, peak heap growth {peak.GrowthBytes >> 20} MiB")
                 );
             }
 
@@ -174,12 +177,14 @@ public sealed class StoredDirectoryBench : IBenchmark
                 self.Refresh();
                 var rate = rates[Report.Rounds / 2];
                 var cpu = (self.TotalProcessorTime - spent) / (Report.Rounds * Creates);
-                var first = _first.TryAdd(how, rate)
+                var first = _baselineRates.TryAdd(how, rate)
                     ? ""
-                    : FormattableString.Invariant($", {100 * rate / _first[how]:F0} % of the rate for the first size");
+                    : FormattableString.Invariant(
+                        $", {100 * rate / _baselineRates[how]:F0} % of the rate for the first size"
+                    );
                 Line(
                     size,
-                    $"creates of names {how}, {OnTheirWay} in flight",
+                    $"creates of names {how}, {CreatesInFlight} in flight",
                     rate,
                     string.Create(
                         CultureInfo.InvariantCulture,
@@ -223,7 +228,7 @@ public sealed class StoredDirectoryBench : IBenchmark
         var clock = Stopwatch.StartNew();
         await Task.WhenAll(
             Enumerable
-                .Range(0, OnTheirWay)
+                .Range(0, CreatesInFlight)
                 .Select(async _ =>
                 {
                     var ops = OpSource.Fresh();

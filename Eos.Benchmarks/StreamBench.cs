@@ -71,7 +71,7 @@ public sealed class StreamBench : IBenchmark
             calls.Add(await RateAsync(call));
             using var peak = new PeakMemory();
             streams.Add(await RateAsync(stream));
-            memory = Math.Max(memory, peak.Grown);
+            memory = Math.Max(memory, peak.GrowthBytes);
         }
         var (ofCall, ofStream) = (
             calls.Order().ElementAt(Report.Rounds / 2),
@@ -92,7 +92,7 @@ public sealed class StreamBench : IBenchmark
 
     private static async Task PutAsync(EosClient client, string local, ulong? size)
     {
-        await using var source = size is null ? new WithoutLength(local) : File.OpenRead(local);
+        await using var source = size is null ? new NonSeekableFileStream(local) : File.OpenRead(local);
         await client.PutAsync(Remote, source);
     }
 
@@ -111,7 +111,7 @@ public sealed class StreamBench : IBenchmark
         while (await input.ReadAsync(buffer) > 0) { }
     }
 
-    private sealed class WithoutLength(string path) : FileStream(path, FileMode.Open, FileAccess.Read)
+    private sealed class NonSeekableFileStream(string path) : FileStream(path, FileMode.Open, FileAccess.Read)
     {
         public override bool CanSeek => false;
     }

@@ -22,7 +22,7 @@ public sealed class SyncBench : IBenchmark
         {
             await using var eos = await ObjectServer.StartEosAsync(Path.Combine(folder, "eos"));
             await using var source = new MountedFolder("source", folder);
-            Fill(source.Point, args is [var count] ? int.Parse(count, CultureInfo.InvariantCulture) : 10_000);
+            Fill(source.MountPoint, args is [var count] ? int.Parse(count, CultureInfo.InvariantCulture) : 10_000);
             var sync = $"EOS_SOCKET=$L/eos/node1/socket '{Path.GetDirectoryName(node)}/eos' -s sync . /eos/dev/round";
             var rclone =
                 $"env -u AWS_CA_BUNDLE NO_PROXY='*' rclone --config /dev/null --transfers {Jobs} --s3-provider Other "

@@ -11,7 +11,7 @@ internal static class ThreadTimes
 {
     private const string Pool = "pool";
 
-    private static readonly (string Thread, string Part)[] Known =
+    private static readonly (string Thread, string Part)[] NamedThreads =
     [
         (".NET Sockets", "sockets"),
         ("raft-log", "log"),
@@ -20,20 +20,20 @@ internal static class ThreadTimes
     ];
 
     /// <summary>The component names, in display order.</summary>
-    public static IReadOnlyList<string> Parts { get; } = [Pool, .. Known.Select(k => k.Part)];
+    public static IReadOnlyList<string> Components { get; } = [Pool, .. NamedThreads.Select(k => k.Part)];
 
     /// <summary>Returns the CPU time used so far by each component, in microseconds.</summary>
     /// <param name="spent">The total CPU time of the process.</param>
     public static IReadOnlyDictionary<string, double> Of(int process, TimeSpan spent)
     {
-        var times = Parts.ToDictionary(p => p, _ => 0.0);
+        var times = Components.ToDictionary(p => p, _ => 0.0);
         var tasks = $"/proc/{process}/task";
         foreach (var task in Directory.Exists(tasks) ? Directory.GetDirectories(tasks) : [])
         {
             try
             {
                 var name = File.ReadAllText(Path.Combine(task, "comm")).Trim();
-                if (Known.FirstOrDefault(k => k.Thread == name).Part is not { } part)
+                if (NamedThreads.FirstOrDefault(k => k.Thread == name).Part is not { } part)
                     continue;
                 times[part] +=
                     double.Parse(

@@ -9,9 +9,9 @@ internal static class ClientProgram
     /// <param name="hint">Returns a notice to print when a command connects, or null for no notice.</param>
     public static async Task<int> RunAsync(string[] args, Func<GlobalOptions, string?>? hint = null)
     {
-        Connection.Prepare();
+        Connection.Preload();
         using var stopping = new CancellationTokenSource();
-        var terminal = Terminal.OfThisProcess();
+        var terminal = Terminal.ForCurrentProcess();
         var session = new Session(
             terminal,
             options =>
@@ -21,7 +21,7 @@ internal static class ClientProgram
                     Notice(text);
                 return Connection.Open(options, Notice);
             },
-            Names.OfThisMachine
+            Names.Local
         )
         {
             UsesAccounts = true,
@@ -45,7 +45,7 @@ internal static class ClientProgram
 
         // The session is normally not disposed, because shutting down its actor system takes longer than most commands.
         // An interrupted session is disposed, to notify the gateway that the caller is no longer waiting.
-        if (Posix.ArgumentsAreUnicode(args) is { } wrong)
+        if (Posix.ValidateUtf8(args) is { } wrong)
             return Failure.Report(terminal, Form.Human, wrong);
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(args, inShell: false, stopping.Token);
         if (code == CommandLine.Interrupted)

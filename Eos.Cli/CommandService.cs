@@ -21,19 +21,19 @@ public static class CommandService
         CancellationToken cancel
     )
     {
-        var terminal = new Terminal(output, errors, Stream.Null, Stream.Null, false, false) { IsForProgram = true };
+        var terminal = new Terminal(output, errors, Stream.Null, Stream.Null, false, false) { IsServerSide = true };
         var longTimeoutClient = caller.WithoutTimeout();
         // The session is not disposed, because the node owns the connection.
-        var session = new Session(terminal, _ => longTimeoutClient, Names.OfThisMachine)
+        var session = new Session(terminal, _ => longTimeoutClient, Names.Local)
         {
             UsesAccounts = true,
-            Standing = new GlobalOptions
+            ShellOptions = new GlobalOptions
             {
                 Batch = true,
                 Claim = caller.Claim,
                 Endpoints = [endpoint],
             },
         };
-        return new CommandLine(session) { IsExact = true }.RunAsync(words, inShell: true, cancel);
+        return new CommandLine(session) { IsVerbatim = true }.RunAsync(words, inShell: true, cancel);
     }
 }

@@ -13,7 +13,7 @@ namespace Eos.Cli;
 internal static class Connection
 {
     /// <summary>Preloads the client settings and message table in the background during argument parsing.</summary>
-    public static void Prepare() =>
+    public static void Preload() =>
         ThreadPool.UnsafeQueueUserWorkItem(
             _ =>
             {
@@ -48,11 +48,11 @@ internal static class Connection
     {
         try
         {
-            return new EosClient(LinkOf(options, notices), options.Claim, options.Timeout);
+            return new EosClient(CreateLink(options, notices), options.Claim, options.Timeout);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw Failure.OfLocal(options.KeyFile ?? "", problem);
+            throw Failure.FromLocal(options.KeyFile ?? "", problem);
         }
         catch (ConfigurationException problem)
         {
@@ -60,20 +60,20 @@ internal static class Connection
         }
     }
 
-    private static GatewayLink LinkOf(GlobalOptions options, Action<string> notices)
+    private static GatewayLink CreateLink(GlobalOptions options, Action<string> notices)
     {
         if (options.Login is { } login)
             return HttpLink.ForLogin(options.Urls, login.ReadAuthority(), notices);
         if (options.Sockets.Count == 0 && options.Urls.Count > 0)
-            return HttpLink.To(options.Urls, CertificatesOf(options), notices);
+            return HttpLink.To(options.Urls, LoadCertificates(options), notices);
         if (options.Sockets.Count == 0)
             return ClusterLink.To(options.Endpoints, options.KeyFile, notices);
-        var hasOther = options.MayLeaveSockets && options.KeyFile is not null;
+        var hasOther = options.AllowsNetworkFallback && options.KeyFile is not null;
         return SocketLink.To(options.Sockets, hasOther ? (options.Endpoints, options.KeyFile!) : null, notices);
     }
 
     /// <summary>Loads the user's certificate and key, followed by the other certificates in the same file.</summary>
-    private static X509Certificate2Collection CertificatesOf(GlobalOptions options)
+    private static X509Certificate2Collection LoadCertificates(GlobalOptions options)
     {
         if (options.CertificateFiles is not var (file, key))
             return [];

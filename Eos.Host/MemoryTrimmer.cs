@@ -12,7 +12,7 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
     private const long IdleBytesPerSecond = 1 << 20;
 
     /// <summary>The max heap size to compact, in bytes. A larger heap would pause the node for too long.</summary>
-    private const long LargestHeap = 64 << 20;
+    private const long MaxCompactedHeapSize = 64 << 20;
 
     /// <summary><c>malloc_trim</c>, which releases memory freed by the JIT and SQLite. Null without glibc.</summary>
     private static readonly MallocTrim? TrimNative = NativeLibrary.TryGetExport(
@@ -50,7 +50,7 @@ internal sealed class MemoryTrimmer(TimeSpan interval)
         var isIdle = allocated - _allocated < IdleBytesPerSecond * interval.TotalSeconds;
         var wasCompacted = _isCompacted;
         _allocated = allocated;
-        _isCompacted = isIdle && heap <= LargestHeap;
+        _isCompacted = isIdle && heap <= MaxCompactedHeapSize;
         if (!isIdle)
             return Collection.None;
         return _isCompacted && !wasCompacted ? Collection.Whole : Collection.Young;

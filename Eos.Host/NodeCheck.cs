@@ -11,9 +11,9 @@ namespace Eos.Host;
 /// <summary>Implements <c>--check</c>, which tests a node's setup without changes and prints each result.</summary>
 internal sealed class NodeCheck(HostOptions options, TextWriter output)
 {
-    private const long EnoughFiles = 16_384,
-        EnoughMemory = 1L << 30,
-        EnoughSpace = 1L << 30;
+    private const long MinOpenFiles = 16_384,
+        MinMemory = 1L << 30,
+        MinFreeSpace = 1L << 30;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3),
         ClockTolerance = TimeSpan.FromSeconds(2);
@@ -30,37 +30,37 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         (EosNode.Qdb, "eos.resp.port", "eos.resp.bind"),
     ];
 
-    private Errno _first;
+    private Errno _firstErrno;
 
     /// <summary>Runs all checks and returns the errno of the first error. Warnings are not errors.</summary>
     public async Task<int> RunAsync()
     {
-        foreach (var mistake in SettingsCheck.Mistakes(options))
+        foreach (var mistake in SettingsCheck.FindErrors(options))
             Fail("settings", Errno.Invalid, mistake);
-        if (_first != Errno.None)
-            return (int)_first;
+        if (_firstErrno != Errno.None)
+            return (int)_firstErrno;
 
         var record = NodeRecord.Read(options.Data);
-        var given = NodeConfig.Remembered(options);
+        var given = NodeConfig.GivenOrSaved(options);
         var config = given
             .SafeWithFallback(NodeConfig.Listening(given))
             .SafeWithFallback($"{NodeSetup.PortKey} = 2552")
             .SafeWithFallback(Settings.Reference);
-        Test("settings", () => CheckSettings(record, config));
-        Test("data", CheckData);
+        RunCheck("settings", () => CheckSettings(record, config));
+        RunCheck("data", CheckData);
         await CheckPortsAsync(config, record);
         foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
-            Test("disk", () => CheckKnown(disk));
+            RunCheck("disk", () => CheckKnownDisk(disk));
         var disks = NodeSetup.NewDisks(options, record);
         foreach (var disk in disks)
-            Test("disk", () =>
-                CheckNew(disk, [.. disks, .. record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)])
+            RunCheck("disk", () =>
+                CheckNewDisk(disk, [.. disks, .. record.Disks.Where(d => !d.IsRemoved).Select(d => d.Path)])
             );
         if (MachineSettings.From(new Settings(config, "eos")).Backup.Folder is { Length: > 0 } backups)
-            Test("backup", () => Writable(backups));
+            RunCheck("backup", () => CheckWritable(backups));
         await CheckClockAsync(config);
         CheckLimits();
-        return (int)_first;
+        return (int)_firstErrno;
     }
 
     private string CheckSettings(NodeRecord record, Config config)
@@ -79,8 +79,8 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     private string CheckData()
     {
         if (IsRunning)
-            Say("warning", "data", $"a node is running in {options.Data}, so its ports are not tested");
-        return Writable(options.Data);
+            Print("warning", "data", $"a node is running in {options.Data}, so its ports are not tested");
+        return CheckWritable(options.Data);
     }
 
     private bool IsRunning
@@ -116,7 +116,7 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
                     : (await Dns.GetHostAddressesAsync(host))[0];
                 listeners.Add(new TcpListener(address, port));
                 listeners[^1].Start();
-                Say("ok", "port", $"{host}:{port} is free ({key})");
+                Print("ok", "port", $"{host}:{port} is free ({key})");
             }
             catch (SocketException e)
             {
@@ -127,23 +127,23 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
         listeners.ForEach(listener => listener.Dispose());
     }
 
-    private string CheckKnown(DiskRecord disk) =>
+    private string CheckKnownDisk(DiskRecord disk) =>
         StoreCheck.LabelOf(disk.Path)?.Uuid == disk.Uuid
-            ? Writable(disk.Path)
+            ? CheckWritable(disk.Path)
             : throw new EosException(
                 Errno.NoDevice,
                 $"{disk.Path} does not have the label of filesystem {disk.Id}; is it mounted?"
             );
 
-    private string CheckNew(string disk, IReadOnlyList<string> all)
+    private string CheckNewDisk(string disk, IReadOnlyList<string> all)
     {
         DiskPaths.Check(disk, all);
         var mount = MountOf(disk);
         if (mount == "/")
-            Say("warning", "disk", $"{disk} is on the root filesystem; is its disk mounted?");
+            Print("warning", "disk", $"{disk} is on the root filesystem; is its disk mounted?");
         else if (all.FirstOrDefault(other => other != disk && MountOf(other) == mount) is { } twin)
-            Say("warning", "disk", $"{disk} and {twin} are on the same filesystem, so its space is counted twice");
-        return Writable(disk);
+            Print("warning", "disk", $"{disk} and {twin} are on the same filesystem, so its space is counted twice");
+        return CheckWritable(disk);
     }
 
     private static string? MountOf(string path) =>
@@ -154,15 +154,15 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
             .MaxBy(mount => mount.Length);
 
     /// <summary>Checks that a directory, or its nearest existing ancestor, is writable and has free space.</summary>
-    private string Writable(string folder)
+    private string CheckWritable(string folder)
     {
         var there = folder;
         while (!Path.Exists(there))
             there = Path.GetDirectoryName(there)!;
         DiskPaths.CheckWritable(there);
         var free = new DriveInfo(there).AvailableFreeSpace;
-        if (free < EnoughSpace)
-            Say("warning", "space", $"{folder} has less than 1 GiB free");
+        if (free < MinFreeSpace)
+            Print("warning", "space", $"{folder} has less than 1 GiB free");
         return $"{folder} can be written and synced, and has {free >> 20} MiB free";
     }
 
@@ -187,33 +187,33 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
                         $"the clock differs from {other} by {off.Value.TotalSeconds:0} s; run chrony or ntpd"
                     );
                 else if (off is not null)
-                    Say("ok", "clock", $"the clock agrees with {other}");
+                    Print("ok", "clock", $"the clock agrees with {other}");
             }
             catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
             {
-                Say("warning", "clock", $"{other} does not respond, so the clocks were not compared");
+                Print("warning", "clock", $"{other} does not respond, so the clocks were not compared");
             }
         }
         var built = File.GetLastWriteTimeUtc(typeof(NodeCheck).Assembly.Location);
         if (DateTime.UtcNow < built.AddDays(-1))
             Fail("clock", Errno.Invalid, $"the time is {DateTime.UtcNow:u}, which is before this program was built");
         else
-            Say("ok", "clock", $"the time is {DateTime.UtcNow:u}");
+            Print("ok", "clock", $"the time is {DateTime.UtcNow:u}");
     }
 
     private void CheckLimits()
     {
         var (files, memory) = (ProcessLimits.OpenFiles, ProcessLimits.Memory);
-        var more = files < EnoughFiles ? $": raise ulimit -n to {EnoughFiles} or more" : "";
-        Say(more.Length > 0 ? "warning" : "ok", "limits", $"the open file limit is {files}{more}");
-        Say(memory < EnoughMemory ? "warning" : "ok", "limits", $"{memory >> 20} MiB of memory");
+        var more = files < MinOpenFiles ? $": raise ulimit -n to {MinOpenFiles} or more" : "";
+        Print(more.Length > 0 ? "warning" : "ok", "limits", $"the open file limit is {files}{more}");
+        Print(memory < MinMemory ? "warning" : "ok", "limits", $"{memory >> 20} MiB of memory");
     }
 
-    private void Test(string what, Func<string> check)
+    private void RunCheck(string what, Func<string> check)
     {
         try
         {
-            Say("ok", what, check());
+            Print("ok", what, check());
         }
         catch (Exception e)
             when (e is EosException or ConfigurationException or IOException or UnauthorizedAccessException)
@@ -224,9 +224,9 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
 
     private void Fail(string what, Errno why, string text)
     {
-        _first = _first == Errno.None ? why : _first;
-        Say("error", what, text);
+        _firstErrno = _firstErrno == Errno.None ? why : _firstErrno;
+        Print("error", what, text);
     }
 
-    private void Say(string verdict, string what, string text) => output.WriteLine($"{verdict, -8}{what, -9}{text}");
+    private void Print(string verdict, string what, string text) => output.WriteLine($"{verdict, -8}{what, -9}{text}");
 }

@@ -35,9 +35,10 @@ public static class RestoreCommand
     {
         var record = NodeRecord.Read(data);
         var member =
-            record.Settings.GetValueOrDefault(NodeConfig.HostKey) is { } host && FolderFiles.LastPlace(data) is null
+            record.Settings.GetValueOrDefault(NodeConfig.HostKey) is { } host
+            && FolderFiles.ReadLastAddress(data) is null
                 ? $"{host}:{record.Settings.GetValueOrDefault(NodeSetup.PortKey, "2552")}"
-                : FolderFiles.LastPlace(data)
+                : FolderFiles.ReadLastAddress(data)
                     ?? throw new EosException(Errno.Invalid, $"the node in {data} has no address yet");
         if (newHost is not null)
             member = (newHost = HostOptions.HostOf(newHost)) + member[member.LastIndexOf(':')..];
@@ -53,7 +54,7 @@ public static class RestoreCommand
             .SafeWithFallback(ConfigurationFactory.ParseString($"eos.qdb.members = [\"{member}\"]"))
             .SafeWithFallback(Settings.Reference);
         var settings = RaftNodeSettings.From(config);
-        using var former = TakeOf(from, options.Data);
+        using var former = LockSource(from, options.Data);
         using var folder = DataFolder.Take(options.Data);
         var place = Path.Combine(folder.Qdb, settings.Qdb.Group);
         var beside = folder.Qdb + StableStorage.NewSuffix;
@@ -85,7 +86,7 @@ public static class RestoreCommand
             );
         if (replaces)
         {
-            FolderFiles.PutMemberAside(folder);
+            FolderFiles.MoveMemberFilesAside(folder);
             Directory.Move(beside, folder.Qdb);
             StableStorage.FlushFolder(folder.Path);
         }
@@ -105,7 +106,7 @@ public static class RestoreCommand
     }
 
     /// <summary>Locks the source if it is in another node's data directory. A checkpoint needs no lock.</summary>
-    private static DataFolder? TakeOf(string from, string target)
+    private static DataFolder? LockSource(string from, string target)
     {
         var data = Path.GetDirectoryName(Path.GetDirectoryName(from));
         return data is not null && data != target && DataFolder.IsOne(data) ? DataFolder.Take(data) : null;

@@ -52,7 +52,7 @@ internal static class ServerCommand
 
     private static async Task<int> ServeAsync(HostOptions given, Action<HostOptions>? starting)
     {
-        if (SettingsCheck.Mistakes(given) is [_, ..] mistakes)
+        if (SettingsCheck.FindErrors(given) is [_, ..] mistakes)
             return mistakes.Select(mistake => Report(Errno.Invalid, mistake)).Max();
         using var folder = await DataFolder.TakeAsync(given.Data);
         var options = await new NodeSetup(given, folder).RunAsync(CancellationToken.None);
@@ -63,7 +63,7 @@ internal static class ServerCommand
         }
 
         await NodeConfig.RefuseEarlierVersionsAsync(options);
-        FolderFiles.NoteProcess(folder);
+        FolderFiles.WriteProcessId(folder);
         starting?.Invoke(options);
         using var stop = new CancellationTokenSource();
         using var term = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles requests that read or change attributes, and <c>access</c> and <c>statfs</c>.</summary>
-internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
+internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 {
     /// <summary>The mode bit for attribute inheritance, and the <c>chmod</c> bit that turns it off.</summary>
     private const uint Inherits = 0x400,
@@ -28,20 +28,20 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
 
     public async Task GetAsync(FuseRequest request)
     {
-        var node = parts.Nodes[request.Node];
+        var node = mount.Nodes[request.Node];
         var client = request.Caller;
-        var young = node.IsDirectory ? null : parts.Leases.YouthOf(node.Sighting?.Asked, client);
+        var young = node.IsDirectory ? null : mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client);
         // A program that follows a growing file must see its new size within the cache lifetime.
-        var margin = node.Open is { Readers.Count: > 0 } ? parts.Options.Cache / 2 : TimeSpan.Zero;
-        if ((parts.Leases.LifeOf(node, client) ?? young) - margin is { Ticks: > 0 } life)
+        var margin = node.Open is { Readers.Count: > 0 } ? mount.Options.Cache / 2 : TimeSpan.Zero;
+        if ((mount.Leases.TtlOf(node, client) ?? young) - margin is { Ticks: > 0 } life)
         {
-            request.Answer(new FuseAnswer().Attributes(node.Attributes, life));
+            request.Respond(new FuseResponse().Attributes(node.Attributes, life));
             return;
         }
 
         try
         {
-            await parts.Finder.LocateAsync(node, client);
+            await mount.Locator.LocateAsync(node, client);
         }
         catch (EosException gone)
             when (node.IsRemoved || (node.Open is not null && gone.Why is Errno.Stale or Errno.AccessDenied))
@@ -49,14 +49,14 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
             // Programs that have the file open get the cached attributes.
         }
 
-        request.Answer(new FuseAnswer().Attributes(node.Attributes, parts.Options.Cache - margin));
+        request.Respond(new FuseResponse().Attributes(node.Attributes, mount.Options.Cache - margin));
     }
 
     public async Task SetAsync(FuseRequest request)
     {
-        var node = parts.Nodes[request.Node];
+        var node = mount.Nodes[request.Node];
         var client = request.Caller;
-        var wanted = Wanted.Read(request);
+        var wanted = AttributeChange.Read(request);
         await (
             node.IsDirectory
                 ? ChangeAsync(node, request, wanted)
@@ -64,66 +64,72 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         );
 
         // Do not let the kernel cache the result, since only the server has the new ctime.
-        request.Answer(new FuseAnswer().Attributes(node.Attributes, TimeSpan.Zero));
+        request.Respond(new FuseResponse().Attributes(node.Attributes, TimeSpan.Zero));
     }
 
     public async Task AccessAsync(FuseRequest request)
     {
-        var node = parts.Nodes[request.Node];
+        var node = mount.Nodes[request.Node];
         var needs = (Rights)request.U32();
         if (!node.IsRemoved)
-            await CheckAsync(node, request.Caller, needs);
+            await CheckAccessAsync(node, request.Caller, needs);
         if (needs.HasFlag(Rights.Enter) && !node.IsDirectory && (node.Stored.Attributes.Mode & 0x49) == 0)
             throw new EosException(Errno.AccessDenied, "the file is not executable");
     }
 
     public Task ReadLinkAsync(FuseRequest request)
     {
-        request.Answer(NameBytes.ToBytes(parts.Nodes[request.Node].Stored.Target));
+        request.Respond(NameBytes.ToBytes(mount.Nodes[request.Node].Stored.Target));
         return Task.CompletedTask;
     }
 
     /// <summary>Reports the caller's quota in the directory, or else the raw capacity of all spaces.</summary>
     public async Task StatFilesystemAsync(FuseRequest request)
     {
-        var sums = (await parts.Client.SpacesAsync()).Rows.Select(space => space.Sums).ToList();
+        var sums = (await mount.Client.SpacesAsync()).Rows.Select(space => space.Sums).ToList();
         var writable = sums.Aggregate(0ul, (all, one) => all + one.FreeRw);
-        var room = await AskRoomAsync(parts.Nodes[request.Node], request.Caller);
+        var room = await GetQuotaAsync(mount.Nodes[request.Node], request.Caller);
         var bytes = room?.Bytes
             ?? new Allowance(
                 sums.Aggregate(0ul, (all, one) => all + one.Capacity),
                 sums.Aggregate(0ul, (all, one) => all + one.Free)
             );
-        var answer = new FuseAnswer()
+        var answer = new FuseResponse()
             .U64(bytes.Max / BlockSize)
             .U64(bytes.Left / BlockSize)
             .U64(Math.Min(bytes.Left, writable) / BlockSize)
             .U64(room?.Files?.Max ?? 0)
             .U64(room?.Files?.Left ?? 0);
-        request.Answer(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
+        request.Respond(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));
     }
 
     /// <summary>Checks permissions with the server, unless a binding lease covers an earlier check.</summary>
-    private async Task CheckAsync(Node node, EosClient caller, Rights needs)
+    private async Task CheckAccessAsync(Node node, EosClient caller, Rights needs)
     {
         var directory =
             node.IsDirectory ? node
-            : node is { Place: null, Stored.IsSpread: false, Names: [var named] } ? named.Parent
+            : node is { FullPath: null, Stored.IsSpread: false, Names: [var named] } ? named.Parent
             : null;
         var known =
-            directory is not null && node.Allowed is { } last && parts.Leases.IsCurrent(directory, last.Asked, caller)
-                ? node.Allowed
+            directory is not null
+            && node.AllowedAccess is { } last
+            && mount.Leases.IsCurrent(directory, last.Asked, caller)
+                ? node.AllowedAccess
                 : null;
         if (known?.Rights.HasFlag(needs) == true)
             return;
-        var asked = parts.Leases.Ask(caller);
-        await parts.Finder.LocateAsync(node, caller, needs);
-        if (directory is not null && !node.Stored.NeedsOpen && parts.Leases.TakePath(directory, asked, isUrgent: true))
-            node.Allowed = (known?.Asked ?? asked, needs | (known?.Rights ?? default));
+        var asked = mount.Leases.Stamp(caller);
+        await mount.Locator.LocateAsync(node, caller, needs);
+        if (
+            directory is not null
+            && !node.Stored.NeedsOpen
+            && mount.Leases.AcquirePath(directory, asked, isUrgent: true)
+        )
+            node.AllowedAccess = (known?.Asked ?? asked, needs | (known?.Rights ?? default));
     }
 
     /// <summary>Returns the caller's quota, or null if the directory is missing or inaccessible.</summary>
-    private static async Task<Room?> AskRoomAsync(Node node, EosClient client)
+    private static async Task<Room?> GetQuotaAsync(Node node, EosClient client)
     {
         var directory = node is { IsDirectory: false, Names: [.., var named] } ? named.Parent : node;
         if (NodeTable.PathOf(directory) is null)
@@ -140,7 +146,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         }
     }
 
-    private async Task ChangeFileAsync(OpenFile file, FuseRequest request, Wanted wanted)
+    private async Task ChangeFileAsync(OpenFile file, FuseRequest request, AttributeChange wanted)
     {
         var (node, client) = (file.Node, request.Caller);
         if (wanted.Size is { } size)
@@ -177,18 +183,18 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
     /// <summary>Checks a <c>truncate</c> by path, which must not follow a rename by another client.</summary>
     private async Task CheckTruncateByNameAsync(OpenFile file, FuseRequest request)
     {
-        if (parts.StaleNames.NeedsLookup(file.Node, request.Pid))
-            throw NodeTable.Gone();
+        if (mount.StaleNames.NeedsLookup(file.Node, request.Pid))
+            throw NodeTable.StaleError();
 
         if (file.Node.IsRemoved)
-            files.RequireAlikeOpen(file, request.Caller, reads: false, writes: true);
-        else if (!await parts.Finder.IsAtItsNameAsync(file.Node, request.Caller, Rights.Write))
-            throw NodeTable.Gone();
+            files.RequireEquivalentOpen(file, request.Caller, reads: false, writes: true);
+        else if (!await mount.Locator.IsAtItsNameAsync(file.Node, request.Caller, Rights.Write))
+            throw NodeTable.StaleError();
     }
 
     /// <summary>Defers a wider mode and the atime, as <c>tar</c> sets them, to a new file's commit.</summary>
     /// <returns>The changes that must still be sent.</returns>
-    private static Wanted Defer(OpenFile file, EosClient client, Wanted wanted)
+    private static AttributeChange Defer(OpenFile file, EosClient client, AttributeChange wanted)
     {
         if (file.Changes is not { } changes || file.Node.IsRemoved)
             return wanted;
@@ -206,26 +212,26 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         };
     }
 
-    private async Task ChangeAsync(Node node, FuseRequest request, Wanted wanted)
+    private async Task ChangeAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
         if (!node.IsRemoved)
             await StoreAsync(node, request, wanted);
-        if (wanted.Over(node.Stored) is var changed && changed != node.Stored)
-            parts.Nodes.Learn(node, changed, parts.Nodes.Tick());
+        if (wanted.ApplyTo(node.Stored) is var changed && changed != node.Stored)
+            mount.Nodes.Update(node, changed, mount.Nodes.Tick());
     }
 
-    private async Task StoreAsync(Node node, FuseRequest request, Wanted wanted)
+    private async Task StoreAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
         var client = request.Caller;
 
         // The current attributes determine what has changed and which mode bits to preserve.
         var isKnown = !node.IsDirectory && (node.Open?.Changes is not null || IsYoung());
         if (!isKnown && (node.IsDirectory ? wanted.Mode : null, wanted.Uid, wanted.Gid) is not (null, null, null))
-            await parts.Finder.LocateAsync(node, client);
+            await mount.Locator.LocateAsync(node, client);
 
         var now = node.Stored.Attributes;
         var isLink = node.Stored.Kind == EntryKind.Link;
-        if (wanted.Over(node.Stored).Attributes.Owner != now.Owner)
+        if (wanted.ApplyTo(node.Stored).Attributes.Owner != now.Owner)
             await ChangeOwnerAsync(node, request, wanted);
         if (wanted.Mode is { } mode && !isLink)
         {
@@ -239,32 +245,32 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         if ((wanted.Accessed ?? wanted.Modified) is not null)
             await AskAsync((head, path) => new ChangeTimes(head, path, wanted.Accessed, wanted.Modified));
 
-        bool IsYoung() => parts.Leases.YouthOf(node.Sighting?.Asked, client) is not null;
+        bool IsYoung() => mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client) is not null;
 
-        Task AskAsync(Func<Head, string, IRequest> change) => parts.Finder.ChangeAsync(node, client, change);
+        Task AskAsync(Func<Head, string, IRequest> change) => mount.Locator.ChangeAsync(node, client, change);
     }
 
-    private async Task ChangeOwnerAsync(Node node, FuseRequest request, Wanted wanted)
+    private async Task ChangeOwnerAsync(Node node, FuseRequest request, AttributeChange wanted)
     {
-        var (uid, gid) = ($"{parts.Nodes.Ids.StoredUid(wanted.Uid)}", $"{parts.Nodes.Ids.StoredGid(wanted.Gid)}");
+        var (uid, gid) = ($"{mount.Nodes.Ids.StoredUid(wanted.Uid)}", $"{mount.Nodes.Ids.StoredGid(wanted.Gid)}");
         try
         {
             await AskAsync(request.Caller);
         }
         catch (EosException refused)
-            when (refused.Why == Errno.NotPermitted && parts.Callers.InGroup(request, wanted.Gid) is { } member)
+            when (refused.Why == Errno.NotPermitted && mount.Callers.InGroup(request, wanted.Gid) is { } member)
         {
             await AskAsync(member);
         }
 
         Task AskAsync(EosClient client) =>
-            parts.Finder.ChangeAsync(node, client, (head, path) =>
+            mount.Locator.ChangeAsync(node, client, (head, path) =>
                 new ChangeOwner(head, path, uid, gid, node.Stored.Kind == EntryKind.Link)
             );
     }
 
     /// <summary>The fields of <c>fuse_setattr_in</c>. A null field is left unchanged.</summary>
-    private sealed record Wanted(
+    private sealed record AttributeChange(
         ulong? Handle,
         long? Size,
         Instant? Accessed,
@@ -277,14 +283,14 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
         /// <summary>The limit of a 64-bit nanosecond timestamp, which covers the years 1678 to 2262.</summary>
         private const long MaxSeconds = (long.MaxValue / 1_000_000_000) - 1;
 
-        public static Wanted Read(FuseRequest request)
+        public static AttributeChange Read(FuseRequest request)
         {
             var fields = (Fields)request.U64();
             var handle = request.U64();
             var size = (long)request.U64();
             var accessed = (long)request.Skip(8).U64();
             var modified = (long)request.U64();
-            return new Wanted(
+            return new AttributeChange(
                 If(Fields.Handle, handle),
                 If(Fields.Size, size),
                 If(Fields.Accessed, TimeOf(accessed, request.Skip(8).U32())),
@@ -298,7 +304,7 @@ internal sealed class AttributeRequests(MountParts parts, OpenFiles files)
                 where T : struct => fields.HasFlag(field) ? value : null;
         }
 
-        public Entry Over(Entry entry)
+        public Entry ApplyTo(Entry entry)
         {
             var old = entry.Attributes;
             var owner = new Api.Owner(Uid ?? old.Owner.Uid, Gid ?? old.Owner.Gid);

@@ -7,10 +7,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles extended attributes: stored <c>user.*</c> and <c>sys.*</c>, and computed <c>eos.*</c>.</summary>
-internal sealed class ExtendedRequests(MountParts parts)
+internal sealed class ExtendedRequests(MountContext mount)
 {
-    private const uint OnlyNew = 1,
-        OnlyOld = 2;
+    private const uint XattrCreate = 1,
+        XattrReplace = 2;
 
     /// <summary>ERANGE.</summary>
     private const Errno BufferTooSmall = (Errno)34;
@@ -18,19 +18,19 @@ internal sealed class ExtendedRequests(MountParts parts)
     public async Task GetAsync(FuseRequest request)
     {
         var room = request.U32();
-        var key = NameBytes.ToKey(request.Skip(4).Name());
+        var key = NameBytes.ToKey(request.Skip(4).ReadName());
         if (AclAttributes.KeyOf(key) is { } stored)
         {
-            Answer(request, room, AclAttributes.Encode(await FindAclAsync(request, stored) ?? throw Missing(key)));
+            SendValue(request, room, AclAttributes.Encode(await FindAclAsync(request, stored) ?? throw Missing(key)));
             return;
         }
         var value = key.StartsWith("eos.", StringComparison.Ordinal)
-            ? await DescribeAsync(request, key)
+            ? await GetComputedAsync(request, key)
             : await FindAsync(request, key);
         if (value is null)
-            request.Refuse(Errno.NoData); // The kernel queries file capabilities before writes.
+            request.Fail(Errno.NoData); // The kernel queries file capabilities before writes.
         else
-            Answer(request, room, AttributeBytes.Decode(value));
+            SendValue(request, room, AttributeBytes.Decode(value));
     }
 
     /// <summary>Lists attribute names. Rules, locks and bucket settings are hidden to prevent copying.</summary>
@@ -42,15 +42,19 @@ internal sealed class ExtendedRequests(MountParts parts)
                 || (key.StartsWith("user.", StringComparison.Ordinal) && !ObjectAttributes.IsBucketSetting(key))
             )
             .Select(key => AclAttributes.NameOf(key) ?? key);
-        Answer(request, request.U32(), [.. keys.SelectMany(key => NameBytes.ToBytes(NameBytes.FromKey(key) + '\0'))]);
+        SendValue(
+            request,
+            request.U32(),
+            [.. keys.SelectMany(key => NameBytes.ToBytes(NameBytes.FromKey(key) + '\0'))]
+        );
     }
 
     public async Task SetAsync(FuseRequest request)
     {
         var size = (int)request.U32();
         var flags = request.U32();
-        var key = NameBytes.ToKey(request.Name());
-        var bytes = request.Take(size);
+        var key = NameBytes.ToKey(request.ReadName());
+        var bytes = request.ReadBytes(size);
         var value = AttributeBytes.Encode(bytes.Span);
         if (AclAttributes.KeyOf(key) is { } stored)
         {
@@ -60,11 +64,11 @@ internal sealed class ExtendedRequests(MountParts parts)
                 throw new EosException(Errno.NotSupported, "the ACL is equivalent to the file mode; use chmod");
             (key, value) = (stored, $"{acl}");
         }
-        if ((flags & OnlyOld) != 0 && await FindAsync(request, key) is null)
+        if ((flags & XattrReplace) != 0 && await FindAsync(request, key) is null)
             throw Missing(key);
-        if (parts.Nodes[request.Node].Unnamed is { Attributes: var unstored } && IsStored(key))
+        if (mount.Nodes[request.Node].Unnamed is { Attributes: var unstored } && IsStored(key))
         {
-            if ((flags & OnlyNew) != 0 && unstored.ContainsKey(key))
+            if ((flags & XattrCreate) != 0 && unstored.ContainsKey(key))
                 throw new EosException(Errno.Exists, $"attribute '{key}' already exists");
             if (unstored.Sum(one => one.Key.Length + one.Value.Length) + value.Length > AttributeRules.MaxAll)
                 throw new EosException(Errno.NoSpace, "the attributes are too large");
@@ -73,40 +77,40 @@ internal sealed class ExtendedRequests(MountParts parts)
         }
 
         var path = await PathToChangeAsync(request, key);
-        var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
+        var change = mount.PendingRequests.SendOnceAsync(request, head => new ChangeAttributes(
             head,
             path,
             NoOptions.Add(key, value),
             "",
-            (flags & OnlyNew) != 0
+            (flags & XattrCreate) != 0
         ));
-        await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
+        await mount.Leases.TrackChangeAsync(mount.Nodes[request.Node], change);
         if (PosixAcl.IsKey(key))
         {
-            parts.Nodes[request.Node].Open?.Changes?.Defer(settings => settings with { Mode = null });
-            await parts.Finder.LocateAsync(parts.Nodes[request.Node], request.Caller);
-            parts.Channel.ExpireAttributes(request.Node);
+            mount.Nodes[request.Node].Open?.Changes?.Defer(settings => settings with { Mode = null });
+            await mount.Locator.LocateAsync(mount.Nodes[request.Node], request.Caller);
+            mount.Channel.InvalidateAttributes(request.Node);
         }
     }
 
     public async Task RemoveAsync(FuseRequest request)
     {
-        var name = NameBytes.ToKey(request.Name());
+        var name = NameBytes.ToKey(request.ReadName());
         var key = AclAttributes.KeyOf(name) ?? name;
         if (
-            parts.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true
+            mount.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true
             || (key != name && await FindAclAsync(request, key) is null)
         )
             return;
         var path = await PathToChangeAsync(request, key);
-        var change = parts.Unanswered.AskOnceAsync(request, head => new ChangeAttributes(
+        var change = mount.PendingRequests.SendOnceAsync(request, head => new ChangeAttributes(
             head,
             path,
             NoOptions,
             key,
             false
         ));
-        await parts.Leases.ChangingAsync(parts.Nodes[request.Node], change);
+        await mount.Leases.TrackChangeAsync(mount.Nodes[request.Node], change);
     }
 
     private static bool IsStored(string key) =>
@@ -115,28 +119,28 @@ internal sealed class ExtendedRequests(MountParts parts)
     private static EosException Missing(string key) => new(Errno.NoData, $"attribute '{key}' is not set");
 
     /// <param name="room">The size of the caller's buffer, or 0 to query the required size.</param>
-    private static void Answer(FuseRequest request, uint room, byte[] value)
+    private static void SendValue(FuseRequest request, uint room, byte[] value)
     {
         if (room == 0)
-            request.Answer(new FuseAnswer().U32((uint)value.Length).U32(0));
+            request.Respond(new FuseResponse().U32((uint)value.Length).U32(0));
         else if (room < value.Length)
-            request.Refuse(BufferTooSmall);
+            request.Fail(BufferTooSmall);
         else
-            request.Answer(value);
+            request.Respond(value);
     }
 
     private Task<string> PathToChangeAsync(FuseRequest request, string key)
     {
-        var node = parts.Nodes[request.Node];
+        var node = mount.Nodes[request.Node];
         return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
-            ? parts.Finder.LocateAsync(node, request.Caller)
+            ? mount.Locator.LocateAsync(node, request.Caller)
             : throw new EosException(Errno.NotSupported, $"attribute '{key}' is not supported on this file");
     }
 
     /// <summary>Returns an ACL or null. Entries without attributes need no request, which helps <c>ls -l</c>.</summary>
     private async Task<PosixAcl?> FindAclAsync(FuseRequest request, string key)
     {
-        var known = parts.Nodes[request.Node].Stored.Attributes;
+        var known = mount.Nodes[request.Node].Stored.Attributes;
         if (!known.Extended || await FindAsync(request, key) is not { } text)
             return null;
         return key == PosixAcl.AccessKey ? PosixAcl.Parse(text)?.WithMode(known.Mode) : PosixAcl.Parse(text);
@@ -147,21 +151,21 @@ internal sealed class ExtendedRequests(MountParts parts)
 
     private async Task<IReadOnlyDictionary<string, string>> ReadAsync(FuseRequest request)
     {
-        var node = parts.Nodes[request.Node];
+        var node = mount.Nodes[request.Node];
         if (node.IsRemoved || Node.TypeOf(node.Stored) == Node.LinkType)
             return node.Unnamed?.Attributes ?? [];
 
         var client = request.Caller;
-        var list = await parts.Finder.AtAsync(node, client, at =>
-            client.AskAsync<AttributeList>(head => new ReadAttributes(at.On(head), at.Path), default)
+        var list = await mount.Locator.WithAddressAsync(node, client, at =>
+            client.AskAsync<AttributeList>(head => new ReadAttributes(at.ApplyTo(head), at.Path), default)
         );
         return list.Attributes;
     }
 
-    private async Task<string?> DescribeAsync(FuseRequest request, string key)
+    private async Task<string?> GetComputedAsync(FuseRequest request, string key)
     {
-        var node = parts.Nodes[request.Node];
-        await parts.Finder.LocateAsync(node, request.Caller);
+        var node = mount.Nodes[request.Node];
+        await mount.Locator.LocateAsync(node, request.Caller);
         return (key, node.IsDirectory) switch
         {
             ("eos.name", _) => NodeTable.PathOf(node),

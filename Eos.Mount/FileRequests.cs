@@ -8,38 +8,38 @@ using static Eos.Api.MountProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles operations on file descriptors: open, read, write, sync, lock and close.</summary>
-internal sealed class FileRequests(MountParts parts, OpenFiles files)
+internal sealed class FileRequests(MountContext mount, OpenFiles files)
 {
-    private const uint IsDirect = 1,
-        KeepsCache = 2,
-        KeepsSize = 1,
-        IsOfPageCache = 1,
-        IsOfFlock = 1,
+    private const uint DirectIoFlag = 1,
+        KeepCacheFlag = 2,
+        KeepSizeFlag = 1,
+        WriteCacheFlag = 1,
+        FlockFlag = 1,
         SeekData = 3,
         ReadLock = 0,
         WriteLock = 1,
         NoLock = 2;
 
-    private static readonly TimeSpan LongestLockPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxLockRetryDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>
     /// The backoff at which a non-blocking <c>flock</c> fails. Other mounts unlock only after <c>close</c> returns.
     /// </summary>
-    private static readonly TimeSpan ClosingLockPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan FlockGraceDelay = TimeSpan.FromMilliseconds(50);
 
     /// <summary>ENXIO.</summary>
     private const Errno BeyondData = (Errno)6;
 
     public async Task OpenAsync(FuseRequest request)
     {
-        var node = parts.Nodes[request.Node];
-        if (parts.StaleNames.NeedsLookup(node, request.Pid))
-            throw NodeTable.Gone();
+        var node = mount.Nodes[request.Node];
+        if (mount.StaleNames.NeedsLookup(node, request.Pid))
+            throw NodeTable.StaleError();
 
         var flags = (OpenFlags)request.U32();
         if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
             await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        await OpenAsync(request, node, flags, new FuseAnswer(), made: null);
+        await OpenAsync(request, node, flags, new FuseResponse(), made: null);
     }
 
     /// <param name="answer">The partly written response, to which the file handle is appended.</param>
@@ -48,7 +48,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         FuseRequest request,
         Node node,
         OpenFlags flags,
-        FuseAnswer answer,
+        FuseResponse answer,
         GatewayProtocol.IFinal? made
     )
     {
@@ -56,24 +56,26 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var isOpen = false;
         try
         {
-            using var turn = await handle.File.Turns.TakeAsync();
-            var isLeased = made is null && !node.IsRemoved && await parts.LeasedOpens.TryOpenAsync(handle);
-            var (asked, path) = (parts.Leases.Ask(handle.Client), isLeased ? null : NodeTable.PathOf(node));
-            var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await CheckAsync(handle, flags);
+            using var turn = await handle.File.Mutex.AcquireAsync();
+            var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
+            var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
+            var keepsCache = isLeased
+                ? await RefreshAsync(handle)
+                : made is null && await RevalidateAsync(handle, flags);
             if (made is HoldProtocol.FileHeld held)
                 handle.File.Hold.Accept(handle.Client, held);
             else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
                 await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
             await files.HoldForReadersAsync(handle.File);
             if (made is null && path is not null && path == NodeTable.PathOf(node))
-                parts.LeasedOpens.Note(handle, asked);
+                mount.LeasedOpens.RecordOpen(handle, asked);
             if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
-            files.Note(handle);
+            files.JournalHandle(handle);
             // The final offset of an append is unknown to the kernel, so bypass the page cache.
             var isDirect = flags.HasFlag(OpenFlags.WriteOnly | OpenFlags.Append);
-            isOpen = request.Answer(
-                answer.U64(handle.Id).U32((keepsCache ? KeepsCache : 0) | (isDirect ? IsDirect : 0)).U32(0)
+            isOpen = request.Respond(
+                answer.U64(handle.Id).U32((keepsCache ? KeepCacheFlag : 0) | (isDirect ? DirectIoFlag : 0)).U32(0)
             );
         }
         finally
@@ -89,11 +91,11 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var offset = (long)request.U64();
         var size = (int)request.U32();
         using var buffer = MemoryPool<byte>.Shared.Rent(size);
-        using var turn = await handle.File.Turns.TakeAsync();
+        using var turn = await handle.File.Mutex.AcquireAsync();
         var read = await handle.File.ReadAsync(handle.Reader, offset, buffer.Memory[..size]);
         if (offset + read >= handle.File.Length)
             handle.File.Node.IsUnread = false;
-        request.Answer(buffer.Memory.Span[..read]);
+        request.Respond(buffer.Memory.Span[..read]);
     }
 
     public async Task WriteAsync(FuseRequest request)
@@ -101,22 +103,22 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var handle = files[request.U64()];
         var offset = (long)request.U64();
         var size = (int)request.U32();
-        var isMapped = (request.U32() & IsOfPageCache) != 0;
+        var isMapped = (request.U32() & WriteCacheFlag) != 0;
         var isAppend = ((OpenFlags)request.Skip(8).U32()).HasFlag(OpenFlags.Append) && !isMapped;
         var file = handle.File;
-        using (await file.Turns.TakeAsync())
+        using (await file.Mutex.AcquireAsync())
         {
-            if (parts.Unanswered.WasSent(request))
+            if (mount.PendingRequests.WasSent(request))
                 await file.CommitAsync();
             else
-                await WriteAsync(request, handle, isAppend ? null : offset, request.Skip(4).Take(size));
-            request.Answer(new FuseAnswer().U32((uint)size).U32(0));
+                await WriteAsync(request, handle, isAppend ? null : offset, request.Skip(4).ReadBytes(size));
+            request.Respond(new FuseResponse().U32((uint)size).U32(0));
             if (!isAppend || file.End == offset + size)
                 return;
         }
 
         // The kernel used an outdated file size and cached the data at the wrong offset.
-        await parts.Channel.ExpireBytesAsync(request.Node);
+        await mount.Channel.InvalidateDataAsync(request.Node);
     }
 
     /// <summary>Handles <c>fallocate</c>: checks the quota and sets the size, but reserves no space.</summary>
@@ -125,15 +127,15 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var handle = files[request.U64()];
         var end = (long)request.U64() + (long)request.U64();
         var mode = request.U32();
-        if (mode is not (0 or KeepsSize))
+        if (mode is not (0 or KeepSizeFlag))
             throw new EosException(Errno.NotSupported, "ranges cannot be zeroed, removed or inserted");
 
         var file = handle.File;
-        using var turn = await file.Turns.TakeAsync();
+        using var turn = await file.Mutex.AcquireAsync();
         if (file.Changes is { AreAppends: true })
             await file.CommitAsync();
-        await file.AdmitAsync(handle.Client, end, 0);
-        if (mode != KeepsSize)
+        await file.PrepareWriteAsync(handle.Client, end, 0);
+        if (mode != KeepSizeFlag)
             await file.ExtendAsync(handle.Client, end);
     }
 
@@ -148,9 +150,9 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             : offset < hole.Start ? offset
             : hole.End;
         if (offset < 0 || offset >= size || (seeksData && found >= size))
-            request.Refuse(BeyondData);
+            request.Fail(BeyondData);
         else
-            request.Answer(new FuseAnswer().U64((ulong)found));
+            request.Respond(new FuseResponse().U64((ulong)found));
         return Task.CompletedTask;
     }
 
@@ -159,7 +161,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     {
         var handle = files[request.U64()];
         var owner = request.Skip(8).U64();
-        await handle.File.Locks.ReleaseAsync(held => held.Owner == owner && !held.Range.IsOfFlock);
+        await handle.File.Locks.ReleaseAsync(held => held.Owner == owner && !held.Range.IsFlock);
         if (handle.Writes)
             await CommitAsync(handle);
     }
@@ -172,7 +174,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
     public async Task GetLockAsync(FuseRequest request)
     {
-        var (handle, wanted, _) = ReadLockOf(request);
+        var (handle, wanted, _) = ParseLockRequest(request);
         var held = await handle.File.Locks.FindConflictAsync(handle.Client, wanted);
         var type = held?.Range.Kind switch
         {
@@ -181,12 +183,12 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
             _ => WriteLock,
         };
         var (_, first, last) = (held ?? wanted).Range;
-        request.Answer(new FuseAnswer().U64((ulong)first).U64((ulong)last).U32(type).U32(held?.Pid ?? 0));
+        request.Respond(new FuseResponse().U64((ulong)first).U64((ulong)last).U32(type).U32(held?.Pid ?? 0));
     }
 
     public async Task SetLockAsync(FuseRequest request)
     {
-        var (handle, wanted, isRelease) = ReadLockOf(request);
+        var (handle, wanted, isRelease) = ParseLockRequest(request);
         var locks = handle.File.Locks;
         if (isRelease)
         {
@@ -196,23 +198,23 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
         for (
             var pause = TimeSpan.FromMilliseconds(2);
-            !await locks.TryTakeAsync(handle.Client, wanted);
-            pause *= pause < LongestLockPause ? 1.5 : 1
+            !await locks.TryAcquireAsync(handle.Client, wanted);
+            pause *= pause < MaxLockRetryDelay ? 1.5 : 1
         )
         {
-            var mayEnd = wanted.Range.IsOfFlock && pause < ClosingLockPause && locks.FindLocalConflict(wanted) is null;
+            var mayEnd = wanted.Range.IsFlock && pause < FlockGraceDelay && locks.FindLocalConflict(wanted) is null;
             if (request.Opcode == Opcode.SetLock && !mayEnd)
                 throw new EosException(Errno.TryAgain, "the file is locked");
 
             // `flock` releases the old lock first; otherwise two holders of a shared lock would deadlock.
-            if (wanted.Range.IsOfFlock && request.Opcode != Opcode.SetLock)
+            if (wanted.Range.IsFlock && request.Opcode != Opcode.SetLock)
                 await locks.ReleaseAsync(wanted);
             await Task.Delay(pause);
             if (request.IsInterrupted && request.Opcode != Opcode.SetLock)
                 throw new EosException(Errno.Interrupted, "interrupted by a signal");
         }
 
-        if (!request.Answer())
+        if (!request.Respond())
             await locks.ReleaseAsync(wanted);
     }
 
@@ -221,7 +223,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
     private async Task WriteAsync(FuseRequest request, Handle handle, long? offset, ReadOnlyMemory<byte> bytes)
     {
         var file = handle.File;
-        await files.MakeRoomAsync(file, bytes.Length);
+        await files.EnforceSpoolLimitsAsync(file, bytes.Length);
         bool hadChanges;
         try
         {
@@ -237,28 +239,28 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
         async Task<bool> SpoolAsync()
         {
-            await file.AdmitAsync(handle.Client, offset, bytes.Length);
+            await file.PrepareWriteAsync(handle.Client, offset, bytes.Length);
             var isFurther = file.Changes is not null;
             file.Write(handle.Client, offset ?? 0, bytes.Span, isAppend: offset is null);
             if (file.Hold.WritesThrough)
-                parts.Unanswered.NoteApplied(request);
+                mount.PendingRequests.MarkApplied(request);
             return isFurther;
         }
     }
 
     /// <summary>Revalidates a file with the server to provide close-to-open consistency.</summary>
     /// <returns>Whether the kernel's cached data is still valid.</returns>
-    private async Task<bool> CheckAsync(Handle handle, OpenFlags flags)
+    private async Task<bool> RevalidateAsync(Handle handle, OpenFlags flags)
     {
         var file = handle.File;
         var node = file.Node;
         var reads = !flags.HasFlag(OpenFlags.WriteOnly);
         if (node.IsRemoved)
         {
-            files.RequireAlikeOpen(file, handle.Client, reads, handle.Writes, handle);
+            files.RequireEquivalentOpen(file, handle.Client, reads, handle.Writes, handle);
             return file is { Users: > 1, HasAllBytes: true, Hold.IsRemovedElsewhere: false }
                 ? true
-                : throw NodeTable.Gone();
+                : throw NodeTable.StaleError();
         }
 
         // A small file is not held open on the server at first, so fetch its data before it can be removed.
@@ -271,35 +273,35 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var isCached = await Conflicts.RetryAsync<bool?>(async () =>
             node.Names.Count > 0
             && (
-                await TryBeginAsync(handle)
-                || await parts.Finder.IsAtItsNameAsync(node, handle.Client, needs)
-                || await parts.Finder.TrySucceedAsync(node, handle.Client, needs)
+                await TryStartDownloadAsync(handle)
+                || await mount.Locator.IsAtItsNameAsync(node, handle.Client, needs)
+                || await mount.Locator.TryRebindAsync(node, handle.Client, needs)
             )
                 ? await RefreshAsync(handle)
                 : null
         );
-        return isCached ?? throw NodeTable.Gone();
+        return isCached ?? throw NodeTable.StaleError();
     }
 
     /// <summary>Validates the name and starts the download in one request, if the kernel needs the data.</summary>
     /// <returns>False if a separate check is still needed, which then reports any error.</returns>
-    private async Task<bool> TryBeginAsync(Handle handle)
+    private async Task<bool> TryStartDownloadAsync(Handle handle)
     {
         var node = handle.File.Node;
         var isNeeded = !handle.Writes && handle.File.Changes is null && !Node.IsSameVersion(node.Cached, node.Stored);
         if (!isNeeded || node is not { Stored.Size: > 0, Names.Count: > 0 })
             return false;
 
-        var asked = parts.Leases.Ask(handle.Client);
+        var asked = mount.Leases.Stamp(handle.Client);
         if (await handle.Reader.TryOpenAsync() is not { } entry)
             return false;
 
-        parts.Nodes.Learn(node, entry, asked.AskedAt);
-        parts.Leases.Note(node, asked);
+        mount.Nodes.Update(node, entry, asked.Tick);
+        mount.Leases.RecordLookup(node, asked);
         return true;
     }
 
-    /// <inheritdoc cref="CheckAsync"/>
+    /// <inheritdoc cref="RevalidateAsync"/>
     private async Task<bool> RefreshAsync(Handle handle)
     {
         var node = handle.File.Node;
@@ -308,18 +310,18 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
 
         if (!handle.Writes && handle.File.Changes is null)
             await handle.File.BeginReadingAsync(handle.Reader);
-        parts.Channel.ExpireAttributes(node.Id);
+        mount.Channel.InvalidateAttributes(node.Id);
         (node.Cached, node.IsUnread) = (node.Stored, true);
         return false;
     }
 
     private static async Task CommitAsync(Handle handle)
     {
-        using var turn = await handle.File.Turns.TakeAsync();
+        using var turn = await handle.File.Mutex.AcquireAsync();
         await handle.File.CommitAsync();
     }
 
-    private (Handle Handle, LocalLock Lock, bool IsRelease) ReadLockOf(FuseRequest request)
+    private (Handle Handle, LocalLock Lock, bool IsRelease) ParseLockRequest(FuseRequest request)
     {
         var handle = files[request.U64()];
         var owner = request.U64();
@@ -327,7 +329,7 @@ internal sealed class FileRequests(MountParts parts, OpenFiles files)
         var last = (long)request.U64();
         var type = request.U32();
         var pid = request.U32();
-        var kind = ((request.U32() & IsOfFlock) != 0, type == WriteLock) switch
+        var kind = ((request.U32() & FlockFlag) != 0, type == WriteLock) switch
         {
             (false, false) => LockKind.Read,
             (false, true) => LockKind.Write,

@@ -5,18 +5,18 @@ namespace Eos.Mount;
 /// <summary>Dispatches FUSE requests to their handlers. It runs on one thread at a time and needs no locks.</summary>
 internal sealed class FileSystem
 {
-    private readonly MountParts _parts;
+    private readonly MountContext _mount;
     private readonly OpenFiles _files;
-    private readonly NodeShedder _shedder;
+    private readonly NodeEvictor _evictor;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
     private readonly HashSet<Task> _work = [];
-    private bool _isEnding;
+    private bool _isStopping;
 
-    public FileSystem(MountParts parts)
+    public FileSystem(MountContext parts)
     {
-        _parts = parts;
-        parts.Channel.Answering = Save;
-        _shedder = new NodeShedder(parts);
+        _mount = parts;
+        parts.Channel.BeforeResponse = Save;
+        _evictor = new NodeEvictor(parts);
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
         var names = new NameRequests(parts, _files, opens);
@@ -68,8 +68,10 @@ internal sealed class FileSystem
     {
         foreach (var task in _files.Inherit())
             Track(task);
-        if (_parts.Unanswered.TakeOver() is > 0 and var failed)
-            _parts.Log($"{failed} calls failed when the previous worker exited, because this kernel cannot resend them");
+        if (_mount.PendingRequests.TakeOver() is > 0 and var failed)
+            _mount.Log(
+                $"{failed} calls failed when the previous worker exited, because this kernel cannot resend them"
+            );
     }
 
     /// <inheritdoc cref="OpenFiles.ReportOpensAsync"/>
@@ -77,19 +79,19 @@ internal sealed class FileSystem
 
     public Task AwaitWorkAsync() => Task.WhenAll(_work);
 
-    public void Take(FuseRequest request)
+    public void Dispatch(FuseRequest request)
     {
         switch (request.Opcode)
         {
             case Opcode.Forget:
-                _parts.Nodes.Forget(request.Node, request.U64());
+                _mount.Nodes.Forget(request.Node, request.U64());
                 break;
             case Opcode.ForgetMany:
                 for (var left = (uint)request.U64(); left > 0; left--)
-                    _parts.Nodes.Forget(request.U64(), request.U64());
+                    _mount.Nodes.Forget(request.U64(), request.U64());
                 break;
             case Opcode.Interrupt:
-                _parts.Unanswered.Interrupt(request.U64());
+                _mount.PendingRequests.Interrupt(request.U64());
                 break;
             default:
                 Track(ServeAsync(request));
@@ -103,24 +105,24 @@ internal sealed class FileSystem
     public void Tick()
     {
         foreach (
-            var request in _parts.Unanswered.Running.Where(one =>
+            var request in _mount.PendingRequests.Running.Where(one =>
                 one is { IsInterrupted: true, IsAnswered: false, IsCallerKilled: true }
             )
         )
-            request.Refuse(Errno.Interrupted);
-        foreach (var task in _files.Tend())
+            request.Fail(Errno.Interrupted);
+        foreach (var task in _files.StartDueWork())
             Track(task);
-        Track(_parts.Callers.CloseUnusedAsync());
-        _shedder.Shed();
-        _parts.StaleNames.RemoveExpired();
-        _parts.Save();
+        Track(_mount.Callers.CloseUnusedAsync());
+        _evictor.Evict();
+        _mount.StaleNames.RemoveExpired();
+        _mount.Save();
     }
 
     /// <summary>Rejects further requests and commits all written data.</summary>
-    public async Task EndAsync()
+    public async Task StopAsync()
     {
-        _isEnding = true;
-        foreach (var request in _parts.Unanswered.Running)
+        _isStopping = true;
+        foreach (var request in _mount.PendingRequests.Running)
             request.IsInterrupted = true;
         await AwaitWorkAsync();
         await _files.CloseAllAsync();
@@ -146,9 +148,9 @@ internal sealed class FileSystem
 
     private void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {
-        NodeRow.NoteChanged(_parts.Nodes, _parts.Journal);
-        _parts.Unanswered.Save(request, code, body);
-        _parts.StaleNames.NoteAnswer(request, (Errno)(-code));
+        NodeRow.JournalChanges(_mount.Nodes, _mount.Journal);
+        _mount.PendingRequests.Save(request, code, body);
+        _mount.StaleNames.OnResponse(request, (Errno)(-code));
     }
 
     private void Track(Task task)
@@ -163,32 +165,32 @@ internal sealed class FileSystem
     /// <summary>Runs a request's handler, and replies with success if the handler has not replied.</summary>
     private async Task ServeAsync(FuseRequest request)
     {
-        _parts.Unanswered.Begin(request);
+        _mount.PendingRequests.Begin(request);
         try
         {
             if (_handlers.ContainsKey(request.Opcode) && NeedsCaller(request.Opcode))
-                request.Caller = await _parts.Callers.FindAsync(request);
-            if (_isEnding)
-                request.Refuse(Errno.InputOutput);
+                request.Caller = await _mount.Callers.FindAsync(request);
+            if (_isStopping)
+                request.Fail(Errno.InputOutput);
             else if (_handlers.TryGetValue(request.Opcode, out var handle))
                 await handle(request);
             else
-                request.Refuse(Errno.NotImplemented);
-            request.Answer();
+                request.Fail(Errno.NotImplemented);
+            request.Respond();
         }
         catch (Exception failure)
         {
             var why = ErrnoOf(request.Opcode, failure);
             var text = failure is EosException ? failure.Message : $"{failure}";
             if (why == Errno.InputOutput || request.Opcode is Opcode.Flush or Opcode.Sync or Opcode.Write)
-                _parts.Log($"{request.Opcode} of process {request.Pid}: {text}");
+                _mount.Log($"{request.Opcode} of process {request.Pid}: {text}");
             if (why == Errno.Stale)
-                _parts.Leases.Doubt(); // The kernel retries the lookup only once, so the result must be fresh.
-            request.Refuse(why);
+                _mount.Leases.InvalidateAll(); // The kernel retries the lookup only once, so the result must be fresh.
+            request.Fail(why);
         }
         finally
         {
-            _parts.Unanswered.End(request);
+            _mount.PendingRequests.End(request);
             request.Dispose();
         }
     }

@@ -7,9 +7,9 @@ namespace Eos.Mount;
 /// <summary>Renews leases one request at a time: on every tick while the mount is in use, rarely when idle.</summary>
 /// <param name="evicted">Called with the reason when an administrator evicts the mount.</param>
 /// <param name="reportOpens">Called before the end of leases is confirmed to the server.</param>
-internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Action<string> evicted)
+internal sealed class LeaseRenewals(MountContext mount, Func<Task> reportOpens, Action<string> evicted)
 {
-    private static readonly TimeSpan InUse = TimeSpan.FromSeconds(30),
+    private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(30),
         IdleInterval = TimeSpan.FromSeconds(5);
 
     private Instant? _sentAt;
@@ -18,7 +18,7 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
     private bool _awaitsRecall;
 
     private bool IsIdle =>
-        BootClock.Instance.Now - parts.Leases.WantedAt > InUse || parts.Options.Cache == TimeSpan.Zero;
+        BootClock.Instance.Now - mount.Leases.LastUsedAt > IdleAfter || mount.Options.Cache == TimeSpan.Zero;
 
     public Task RenewIfDueAsync() =>
         _isWaiting || (IsIdle && BootClock.Instance.Now - _sentAt < IdleInterval) ? Task.CompletedTask : RenewAsync();
@@ -33,27 +33,30 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
         _isWaiting = true;
         for (var terms = Terms.None; _isDue || terms.IsAwaited; )
         {
-            if (terms.IsAwaited || parts.Leases.AreEnding)
+            if (terms.IsAwaited || mount.Leases.HasPendingReleases)
                 await reportOpens();
             var now = BootClock.Instance.Now;
             (_sentAt, _isDue) = (now, false);
-            var renewal = parts.Leases.NextRenewal(parts.Mount, PlaceOf(parts.Options)) with { Binds = !IsIdle };
-            var renewed = await AskAsync(parts.Client, renewal);
+            var renewal = mount.Leases.NextRenewal(mount.MountId, DescribeMount(mount.Options)) with
+            {
+                Binds = !IsIdle,
+            };
+            var renewed = await SendRenewalAsync(mount.Client, renewal);
             terms = renewed.Terms;
-            parts.Leases.HasOpenState |= renewed.HasOpenState;
-            parts.Leases.Accept(terms, now);
+            mount.Leases.HasOpenState |= renewed.HasOpenState;
+            mount.Leases.Accept(terms, now);
             if (terms.Eviction.Length > 0)
                 evicted(terms.Eviction);
         }
 
         _isWaiting = false;
-        if (parts.Leases.AreBinding && !_awaitsRecall)
+        if (mount.Leases.AreBinding && !_awaitsRecall)
             _ = AwaitRecallAsync();
     }
 
     /// <summary>Checks at startup whether the server tracks open files. Renewals detect a later upgrade.</summary>
     public static async Task<bool> HasOpenStateAsync(EosClient client, MountOptions options, ulong mount) =>
-        (await AskAsync(client, new Renewal(mount, PlaceOf(options), 0, 0, [], []))).HasOpenState;
+        (await SendRenewalAsync(client, new Renewal(mount, DescribeMount(options), 0, 0, [], []))).HasOpenState;
 
     /// <summary>Sends a long poll that the server completes when a change is waiting for this mount's lease.</summary>
     private async Task AwaitRecallAsync()
@@ -62,8 +65,8 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
         var (sentAt, isRecalled) = (BootClock.Instance.Now, true);
         try
         {
-            await parts.Client.AskAsync<Gateway.GatewayProtocol.Done>(
-                head => new AwaitRecall(head, parts.Mount),
+            await mount.Client.AskAsync<Gateway.GatewayProtocol.Done>(
+                head => new AwaitRecall(head, mount.MountId),
                 default
             );
         }
@@ -73,13 +76,13 @@ internal sealed class LeaseRenewals(MountParts parts, Func<Task> reportOpens, Ac
         }
 
         _awaitsRecall = false;
-        if (isRecalled || (parts.Leases.AreBinding && BootClock.Instance.Now - sentAt > BindingTime / 2))
+        if (isRecalled || (mount.Leases.AreBinding && BootClock.Instance.Now - sentAt > BindingTime / 2))
             await RenewAsync();
     }
 
-    private static string PlaceOf(MountOptions options) => $"{options.Path} on {options.Folder}";
+    private static string DescribeMount(MountOptions options) => $"{options.Path} on {options.Folder}";
 
-    private static async Task<Renewed> AskAsync(EosClient client, Renewal renewal)
+    private static async Task<Renewed> SendRenewalAsync(EosClient client, Renewal renewal)
     {
         try
         {

@@ -12,7 +12,7 @@ namespace Eos.Mount;
 internal sealed class MountSession(
     MountOptions options,
     EosClient client,
-    OwnLogins? logins,
+    ProcessLoginClients? logins,
     SupervisorLink supervisor,
     Action<string> log
 )
@@ -21,7 +21,7 @@ internal sealed class MountSession(
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>How long an outgoing worker waits for its requests. The next worker handles the rest.</summary>
-    private static readonly TimeSpan LongestLeaving = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly Shape<(ulong Id, bool IsTrusted, LocalIds Ids)> MountCodec = new(
         "mount",
@@ -35,11 +35,11 @@ internal sealed class MountSession(
         r => (r.UInt(1), r.Flag(2), new LocalIds(r.Part(3, RecordShapes.Owner), r.Part(4, RecordShapes.Owner)))
     );
 
-    private readonly Loop _loop = new();
-    private readonly TaskCompletionSource _toldToStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly MountScheduler _scheduler = new();
+    private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Makes the mount commit its changes and exit. This method is thread-safe.</summary>
-    public void Stop() => _toldToStop.TrySetResult();
+    public void Stop() => _stopRequested.TrySetResult();
 
     /// <param name="serving">Called when the mount is ready for use.</param>
     public async Task RunAsync(Action serving)
@@ -47,7 +47,7 @@ internal sealed class MountSession(
         if (supervisor.TakeOver() is not { } inherited)
             return;
 
-        var toldToLeave = AwaitLeaveAsync();
+        var toldToLeave = AwaitHandoverAsync();
         var journal = new Journal(inherited.GetValueOrDefault(MessageKind.Journal), file =>
             supervisor.Send(MessageKind.Journal, file)
         );
@@ -56,43 +56,43 @@ internal sealed class MountSession(
             : await MountAsync(journal, Assemble);
         var system = new FileSystem(parts);
         if (device is not null)
-            await _loop.Tasks.StartNew(system.TakeOver);
-        journal.ForgetInherited();
+            await _scheduler.Tasks.StartNew(system.TakeOver);
+        journal.ReleaseInherited();
         serving();
         supervisor.Send(MessageKind.Serving);
         await ServeAsync(parts, system, toldToLeave);
 
-        MountParts Assemble((ulong Id, bool IsTrusted, LocalIds Ids) mount, FuseChannel channel, NodeTable nodes)
+        MountContext Assemble((ulong Id, bool IsTrusted, LocalIds Ids) mount, FuseChannel channel, NodeTable nodes)
         {
             nodes.Ids = mount.Ids;
             var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins, mount.Id);
             var spools = new Spools(options.Spool, supervisor, inherited);
-            return new MountParts(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
+            return new MountContext(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
         }
     }
 
-    private static Task OnOwnThread(Action blocking) =>
+    private static Task RunOnDedicatedThread(Action blocking) =>
         Task.Factory.StartNew(blocking, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private async Task<MountParts> MountAsync(
+    private async Task<MountContext> MountAsync(
         Journal journal,
-        Func<(ulong, bool, LocalIds), FuseChannel, NodeTable, MountParts> assemble
+        Func<(ulong, bool, LocalIds), FuseChannel, NodeTable, MountContext> assemble
     )
     {
         CheckSpool(options.Spool);
-        var top = await InTimeAsync(Finder.LookAsync(client, NodeTable.Join(options.Path, "")));
-        var distrust = options.AllowsOthers ? await InTimeAsync(FindDistrustAsync(client)) : null;
+        var top = await WithTimeoutAsync(NodeLocator.StatAsync(client, NodeTable.Join(options.Path, "")));
+        var distrust = options.AllowsOthers ? await WithTimeoutAsync(CheckImpersonationAsync(client)) : null;
         if (distrust is not null && logins is null)
             throw distrust;
 
-        var ids = await InTimeAsync(LocalIds.ReadAsync(client, options.AllowsOthers));
+        var ids = await WithTimeoutAsync(LocalIds.ReadAsync(client, options.AllowsOthers));
         var id = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-        var hasOpenState = await InTimeAsync(LeaseRenewals.HasOpenStateAsync(client, options, id));
+        var hasOpenState = await WithTimeoutAsync(LeaseRenewals.HasOpenStateAsync(client, options, id));
         var device = await Fusermount.MountAsync(options.Folder, FlagsOf(options, top));
         var channel = new FuseChannel(device);
         channel.Initialize();
         var mount = (id, distrust is null, ids);
-        var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.Show(top.Entry) }));
+        var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.ToLocal(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Leases.HasOpenState = hasOpenState;
         parts.Save();
@@ -100,26 +100,26 @@ internal sealed class MountSession(
         return parts;
     }
 
-    private async Task ServeAsync(MountParts parts, FileSystem system, Task toldToLeave)
+    private async Task ServeAsync(MountContext parts, FileSystem system, Task toldToLeave)
     {
         var evicted = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var renewals = new LeaseRenewals(parts, system.ReportOpensAsync, reason => evicted.TrySetResult(reason));
-        parts.Leases.Hurry = () => _ = renewals.RenewAsync();
-        var receiving = OnOwnThread(ReceiveAll);
-        await using var timer = new Timer(_ => _loop.Tasks.StartNew(Tick), null, 0, 250);
+        parts.Leases.RequestRenewal = () => _ = renewals.RenewAsync();
+        var receiving = RunOnDedicatedThread(ReceiveAll);
+        await using var timer = new Timer(_ => _scheduler.Tasks.StartNew(Tick), null, 0, 250);
 
-        var end = await Task.WhenAny(receiving, evicted.Task, _toldToStop.Task, toldToLeave);
+        var end = await Task.WhenAny(receiving, evicted.Task, _stopRequested.Task, toldToLeave);
         if (toldToLeave.IsCompleted)
         {
-            await EndsWithinAsync(LeaveAsync(), LongestLeaving);
+            await CompletesWithinAsync(LeaveAsync(), HandoverTimeout);
             return;
         }
 
         if (end == evicted.Task)
             log($"evicted by an administrator: {await evicted.Task}");
         if (end != receiving)
-            await Fusermount.LeaveAsync(options.Folder, log);
-        var isStored = await EndsWithinAsync(_loop.Tasks.StartNew(system.EndAsync).Unwrap(), WaitTimeout);
+            await Fusermount.TryUnmountAsync(options.Folder, log);
+        var isStored = await CompletesWithinAsync(_scheduler.Tasks.StartNew(system.StopAsync).Unwrap(), WaitTimeout);
         supervisor.Send(MessageKind.Ended);
         if (!isStored)
             throw new EosException(Errno.TimedOut, "the instance does not respond; changes to open files may be lost");
@@ -127,7 +127,7 @@ internal sealed class MountSession(
         async Task LeaveAsync()
         {
             await receiving;
-            await _loop.Tasks.StartNew(system.AwaitWorkAsync).Unwrap();
+            await _scheduler.Tasks.StartNew(system.AwaitWorkAsync).Unwrap();
         }
 
         Task Tick()
@@ -139,15 +139,15 @@ internal sealed class MountSession(
         void ReceiveAll()
         {
             while (parts.Channel.Receive(toldToLeave) is { } request)
-                _loop.Run(() => system.Take(request));
+                _scheduler.Run(() => system.Dispatch(request));
         }
     }
 
     /// <summary>Completes when another worker is ready to take over, which requires a live supervisor.</summary>
-    private async Task AwaitLeaveAsync()
+    private async Task AwaitHandoverAsync()
     {
         var isToLeave = false;
-        await OnOwnThread(() =>
+        await RunOnDedicatedThread(() =>
         {
             while (!isToLeave && supervisor.Receive() is var (kind, _))
             {
@@ -159,11 +159,13 @@ internal sealed class MountSession(
         if (isToLeave)
             return;
 
-        log($"the supervisor has died; the mount cannot be upgraded and ends when worker {Environment.ProcessId} exits");
+        log(
+            $"the supervisor has died; the mount cannot be upgraded and ends when worker {Environment.ProcessId} exits"
+        );
         await Task.Delay(Timeout.Infinite);
     }
 
-    private static async Task<bool> EndsWithinAsync(Task work, TimeSpan time)
+    private static async Task<bool> CompletesWithinAsync(Task work, TimeSpan time)
     {
         if (await Task.WhenAny(work, Task.Delay(time)) != work)
             return false;
@@ -176,7 +178,7 @@ internal sealed class MountSession(
     {
         yield return $"fsname={top.Path}";
         yield return options.IsReadOnly ? "ro" : "rw";
-        if (options.ForbidsPrograms)
+        if (options.NoExec)
             yield return "noexec";
         if (options.AllowsOthers)
             yield return "allow_other";
@@ -188,7 +190,7 @@ internal sealed class MountSession(
     {
         try
         {
-            Spools.MakeFile(folder).Dispose();
+            Spools.CreateFile(folder).Dispose();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -199,22 +201,25 @@ internal sealed class MountSession(
         }
     }
 
-    private async Task<T> InTimeAsync<T>(Task<T> answer)
+    private async Task<T> WithTimeoutAsync<T>(Task<T> answer)
     {
-        if (!await EndsWithinAsync(Task.WhenAny(answer, _toldToStop.Task), WaitTimeout))
+        if (!await CompletesWithinAsync(Task.WhenAny(answer, _stopRequested.Task), WaitTimeout))
             throw new EosException(Errno.NoNetwork, $"no node responded within {WaitTimeout.TotalSeconds} s");
         return answer.IsCompleted ? await answer : throw new EosException(Errno.Interrupted, "mount: interrupted");
     }
 
     /// <summary>Returns the error that prevents the mount from impersonating users, or null if there is none.</summary>
-    private static async Task<EosException?> FindDistrustAsync(EosClient client)
+    private static async Task<EosException?> CheckImpersonationAsync(EosClient client)
     {
-        if (client.Claim.Token.Length > 0 && !LoginText.IsOne(client.Claim.Token))
-            return new EosException(Errno.Invalid, "--allow-other cannot be used with a token, because all users would get the token's rights");
+        if (client.Claim.Token.Length > 0 && !LoginText.IsLogin(client.Claim.Token))
+            return new EosException(
+                Errno.Invalid,
+                "--allow-other cannot be used with a token, because all users would get the token's rights"
+            );
 
         try
         {
-            await Finder.LookAsync(client.As(client.Claim with { RoleUid = 65533, RoleGid = 65533 }), "/");
+            await NodeLocator.StatAsync(client.As(client.Claim with { RoleUid = 65533, RoleGid = 65533 }), "/");
             return null;
         }
         catch (EosException refused) when (refused.Why == Errno.NotPermitted)

@@ -6,31 +6,31 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles the lookup and creation of names. Each change is committed before the response is sent.</summary>
-internal sealed class NameRequests(MountParts parts, OpenFiles files, FileRequests opens)
+internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequests opens)
 {
-    private NodeTable Nodes => parts.Nodes;
+    private NodeTable Nodes => mount.Nodes;
 
     public async Task LookupAsync(FuseRequest request)
     {
         var parent = Nodes[request.Node];
-        var name = request.Name();
-        if (TryAnswerKnown(request, parent, name))
+        var name = request.ReadName();
+        if (TryRespondFromCache(request, parent, name))
             return;
 
-        await parts.Listings.ReadAheadAsync(parent, request.Caller);
-        if (TryAnswerKnown(request, parent, name))
+        await mount.Listings.ReadAheadAsync(parent, request.Caller);
+        if (TryRespondFromCache(request, parent, name))
             return;
 
         if (await FindAsync(request, name) is { } node)
-            AnswerEntry(request, node, parts.Options.Cache);
+            AnswerEntry(request, node, mount.Options.Cache);
         else
-            request.Refuse(Errno.NoEntry);
+            request.Fail(Errno.NoEntry);
     }
 
     public Task MakeDirectoryAsync(FuseRequest request)
     {
-        var mode = Masked(request.U32(), request.U32());
-        return MakeAsync(request, request.Name(), (head, path) => new MakeDirectory(head, path, false, mode));
+        var mode = ApplyUmask(request.U32(), request.U32());
+        return MakeAsync(request, request.ReadName(), (head, path) => new MakeDirectory(head, path, false, mode));
     }
 
     public Task MakeNodeAsync(FuseRequest request)
@@ -39,7 +39,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var device = request.U32();
         var special = (mode & Node.TypeBits) == Node.FileType ? default : new SpecialFile(mode & Node.TypeBits, device);
         var umask = request.U32();
-        return MakeAsync(request, request.Skip(4).Name(), (head, path) =>
+        return MakeAsync(request, request.Skip(4).ReadName(), (head, path) =>
             NewFile(head, path, mode, umask) with
             {
                 Special = special,
@@ -49,8 +49,8 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     public Task MakeSymbolicLinkAsync(FuseRequest request)
     {
-        var name = request.Name();
-        var target = request.Name();
+        var name = request.ReadName();
+        var target = request.ReadName();
 
         return MakeLinkAsync(request, name, target);
     }
@@ -58,7 +58,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     public async Task LinkAsync(FuseRequest request)
     {
         var file = Nodes[request.U64()];
-        var name = request.Name();
+        var name = request.ReadName();
         if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // Symbolic links are immutable, so copy it.
         {
             await MakeLinkAsync(request, name, target);
@@ -68,7 +68,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var client = request.Caller;
         if (file.IsUnnamed)
         {
-            await files.UseAsync(file, client, open => NameAsync(request, name, open));
+            await files.UseAsync(file, client, open => LinkUnnamedAsync(request, name, open));
             AnswerEntry(request, file, TimeSpan.Zero);
             return;
         }
@@ -76,11 +76,11 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
-            await parts.Finder.LocateAsync(file, client);
-            await parts.Leases.ChangingAsync(file, ChangeAsync(request, name, (head, path) =>
+            await mount.Locator.LocateAsync(file, client);
+            await mount.Leases.TrackChangeAsync(file, ChangeAsync(request, name, (head, path) =>
                 {
                     var source = Address.Of(file);
-                    return new MakeHardLink(source.On(head), source.Path, path);
+                    return new MakeHardLink(source.ApplyTo(head), source.Path, path);
                 }));
         });
         await AnswerEntryAsync(request, name);
@@ -91,7 +91,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var flags = (OpenFlags)request.U32();
         var mode = request.U32();
         var umask = request.U32();
-        var name = request.Skip(4).Name();
+        var name = request.Skip(4).ReadName();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
         var rights =
             (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
@@ -114,18 +114,18 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         // A later lookup may find another user's file, so that open needs a permission check.
         var isNew = made is not null;
         made?.Node.CreatedAs = name;
-        var node = made?.Node ?? await LookAsync(request, name);
+        var node = made?.Node ?? await GetNodeAsync(request, name);
         try
         {
             if (Node.TypeOf(node.Stored) != Node.FileType)
-                throw NodeTable.Gone();
+                throw NodeTable.StaleError();
             var attributes =
                 flags.HasFlag(OpenFlags.Truncate) && !isNew ? node.Attributes with { Size = 0 } : node.Attributes;
             await opens.OpenAsync(
                 request,
                 node,
                 flags,
-                new FuseAnswer().Entry(node.Id, attributes, parts.Options.Cache),
+                new FuseResponse().Entry(node.Id, attributes, mount.Options.Cache),
                 made?.Answer
             );
         }
@@ -143,7 +143,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var wanted = new UnnamedFile(request.U32() & Node.PermissionBits, request.U32());
         var mode = wanted.Mode & ~wanted.Umask;
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        await parts.Finder.LocateAsync(Nodes[request.Node], request.Caller, Rights.Write | Rights.Enter);
+        await mount.Locator.LocateAsync(Nodes[request.Node], request.Caller, Rights.Write | Rights.Enter);
         var node = Nodes.AddUnnamed(
             new(mode, new(request.Uid, request.Gid), Api.Times.At(SystemClock.Instance.Now), false)
         );
@@ -151,12 +151,12 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         node.Unnamed = wanted;
 
         // Report one link, which the kernel then subtracts.
-        var answer = new FuseAnswer().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
+        var answer = new FuseResponse().Entry(node.Id, node.Attributes with { Links = 1 }, TimeSpan.Zero);
         await opens.OpenAsync(request, node, flags, answer, new Done(default));
     }
 
     /// <summary>Links and commits an O_TMPFILE file. Clients that open the new name wait for its data.</summary>
-    private async Task NameAsync(FuseRequest request, string name, OpenFile file)
+    private async Task LinkUnnamedAsync(FuseRequest request, string name, OpenFile file)
     {
         var (node, client, unnamed) = (file.Node, request.Caller, file.Node.Stored);
         var (mode, owner, _, _) = unnamed.Attributes;
@@ -171,14 +171,14 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                     Opens = Rights.Read | Rights.Write,
                 },
             node
-        ) ?? throw NodeTable.Gone();
+        ) ?? throw NodeTable.StaleError();
         try
         {
             if (made.Answer is HoldProtocol.FileHeld held)
                 file.Hold.Accept(client, held);
             await file.Locks.PublishAsync();
             if (node.Unnamed is { Attributes: { Count: > 0 } attributes })
-                await parts.Finder.ChangeAsync(node, client, (head, path) =>
+                await mount.Locator.ChangeAsync(node, client, (head, path) =>
                     new ChangeAttributes(head, path, NoOptions.AddRange(attributes), "", false)
                 );
             await file.CommitAsync();
@@ -188,52 +188,52 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
                 owner.Gid == request.Gid ? null : Nodes.Ids.StoredGid(owner.Gid)
             );
             if ((uid ?? gid) is not null)
-                await parts.Finder.ChangeAsync(node, client, (head, path) =>
+                await mount.Locator.ChangeAsync(node, client, (head, path) =>
                     new ChangeOwner(head, path, $"{uid}", $"{gid}", false)
                 );
         }
         catch (EosException)
         {
             Nodes.Forget(node.Id, 1);
-            await parts.Finder.ChangeAsync(node, client, (head, path) => new RemoveFile(head, path));
+            await mount.Locator.ChangeAsync(node, client, (head, path) => new RemoveFile(head, path));
             Nodes.Remove(Nodes[request.Node], name);
             if (file.Changes is not null)
-                Nodes.Learn(node, unnamed, Nodes.Tick());
+                Nodes.Update(node, unnamed, Nodes.Tick());
             throw;
         }
     }
 
     /// <summary>Applies the umask but also encodes the masked bits, since a default ACL overrides it.</summary>
-    private static uint Masked(uint mode, uint umask) =>
+    private static uint ApplyUmask(uint mode, uint umask) =>
         (mode & ~umask & Node.PermissionBits) | ((mode & umask & Node.PermissionBits) << SetIds.UmaskShift);
 
     private static TouchFile NewFile(Head head, string path, uint mode, uint umask) =>
         new(head, path, Placed: true, Truncate: false)
         {
-            NewMode = Masked(mode, umask),
+            NewMode = ApplyUmask(mode, umask),
             SetIds = mode & SetIds.Both,
             WantsStatus = true,
         };
 
     /// <summary>Answers a lookup from a leased earlier lookup or from a cached directory page, if possible.</summary>
-    private bool TryAnswerKnown(FuseRequest request, Node parent, string name)
+    private bool TryRespondFromCache(FuseRequest request, Node parent, string name)
     {
         if (
-            Nodes.Find(parent, name) is { Sighting: { } seen } node
+            Nodes.Find(parent, name) is { LastLookup: { } seen } node
             && (seen.Parent, seen.Name) == (parent, name)
-            && parts.Leases.LifeOf(node, request.Caller) is { } life
+            && mount.Leases.TtlOf(node, request.Caller) is { } life
         )
         {
             Nodes.CountLookup(node);
         }
-        else if (parts.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
+        else if (mount.Listings.Find(parent, name, request.Caller) is var (entry, asked, rest))
         {
-            (node, life) = (Nodes.Add(parent, name, entry, asked.AskedAt), rest);
-            parts.Leases.Note(node, asked);
+            (node, life) = (Nodes.Add(parent, name, entry, asked.Tick), rest);
+            mount.Leases.RecordLookup(node, asked);
         }
-        else if (parts.Listings.IsMissing(parent, name, request.Caller))
+        else if (mount.Listings.IsMissing(parent, name, request.Caller))
         {
-            request.Refuse(Errno.NoEntry);
+            request.Fail(Errno.NoEntry);
             return true;
         }
         else
@@ -248,7 +248,7 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     private Task MakeLinkAsync(FuseRequest request, string name, string target)
     {
         // Older releases would interpret such a target as a file id.
-        var text = EntryNumber.IsOne(target) && !parts.Leases.HasOpenState ? $"./{target}" : target;
+        var text = EntryNumber.IsOne(target) && !mount.Leases.HasOpenState ? $"./{target}" : target;
         return MakeAsync(request, name, (head, path) =>
             new MakeLink(head, path, text, Replace: false) { IsLiteral = true }
         );
@@ -256,9 +256,9 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
 
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
-        var node = (await ChangeAsync(request, name, make))?.Node ?? await LookAsync(request, name);
+        var node = (await ChangeAsync(request, name, make))?.Node ?? await GetNodeAsync(request, name);
         node.CreatedAs = name;
-        AnswerEntry(request, node, parts.Options.Cache);
+        AnswerEntry(request, node, mount.Options.Cache);
     }
 
     /// <param name="unnamed">The existing node to use for the created entry, or null to add a new node.</param>
@@ -271,27 +271,27 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
     )
     {
         var parent = Nodes[request.Node];
-        var answer = await parts.ChangeNameAsync(request, name, change);
+        var answer = await mount.ChangeNameAsync(request, name, change);
         if (((answer as Status)?.Entry ?? (answer as HoldProtocol.FileHeld)?.Entry) is not { } made)
             return null;
 
         if (unnamed is not null)
-            Nodes.Learn(unnamed, made, Nodes.Tick());
+            Nodes.Update(unnamed, made, Nodes.Tick());
         var node = Nodes.Add(parent, name, made, Nodes.Tick());
-        parts.Leases.NoteOwn(node, request.Caller);
+        mount.Leases.RecordOwnChange(node, request.Caller);
         return (node, answer);
     }
 
     private async Task AnswerEntryAsync(FuseRequest request, string name) =>
-        AnswerEntry(request, await LookAsync(request, name), parts.Options.Cache);
+        AnswerEntry(request, await GetNodeAsync(request, name), mount.Options.Cache);
 
     private void AnswerEntry(FuseRequest request, Node node, TimeSpan life)
     {
-        if (!request.Answer(new FuseAnswer().Entry(node.Id, node.Attributes, life)))
+        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
             Nodes.Forget(node.Id, 1);
     }
 
-    private async Task<Node> LookAsync(FuseRequest request, string name) =>
+    private async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
         await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
 
     /// <summary>Looks up a name on the server. Returns null if it does not exist.</summary>
@@ -300,11 +300,11 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
         var parent = Nodes[request.Node];
         while (true)
         {
-            var asked = parts.Leases.Ask(request.Caller);
+            var asked = mount.Leases.Stamp(request.Caller);
             var known = Nodes.Find(parent, name);
-            if (await parts.Walker.LookUpAsync(parent, name, request) is not { } found)
+            if (await mount.Walker.LookUpAsync(parent, name, request) is not { } found)
             {
-                parts.Listings.NoteMissing(parent, name, asked);
+                mount.Listings.RecordMissing(parent, name, asked);
                 return null;
             }
 
@@ -312,9 +312,9 @@ internal sealed class NameRequests(MountParts parts, OpenFiles files, FileReques
             if (known is not null && Nodes.Find(parent, name) != known)
                 continue;
 
-            var node = Nodes.Add(parent, name, found.Entry, asked.AskedAt);
-            parts.Leases.Note(node, asked);
-            parts.Listings.CountLookup(parent, asked);
+            var node = Nodes.Add(parent, name, found.Entry, asked.Tick);
+            mount.Leases.RecordLookup(node, asked);
+            mount.Listings.CountLookup(parent, asked);
             return node;
         }
     }

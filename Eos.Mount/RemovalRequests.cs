@@ -6,24 +6,24 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>Handles the removal and renaming of names. Each change is committed before the response is sent.</summary>
-internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
+internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
 {
     private const uint NoReplace = 1,
         Exchange = 2;
 
-    private NodeTable Nodes => parts.Nodes;
+    private NodeTable Nodes => mount.Nodes;
 
     public Task UnlinkAsync(FuseRequest request)
     {
         var parent = Nodes[request.Node];
-        var name = request.Name();
-        return RemovingAsync(request, parent, name, async () =>
+        var name = request.ReadName();
+        return RemoveKeepingDataAsync(request, parent, name, async () =>
         {
             var isTemporary =
                 Nodes.Find(parent, name) is { } node
                 && node.CreatedAs == name
-                && TemporaryNames.Has(name, node.Attributes.Size == 0);
-            await parts.ChangeNameAsync(request, name, (head, path) =>
+                && TemporaryNames.Matches(name, node.Attributes.Size == 0);
+            await mount.ChangeNameAsync(request, name, (head, path) =>
                 new RemoveFile(head, path) { IsTemporary = isTemporary }
             );
             Nodes.Remove(parent, name);
@@ -32,8 +32,8 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
 
     public async Task RemoveDirectoryAsync(FuseRequest request)
     {
-        var name = request.Name();
-        await parts.ChangeNameAsync(request, name, (head, path) =>
+        var name = request.ReadName();
+        await mount.ChangeNameAsync(request, name, (head, path) =>
             new RemoveDirectory(head, path) { IsRecycled = true }
         );
         Nodes.Remove(Nodes[request.Node], name);
@@ -43,9 +43,9 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
     {
         var target = Nodes[request.U64()];
         var flags = request.Opcode == Opcode.RenameWithFlags ? (uint)request.U64() : 0;
-        var from = (Parent: Nodes[request.Node], Name: request.Name());
-        var to = (Parent: target, Name: request.Name());
-        if (flags is not (0 or NoReplace or Exchange) || (flags == Exchange && !parts.Leases.HasOpenState))
+        var from = (Parent: Nodes[request.Node], Name: request.ReadName());
+        var to = (Parent: target, Name: request.ReadName());
+        if (flags is not (0 or NoReplace or Exchange) || (flags == Exchange && !mount.Leases.HasOpenState))
             throw new EosException(Errno.Invalid, "this kind of rename is not supported");
 
         // Commit first, so that anyone who finds the file under its new name also finds its data.
@@ -53,16 +53,16 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         foreach (var (parent, name) in flags == Exchange ? [from, to] : new[] { from })
             if (Nodes.Find(parent, name) is { Open: not null } written)
                 await files.UseAsync(written, client, open => open.CommitAsync());
-        await (flags == Exchange ? MoveAsync() : RemovingAsync(request, to.Parent, to.Name, MoveAsync));
+        await (flags == Exchange ? MoveAsync() : RemoveKeepingDataAsync(request, to.Parent, to.Name, MoveAsync));
 
-        Task MoveAsync() => parts.Walker.InAsync([from.Parent, to.Parent], request, TryAsync);
+        Task MoveAsync() => mount.Walker.RunInAsync([from.Parent, to.Parent], request, TryAsync);
 
         async Task<IFinal> TryAsync()
         {
             var source = Address.In(from.Parent, from.Name);
             var destination = Address.In(to.Parent, to.Name);
-            var rename = parts.Unanswered.AskOnceAsync(request, head => new Rename(
-                destination.On(source.On(head)),
+            var rename = mount.PendingRequests.SendOnceAsync(request, head => new Rename(
+                destination.ApplyTo(source.ApplyTo(head)),
                 source.Path,
                 destination.Path,
                 Overwrite: flags == 0
@@ -71,19 +71,19 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
                 IsExact = true,
                 IsExchange = flags == Exchange,
             });
-            var renaming = parts.Leases.ChangingAsync(
+            var renaming = mount.Leases.TrackChangeAsync(
                 from.Parent,
-                Nodes.RenameAsync(rename, from, to, parts.Unanswered.WasSent(request), flags == Exchange)
+                Nodes.RenameAsync(rename, from, to, mount.PendingRequests.WasSent(request), flags == Exchange)
             );
-            await parts.Leases.ChangingAsync(to.Parent, renaming);
+            await mount.Leases.TrackChangeAsync(to.Parent, renaming);
             return await rename;
         }
     }
 
     /// <summary>Removes a file's name while keeping its data available to programs that have it open.</summary>
-    private Task RemovingAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
+    private Task RemoveKeepingDataAsync(FuseRequest request, Node parent, string name, Func<Task> remove)
     {
-        if (Nodes.Find(parent, name) is not { IsDirectory: false } node || parts.Unanswered.WasSent(request))
+        if (Nodes.Find(parent, name) is not { IsDirectory: false } node || mount.PendingRequests.WasSent(request))
             return remove();
 
         var client = request.Caller;
@@ -91,24 +91,26 @@ internal sealed class RemovalRequests(MountParts parts, OpenFiles files)
         {
             if (
                 file.Users > 1
-                && await parts.Finder.HasNameAsync(node, parent, name, client)
+                && await mount.Locator.HasNameAsync(node, parent, name, client)
                 && node.Stored.OtherLinks == 0
             )
-                await KeepBytesAsync(file);
+                await TryCopyLocallyAsync(file);
             await remove();
         });
     }
 
     /// <summary>Copies the data locally. Errors are only logged, so that unreadable files can be removed.</summary>
-    private async Task KeepBytesAsync(OpenFile file)
+    private async Task TryCopyLocallyAsync(OpenFile file)
     {
         try
         {
-            await file.KeepBytesAsync();
+            await file.CopyLocallyAsync();
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            parts.Log($"{NodeTable.PathOf(file.Node)}: cannot keep the data for programs that have the file open: {failure.Message}");
+            mount.Log(
+                $"{NodeTable.PathOf(file.Node)}: cannot keep the data for programs that have the file open: {failure.Message}"
+            );
         }
     }
 }

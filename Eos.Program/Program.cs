@@ -6,9 +6,9 @@ foreach (var warning in IneffectiveVariables.WarningsFor(args.FirstOrDefault(), 
     Console.Error.WriteLine(warning);
 
 // Most invocations are client commands, which do not load any server code.
-if (args is [var first, .. var rest] && OwnCommands.Has(first))
-    return await OwnCommands.RunAsync(first, rest);
+if (args is [var first, .. var rest] && LocalCommands.Has(first))
+    return await LocalCommands.RunAsync(first, rest);
 if (args is ["--help" or "-h"])
-    Console.WriteLine(OwnCommands.Usage);
-var hint = ClientPointer.Point(Home.OfThisUser);
+    Console.WriteLine(LocalCommands.Usage);
+var hint = LocalInstanceDiscovery.ConfigureClient(Home.ForCurrentUser);
 return await ClientProgram.RunAsync(args is ["-h"] ? ["--help"] : args, hint);

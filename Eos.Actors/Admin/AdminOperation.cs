@@ -88,7 +88,10 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 case AdminVerdict.Read read:
                     var reply = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(read.Prefix));
                     if (reply is not InstanceProtocol.Rows rows)
-                        return new Unknown(Op, "the configuration could not be read: the metadata store does not respond");
+                        return new Unknown(
+                            Op,
+                            "the configuration could not be read: the metadata store does not respond"
+                        );
                     end = read.Decide(rows.Values);
                     break;
                 case AdminVerdict.Consult consult:

@@ -45,7 +45,7 @@ public sealed record AdminFacts(
     public EndpointStandings Endpoints { get; init; } = EndpointStandings.None;
 
     /// <summary>The storage format of the instance.</summary>
-    internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
+    internal int Format { get; init; } = Levels.Current.Formats.Highest;
 
     /// <summary>Returns an error if the storage format does not support accounts yet, or else null.</summary>
     internal AdminVerdict? RequireAccounts() =>

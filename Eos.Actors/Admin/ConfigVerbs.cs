@@ -13,7 +13,7 @@ namespace Eos.Admin;
 /// </summary>
 internal static class ConfigVerbs
 {
-    private const string Comments = "comment";
+    private const string CommentSection = "comment";
 
     public static readonly AdminVerb[] All =
     [
@@ -29,7 +29,9 @@ internal static class ConfigVerbs
     private static AdminVerdict Dump(AdminFacts f)
     {
         var name = f.Word(0);
-        return name.Length == 0 || name == f.Instance.Name ? Show(f.Instance.All) : Named(name, rows => Show(rows));
+        return name.Length == 0 || name == f.Instance.Name
+            ? Show(f.Instance.All)
+            : WithSavedConfig(name, rows => Show(rows));
     }
 
     private static AdminVerdict Show(IEnumerable<KeyValuePair<string, string>> values)
@@ -75,7 +77,7 @@ internal static class ConfigVerbs
         var name = f.Word(0);
         var date = InstanceRows.Date(f.Now, "yyyy-MM-dd HH:mm:ss");
         if (!IsName(name))
-            return WrongName(name);
+            return InvalidName(name);
         return Look(InstanceRows.Text + InstanceRows.Saved + name, found =>
         {
             var old = found.GetValueOrDefault(InstanceRows.Text + InstanceRows.Saved + name);
@@ -84,7 +86,7 @@ internal static class ConfigVerbs
             return Change(
                 now =>
                 {
-                    var revision = PutBy(
+                    var revision = SaveAs(
                         Revision.None with
                         {
                             Name = name,
@@ -96,12 +98,12 @@ internal static class ConfigVerbs
                     );
                     if (f.Has("comment"))
                         revision = revision.And(
-                            Comments,
+                            CommentSection,
                             f.Now.Seconds.ToString(CultureInfo.InvariantCulture),
                             $"{date} {f.Who.Name} {f.Option("comment")}"
                         );
-                    revision = PutBy(revision, name, ConfigText.Write(now), date);
-                    return old is null ? revision : Keep(revision, name, old, f.Now);
+                    revision = SaveAs(revision, name, ConfigText.Write(now), date);
+                    return old is null ? revision : AddBackup(revision, name, old, f.Now);
                 },
                 $"success: saved the configuration as '{name}'"
             );
@@ -112,13 +114,13 @@ internal static class ConfigVerbs
     {
         var name = f.Word(0);
         var date = InstanceRows.Date(f.Now, "yyyy-MM-dd HH:mm:ss");
-        return Named(name, values => Change(
+        return WithSavedConfig(name, values => Change(
                 now =>
                 {
                     var revision = Replace(now, values) with { Name = name, Note = $"loaded config {name}" };
                     return now.Name == name
-                        ? Keep(revision, name, ConfigText.Write(now), f.Now)
-                        : PutBy(revision, now.Name, ConfigText.Write(now), date);
+                        ? AddBackup(revision, name, ConfigText.Write(now), f.Now)
+                        : SaveAs(revision, now.Name, ConfigText.Write(now), date);
                 },
                 $"success: loaded the configuration '{name}'"
             ));
@@ -130,7 +132,7 @@ internal static class ConfigVerbs
         var name = f.Word(0);
         var date = InstanceRows.Date(f.Now, "yyyy-MM-dd HH:mm:ss");
         if (!IsName(name))
-            return WrongName(name);
+            return InvalidName(name);
         var (values, wrong) = ConfigText.ReadLines(f.Request.Arguments.Skip(1));
         if (wrong is not null)
             return Refuse(Errno.Invalid, $"'{wrong}' is not of the form 'section:key => value'");
@@ -143,19 +145,19 @@ internal static class ConfigVerbs
                 now =>
                     now.Name == name ? Revision.Refuse(Errno.Busy, $"'{name}' is the configuration in use")
                     : old is null ? Stored(date)
-                    : Keep(Stored(date), name, old, f.Now),
+                    : AddBackup(Stored(date), name, old, f.Now),
                 $"success: exported {values.Count} values to the configuration '{name}'"
             );
         });
 
         Revision Stored(string at) =>
-            PutBy(Revision.None with { Note = $"exported config {name}" }, name, ConfigText.Write(values), at);
+            SaveAs(Revision.None with { Note = $"exported config {name}" }, name, ConfigText.Write(values), at);
     }
 
     private static AdminVerdict Reset(AdminFacts f) =>
         Change(
             now =>
-                Keep(
+                AddBackup(
                     Replace(now, ImmutableSortedDictionary<string, string>.Empty) with
                     {
                         Note = $"reset config {now.Name}",
@@ -185,10 +187,13 @@ internal static class ConfigVerbs
     }
 
     /// <summary>Reads a saved configuration or backup by name. Fails with ENOENT if there is none.</summary>
-    private static AdminVerdict Named(string name, Func<ImmutableSortedDictionary<string, string>, AdminVerdict> decide)
+    private static AdminVerdict WithSavedConfig(
+        string name,
+        Func<ImmutableSortedDictionary<string, string>, AdminVerdict> decide
+    )
     {
         if (!IsName(name))
-            return WrongName(name);
+            return InvalidName(name);
         return Text(InstanceRows.Saved, () =>
             Text(InstanceRows.Backup, () => Refuse(Errno.NoEntry, $"there is no configuration '{name}'"))
         );
@@ -210,17 +215,17 @@ internal static class ConfigVerbs
         {
             Values = gone.Concat(
                     values
-                        .Where(v => !InstanceState.IsOfAccounts(v.Key))
+                        .Where(v => !InstanceState.IsAccountSection(v.Key))
                         .Select(v => KeyValuePair.Create(v.Key, (string?)v.Value))
                 )
                 .ToImmutableSortedDictionary(StringComparer.Ordinal),
         };
     }
 
-    private static Revision PutBy(Revision revision, string name, string text, string date) =>
+    private static Revision SaveAs(Revision revision, string name, string text, string date) =>
         revision.AndRow(InstanceRows.Saved + name, date).AndRow(InstanceRows.Text + InstanceRows.Saved + name, text);
 
-    private static Revision Keep(Revision revision, string name, string text, Instant now)
+    private static Revision AddBackup(Revision revision, string name, string text, Instant now)
     {
         var backup = $"{InstanceRows.Backup}{name}-{InstanceRows.Date(now, "yyyyMMddHHmmss")}";
         return revision
@@ -231,6 +236,9 @@ internal static class ConfigVerbs
     private static bool IsName(string name) =>
         name.Length is > 0 and <= 128 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
-    private static AdminVerdict WrongName(string name) =>
-        Refuse(Errno.Invalid, $"'{name}' is not a valid configuration name; use only letters, digits, '.', '-' and '_'");
+    private static AdminVerdict InvalidName(string name) =>
+        Refuse(
+            Errno.Invalid,
+            $"'{name}' is not a valid configuration name; use only letters, digits, '.', '-' and '_'"
+        );
 }

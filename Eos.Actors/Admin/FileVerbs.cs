@@ -9,7 +9,7 @@ namespace Eos.Admin;
 /// <summary>Implements the commands for a file's versions and locks. The file's directory checks permissions.</summary>
 internal static class FileVerbs
 {
-    private const int DefaultLock = 86_400;
+    private const int DefaultLockSeconds = 86_400;
 
     public static readonly AdminVerb[] All =
     [
@@ -43,7 +43,7 @@ internal static class FileVerbs
         var wanted = f.Word(2);
         if (
             !uint.TryParse(
-                life.Length == 0 ? $"{DefaultLock}" : life,
+                life.Length == 0 ? $"{DefaultLockSeconds}" : life,
                 NumberStyles.None,
                 CultureInfo.InvariantCulture,
                 out var seconds

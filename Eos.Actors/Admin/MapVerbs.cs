@@ -34,7 +34,7 @@ internal static class MapVerbs
     {
         var source = f.Word(0);
         var destination = f.Word(1);
-        if (f.Request.Arguments.Length != 2 || Wrong(source) || Wrong(destination))
+        if (f.Request.Arguments.Length != 2 || IsInvalidPath(source) || IsInvalidPath(destination))
             return Refuse(
                 Errno.Invalid,
                 "map link takes two absolute paths without spaces, backslashes, '/./' or '/../'"
@@ -52,5 +52,5 @@ internal static class MapVerbs
         );
     }
 
-    private static bool Wrong(string path) => !PathMap.IsPlain(path) || EosPath.Parse(path).Refusal is not null;
+    private static bool IsInvalidPath(string path) => !PathMap.IsPlain(path) || EosPath.Parse(path).Refusal is not null;
 }

@@ -12,7 +12,7 @@ internal static class MotdVerbs
 {
     private const string Section = "global",
         Key = "motd";
-    private const int Longest = 16_384;
+    private const int MaxLength = 16_384;
 
     public static readonly AdminVerb[] All =
     [
@@ -25,8 +25,8 @@ internal static class MotdVerbs
     private static AdminVerdict Set(AdminFacts f)
     {
         var text = f.Word(0).Replace("\r", "", StringComparison.Ordinal).TrimEnd('\n');
-        if (text.Length > Longest)
-            return Refuse(Errno.TooBig, $"the message of the day can have at most {Longest} characters");
+        if (text.Length > MaxLength)
+            return Refuse(Errno.TooBig, $"the message of the day can have at most {MaxLength} characters");
         var stored = Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
         return text.Length == 0
             ? Change(_ => Instance.Revision.Remove(Section, Key), "success: removed the message of the day")
@@ -35,7 +35,7 @@ internal static class MotdVerbs
 
     private static string Text(string? stored)
     {
-        var bytes = new byte[Longest * 4];
+        var bytes = new byte[MaxLength * 4];
         return stored is not null && Convert.TryFromBase64String(stored, bytes, out var length)
             ? Encoding.UTF8.GetString(bytes, 0, length)
             : "";

@@ -30,10 +30,7 @@ internal static class NsVerbs
         new("ns", "salvage", AdminRight.Root, f => Run(facts => new SalvageOperation(f, facts))),
         new("ns", "cache set", AdminRight.Root, SetCache),
         new("ns", "cache drop", AdminRight.Root, _ =>
-            Broadcast(
-                new UpkeepProtocol.Forget(default),
-                "success: unloaded directories and cleared gateway caches"
-            )
+            Broadcast(new UpkeepProtocol.Forget(default), "success: unloaded directories and cleared gateway caches")
         ),
         new("ns", "cache drop-single-container", AdminRight.Root, f =>
             Number(f.Word(0)) is { } id and > 0
@@ -51,11 +48,11 @@ internal static class NsVerbs
         new("ns", "compact status", AdminRight.Everybody, _ =>
             AskThisNode(UpkeepProtocol.Name, new UpkeepProtocol.Ask(), answers => Say(StatusOf(answers)))
         ),
-        None("mutex", "there is no global namespace lock; each directory is an actor"),
-        None("behaviour", "the namespace has no configurable behaviours"),
+        Unsupported("mutex", "there is no global namespace lock; each directory is an actor"),
+        Unsupported("behaviour", "the namespace has no configurable behaviours"),
     ];
 
-    private static AdminVerb None(string verb, string why) =>
+    private static AdminVerb Unsupported(string verb, string why) =>
         new("ns", verb, AdminRight.Everybody, _ => Refuse(Errno.NotSupported, $"ns {verb}: {why}"));
 
     private static AdminVerdict Broadcast(UpkeepProtocol.IToGateway message, string line) =>

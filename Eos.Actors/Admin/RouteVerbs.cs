@@ -45,11 +45,17 @@ internal static class RouteVerbs
         var path = PathMap.Ended(f.Word(0));
         var endpoints = Endpoint.Parse(f.Word(1));
         if (f.Request.Arguments.Length != 2 || !PathMap.IsPlain(path))
-            return Refuse(Errno.Invalid, "route link takes an absolute path without spaces, backslashes, '/./' or '/../', and a list of endpoints");
+            return Refuse(
+                Errno.Invalid,
+                "route link takes an absolute path without spaces, backslashes, '/./' or '/../', and a list of endpoints"
+            );
         if (endpoints.IsEmpty)
             return Refuse(Errno.Invalid, $"'{f.Word(1)}' is not a comma-separated list of host[:port[:http-port]]");
         if ($"/eos/{f.Settings.Instance}/".StartsWith(path, StringComparison.Ordinal))
-            return Refuse(Errno.Invalid, $"{path} contains this instance's own directory and can't be routed elsewhere");
+            return Refuse(
+                Errno.Invalid,
+                $"{path} contains this instance's own directory and can't be routed elsewhere"
+            );
         return Change(
             now =>
                 now[Endpoint.Section, path] is { } there && there != string.Join(',', endpoints)

@@ -54,11 +54,11 @@ public readonly record struct TokenCheck(EosToken? Token, Refusal? Refusal);
 public static class SignedToken
 {
     public const string Prefix = "zteos64:";
-    private const int MaxText = 16 * 1024;
+    private const int MaxTextLength = 16 * 1024;
     private const int MaxBytes = 64 * 1024;
-    private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RegexTimeout = TimeSpan.FromMilliseconds(50);
 
-    private static readonly Shape<EosToken> Body = new(
+    private static readonly Shape<EosToken> BodyCodec = new(
         "token",
         (v, w) =>
         {
@@ -96,7 +96,7 @@ public static class SignedToken
         }
     );
 
-    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> Whole = new(
+    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> EnvelopeCodec = new(
         "signed-token",
         (v, w) =>
         {
@@ -110,8 +110,8 @@ public static class SignedToken
 
     public static string Sign(EosToken token, ReadOnlySpan<byte> key)
     {
-        var body = Body.Encode(token);
-        var whole = Whole.Encode((body, Hmac.Sha256(key, body)));
+        var body = BodyCodec.Encode(token);
+        var whole = EnvelopeCodec.Encode((body, Hmac.Sha256(key, body)));
         using var packed = new MemoryStream();
         using (var zip = new ZLibStream(packed, CompressionLevel.SmallestSize, leaveOpen: true))
             zip.Write(whole);
@@ -123,18 +123,18 @@ public static class SignedToken
     public static TokenCheck Open(string text, ReadOnlySpan<byte> key, ulong generation, Instant now)
     {
         if (Read(text) is not { } read)
-            return No(Errno.Invalid, "the token can't be decoded");
+            return Reject(Errno.Invalid, "the token can't be decoded");
         if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, read.Body.Span), read.Mac.Span))
-            return No(Errno.NotPermitted, "the token has a bad signature");
+            return Reject(Errno.NotPermitted, "the token has a bad signature");
         var token = read.Token;
         if (generation == 0)
-            return No(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
+            return Reject(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
         if (token.Generation != generation)
-            return No(
+            return Reject(
                 Errno.AccessDenied,
                 $"the token has generation {token.Generation}, but this instance accepts only generation {generation}"
             );
-        return token.Expires <= now ? No(Errno.KeyExpired, "the token has expired") : new TokenCheck(token, null);
+        return token.Expires <= now ? Reject(Errno.KeyExpired, "the token has expired") : new TokenCheck(token, null);
     }
 
     /// <summary>Decodes a token without verifying it. Returns null if the text is malformed.</summary>
@@ -145,20 +145,20 @@ public static class SignedToken
         token.Origins.IsEmpty
         || token.Origins.Any(origin =>
             origin.Split('#') is [var hosts, var names, var protocols]
-            && Fits(hosts, host)
-            && Fits(names, name)
-            && Fits(protocols, protocol)
+            && IsMatch(hosts, host)
+            && IsMatch(names, name)
+            && IsMatch(protocols, protocol)
         );
 
     /// <summary>Checks whether the text is a valid origin: three regular expressions separated by '#'.</summary>
     public static bool IsOrigin(string text) =>
-        text.Split('#') is { Length: 3 } parts && parts.All(p => Try(p, "") is not null);
+        text.Split('#') is { Length: 3 } parts && parts.All(p => TryMatch(p, "") is not null);
 
     private static (ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac, EosToken Token)? Read(string text)
     {
         if (
             !IsToken(text)
-            || text.Length > MaxText
+            || text.Length > MaxTextLength
             || !Ascii.IsValid(text)
             || !Base64Url.IsValid(text.AsSpan(Prefix.Length))
         )
@@ -173,8 +173,8 @@ public static class SignedToken
             var length = zip.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
             if (length > MaxBytes)
                 return null;
-            var (body, mac) = Whole.Decode(bytes.AsMemory(0, length));
-            return (body, mac, Body.Decode(body));
+            var (body, mac) = EnvelopeCodec.Decode(bytes.AsMemory(0, length));
+            return (body, mac, BodyCodec.Decode(body));
         }
         catch (InvalidDataException)
         {
@@ -182,14 +182,14 @@ public static class SignedToken
         }
     }
 
-    private static bool Fits(string expression, string text) => Try(expression, text) == true;
+    private static bool IsMatch(string expression, string text) => TryMatch(expression, text) == true;
 
     /// <summary>Matches the whole text. Returns null if the expression is invalid or the match times out.</summary>
-    private static bool? Try(string expression, string text)
+    private static bool? TryMatch(string expression, string text)
     {
         try
         {
-            return Regex.IsMatch(text, $"^(?:{expression})$", RegexOptions.CultureInvariant, Timeout);
+            return Regex.IsMatch(text, $"^(?:{expression})$", RegexOptions.CultureInvariant, RegexTimeout);
         }
         catch (Exception problem) when (problem is ArgumentException or RegexMatchTimeoutException)
         {
@@ -197,5 +197,5 @@ public static class SignedToken
         }
     }
 
-    private static TokenCheck No(Errno why, string text) => new(null, new Refusal(why, text));
+    private static TokenCheck Reject(Errno why, string text) => new(null, new Refusal(why, text));
 }

@@ -10,8 +10,8 @@ internal static class LoginText
     public static string Create() =>
         $"{Prefix}{RandomNumberGenerator.GetHexString(12, true)}.{RandomNumberGenerator.GetHexString(40, true)}";
 
-    public static bool IsOne(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+    public static bool IsLogin(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Returns the id in a login credential, or an empty string if the text is not one.</summary>
-    public static string IdOf(string text) => IsOne(text) && text.Split('.') is [_, var id, _] ? id : "";
+    public static string IdOf(string text) => IsLogin(text) && text.Split('.') is [_, var id, _] ? id : "";
 }

@@ -26,14 +26,14 @@ internal sealed record RangeLock(LockKind Kind, long First, long Last)
         r => new RangeLock((LockKind)r.UInt(1), (long)r.UInt(2), (long)r.UInt(3))
     );
 
-    public bool IsOfFlock => Kind is LockKind.Shared or LockKind.Exclusive;
+    public bool IsFlock => Kind is LockKind.Shared or LockKind.Exclusive;
 
-    private bool IsAlone => Kind is LockKind.Write or LockKind.Exclusive;
+    private bool IsExclusive => Kind is LockKind.Write or LockKind.Exclusive;
 
-    public bool Overlaps(RangeLock other) => IsOfFlock == other.IsOfFlock && First <= other.Last && other.First <= Last;
+    public bool Overlaps(RangeLock other) => IsFlock == other.IsFlock && First <= other.Last && other.First <= Last;
 
     /// <summary>Checks whether the two locks conflict when they have different owners.</summary>
-    public bool Excludes(RangeLock other) => Overlaps(other) && (IsAlone || other.IsAlone);
+    public bool ConflictsWith(RangeLock other) => Overlaps(other) && (IsExclusive || other.IsExclusive);
 }
 
 /// <summary>All locks that the programs on one mount hold on one file.</summary>
@@ -42,7 +42,7 @@ internal sealed record RangeLock(LockKind Kind, long First, long Last)
 internal sealed record LockClaim(ulong Mount, ImmutableArray<RangeLock> Locks, bool IsRenewal)
 {
     /// <summary>The time after which other mounts may take the locks, unless the claim is renewed.</summary>
-    public static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     public static readonly Shape<LockClaim> Codec = new(
         "lock-claim",

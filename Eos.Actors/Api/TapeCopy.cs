@@ -42,7 +42,7 @@ public static class TapeCopy
         file.Attributes.GetValueOrDefault(RequestsKey, "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Returns the number of requests that have staged the file to disk and not released it.</summary>
-    internal static uint Holders(this FileRecord file) =>
+    internal static uint HolderCount(this FileRecord file) =>
         uint.TryParse(file.Attributes.GetValueOrDefault(EvictCounterKey), CultureInfo.InvariantCulture, out var n)
             ? n
             : 0;
@@ -60,9 +60,9 @@ public static class TapeCopy
     /// <summary>Returns the attributes without the tape state, for a file that overwrites the old one.</summary>
     internal static ImmutableSortedDictionary<string, string> AfterOverwrite(
         ImmutableSortedDictionary<string, string> old
-    ) => old.ContainsKey(CopyKey) ? old.RemoveRange(old.Keys.Where(IsOfTape).ToList()) : old;
+    ) => old.ContainsKey(CopyKey) ? old.RemoveRange(old.Keys.Where(IsTapeKey).ToList()) : old;
 
-    private static bool IsOfTape(string key) =>
+    private static bool IsTapeKey(string key) =>
         key.StartsWith("sys.archive.", StringComparison.Ordinal)
         || key.StartsWith("sys.retrieve.", StringComparison.Ordinal);
 }

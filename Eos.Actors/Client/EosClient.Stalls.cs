@@ -11,7 +11,7 @@ public sealed partial class EosClient
     /// Sends a request and returns all replies. After a stall, waits for the specified time and retries with the same
     /// operation id.
     /// </summary>
-    private async IAsyncEnumerable<IReply> HearAsync(
+    private async IAsyncEnumerable<IReply> SendWithStallRetryAsync(
         IRequest request,
         [EnumeratorCancellation] CancellationToken cancel
     )

@@ -90,7 +90,7 @@ public sealed partial class EosClient
             TreePart? last = null;
             var begin = after;
             var isCut = false;
-            await foreach (var reply in AskEachAsync(head => request(head, begin), cancel))
+            await foreach (var reply in StreamRepliesAsync(head => request(head, begin), cancel))
             {
                 switch (reply)
                 {
@@ -130,7 +130,7 @@ public sealed partial class EosClient
         CancellationToken cancel
     )
     {
-        await foreach (var reply in AskEachAsync(request, cancel))
+        await foreach (var reply in StreamRepliesAsync(request, cancel))
         {
             if (reply is TreeDone done)
                 return take is not null || done.Faults == 0
@@ -143,7 +143,7 @@ public sealed partial class EosClient
     }
 
     /// <summary>Streams all replies. The timeout applies to each wait, not to the caller's processing.</summary>
-    private async IAsyncEnumerable<IReply> AskEachAsync(
+    private async IAsyncEnumerable<IReply> StreamRepliesAsync(
         Func<Head, IRequest> request,
         [EnumeratorCancellation] CancellationToken cancel
     )
@@ -153,7 +153,7 @@ public sealed partial class EosClient
         using var silence = new CancellationTokenSource();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
         var proved = await ProveAsync(either.Token);
-        await using var replies = HearAsync(request(new Head(op, op.Number, proved)), either.Token)
+        await using var replies = SendWithStallRetryAsync(request(new Head(op, op.Number, proved)), either.Token)
             .GetAsyncEnumerator(either.Token);
         while (true)
         {

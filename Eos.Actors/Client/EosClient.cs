@@ -19,7 +19,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     private const int MaxOpens = 3;
 
     private readonly Lazy<Transfer> _transfer = new(() => new(link.Transfer, link as GatewayLink));
-    private readonly Lazy<Suspects> _suspects = new(() => new Suspects(link.Transfer.Avoid, SystemClock.Instance));
+    private readonly Lazy<SuspectFilesystems> _suspects = new(() =>
+        new SuspectFilesystems(link.Transfer.Avoid, SystemClock.Instance)
+    );
 
     private readonly bool _ownsConnections = true;
 
@@ -63,7 +65,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>The connections to data ports.</summary>
     internal Transfer DataPorts => _transfer.Value;
 
-    internal Suspects Suspects => _suspects.Value;
+    internal SuspectFilesystems Suspects => _suspects.Value;
 
     private bool SkipsWorkflows { get; init; }
 
@@ -251,7 +253,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     ) =>
         NotNull(path)
             .NotNull(target)
-            .DownloadBy(path, range, excluded => OpenReadAsync(path, excluded, options, cancel))
+            .CreateDownload(path, range, excluded => OpenReadAsync(path, excluded, options, cancel))
             .RunAsync(target, progress, cancel);
 
     /// <summary>Lists the filesystems of the instance.</summary>
@@ -337,7 +339,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     }
 
     /// <param name="open">Requests a read location that avoids the specified filesystems.</param>
-    internal Download DownloadBy(string path, ByteRange? range, Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
+    internal Download CreateDownload(string path, ByteRange? range, Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
         new(this, path, range, open);
 
     internal EosClient NotNull(object argument, [CallerArgumentExpression(nameof(argument))] string name = "") =>
@@ -360,7 +362,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             var proved = await ProveAsync(either);
             var asked = request(new Head(op, op.Number, proved));
             using var span = Traces.BeginStep("gateway")?.SetTag("eos.request", asked.GetType().Name);
-            await foreach (var reply in HearAsync(asked, either))
+            await foreach (var reply in SendWithStallRetryAsync(asked, either))
             {
                 if (reply is IFinal)
                     Operations.End(lane);

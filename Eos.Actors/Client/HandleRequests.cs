@@ -10,12 +10,16 @@ namespace Eos.Client;
 internal static class HandleRequests
 {
     /// <inheritdoc cref="ReopenFile"/>
-    public static async Task<string> ReopenAsync(this EosClient client, Reopening ask, CancellationToken cancel) =>
+    public static async Task<string> ReopenAsync(
+        this EosClient client,
+        DraftReopenRequest ask,
+        CancellationToken cancel
+    ) =>
         (
             await client.AskAsync<Redirect>(
                 head => new HandleProtocol.Reopen(head, ask.Capability, ask.File, ask.Modified, ask.NewSize)
                 {
-                    GoneSince = ask.GoneSince,
+                    GoneSince = ask.DisconnectedAt,
                     IsInPlace = ask.IsInPlace,
                 },
                 cancel

@@ -15,7 +15,7 @@ namespace Eos.Client;
 public sealed class OpenedFile : IAsyncDisposable
 {
     private const int MaxTries = 8;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly EosClient _client;
     private readonly Transfer _transfer;
@@ -23,10 +23,10 @@ public sealed class OpenedFile : IAsyncDisposable
     private readonly string _path;
 
     /// <summary>The capability that identifies the file to gateways, or null until it is opened or stored.</summary>
-    private string? _held;
+    private string? _capability;
 
     /// <summary>The options for storing a new file at its first sync, or null once the file is stored.</summary>
-    private PutOptions? _whole;
+    private PutOptions? _newFileOptions;
     private ChangeStream? _changes;
 
     /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
@@ -59,7 +59,7 @@ public sealed class OpenedFile : IAsyncDisposable
         var range = new ByteRange(offset, offset + into.Length - 1);
         try
         {
-            await _client.DownloadBy(_path, range, OpenReadAsync).RunAsync(target, null, cancel);
+            await _client.CreateDownload(_path, range, OpenReadAsync).RunAsync(target, null, cancel);
         }
         catch (EosException beyond) when (beyond.Why == Errno.Invalid && target.Length == 0)
         {
@@ -69,7 +69,7 @@ public sealed class OpenedFile : IAsyncDisposable
         return (int)target.Length;
 
         Task<Redirect> OpenReadAsync(ImmutableArray<FsId> excluded) =>
-            _held is { } held
+            _capability is { } held
                 ? _client.ReadHeldAsync(held, excluded, cancel)
                 : _client.OpenReadAsync(_path, excluded, null, cancel);
     }
@@ -92,7 +92,7 @@ public sealed class OpenedFile : IAsyncDisposable
         {
             await CommitAsync(cancel);
         }
-        catch (Exception failure) when (_whole is not null)
+        catch (Exception failure) when (_newFileOptions is not null)
         {
             _failure = ExceptionDispatchInfo.Capture(failure);
             throw;
@@ -136,26 +136,29 @@ public sealed class OpenedFile : IAsyncDisposable
                     _changes = await BeginAsync(failed, cancel);
                     await _changes.WriteAsync(to => to.WriteAsync(_replay!.ToArray(), cancel), cancel);
                 }
-                _held = await _changes!.CommitAsync(cancel) ?? _held;
-                _whole = null;
+                _capability = await _changes!.CommitAsync(cancel) ?? _capability;
+                _newFileOptions = null;
                 return;
             }
             catch (TransferFault fault)
             {
-                if (!mayTryAgain || !MayPass(fault.Why))
-                    throw fault.ForCaller();
+                if (!mayTryAgain || !IsTransient(fault.Why))
+                    throw fault.ToEosException();
                 failed = fault.Why is Errno.Communication or Errno.TimedOut ? [fault.Fs] : [];
             }
             catch (EosException taken) when (taken.Why == Errno.Exists)
             {
-                throw new EosException(Errno.Communication, $"{taken.Message}; this upload may have created the file before its server failed");
+                throw new EosException(
+                    Errno.Communication,
+                    $"{taken.Message}; this upload may have created the file before its server failed"
+                );
             }
-            catch (EosException refusal) when (mayTryAgain && refusal.Why != Errno.Stale && MayPass(refusal.Why))
+            catch (EosException refusal) when (mayTryAgain && refusal.Why != Errno.Stale && IsTransient(refusal.Why))
             {
                 failed = [];
             }
             var spread = 0.5 + ((uint)HashCode.Combine(this, tries) % 100 / 100.0);
-            await Task.Delay(FirstPause * (1 << tries) * spread, cancel);
+            await Task.Delay(FirstRetryDelay * (1 << tries) * spread, cancel);
         }
     }
 
@@ -165,12 +168,12 @@ public sealed class OpenedFile : IAsyncDisposable
         _tokens.Add(cancel);
         if (!intent.IsWhole)
         {
-            await HoldAsync(cancel);
+            await GetCapabilityAsync(cancel);
             return;
         }
         if (intent.MakesParents)
             await _client.MakeDirectoryAsync(_path[..Math.Max(1, _path.LastIndexOf('/'))], true, cancel: cancel);
-        _whole = new PutOptions(Overwrite: intent.Overwrites)
+        _newFileOptions = new PutOptions(Overwrite: intent.Overwrites)
         {
             Mode = intent.Mode,
             Opening = Opening.HandleAllOrNothing,
@@ -178,7 +181,7 @@ public sealed class OpenedFile : IAsyncDisposable
         _changes = await BeginAsync([], cancel);
     }
 
-    private static bool MayPass(Errno why) =>
+    private static bool IsTransient(Errno why) =>
         why is Errno.Busy or Errno.Stale or Errno.TryAgain or Errno.Communication or Errno.TimedOut;
 
     private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
@@ -217,11 +220,11 @@ public sealed class OpenedFile : IAsyncDisposable
     private async Task<ChangeStream> BeginAsync(ImmutableArray<FsId> failed, CancellationToken cancel) =>
         new(
             _transfer,
-            _whole is { } whole
+            _newFileOptions is { } whole
                 ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
-                : await _client.UpdateHeldAsync(await HoldAsync(cancel), cancel)
+                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), cancel)
         );
 
-    private async Task<string> HoldAsync(CancellationToken cancel) =>
-        _held ??= (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).Capability;
+    private async Task<string> GetCapabilityAsync(CancellationToken cancel) =>
+        _capability ??= (await _client.OpenUpdateAsync(_path, Opening.Handle, cancel)).Capability;
 }

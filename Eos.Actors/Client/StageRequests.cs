@@ -21,7 +21,7 @@ internal sealed class StageRequests(EosClient root, string instance)
 
     public static string FolderOf(string instance) => $"/eos/{instance}/proc/tape-rest-api/bulkrequests/stage";
 
-    public async Task KeepAsync(Guid id, IEnumerable<StagedPath> paths, CancellationToken cancel)
+    public async Task SaveAsync(Guid id, IEnumerable<StagedPath> paths, CancellationToken cancel)
     {
         await root.MakeDirectoryAsync(PathOf(id), parents: true, cancel: cancel);
         var size = 0;

@@ -7,7 +7,7 @@ namespace Eos.Client;
 /// <summary>Provides client extension methods for workflow and tape requests.</summary>
 public static class TapeRequests
 {
-    private const int AtOnce = 16;
+    private const int MaxConcurrency = 16;
 
     /// <summary>Runs a tape operation on a file, and returns the updated entry.</summary>
     internal static async Task<Entry> PrepareAsync(
@@ -46,7 +46,7 @@ public static class TapeRequests
         });
 
     /// <summary>Returns the file record of each path, or an error message if there is none.</summary>
-    internal static Task<(FileRecord? File, string Problem)[]> LookAtEachAsync(
+    internal static Task<(FileRecord? File, string Problem)[]> StatEachAsync(
         this EosClient client,
         IReadOnlyList<string> paths,
         CancellationToken cancel
@@ -98,7 +98,7 @@ public static class TapeRequests
     private static async Task<T[]> ForEachAsync<T>(IReadOnlyList<string> paths, Func<string, Task<T>> ask)
     {
         var answers = new T[paths.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce };
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency };
         await Parallel.ForAsync(0, paths.Count, options, async (i, _) => answers[i] = await ask(paths[i]));
         return answers;
     }

@@ -97,7 +97,7 @@ public sealed class ActorGate(
     /// <summary>Asks the actor; EAGAIN without a response. Only commits and corrections are then in doubt.</summary>
     private async Task<object> AskAsync(object question, TimeSpan timeout, CancellationToken cancel)
     {
-        var end = meter.Life.End;
+        var end = meter.Lifetime.Stopped;
         if (end.IsCancellationRequested)
             throw new EosException(Errno.TryAgain, $"filesystem {id} has stopped; try again");
 

@@ -20,34 +20,34 @@ namespace Eos.Fst;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 {
-    private readonly FilesystemParts _parts;
+    private readonly FilesystemParts _dependencies;
     private readonly FilesystemSettings _settings;
 
     /// <summary>The default scan rate of CERN's EOS, in MB per second.</summary>
     private const ulong DefaultScanRate = 100;
 
-    private static readonly TimeSpan LeaveLook = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
 
-    private static readonly TimeSpan TendInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromSeconds(1);
 
-    private readonly DiskLane _lane;
+    private readonly DiskJobQueue _diskQueue;
     private readonly Dictionary<TransferId, IActorRef> _waiting = [];
     private readonly LoadGauge _load;
     private IActorRef _restorer = ActorRefs.Nobody;
     private readonly ulong _incarnation;
     private readonly Guid _session;
     private FilesystemState _state = FilesystemState.Empty;
-    private DeleteRound? _deletions;
+    private DeletionBatch? _deletions;
     private ulong _sequence;
-    private int _unsaved;
+    private int _eventsSinceSnapshot;
     private int _sweeps;
-    private Errno? _notTended;
+    private Errno? _lastMaintenanceError;
 
     public FilesystemActor(FilesystemParts parts, FilesystemSettings settings)
     {
-        _parts = parts;
+        _dependencies = parts;
         _settings = settings;
-        _lane = parts.Meter.Life.Lane;
+        _diskQueue = parts.Meter.Lifetime.DiskQueue;
         _session = parts.Sessions();
         _incarnation = (ulong)parts.Clock.Now.Nanoseconds;
         _load = new LoadGauge(parts.Meter, parts.Clock.Now);
@@ -72,8 +72,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             else
                 _restorer.Forward(x);
         });
-        Command<Correct>(x => _parts.Directories.Tell(x.Correction, Sender));
-        Command<FstProtocol.WhoOwns>(question => _parts.Directories.Tell(question, Sender));
+        Command<Correct>(x => _dependencies.Directories.Tell(x.Correction, Sender));
+        Command<FstProtocol.WhoOwns>(question => _dependencies.Directories.Tell(question, Sender));
         Command<Leave>(x =>
         {
             Handle(x);
@@ -83,9 +83,9 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Command<LeaveTick>(tick =>
         {
             if (_state.Transfers.IsEmpty)
-                tick.Asker.Tell(new Left());
+                tick.ReplyTo.Tell(new Left());
             else
-                Timers.StartSingleTimer("leave", tick, LeaveLook);
+                Timers.StartSingleTimer("leave", tick, LeavePollInterval);
         });
         Command<DeleteTick>(_ => StartDeletions());
         Command<Deleted[]>(results => Array.ForEach(results, Handle));
@@ -99,11 +99,11 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Command<ReportTick>(tick =>
         {
             if (_state.Booted && parts.Admission is { IsOutdated: true } admission)
-                admission.FollowAsync(Identity).PipeTo(Self);
+                admission.UpdateLabelAsync(Identity).PipeTo(Self);
             Handle(tick);
         });
-        Command<TendTick>(_ => Tend());
-        Command<Tended>(OnTended);
+        Command<MaintenanceTick>(_ => StartMaintenance());
+        Command<MaintenanceDone>(OnMaintenanceDone);
         Command<InstanceProtocol.Published>(p =>
             Handle(new Configure(ConfiguredFilesystems.Find(p.State, parts.Identity.Id)))
         );
@@ -117,7 +117,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         CommandAny(Handle);
     }
 
-    public override string PersistenceId => $"fs-{_parts.Identity.Id}";
+    public override string PersistenceId => $"fs-{_dependencies.Identity.Id}";
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -147,14 +147,14 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     protected override void PreStart()
     {
-        _parts.Meter.Life.NoteStart();
+        _dependencies.Meter.Lifetime.MarkStarted();
         Timers.StartPeriodicTimer("report", new ReportTick(), _settings.ReportInterval);
         Timers.StartPeriodicTimer("retry", new RetryTick(), _settings.RetryInterval);
-        Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
-        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        if (_parts.Restorer is { } restorer)
+        Timers.StartSingleTimer("tend", new MaintenanceTick(), MaintenanceInterval);
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        if (_dependencies.Restorer is { } restorer)
             _restorer = Context.ActorOf(restorer(Self), "restorer");
-        if (_parts.Scanner is { } scanner)
+        if (_dependencies.Scanner is { } scanner)
             Context.ActorOf(scanner, "scanner");
         base.PreStart();
     }
@@ -166,9 +166,9 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             endpoint.Tell(
                 new NotStored(transfer, new Refusal(Errno.TryAgain, "the filesystem stopped; the outcome is not known"))
             );
-        _parts.Meter.Life.NoteStop();
-        if (MountRules.EndsClean(_state))
-            _parts.Disk.NoteCleanStop(_state.Replicas);
+        _dependencies.Meter.Lifetime.MarkStopped();
+        if (MountRules.IsCleanShutdown(_state))
+            _dependencies.Disk.NoteCleanStop(_state.Replicas);
         base.PostStop();
     }
 
@@ -197,25 +197,26 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     /// <summary>The filesystem's identity. The stored UUID overrides that of the disk found at startup.</summary>
     private FstProtocol.FsIdentity Identity =>
-        _state.Memory.Uuid is { Length: > 0 } uuid && uuid != _parts.Identity.Uuid
-            ? _parts.Identity with
+        _state.Memory.Uuid is { Length: > 0 } uuid && uuid != _dependencies.Identity.Uuid
+            ? _dependencies.Identity with
             {
                 Uuid = uuid,
             }
-            : _parts.Identity;
+            : _dependencies.Identity;
 
-    private FilesystemFacts Facts => new(_parts.Clock.Now, _session, Identity, _parts.Status, _settings);
+    private FilesystemFacts RuleContext =>
+        new(_dependencies.Clock.Now, _session, Identity, _dependencies.Status, _settings);
 
     private void Handle(object input)
     {
         var health = _state.Health;
-        var step = FilesystemRules.Next(_state, input, Facts);
+        var step = FilesystemRules.Next(_state, input, RuleContext);
         _state = step.State;
         if (input is Begin or RetryTick && _state.Transfers.Values.Any(open => !open.Capability.IsBackground))
-            _parts.Meter.Throttle.NoteUser();
-        _parts.Disk.Headroom = Facts.HeadroomOf(_state);
+            _dependencies.Meter.Throttle.RecordUserActivity();
+        _dependencies.Disk.Headroom = RuleContext.HeadroomOf(_state);
         if (_state.Health != health)
-            NoteHealth(_state.Health);
+            PublishHealth(_state.Health);
         if (step.Events.IsEmpty)
         {
             Perform(step.Effects);
@@ -223,49 +224,55 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         }
 
         var memory = _state.Memory; // By the time the events are stored, the state may be ahead of the journal.
-        var begun = _parts.Clock.Now;
-        PersistAllAsync(step.Events, _ => _unsaved++);
+        var begun = _dependencies.Clock.Now;
+        PersistAllAsync(step.Events, _ => _eventsSinceSnapshot++);
         DeferAsync(step.Effects, effects =>
         {
-            OwnJournalMeter.Stored(_parts.Clock.Now - begun);
+            OwnJournalMeter.Stored(_dependencies.Clock.Now - begun);
             Perform(effects);
-            if (_unsaved < _settings.SnapshotEvery)
+            if (_eventsSinceSnapshot < _settings.SnapshotEvery)
                 return;
-            _unsaved = 0;
+            _eventsSinceSnapshot = 0;
             SaveSnapshot(memory);
         });
     }
 
     /// <summary>Runs disk maintenance on its own queue, so that a long compaction does not delay uploads.</summary>
-    private void Tend()
+    private void StartMaintenance()
     {
-        var (disk, isBooted) = (_parts.Disk, _state.Booted);
-        new DiskLane()
+        var (disk, isBooted) = (_dependencies.Disk, _state.Booted);
+        new DiskJobQueue()
             .Run(
                 () =>
                 {
                     if (isBooted)
-                        disk.Tend();
-                    return new Tended(null);
+                        disk.RunMaintenance();
+                    return new MaintenanceDone(null);
                 },
-                refusal => new Tended(refusal)
+                refusal => new MaintenanceDone(refusal)
             )
             .PipeTo(Self);
     }
 
-    private void OnTended(Tended x)
+    private void OnMaintenanceDone(MaintenanceDone x)
     {
-        if (x.Refusal is { } refusal && refusal.Why != _notTended)
-            Log.Warning("filesystem {0}: pack maintenance failed: {1}", _parts.Identity.Id, refusal.Text);
-        _notTended = x.Refusal?.Why;
-        Timers.StartSingleTimer("tend", new TendTick(), TendInterval);
+        if (x.Refusal is { } refusal && refusal.Why != _lastMaintenanceError)
+            Log.Warning("filesystem {0}: pack maintenance failed: {1}", _dependencies.Identity.Id, refusal.Text);
+        _lastMaintenanceError = x.Refusal?.Why;
+        Timers.StartSingleTimer("tend", new MaintenanceTick(), MaintenanceInterval);
     }
 
-    private void NoteHealth(FstProtocol.FsHealth health)
+    private void PublishHealth(FstProtocol.FsHealth health)
     {
         var text = FsConfiguration.WordOf(health.Boot);
-        _parts.Meter.State = health.Error == Errno.None ? text : $"{text}: {health.Text}";
-        Log.Info("filesystem {0} on {1}: {2} {3}", _parts.Identity.Id, _parts.Disk.Root, health.Boot, health.Text);
+        _dependencies.Meter.State = health.Error == Errno.None ? text : $"{text}: {health.Text}";
+        Log.Info(
+            "filesystem {0} on {1}: {2} {3}",
+            _dependencies.Identity.Id,
+            _dependencies.Disk.Root,
+            health.Boot,
+            health.Text
+        );
     }
 
     private void Perform(IEnumerable<FilesystemEffect> effects)
@@ -276,7 +283,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     private void Perform(FilesystemEffect effect)
     {
-        var disk = _parts.Disk;
+        var disk = _dependencies.Disk;
         switch (effect)
         {
             case FilesystemEffect.Reply x:
@@ -290,14 +297,14 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 _restorer.Forward(x.Message);
                 break;
             case FilesystemEffect.ToDirectory x:
-                _parts.Directories.Tell(x.Message, Self);
+                _dependencies.Directories.Tell(x.Message, Self);
                 break;
             case FilesystemEffect.Report:
-                _parts.Views.Tell(
+                _dependencies.Views.Tell(
                     FilesystemRules.Report(
                         _state,
-                        Facts,
-                        _load.Since(_state.Space, Facts.Now),
+                        RuleContext,
+                        _load.Since(_state.Space, RuleContext.Now),
                         _incarnation,
                         ++_sequence
                     ),
@@ -305,28 +312,28 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 );
                 break;
             case FilesystemEffect.Sweep:
-                var session = _sweeps++ == 0 ? _session : _parts.Sessions(); // A new session id for each sweep.
+                var session = _sweeps++ == 0 ? _session : _dependencies.Sessions(); // A new session id for each sweep.
                 var sweep = SweepActor.Props(
                     disk,
-                    _parts.Directories,
-                    _parts.Identity.Id,
+                    _dependencies.Directories,
+                    _dependencies.Identity.Id,
                     session,
-                    _parts.Clock,
+                    _dependencies.Clock,
                     _settings.Sweep,
-                    _parts.Find,
-                    _parts.List
+                    _dependencies.Find,
+                    _dependencies.List
                 );
                 Context.ActorOf(sweep, $"sweep-{_sweeps}");
                 break;
             case FilesystemEffect.SumBlocks:
                 if (Context.Child(BlockSumActor.Name).IsNobody())
-                    Context.ActorOf(BlockSumActor.Props(disk, _parts.Meter, ScanRate), BlockSumActor.Name);
+                    Context.ActorOf(BlockSumActor.Props(disk, _dependencies.Meter, ScanRate), BlockSumActor.Name);
                 break;
-            case FilesystemEffect.Locate x when _parts.Find is null:
+            case FilesystemEffect.Locate x when _dependencies.Find is null:
                 Self.Tell(new Located(x.Asked, null, IsKnown: true));
                 break;
             case FilesystemEffect.Locate x:
-                _parts
+                _dependencies
                     .Find(x.File)
                     .PipeTo(
                         Self,
@@ -339,11 +346,11 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 break;
             default:
                 StartDeletions(); // Queue pending deletions first, to preserve the order of effects.
-                var job = DiskJob.For(effect, disk, Facts, _parts.System);
+                var job = DiskJob.For(effect, disk, RuleContext, _dependencies.System);
                 var done =
-                    effect is FilesystemEffect.Attach attach && _parts.Admission is { } admission
-                        ? admission.AttachAsync(Identity, attach, () => _lane.Run(job.Run, job.Failed))
-                        : _lane.Run(job.Run, job.Failed);
+                    effect is FilesystemEffect.Attach attach && _dependencies.Admission is { } admission
+                        ? admission.AttachAsync(Identity, attach, () => _diskQueue.Run(job.Run, job.Failed))
+                        : _diskQueue.Run(job.Run, job.Failed);
                 done.PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
@@ -354,24 +361,24 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         if (_deletions?.TryAdd(deletion) == true)
             return;
         StartDeletions();
-        _deletions = new DeleteRound(deletion);
-        Timers.StartSingleTimer("delete", new DeleteTick(), DeleteRound.Wait);
+        _deletions = new DeletionBatch(deletion);
+        Timers.StartSingleTimer("delete", new DeleteTick(), DeletionBatch.Wait);
     }
 
     private void StartDeletions()
     {
         if (_deletions is null)
             return;
-        var job = DiskJob.For(_deletions, _parts.Disk);
+        var job = DiskJob.For(_deletions, _dependencies.Disk);
         _deletions = null;
-        _lane.Run(job.Run, job.Failed).PipeTo(Self);
+        _diskQueue.Run(job.Run, job.Failed).PipeTo(Self);
     }
 
     private sealed record DeleteTick;
 
-    private sealed record LeaveTick(IActorRef Asker);
+    private sealed record LeaveTick(IActorRef ReplyTo);
 
-    private sealed record TendTick;
+    private sealed record MaintenanceTick;
 
-    private sealed record Tended(Refusal? Refusal);
+    private sealed record MaintenanceDone(Refusal? Refusal);
 }

@@ -19,7 +19,7 @@ public interface IFilesystemGate
     internal TrafficMeter? Traffic => null;
 
     /// <summary>The store for the uncommitted writes of open files.</summary>
-    internal IDraftShelf Drafts => new FolderShelf(Disk);
+    internal IDraftStore Drafts => new FolderDraftStore(Disk);
 
     /// <summary>Registers a transfer. Fails if the filesystem is not serving or has no space.</summary>
     Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel);
@@ -79,7 +79,7 @@ public sealed class FilesystemMeter
     private long _written;
 
     /// <summary>The lifetime of the filesystem actor, which shares this meter with its gate.</summary>
-    internal ActorLife Life { get; } = new();
+    internal FilesystemActorLifetime Lifetime { get; } = new();
 
     /// <summary>Slows background work while users have transfers on this filesystem.</summary>
     internal Throttle Throttle { get; init; } = new();

@@ -80,7 +80,7 @@ public static class FilesystemProtocol
     /// <summary>
     /// Reports a failed local repair. Filesystem reports list the replica until the master examines it.
     /// </summary>
-    internal sealed record LeftBad(FileId File, ReplicaFault Fault);
+    internal sealed record LocalRepairFailed(FileId File, ReplicaFault Fault);
 
     /// <summary>Reports that a replica was examined at the master's request.</summary>
     internal sealed record Examined(FileId File);
@@ -95,24 +95,24 @@ public static class FilesystemProtocol
     public sealed record Left;
 
     /// <summary>Queries whether this filesystem is no longer part of the instance. The response is a bool.</summary>
-    internal sealed record AskIsOut;
+    internal sealed record AskIsRemoved;
 
     // Messages from the scanner, a child actor.
 
-    internal sealed record AskScanTerms;
+    internal sealed record GetScanConditions;
 
-    /// <param name="Doubts">See <see cref="FilesystemState.Doubts"/>.</param>
+    /// <param name="RecheckCount">See <see cref="FilesystemState.RecheckCount"/>.</param>
     /// <param name="Reported">The number of bad replicas that the master has not examined yet.</param>
     /// <param name="Known">The progress that the scanner last reported.</param>
-    internal sealed record ScanTerms(bool Serves, int Doubts, int Reported, ScanProgress Known)
+    internal sealed record ScanConditions(bool Serves, int RecheckCount, int Reported, ScanProgress Known)
     {
-        public static ScanTerms Of(FilesystemState s) =>
-            new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.Doubts, s.Unrepaired.Count, s.Scan);
+        public static ScanConditions Of(FilesystemState s) =>
+            new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.RecheckCount, s.Unrepaired.Count, s.Scan);
     }
 
-    /// <param name="Doubts">The value of <see cref="FilesystemState.Doubts"/> that the scanner has handled.</param>
+    /// <param name="RecheckCount">The value of <see cref="FilesystemState.RecheckCount"/> that the scanner has handled.</param>
     /// <param name="IsComparing">Whether the scanner is comparing all copies with the namespace.</param>
-    internal sealed record ScanProgress(int Doubts, bool IsComparing);
+    internal sealed record ScanProgress(int RecheckCount, bool IsComparing);
 
     internal sealed record ScanFound(FileId File, ReplicaFault Fault);
 

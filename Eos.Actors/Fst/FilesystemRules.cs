@@ -103,7 +103,7 @@ public static class FilesystemRules
     );
 
     public static FilesystemStep Next(FilesystemState s, object input, FilesystemFacts facts) =>
-        DiscardRules.Noted(Decide(s, input, facts));
+        DiscardRules.TrackDiscards(Decide(s, input, facts));
 
     private static FilesystemStep Decide(FilesystemState s, object input, FilesystemFacts facts) =>
         input switch
@@ -114,8 +114,8 @@ public static class FilesystemRules
             Hold x => HoldRules.Hold(s, x, facts),
             Settle x => HoldRules.Settle(s, x),
             FoundBad x => DamageRules.OnFoundBad(s, x, facts.Now),
-            MadeGood x => DamageRules.OnMadeGood(s, x.File),
-            LeftBad x => DamageRules.OnLeftBad(s, x, facts.Now),
+            MadeGood x => DamageRules.OnRepaired(s, x.File),
+            LocalRepairFailed x => DamageRules.OnRepairFailed(s, x, facts.Now),
             Examined x => DamageRules.OnExamined(s, x.File),
             ReplicaOrder x => DamageRules.OnOrder(s, x),
             FstProtocol.RestoreReplica or FstProtocol.VerifyReplica or FstProtocol.ConvertFile => FilesystemStep.To(
@@ -148,10 +148,10 @@ public static class FilesystemRules
                 s,
                 s.Booted ? new FilesystemEffect.Measure() : new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0)
             ),
-            AskScanTerms => FilesystemStep.To(s, new FilesystemEffect.Reply(ScanTerms.Of(s))),
+            GetScanConditions => FilesystemStep.To(s, new FilesystemEffect.Reply(ScanConditions.Of(s))),
             ScanProgress x => FilesystemStep.To(s with { Scan = x }, new FilesystemEffect.Report()),
             ScanFound x => DamageRules.OnScanFound(s, x),
-            AskIsOut => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsOut(s, facts))),
+            AskIsRemoved => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsRemoved(s, facts))),
             RetryTick => Retry(s, facts),
             _ => throw new InvalidOperationException($"unhandled message {input.GetType().Name}"),
         };
@@ -171,7 +171,7 @@ public static class FilesystemRules
             {
                 Swept = s.Swept,
                 IsSweeping = !s.HasSwept,
-                IsComparing = s.Scan.IsComparing || s.Scan.Doubts != s.Doubts,
+                IsComparing = s.Scan.IsComparing || s.Scan.RecheckCount != s.RecheckCount,
             },
             new FstProtocol.FsUsage(
                 s.Space.Capacity,
@@ -256,7 +256,7 @@ public static class FilesystemRules
 
     private static FilesystemStep Retry(FilesystemState s, FilesystemFacts facts)
     {
-        (s, var commits) = TransferRules.Repeat(DamageRules.EndRests(s, facts.Now), facts);
+        (s, var commits) = TransferRules.Repeat(DamageRules.ExpireRetryDelays(s, facts.Now), facts);
         (s, var questions) = HoldRules.Repeat(s, facts);
         (s, var notices) = DropRules.Repeat(s, facts);
         (s, var deletions) = s.Booted ? DropRules.Resume(s, facts) : (s, []);

@@ -132,13 +132,14 @@ public sealed record FilesystemState(
         ImmutableDictionary<TransferId, FailedFold>.Empty;
 
     /// <summary>The bad replicas whose repair failed recently, with the time of the failure.</summary>
-    internal ImmutableDictionary<FileId, Instant> Resting { get; init; } = ImmutableDictionary<FileId, Instant>.Empty;
+    internal ImmutableDictionary<FileId, Instant> RepairFailedAt { get; init; } =
+        ImmutableDictionary<FileId, Instant>.Empty;
 
     /// <summary>Whether the disk was unmounted or swapped since it was last attached.</summary>
-    internal bool WasAway { get; init; }
+    internal bool WasOffline { get; init; }
 
     /// <summary>The number of times in this run that the disk may have returned with outdated contents.</summary>
-    internal int Doubts { get; init; }
+    internal int RecheckCount { get; init; }
 
     internal FilesystemProtocol.ScanProgress Scan { get; init; } = new(0, false);
 

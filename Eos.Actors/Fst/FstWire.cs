@@ -41,7 +41,7 @@ public static class FstWire
                     w.Text(11, m.Receipt);
                 },
                 r => new CommitFile(
-                    To(r),
+                    DirectoryOf(r),
                     OpOf(r, 2),
                     r.Part(3, KernelShapes.Open),
                     new FileId(r.UInt(4)),
@@ -65,7 +65,7 @@ public static class FstWire
                     w.Value(3, KernelShapes.Open, m.Open);
                     w.UInt(4, m.File.Value);
                 },
-                r => new AbandonOpen(To(r), OpOf(r, 2), r.Part(3, KernelShapes.Open), new FileId(r.UInt(4)))
+                r => new AbandonOpen(DirectoryOf(r), OpOf(r, 2), r.Part(3, KernelShapes.Open), new FileId(r.UInt(4)))
             ),
             Manifest.Create<AttachReplica>(
                 "fst.attach",
@@ -83,7 +83,7 @@ public static class FstWire
                     w.Optional(10, m.Drops);
                 },
                 r => new AttachReplica(
-                    To(r),
+                    DirectoryOf(r),
                     OpOf(r, 2),
                     r.Part(3, HeldCodec),
                     FsOf(r, 4),
@@ -147,7 +147,7 @@ public static class FstWire
                     w.Part(7, KernelShapes.Sum, m.Checksum);
                 },
                 r => new CorrectFile(
-                    To(r),
+                    DirectoryOf(r),
                     OpOf(r, 2),
                     r.Part(3, HeldCodec),
                     FsOf(r, 4),
@@ -165,7 +165,7 @@ public static class FstWire
                     w.UInt(3, m.Fs.Value);
                     w.Files(4, m.Files);
                 },
-                r => new ReplicaDropped(To(r), OpOf(r, 2), FsOf(r, 3), r.Files(4))
+                r => new ReplicaDropped(DirectoryOf(r), OpOf(r, 2), FsOf(r, 3), r.Files(4))
             ),
             Manifest.Create<WhoOwns>(
                 "fst.who-owns",
@@ -177,7 +177,10 @@ public static class FstWire
                     w.Parts(4, HeldCodec, m.Replicas);
                     w.Flag(6, m.IsBeforeOverwrite);
                 },
-                r => new WhoOwns(To(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldCodec)) { IsBeforeOverwrite = r.Flag(6) }
+                r => new WhoOwns(DirectoryOf(r), OpOf(r, 2), FsOf(r, 3), r.Parts(4, HeldCodec))
+                {
+                    IsBeforeOverwrite = r.Flag(6),
+                }
             ),
             Manifest.Create<Committed>(
                 "fst.committed",
@@ -260,7 +263,7 @@ public static class FstWire
             Manifest.Create(ReportShapes.Report.Name, ReportShapes.Report.Write, ReportShapes.Report.Read),
         ];
 
-    private static DirectoryId To(FieldReader r) => new(r.UInt(1));
+    private static DirectoryId DirectoryOf(FieldReader r) => new(r.UInt(1));
 
     private static OpId OpOf(FieldReader r, int field) => r.Part(field, KernelShapes.Op);
 

@@ -9,14 +9,14 @@ namespace Eos.Fst;
 /// <summary>The rules for a filesystem whose disk fails, goes offline, returns or becomes read-only.</summary>
 internal static class MountRules
 {
-    private static readonly FsHealth Well = new(BootStatus.Booted, Errno.None, "");
+    private static readonly FsHealth Healthy = new(BootStatus.Booted, Errno.None, "");
     private static readonly FsHealth ReadOnly = new(BootStatus.Booted, Errno.ReadOnly, "the disk is mounted read-only");
 
     /// <summary>
     /// Handles a disk error. A failed disk accepts no new transfers until it is attached again, and a read-only disk
     /// still serves reads. EAGAIN means that the process is short of resources.
     /// </summary>
-    public static FilesystemStep Trouble(
+    public static FilesystemStep OnDiskError(
         FilesystemState s,
         Refusal refusal,
         params ImmutableArray<FilesystemEffect> effects
@@ -42,10 +42,13 @@ internal static class MountRules
         if (s.Booted)
             return FilesystemStep.To(s);
 
-        var booted = s with { Health = HealthOf(x.Space), Space = x.Space, WasAway = false };
-        if (x.Replicas is { } replicas && s is { Swept: false, WasAway: false, Doubts: 0, Memory.Uuid.Length: > 0 })
+        var booted = s with { Health = HealthOf(x.Space), Space = x.Space, WasOffline = false };
+        if (
+            x.Replicas is { } replicas
+            && s is { Swept: false, WasOffline: false, RecheckCount: 0, Memory.Uuid.Length: > 0 }
+        )
             booted = booted with { Replicas = replicas, Swept = true, HasSwept = true };
-        var step = s.WasAway ? Compare(booted) : FilesystemStep.To(booted);
+        var step = s.WasOffline ? StartRecheck(booted) : FilesystemStep.To(booted);
         var (next, deletions) = DropRules.Resume(step.State, facts);
         ImmutableArray<FilesystemEffect> effects = [new FilesystemEffect.Report(), .. step.Effects, .. deletions];
         return s.Memory.Uuid.Length == 0
@@ -59,9 +62,9 @@ internal static class MountRules
         var booting = s with
         {
             Health = new FsHealth(BootStatus.Booting, Errno.None, "booting"),
-            WasAway = s.WasAway || x.Relabels,
+            WasOffline = s.WasOffline || x.Relabels,
         };
-        var step = x.Sweeps ? Compare(booting) : FilesystemStep.To(booting);
+        var step = x.Sweeps ? StartRecheck(booting) : FilesystemStep.To(booting);
         var attach = new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0 && !x.Relabels);
         return FilesystemStep.To(step.State, [new FilesystemEffect.Report(), attach, .. step.Effects]);
     }
@@ -73,7 +76,7 @@ internal static class MountRules
     public static FilesystemStep OnMeasured(FilesystemState s, Measured x)
     {
         if (x.Refusal is { } refusal)
-            return Trouble(s, refusal);
+            return OnDiskError(s, refusal);
         var next = s with
         {
             Space = x.Space,
@@ -85,30 +88,38 @@ internal static class MountRules
     }
 
     /// <summary>Checks whether the filesystem was unregistered, or its id belongs to another disk.</summary>
-    public static bool IsOut(FilesystemState s, FilesystemFacts facts) =>
+    public static bool IsRemoved(FilesystemState s, FilesystemFacts facts) =>
         s.Configured.IsUnregistered
         || (s.Configured[FsConfiguration.UuidKey] is { Length: > 0 } uuid && uuid != facts.Identity.Uuid);
 
     /// <summary>Checks for a clean shutdown: an accurate replica count, and no running write or deletion.</summary>
-    public static bool EndsClean(FilesystemState s) =>
-        s is { IsLeaving: true, HasSwept: true, NeedsSweep: false, Doubts: 0, Unsummed: 0, FailedFolds.IsEmpty: true }
-        && s.Health == Well
+    public static bool IsCleanShutdown(FilesystemState s) =>
+        s
+            is {
+                IsLeaving: true,
+                HasSwept: true,
+                NeedsSweep: false,
+                RecheckCount: 0,
+                Unsummed: 0,
+                FailedFolds.IsEmpty: true
+            }
+        && s.Health == Healthy
         && !s.Transfers.Values.Any(transfer => transfer.Writes)
         && s.Deleting.IsSubsetOf(s.Notices.Values.SelectMany(notice => notice.Message.Files));
 
-    private static FsHealth HealthOf(DiskSpace space) => space.IsReadOnly ? ReadOnly : Well;
+    private static FsHealth HealthOf(DiskSpace space) => space.IsReadOnly ? ReadOnly : Healthy;
 
     private static FilesystemState Failed(FilesystemState s, BootStatus status, Refusal refusal) =>
         s with
         {
             Health = new FsHealth(status, refusal.Why, refusal.Text),
-            WasAway = s.WasAway || refusal.Why is Errno.NoDevice or Errno.NoEntry,
+            WasOffline = s.WasOffline || refusal.Why is Errno.NoDevice or Errno.NoEntry,
         };
 
     /// <summary>Requests a comparison with the namespace, and starts a sweep if the last one has ended.</summary>
-    private static FilesystemStep Compare(FilesystemState s)
+    private static FilesystemStep StartRecheck(FilesystemState s)
     {
-        var doubted = s with { Doubts = s.Doubts + 1 };
+        var doubted = s with { RecheckCount = s.RecheckCount + 1 };
         return s.HasSwept
             ? FilesystemStep.To(doubted with { HasSwept = false, Counted = s.Replicas }, new FilesystemEffect.Sweep())
             : FilesystemStep.To(doubted);

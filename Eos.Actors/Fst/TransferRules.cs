@@ -15,7 +15,7 @@ public static class TransferRules
     /// </summary>
     public static FilesystemStep Begin(FilesystemState s, Capability c, FilesystemFacts facts)
     {
-        if (Refusal(s, c, facts) is { } refusal)
+        if (ValidateTransfer(s, c, facts) is { } refusal)
             return Refuse(s, c, refusal, facts);
         var id = new TransferId(s.Begun + 1);
         return FilesystemStep.To(
@@ -71,8 +71,8 @@ public static class TransferRules
             );
         var op = new OpId(facts.Session, s.Begun + 1);
         var commit = transfer.Restores
-            ? Attachment(transfer.Capability, x, op, facts)
-            : Commitment(transfer.Capability, x, op);
+            ? CreateAttach(transfer.Capability, x, op, facts)
+            : CreateCommit(transfer.Capability, x, op);
         return FilesystemStep.To(
             s with
             {
@@ -84,7 +84,7 @@ public static class TransferRules
         );
     }
 
-    private static IForDirectory Commitment(Capability c, Finish x, OpId op) =>
+    private static IForDirectory CreateCommit(Capability c, Finish x, OpId op) =>
         new FstProtocol.CommitFile(
             x.Record.Directory,
             op,
@@ -101,7 +101,7 @@ public static class TransferRules
             Receipt = c.Receipt,
         };
 
-    private static IForDirectory Attachment(Capability c, Finish x, OpId op, FilesystemFacts facts) =>
+    private static IForDirectory CreateAttach(Capability c, Finish x, OpId op, FilesystemFacts facts) =>
         new FstProtocol.AttachReplica(
             x.Record.Directory,
             op,
@@ -216,7 +216,7 @@ public static class TransferRules
         var answer = new FilesystemEffect.Answer(x.Transfer, new Stored(x.Transfer));
         var gone = x.Refusal?.Why == Errno.NoEntry; // The file was removed before it was finalized.
         var transfer = s.Transfers.GetValueOrDefault(x.Transfer);
-        var counted = transfer is not null && WasThere(transfer, fs);
+        var counted = transfer is not null && ReplacesExistingCopy(transfer, fs);
         var next = s with
         {
             Transfers = s.Transfers.Remove(x.Transfer),
@@ -224,12 +224,12 @@ public static class TransferRules
             Returns = transfer is null ? s.Returns : ReturnRules.OnKept(s.Returns, transfer.Capability),
         };
         return x.Refusal is { } refusal && !gone
-            ? MountRules.Trouble(next, refusal, answer)
+            ? MountRules.OnDiskError(next, refusal, answer)
             : FilesystemStep.To(next, answer);
     }
 
     /// <summary>Checks whether the transfer updated or repaired a replica that this filesystem had.</summary>
-    private static bool WasThere(Transfer transfer, FsId fs) =>
+    private static bool ReplacesExistingCopy(Transfer transfer, FsId fs) =>
         transfer.Capability.Updates is not null || (transfer.Restores && transfer.Capability.Locations.Contains(fs));
 
     /// <summary>Resends, with the same operation id, each commit that has not been answered in time.</summary>
@@ -257,9 +257,11 @@ public static class TransferRules
         );
 
     private static bool IsUnacceptedRepair(Transfer transfer, FileId file, FsId fs) =>
-        transfer is { Restores: true, Commit: not null } && transfer.Capability.File == file && WasThere(transfer, fs);
+        transfer is { Restores: true, Commit: not null }
+        && transfer.Capability.File == file
+        && ReplacesExistingCopy(transfer, fs);
 
-    private static Refusal? Refusal(FilesystemState s, Capability c, FilesystemFacts facts)
+    private static Refusal? ValidateTransfer(FilesystemState s, Capability c, FilesystemFacts facts)
     {
         var fs = facts.Identity.Id;
         switch (s.Health.Boot)
@@ -287,7 +289,7 @@ public static class TransferRules
         // An update finalizes the data that it changes. If the repair were then rejected, that data would leak.
         if (c.Updates is not null && s.Transfers.Values.Any(other => IsUnacceptedRepair(other, c.File, fs)))
             return new Refusal(Errno.TryAgain, $"the repair of file {c.File} is not accepted yet");
-        if (DiscardRules.Hinders(s, c))
+        if (DiscardRules.IsDiscardPending(s, c))
             return new Refusal(Errno.Busy, $"filesystem {fs} is still removing earlier data of file {c.File}");
         if (s.Health.Error == Errno.ReadOnly)
             return new Refusal(Errno.ReadOnly, $"filesystem {fs}: {s.Health.Text}");

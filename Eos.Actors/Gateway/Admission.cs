@@ -24,7 +24,7 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
     /// <param name="client">The key for the per-client limit.</param>
     public bool Enter(OpId op, object client, T request)
     {
-        if (HasRoom(client))
+        if (HasCapacity(client))
         {
             Start(op, client);
             return true;
@@ -53,7 +53,7 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
         for (var node = _waiting.First; node is not null && Running < maxRunning; )
         {
             var next = node.Next;
-            if (HasRoom(node.Value.Client))
+            if (HasCapacity(node.Value.Client))
             {
                 _waiting.Remove(node);
                 Start(node.Value.Op, node.Value.Client);
@@ -75,7 +75,8 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
         }
     }
 
-    private bool HasRoom(object client) => Running < maxRunning && _perClient.GetValueOrDefault(client) < maxPerClient;
+    private bool HasCapacity(object client) =>
+        Running < maxRunning && _perClient.GetValueOrDefault(client) < maxPerClient;
 
     private void Start(OpId op, object client)
     {

@@ -17,7 +17,7 @@ public static class ClaimRules
 {
     internal const string NeedsLogin = "this instance serves nobody without a login";
 
-    internal static readonly Refusal Anonymous = new(Errno.NotPermitted, "this needs a login");
+    internal static readonly Refusal LoginRequired = new(Errno.NotPermitted, "this needs a login");
 
     internal const string WrongPassword = Admin.LoginVerbs.WrongPassword;
 
@@ -89,7 +89,7 @@ public static class ClaimRules
         var (credentials, refusal) = Proved(c, users, keys, facts.Now);
         if (refusal is not null)
             return No(refusal);
-        if (ConsoleSession.IsOne(c.Login))
+        if (ConsoleSession.IsSessionLogin(c.Login))
         {
             var session = ConsoleSession.Find(c.Login, instance.Section(ConsoleSession.Section), facts.Now);
             return session is null
@@ -100,7 +100,7 @@ public static class ClaimRules
                     session.Uid
                 );
         }
-        if (LoginText.IsOne(credentials.Token))
+        if (LoginText.IsLogin(credentials.Token))
         {
             var id = LoginText.IdOf(credentials.Token);
             return
@@ -114,7 +114,7 @@ public static class ClaimRules
                 )
                 : No(new Refusal(Errno.AccessDenied, StoredLogin.Ended));
         }
-        if (Macaroon.IsOne(credentials.Token))
+        if (Macaroon.IsMacaroon(credentials.Token))
         {
             (var bearer, refusal) = facts.OpenMacaroon(credentials.Token);
             return bearer is null ? No(refusal!) : Mapping.Map(credentials, bearer, book, users);
@@ -166,7 +166,7 @@ public static class ClaimRules
             RoleUid = c.RoleUid,
             RoleGid = c.RoleGid,
             Key = c.Key,
-            Token = BareToken(c.Token),
+            Token = UnwrapToken(c.Token),
         };
         if (check is not var (ticket, refusal))
             return (claimed, null);
@@ -187,7 +187,7 @@ public static class ClaimRules
     }
 
     /// <summary>Unwraps a token that a grid tool passed in a URL as <c>authz=Bearer%20zteos64%3A…</c>.</summary>
-    internal static string BareToken(string given)
+    internal static string UnwrapToken(string given)
     {
         const string scheme = "Bearer ";
         var text = Uri.UnescapeDataString(given);

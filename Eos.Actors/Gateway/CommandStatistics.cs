@@ -11,7 +11,7 @@ public sealed class CommandStatistics
 {
     private static readonly int[] WindowSeconds = [5, 60, 300, 3600];
     private readonly SortedDictionary<string, Row> _rows = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, ulong> _ever = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ulong> _lifetimeTotals = new(StringComparer.Ordinal);
     private readonly OwnerStatistics _owners = new();
 
     /// <param name="who">The caller, or null if there is none.</param>
@@ -21,14 +21,14 @@ public sealed class CommandStatistics
         if (who is not null)
             _owners.Add(command, who, now);
         if (isDone)
-            _ever[command] = Total(command) + 1;
+            _lifetimeTotals[command] = Total(command) + 1;
         if (!_rows.TryGetValue(command, out var row))
             _rows[command] = row = new Row();
         row.Add(now.Seconds, took.TotalMilliseconds);
     }
 
     /// <summary>Returns how often a command succeeded since the gateway started, ignoring resets.</summary>
-    public ulong Total(string command) => _ever.GetValueOrDefault(command);
+    public ulong Total(string command) => _lifetimeTotals.GetValueOrDefault(command);
 
     /// <summary>Resets the statistics, except for <see cref="Total"/>.</summary>
     public void Clear()

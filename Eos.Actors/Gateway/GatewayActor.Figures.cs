@@ -12,12 +12,12 @@ namespace Eos.Gateway;
 /// <summary>Provides the gateway's statistics to its operations.</summary>
 public sealed partial class GatewayActor
 {
-    private readonly long _bornWith = Virtual();
+    private readonly long _initialVirtualMemory = GetVirtualMemory();
 
     private GatewaySignals.Counts Read(GatewaySignals.ReadCounts request)
     {
         var records = _statistics.Records(_parts.Clock.Now, request.ByOwner, request.ByApp);
-        var limits = Limits();
+        var limits = ReadLimitRecords();
         if (request.Forget)
         {
             _statistics.Clear();
@@ -26,7 +26,7 @@ public sealed partial class GatewayActor
         return new GatewaySignals.Counts([.. records, .. limits]);
     }
 
-    private ImmutableArray<GatewayProtocol.AdminRecord> Limits() =>
+    private ImmutableArray<GatewayProtocol.AdminRecord> ReadLimitRecords() =>
         _stalls.Read(
             _callers.Values.CountBy(c => c.Uid).ToDictionary(),
             _sessions.Read(_parts.Clock.Now).CountBy(s => s.Uid).ToDictionary(),
@@ -39,11 +39,11 @@ public sealed partial class GatewayActor
         var made = new GatewayProtocol.NamespaceCounts(
             _statistics.Total("OpenWrite") + _statistics.Total("Touch"),
             _statistics.Total("Mkdir"),
-            new FileId(_numbers[IdProtocol.Counter.File].Stock.Highest),
-            new DirectoryId(_numbers[IdProtocol.Counter.Directory].Stock.Highest)
+            new FileId(_idPools[IdProtocol.Counter.File].Stock.Highest),
+            new DirectoryId(_idPools[IdProtocol.Counter.Directory].Stock.Highest)
         );
         var counts = new GatewayProtocol.ProcessCounts(
-            now - _begun,
+            now - _startedAt,
             _bootTime,
             (ulong)process.WorkingSet64,
             (ulong)process.VirtualMemorySize64,
@@ -52,7 +52,7 @@ public sealed partial class GatewayActor
         );
         return new GatewayProtocol.Statistics(op, made, counts, _statistics.Read(now), LeadershipOf(_standing))
         {
-            Figures = Figures(),
+            Figures = GetMetrics(),
         };
     }
 
@@ -62,14 +62,14 @@ public sealed partial class GatewayActor
     private static string Milliseconds(TimeSpan time) =>
         Math.Round(time.TotalMilliseconds, 1).ToString(CultureInfo.InvariantCulture);
 
-    private static long Virtual()
+    private static long GetVirtualMemory()
     {
         using var process = Process.GetCurrentProcess();
         return process.VirtualMemorySize64;
     }
 
     /// <summary>Returns the process's shared memory in bytes on Linux, and 0 elsewhere.</summary>
-    private static ulong Shared()
+    private static ulong GetSharedMemory()
     {
         const string Figures = "/proc/self/statm";
         if (!File.Exists(Figures))
@@ -82,7 +82,7 @@ public sealed partial class GatewayActor
     }
 
     /// <summary>Returns the <c>ns.*</c> metrics. The file cache reports 0, as directories hold the files.</summary>
-    private ImmutableSortedDictionary<string, string> Figures()
+    private ImmutableSortedDictionary<string, string> GetMetrics()
     {
         var (occupancy, size) = _cache.Figures;
         var group = _parts.Group();
@@ -100,8 +100,8 @@ public sealed partial class GatewayActor
             ["ns.qclient.rtt_ms_peak.1min"] = Milliseconds(group.Peak1),
             ["ns.qclient.rtt_ms_peak.2min"] = Milliseconds(group.Peak2),
             ["ns.qclient.rtt_ms_peak.5min"] = Milliseconds(group.Peak5),
-            ["ns.memory.share"] = Shared().ToString(CultureInfo.InvariantCulture),
-            ["ns.memory.growth"] = (Virtual() - _bornWith).ToString(CultureInfo.InvariantCulture),
+            ["ns.memory.share"] = GetSharedMemory().ToString(CultureInfo.InvariantCulture),
+            ["ns.memory.growth"] = (GetVirtualMemory() - _initialVirtualMemory).ToString(CultureInfo.InvariantCulture),
             ["ns.fusex.caps"] = _parts.Mounts.Counts.Leases.ToString(CultureInfo.InvariantCulture),
             ["ns.fusex.clients"] = _parts.Mounts.Counts.Mounts.ToString(CultureInfo.InvariantCulture),
             ["ns.fusex.activeclients"] = _parts.Mounts.Counts.Active.ToString(CultureInfo.InvariantCulture),

@@ -12,20 +12,20 @@ namespace Eos.Gateway;
 /// </summary>
 public sealed partial class GatewayActor
 {
-    private readonly Dictionary<OpId, string> _noted = [];
+    private readonly Dictionary<OpId, string> _logbookLines = [];
 
-    private void Note(IRequest request, VirtualIdentity who)
+    private void PrepareLogbookLine(IRequest request, VirtualIdentity who)
     {
         if (request.Head.Claim.Comment is not { Length: > 0 } comment)
             return;
-        _noted[request.Head.Op] =
+        _logbookLines[request.Head.Op] =
             $"uid={who.Uid} gid={who.Gid} host={who.Host} app={who.App} {LogbookRules.Describe(request)} "
             + $"comment=\"{LogbookRules.Plain(comment)}\"";
     }
 
-    private void Book(GatewaySignals.Finished done)
+    private void WriteLogbookLine(GatewaySignals.Finished done)
     {
-        if (_noted.Remove(done.Op, out var line) && (done.IsDone || done.Why != Errno.None))
+        if (_logbookLines.Remove(done.Op, out var line) && (done.IsDone || done.Why != Errno.None))
             Logging.GetLogger(Context.System, "logbook").Info("retc={0} {1}", (int)done.Why, line);
     }
 }

@@ -17,14 +17,14 @@ namespace Eos.Gateway;
 /// </summary>
 public sealed partial class GatewayActor
 {
-    private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
     private readonly Dictionary<uint, SystemUser?> _knownCallers = [];
     private readonly HashSet<uint> _staleCallers = [];
     private readonly Dictionary<uint, Dictionary<OpId, (IRequest Request, IActorRef Client)>> _newCallers = [];
     private readonly LoginRenewals _renewals;
     private UserBook? _users;
 
-    private void LearnUsers()
+    private void RegisterUserHandlers()
     {
         Receive<GatewaySignals.ReadUsers>(_ => UserFiles.ReadAsync().PipeTo(Self));
         Receive<UpkeepProtocol.ReadUsers>(_ => UserFiles.ReadAsync().PipeTo(Self));
@@ -38,21 +38,21 @@ public sealed partial class GatewayActor
                 ref _users,
                 _knownCallers
                     .Values.OfType<SystemUser>()
-                    .Aggregate(files.With(AccountTable.Of(_facts.Instance())), (all, user) => all.With(user))
+                    .Aggregate(files.With(AccountTable.Of(_operationContext.Instance())), (all, user) => all.With(user))
             );
         });
-        Receive<GatewaySignals.UserLookedUp>(LearnUser);
-        Receive<InstanceProtocol.IReply>(_ => _renewals.Answered());
+        Receive<GatewaySignals.UserLookedUp>(HandleUserLookup);
+        Receive<InstanceProtocol.IReply>(_ => _renewals.ClearPending());
     }
 
     private Mapped Identify(IRequest request)
     {
         if (request is HandleProtocol.IForHolder again)
-            return ClaimRules.Revalidate(HandleHolder.Identify(again, _parts.AllKeys), _facts.Instance());
+            return ClaimRules.Revalidate(HandleHolder.Identify(again, _parts.AllKeys), _operationContext.Instance());
         var mapped = Identify(request.Head.Claim);
         if (
             mapped is { Who.Proof: Proof.Login, Refusal: null }
-            && _renewals.Use(request.Head.Claim.Token, _users!.Accounts, _parts.Clock.Now) is { } renewal
+            && _renewals.RenewIfDue(request.Head.Claim.Token, _users!.Accounts, _parts.Clock.Now) is { } renewal
         )
             _parts.Instance.Tell(renewal);
         return mapped;
@@ -63,11 +63,11 @@ public sealed partial class GatewayActor
     {
         var users = _users ?? UserBook.Empty;
         return _claims.Map(c.Grant is null ? c : c with { Grant = null }, _vid, users, () =>
-            ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _facts)
+            ClaimRules.Identify(c, _vid, users, _parts.AllKeys, _operationContext)
         );
     }
 
-    private void LearnUser(GatewaySignals.UserLookedUp found)
+    private void HandleUserLookup(GatewaySignals.UserLookedUp found)
     {
         if (found.IsAnswer || !_knownCallers.ContainsKey(found.Uid))
             _knownCallers[found.Uid] = found.User;
@@ -101,7 +101,11 @@ public sealed partial class GatewayActor
     /// <summary>Returns the caller's uid. The command line claims root even if its ticket names a user.</summary>
     private uint UidOf(Claim claim)
     {
-        if (claim.Login.Length > 0 || LoginText.IsOne(claim.Token) || Macaroon.IsOne(ClaimRules.BareToken(claim.Token)))
+        if (
+            claim.Login.Length > 0
+            || LoginText.IsLogin(claim.Token)
+            || Macaroon.IsMacaroon(ClaimRules.UnwrapToken(claim.Token))
+        )
             return Identify(claim).Who.Uid;
         return claim is { Uid: 0, Ticket.Length: > 0 }
             ? SignedTicket.Open(claim.Ticket, _parts.AllKeys, _parts.Clock.Now).Ticket?.Uid ?? 0
@@ -110,7 +114,7 @@ public sealed partial class GatewayActor
 
     private void LookUp(uint uid) =>
         SystemUsers
-            .FindAsync(uid, LookupLimit)
+            .FindAsync(uid, LookupTimeout)
             .PipeTo(
                 Self,
                 success: user => new GatewaySignals.UserLookedUp(uid, user, IsAnswer: true),

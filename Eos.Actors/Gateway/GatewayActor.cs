@@ -27,18 +27,18 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private readonly AuditTrail _audit;
     private readonly Props _workerProps;
     private readonly PathCache _cache;
-    private readonly OperationFacts _facts;
+    private readonly OperationFacts _operationContext;
     private readonly KnownClaims _claims = new(MaxSessions);
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Admission<(IRequest Request, IActorRef Client)> _admission;
     private readonly Dictionary<OpId, IActorRef> _workers = [];
     private readonly Stack<IActorRef> _freeWorkers = new();
     private readonly Dictionary<OpId, Caller> _callers = [];
-    private readonly Dictionary<IdProtocol.Counter, (NumberStock Stock, Queue<IActorRef> Wanting)> _numbers;
+    private readonly Dictionary<IdProtocol.Counter, (NumberStock Stock, Queue<IActorRef> Wanting)> _idPools;
     private readonly Sessions _sessions = new(MaxSessions);
     private readonly CommandStatistics _statistics = new();
-    private readonly Instant _begun;
-    private readonly Queue<string> _toMake;
+    private readonly Instant _startedAt;
+    private readonly Queue<string> _missingTopDirectories;
     private ViewState _view = ViewState.Empty;
     private bool _hasView;
     private InstanceState? _instance;
@@ -57,10 +57,10 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         var settings = parts.Settings;
         _parts = parts;
         _workerProps = RequestWorker.Props(parts);
-        _begun = parts.Clock.Now;
+        _startedAt = parts.Clock.Now;
         _instance = parts.Instance.IsNobody() ? InstanceState.Empty : null;
         _cache = new PathCache(settings.PathCacheTtl, settings.PathCacheGrace, settings.PathCacheSize);
-        _facts = FactsOf(parts);
+        _operationContext = CreateOperationContext(parts);
         _renewals = new LoginRenewals(_ops.Next);
         _audit = new AuditTrail(parts.Audit);
         _admission = new Admission<(IRequest, IActorRef)>(
@@ -68,14 +68,14 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             settings.MaxRequestsPerClient,
             settings.MaxWaiting
         );
-        _numbers = Enum.GetValues<IdProtocol.Counter>()
+        _idPools = Enum.GetValues<IdProtocol.Counter>()
             .ToDictionary(c => c, _ => (new NumberStock((uint)settings.IdBlock), new Queue<IActorRef>()));
         _hostNames = new(MaxSessions, host => HostNames.ResolveAsync(host).PipeTo(Self));
-        _toMake = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
+        _missingTopDirectories = new Queue<string>(["/eos", $"/eos/{settings.Instance}"]);
 
-        Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.Keeper.Forward); // Must not occupy a worker.
+        Receive<LeaseProtocol.AwaitRecall>(parts.Mounts.LeaseManager.Forward); // Must not occupy a worker.
         var relay = parts.Roster is null ? ActorRefs.Nobody : Context.ActorOf(HomeRelay.Props(parts), HomeRelay.Name);
-        Receive<IRequest>(request => HomeRelay.Takes(request, Sender, parts.Roster), relay.Forward);
+        Receive<IRequest>(request => HomeRelay.ShouldRelay(request, Sender, parts.Roster), relay.Forward);
         Receive<IRequest>(_ => IsServing, request => HandleRequest(request, Sender));
         Receive<IRequest>(_ => { }); // Not ready yet; the client retries.
         Receive<GatewaySignals.RunForService>(RunForService);
@@ -100,7 +100,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             _access = AccessBook.Parse(p.State);
             _ = parts.Mounts.NoteConfigurationChange();
             Volatile.Write(ref _users, _users?.With(AccountTable.Of(p.State)));
-            foreach (var (counter, (stock, _)) in _numbers)
+            foreach (var (counter, (stock, _)) in _idPools)
                 stock.Reserved = ReservedIds.FindHighest(p.State, counter);
         });
         Receive<IFinal>(made =>
@@ -109,21 +109,21 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
                 Context.GetLogger().Warning("{0}", warning);
         });
         Receive<HostNames.Resolved>(found =>
-            _hostNames.Learn(found, parts.SteadyClock.Now).ForEach(w => StartRequest(w.Request, w.Client))
+            _hostNames.Complete(found, parts.SteadyClock.Now).ForEach(w => StartRequest(w.Request, w.Client))
         );
-        LearnUsers();
+        RegisterUserHandlers();
         Receive<MasterProtocol.Standing>(s => _standing = s);
         Receive<EndpointStandings>(s => Volatile.Write(ref _endpoints, s));
-        Receive<IdProtocol.BlockTaken>(Stock);
+        Receive<IdProtocol.BlockTaken>(AddIdBlock);
         Receive<UpkeepProtocol.Forget>(_ => _cache.Clear());
         Receive<UpkeepProtocol.Remember>(m => _cache.Resize((int)m.Most));
         Receive<GatewaySignals.ReadCounts>(request => Sender.Tell(Read(request)));
-        Receive<GatewaySignals.AskNumber>(t => Hand(t.Counter, Sender));
+        Receive<GatewaySignals.NextIdRequest>(t => AllocateId(t.Counter, Sender));
         Receive<GatewaySignals.Finished>(Finished);
-        Receive<GatewaySignals.Repeat>(_ => FetchAgain());
+        Receive<GatewaySignals.Repeat>(_ => RefillIdPools());
         Receive<GatewaySignals.NodeGone>(gone =>
         {
-            FetchAgain();
+            RefillIdPools();
             foreach (var worker in _workers.Values)
                 worker.Tell(gone);
         });
@@ -136,7 +136,8 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     /// Whether the gateway accepts requests. Without a first view, every upload would fail for lack of a filesystem,
     /// and without the configuration, paths would resolve differently.
     /// </summary>
-    private bool IsServing => _toMake.Count == 0 && _hasView && _instance is not null && _users is not null;
+    private bool IsServing =>
+        _missingTopDirectories.Count == 0 && _hasView && _instance is not null && _users is not null;
 
     public static Props Props(GatewayParts parts) => Akka.Actor.Props.Create(() => new GatewayActor(parts));
 
@@ -151,12 +152,12 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _parts.Views.Tell(new ViewProtocol.Subscribe());
         _parts.Instance.Tell(new InstanceProtocol.Subscribe());
         _parts.Master.Tell(new MasterProtocol.Follow());
-        FetchAgain();
-        MakeNext();
+        RefillIdPools();
+        CreateNextTopDirectory();
     }
 
     /// <summary>Creates the part of the operation context that all requests share.</summary>
-    private OperationFacts FactsOf(GatewayParts parts) =>
+    private OperationFacts CreateOperationContext(GatewayParts parts) =>
         new(
             parts.Settings,
             _cache,
@@ -185,7 +186,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     {
         var op = request.Head.Op;
         if (_workers.TryGetValue(op, out var worker))
-            worker.Tell(new GatewaySignals.AskedAgain(client));
+            worker.Tell(new GatewaySignals.ClientRetried(client));
         else if (!WaitsForUser(request, client) && _admission.Enter(op, client, (request, client)))
             StartRequest(request, client);
     }
@@ -200,11 +201,11 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), TimeSpan.Zero, false));
             return;
         }
-        if (_access.NamesHosts && _hostNames.Waits(who.Host, (request, client), _parts.SteadyClock.Now))
+        if (_access.UsesHostNames && _hostNames.TryDefer(who.Host, (request, client), _parts.SteadyClock.Now))
             return;
-        if (_toMake.Count == 0)
+        if (_missingTopDirectories.Count == 0)
             _sessions.Heard(who, begun);
-        if (Judge(request, who, begun) is { } verdict)
+        if (CheckAccessRules(request, who, begun) is { } verdict)
         {
             client.Tell(verdict);
             if (verdict is Stalled stalled)
@@ -213,13 +214,13 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             return;
         }
         _callers[request.Head.Op] = who.Caller;
-        Note(request, who);
+        PrepareLogbookLine(request, who);
 
         var access = _access;
-        var facts = _facts with
+        var facts = _operationContext with
         {
             Turn = ++_turn,
-            IsLearning = begun - _begun < _parts.Settings.Learning,
+            IsLearning = begun - _startedAt < _parts.Settings.Learning,
             Sessions = () => _sessions.Read(begun),
             PublicAccessLevel = _vid.PublicAccessLevel,
             Vid = _vid,
@@ -228,7 +229,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Elsewhere = request is ILook ? why => AccessJudge.After(access, who, why) : _ => null,
         };
         var operation =
-            _toMake.Count == 1
+            _missingTopDirectories.Count == 1
                 ? new TopDirectoryOperation(request.Head, who, facts)
                 : Routes.FindOperation(request, who, facts);
         _audit.Begin(request, who, operation, begun);
@@ -237,7 +238,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Run(new GatewaySignals.Run(operation, request.Head.Op, Routes.NameOf(request), client, facts));
             return;
         }
-        client.Tell(AnswerFromHere(request, who));
+        client.Tell(AnswerLocally(request, who));
         Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), _parts.Clock.Now - begun, true));
     }
 
@@ -249,7 +250,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             return;
         }
 
-        var facts = _facts with { Turn = ++_turn };
+        var facts = _operationContext with { Turn = ++_turn };
         var head = new Head(request.Op, 0, new Claim(0, 0, "root", "localhost", "service"));
         Run(
             new GatewaySignals.Run(request.Create(head, facts), request.Op, request.Command, Sender, facts)
@@ -266,9 +267,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Applies the access rules. Returns null if the request is admitted, or else the reply.</summary>
-    private IReply? Judge(IRequest request, VirtualIdentity who, Instant now)
+    private IReply? CheckAccessRules(IRequest request, VirtualIdentity who, Instant now)
     {
-        if (_access.IsEmpty || _toMake.Count > 0)
+        if (_access.IsEmpty || _missingTopDirectories.Count > 0)
             return null;
         var op = request.Head.Op;
         var name = Routes.NameOf(request);
@@ -303,9 +304,9 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         if (done.Worker is { } free)
             _freeWorkers.Push(free);
         _callers.Remove(done.Op, out var caller);
-        if (_toMake.Count > 0 && wasWorker)
+        if (_missingTopDirectories.Count > 0 && wasWorker)
         {
-            Booted(done.IsDone);
+            OnTopDirectoryResult(done.IsDone);
             return;
         }
         if (done.Command.Length > 0)
@@ -317,20 +318,20 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         }
         if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
-        Book(done);
+        WriteLogbookLine(done);
         _audit.End(done);
         foreach (var (request, client) in _admission.Leave(done.Op).ToList())
             StartRequest(request, client);
     }
 
-    private IFinal AnswerFromHere(IRequest request, VirtualIdentity who)
+    private IFinal AnswerLocally(IRequest request, VirtualIdentity who)
     {
         var op = request.Head.Op;
         var now = _parts.Clock.Now;
         var silence = _parts.Settings.OfflineAfter;
         return request switch
         {
-            ListFilesystems when who.Uid == VirtualIdentity.NobodyId => Refused.For(op, ClaimRules.Anonymous),
+            ListFilesystems when who.Uid == VirtualIdentity.NobodyId => Refused.For(op, ClaimRules.LoginRequired),
             ListFilesystems => new Filesystems(op, ViewRules.Filesystems(_view, now, silence)),
             ListNodes => new Nodes(op, ViewRules.Nodes(_view, now, silence)),
             ListGroups => new Groups(op, ViewRules.Groups(_view, now, silence)),
@@ -343,31 +344,38 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
                 NodeVersion.Engine
             )
             {
-                Format = (uint)_facts.Format,
+                Format = (uint)_operationContext.Format,
             },
-            _ => new Refused(op, Errno.NotSupported, $"this gateway does not support the request {request.GetType().Name}"),
+            _ => new Refused(
+                op,
+                Errno.NotSupported,
+                $"this gateway does not support the request {request.GetType().Name}"
+            ),
         };
     }
 
     /// <summary>Creates the next top-level directory. The gateway starts serving once all of them exist.</summary>
-    private void MakeNext()
+    private void CreateNextTopDirectory()
     {
         var root = new Claim(0, 0, "root", "localhost", "gateway");
-        StartRequest(new MakeDirectory(new Head(_ops.Next(), 0, root), _toMake.Peek(), Parents: true, null), Self);
+        StartRequest(
+            new MakeDirectory(new Head(_ops.Next(), 0, root), _missingTopDirectories.Peek(), Parents: true, null),
+            Self
+        );
     }
 
-    private void Booted(bool isDone)
+    private void OnTopDirectoryResult(bool isDone)
     {
         if (isDone)
-            _toMake.Dequeue();
+            _missingTopDirectories.Dequeue();
         else
-            Context.GetLogger().Warning("could not create {0}; retrying", _toMake.Peek());
-        if (_toMake.Count > 0)
+            Context.GetLogger().Warning("could not create {0}; retrying", _missingTopDirectories.Peek());
+        if (_missingTopDirectories.Count > 0)
         {
-            MakeNext();
+            CreateNextTopDirectory();
             return;
         }
-        _bootTime = _parts.Clock.Now - _begun;
+        _bootTime = _parts.Clock.Now - _startedAt;
         Context
             .GetLogger()
             .Info("serving /eos/{0} after {1:0.000} s", _parts.Settings.Instance, _bootTime.TotalSeconds);

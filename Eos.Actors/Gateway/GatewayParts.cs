@@ -46,7 +46,7 @@ public sealed record GatewayParts(
     public PortProbe? Ports { get; init; }
 
     /// <summary>This node's data server for small files. If null, clients are redirected.</summary>
-    internal Transfers.CarriedFiles? Carried { get; init; }
+    internal Transfers.InlineFileTransfers? Carried { get; init; }
 
     /// <summary>The runner for synchronous workflow actions. If null, such actions fail.</summary>
     internal Workflows.WorkflowRunner? Workflows { get; init; }

@@ -61,7 +61,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
     public static Props Props(GatewayParts parts) => Akka.Actor.Props.Create(() => new HomeRelay(parts));
 
     /// <summary>Checks whether to relay a request. Mount leases and node commands are handled locally.</summary>
-    public static bool Takes(IRequest request, IActorRef client, NodeRoster? roster) =>
+    public static bool ShouldRelay(IRequest request, IActorRef client, NodeRoster? roster) =>
         request
             is not (
                 IInstanceRequest
@@ -76,7 +76,7 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
     /// <summary>Returns the geotag of the node that relayed a request, or null if a client sent it.</summary>
     public static string? GeotagOf(IActorRef client, NodeRoster? roster) =>
         client.Path is { Name: Name, Address: var node }
-            ? roster?.Last.NodeInfos.FirstOrDefault(info => info.Place == $"{node.Host}:{node.Port}")?.Geotag
+            ? roster?.Last.NodeInfos.FirstOrDefault(info => info.Address == $"{node.Host}:{node.Port}")?.Geotag
             : null;
 
     protected override void PreStart() => Timers.StartPeriodicTimer("sweep", new Sweep(), IdleTimeout);
@@ -84,11 +84,11 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
     /// <summary>Picks a fixed home gateway per node, so its path cache sees that node's changes.</summary>
     private static string? FindGateway(NodeRoster? roster)
     {
-        if (roster is not { Self.Geotag.Length: > 0, Format: >= Levels.OfSites })
+        if (roster is not { Self.Geotag.Length: > 0, Format: >= Levels.SitesFormat })
             return null;
         var sites = Sites.Of(roster.Last);
         return sites.HomeGateways is [_, ..] home && roster.Self.Site != sites.Home
-            ? home[roster.Self.Place.Sum(letter => letter) % home.Length]
+            ? home[roster.Self.Address.Sum(letter => letter) % home.Length]
             : null;
     }
 

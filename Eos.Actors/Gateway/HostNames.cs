@@ -10,7 +10,7 @@ namespace Eos.Gateway;
 /// <param name="lookUp">Starts <see cref="HostNames.ResolveAsync"/>; pass its result to <c>Learn</c>.</param>
 internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
 {
-    private static readonly TimeSpan Life = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Ttl = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, (string? Name, Instant Expires)> _known = [];
     private readonly Dictionary<string, List<TWaiter>> _waiting = [];
@@ -19,7 +19,7 @@ internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
     public string? NameOf(string host) => _known.GetValueOrDefault(host).Name;
 
     /// <summary>Returns true if the waiter is queued for a lookup. An expired name is used meanwhile.</summary>
-    public bool Waits(string host, TWaiter waiter, Instant now)
+    public bool TryDefer(string host, TWaiter waiter, Instant now)
     {
         var isKnown = _known.TryGetValue(host, out var known);
         if ((isKnown && now < known.Expires) || !IPAddress.TryParse(host, out _))
@@ -35,11 +35,11 @@ internal sealed class HostNames<TWaiter>(int size, Action<string> lookUp)
     }
 
     /// <summary>Caches the result of a lookup, and returns its waiters.</summary>
-    public List<TWaiter> Learn(HostNames.Resolved found, Instant now)
+    public List<TWaiter> Complete(HostNames.Resolved found, Instant now)
     {
         if (_known.Count >= size)
             _known.Clear();
-        _known[found.Address] = (found.Name, now + Life);
+        _known[found.Address] = (found.Name, now + Ttl);
         return _waiting.Remove(found.Address, out var waiters) ? waiters : [];
     }
 }

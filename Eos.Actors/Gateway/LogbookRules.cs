@@ -7,7 +7,7 @@ namespace Eos.Gateway;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogbookRules
 {
-    private const int Longest = 1024;
+    private const int MaxLength = 1024;
 
     public static string Describe(IRequest request)
     {
@@ -19,7 +19,7 @@ public static class LogbookRules
     public static string Plain(string text)
     {
         var line = string.Concat(text.Select(PlainCharacter));
-        return line.Length > Longest ? line[..Longest] + "…" : line;
+        return line.Length > MaxLength ? line[..MaxLength] + "…" : line;
     }
 
     private static char PlainCharacter(char c)

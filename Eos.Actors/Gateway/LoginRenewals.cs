@@ -13,7 +13,7 @@ internal sealed class LoginRenewals(Func<OpId> newOp)
     private readonly HashSet<string> _pending = [];
 
     /// <summary>Returns the change that renews the login, or null if no renewal is due.</summary>
-    public InstanceProtocol.Change? Use(string token, AccountTable accounts, Instant now)
+    public InstanceProtocol.Change? RenewIfDue(string token, AccountTable accounts, Instant now)
     {
         var id = LoginText.IdOf(token);
         return FindDue(accounts) is not null && _pending.Add(id) ? new(newOp(), Renew) : null;
@@ -41,5 +41,5 @@ internal sealed class LoginRenewals(Func<OpId> newOp)
     }
 
     /// <summary>Clears the pending renewals after a reply, so that the next use can renew again.</summary>
-    public void Answered() => _pending.Clear();
+    public void ClearPending() => _pending.Clear();
 }

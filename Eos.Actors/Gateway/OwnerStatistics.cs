@@ -12,7 +12,7 @@ namespace Eos.Gateway;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OwnerStatistics
 {
-    private const int Grain = 5,
+    private const int BucketSeconds = 5,
         LongestWindow = 3600;
 
     /// <summary>The max number of rows. Further owners and commands are not counted separately.</summary>
@@ -79,13 +79,13 @@ public sealed class OwnerStatistics
 
         public void Add(long second)
         {
-            var step = second / Grain;
+            var step = second / BucketSeconds;
             if (step > _newest.Step)
             {
                 if (_newest.Count > 0)
                     _steps.Enqueue(_newest);
                 _newest = (step, 0);
-                while (_steps.TryPeek(out var oldest) && oldest.Step <= step - LongestWindow / Grain)
+                while (_steps.TryPeek(out var oldest) && oldest.Step <= step - LongestWindow / BucketSeconds)
                     _steps.Dequeue();
             }
             _newest = (_newest.Step, _newest.Count + 1);
@@ -95,7 +95,7 @@ public sealed class OwnerStatistics
         /// <summary>Returns the count in a time window. The current bucket counts as a full one.</summary>
         public ulong Within(long second, int seconds)
         {
-            var first = second / Grain - seconds / Grain;
+            var first = second / BucketSeconds - seconds / BucketSeconds;
             return _steps.Append(_newest).Where(s => s.Step > first).Aggregate(0UL, (sum, s) => sum + s.Count);
         }
     }

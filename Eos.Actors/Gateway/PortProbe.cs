@@ -23,7 +23,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
     private static readonly TimeSpan LengthTimeout = TimeSpan.FromSeconds(3);
 
     private readonly HttpClient _http = new(DirectHttp.Handler(patience)) { Timeout = patience };
-    private readonly HttpClient _lengths = new(DirectHttp.Handler(patience)) { Timeout = LengthTimeout };
+    private readonly HttpClient _lengthClient = new(DirectHttp.Handler(patience)) { Timeout = LengthTimeout };
     private readonly ConcurrentDictionary<(string Host, int Port), Probe> _latest = new();
     private readonly Lock _gate = new();
 
@@ -54,7 +54,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
             var url = HttpUrl.Build(place.Host, place.Port, "/", query);
             var keys = place.IsEncrypted && Ring is not null ? Ring.Keys.Pins : default;
             using var request = PinnedTls.Request(HttpMethod.Head, url, keys);
-            using var answer = await _lengths.SendAsync(request).ConfigureAwait(false);
+            using var answer = await _lengthClient.SendAsync(request).ConfigureAwait(false);
             return
                 answer.Headers.TryGetValues(FstProtocol.SizeHeader, out var sizes)
                 && ulong.TryParse(sizes.First(), CultureInfo.InvariantCulture, out var length)
@@ -70,7 +70,7 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
     public void Dispose()
     {
         _http.Dispose();
-        _lengths.Dispose();
+        _lengthClient.Dispose();
     }
 
     private Probe ProbeOf(string host, int port)
@@ -80,13 +80,17 @@ public sealed class PortProbe(TimeSpan patience) : IDisposable
             if (_latest.TryGetValue((host, port), out var latest) && !latest.HasBegun)
                 return latest;
             var next = new Probe(latest?.Port ?? new PortState());
-            next.Refuses = AskAsync(next, latest?.Refuses ?? Task.CompletedTask, HttpUrl.Build(host, port, "/health"));
+            next.Refuses = ProbeAsync(
+                next,
+                latest?.Refuses ?? Task.CompletedTask,
+                HttpUrl.Build(host, port, "/health")
+            );
             return _latest[(host, port)] = next;
         }
     }
 
     /// <summary>Probes a port. Returns true if it refuses connections; any HTTP status is a success.</summary>
-    private async Task<bool> AskAsync(Probe probe, Task former, Uri url)
+    private async Task<bool> ProbeAsync(Probe probe, Task former, Uri url)
     {
         await former.ConfigureAwait(false);
         probe.HasBegun = true;

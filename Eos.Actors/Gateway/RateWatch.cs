@@ -18,10 +18,10 @@ public sealed class RateWatch
     {
         if (_rows.Count > MaxRows)
             _rows.Clear();
-        return (One((false, uid, command), second), One((true, gid, command), second));
+        return (CountAndGetRate((false, uid, command), second), CountAndGetRate((true, gid, command), second));
     }
 
-    private double One((bool, uint, string) key, long second)
+    private double CountAndGetRate((bool, uint, string) key, long second)
     {
         var (last, counts) = _rows.TryGetValue(key, out var row) ? row : (second, new int[Seconds]);
         for (var s = Math.Max(last + 1, second - Seconds + 1); s <= second; s++)

@@ -10,28 +10,28 @@ namespace Eos.Gateway;
 /// </summary>
 internal sealed partial class RequestWorker
 {
-    private Instant _repeatAt;
-    private Instant _giveUpAt;
+    private Instant _retryAt;
+    private Instant _deadline;
 
     /// <summary>The time at which the timer fires, or null if it is not running.</summary>
     private Instant? _alarmAt;
 
     private sealed record Alarm;
 
-    private void StartDeadline() => _giveUpAt = _parts.SteadyClock.Now + _settings.RequestDeadline;
+    private void StartDeadline() => _deadline = _parts.SteadyClock.Now + _settings.RequestDeadline;
 
     void IOperationContext.NoteProgress() => StartDeadline();
 
-    private void RepeatAfter(TimeSpan pause)
+    private void ScheduleRetry(TimeSpan pause)
     {
         var now = _parts.SteadyClock.Now;
-        _repeatAt = now + pause;
+        _retryAt = now + pause;
         SetAlarm(now);
     }
 
     private void SetAlarm(Instant now)
     {
-        var due = _repeatAt < _giveUpAt ? _repeatAt : _giveUpAt;
+        var due = _retryAt < _deadline ? _retryAt : _deadline;
         if (_alarmAt <= due)
             return;
         _alarmAt = due;
@@ -44,9 +44,9 @@ internal sealed partial class RequestWorker
         if (_request is not { } request)
             return;
         var now = _parts.SteadyClock.Now;
-        if (now >= _giveUpAt)
+        if (now >= _deadline)
             Answer(request, new Unknown(request.Op, "the request timed out"));
-        else if (now >= _repeatAt)
+        else if (now >= _retryAt)
             Repeat();
         else
             SetAlarm(now);

@@ -20,23 +20,23 @@ namespace Eos.Gateway;
 /// </summary>
 internal sealed partial class RequestWorker : IOperationContext
 {
-    private readonly Dictionary<(DirectoryId, OpId), DirectoryQuestion> _open = [];
+    private readonly Dictionary<(DirectoryId, OpId), DirectoryQuery> _pendingQueries = [];
     private readonly HashSet<TaskCompletionSource<SystemProtocol.IndexRows?>> _rowReads = [];
     private readonly Queue<TreePart> _unacknowledged = new();
-    private OpenOrders? _orders;
+    private PendingOrders? _orders;
     private TaskCompletionSource? _nextAnswer;
     private TaskCompletionSource? _clientIsReady;
     private NodeSurvey? _survey;
     private MoverProtocol.MoveDirectory? _moving;
     private Func<object, bool>? _complete;
     private uint _sent;
-    private TimeSpan _pause;
+    private TimeSpan _retryDelay;
     private bool _hasAsked;
 
     /// <summary>Whether a late or duplicate reply without an operation id may still arrive.</summary>
-    private bool _mayHearMore;
+    private bool _mayGetLateReply;
 
-    public int OpenQuestions => _open.Count;
+    public int OpenQuestions => _pendingQueries.Count;
 
     public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
     {
@@ -44,8 +44,8 @@ internal sealed partial class RequestWorker : IOperationContext
         _hasAsked = true;
         var op = OpOf(message);
         var key = (message.Directory, op);
-        var question = new DirectoryQuestion(message, IsTimed: timeout is not null);
-        _open.Add(key, question);
+        var question = new DirectoryQuery(message, IsTimed: timeout is not null);
+        _pendingQueries.Add(key, question);
         if (timeout is { } time)
             Timers.StartSingleTimer(key, new GatewaySignals.StopWaiting(message.Directory, op), time);
         return question.Reply.Task;
@@ -73,7 +73,7 @@ internal sealed partial class RequestWorker : IOperationContext
 
     public async Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order)
     {
-        _mayHearMore = true;
+        _mayGetLateReply = true;
         _moving = order;
         _parts.Mover.Tell(order, Self);
         var reply = await ReceiveAsync<MoverProtocol.IReply>(reply => reply.Op == order.Call.Op);
@@ -129,7 +129,7 @@ internal sealed partial class RequestWorker : IOperationContext
         var nodes = onlyHere ? [((ExtendedActorSystem)Context.System).Provider.DefaultAddress] : _parts.Nodes();
         if (nodes.IsEmpty)
             return Task.FromResult(ImmutableArray<INodeReply>.Empty);
-        _mayHearMore = true;
+        _mayGetLateReply = true;
         _survey = new NodeSurvey(nodes.Length, isEnough);
         foreach (var node in nodes)
             Context.ActorSelection($"{node}/user/{Context.System.NameOf(actor)}").Tell(message, Self);
@@ -142,7 +142,10 @@ internal sealed partial class RequestWorker : IOperationContext
 
     public async Task<ulong> NextNumberAsync(IdProtocol.Counter counter)
     {
-        var given = await AskAsync<GatewaySignals.NumberGiven>(Context.Parent, new GatewaySignals.AskNumber(counter));
+        var given = await AskAsync<GatewaySignals.NextIdResponse>(
+            Context.Parent,
+            new GatewaySignals.NextIdRequest(counter)
+        );
         return given.Number;
     }
 
@@ -153,8 +156,8 @@ internal sealed partial class RequestWorker : IOperationContext
     {
         if (_parts.Ports is not { } ports)
             return [];
-        _ = ports.RefusingAsync(places).PipeTo(Self, success: refusing => new GatewaySignals.PortsAsked(refusing));
-        var asked = await ReceiveAsync<GatewaySignals.PortsAsked>();
+        _ = ports.RefusingAsync(places).PipeTo(Self, success: refusing => new GatewaySignals.PortsProbed(refusing));
+        var asked = await ReceiveAsync<GatewaySignals.PortsProbed>();
         if (!asked.Refusing.IsEmpty)
             _parts.Views.Tell(new ViewProtocol.PortsRefuse(asked.Refusing), Self);
         return asked.Refusing;
@@ -170,18 +173,18 @@ internal sealed partial class RequestWorker : IOperationContext
         return (await ReceiveAsync<GatewaySignals.WorkflowEnded>(ended => ended.Job == job.Id)).Outcome;
     }
 
-    async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)
+    async Task<ulong?> IOperationContext.QueryAcknowledgedLengthAsync(ReplicaPlace place, string capability)
     {
         if (_parts.Ports is not { } ports)
             return null;
         var run = _run;
         _ = ports
             .AnsweredLengthAsync(place, capability)
-            .PipeTo(Self, success: length => new GatewaySignals.LengthAsked(run, length));
-        return (await ReceiveAsync<GatewaySignals.LengthAsked>(asked => asked.Question == run)).Length;
+            .PipeTo(Self, success: length => new GatewaySignals.LengthReceived(run, length));
+        return (await ReceiveAsync<GatewaySignals.LengthReceived>(asked => asked.Question == run)).Length;
     }
 
-    async Task<T?> IOperationContext.CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use)
+    async Task<T?> IOperationContext.CarryAsync<T>(Func<Transfers.InlineFileTransfers, Task<T?>> use)
         where T : default
     {
         if (_parts.Carried is not { } files || _request?.Facts.ForwardedFrom is not null)
@@ -191,10 +194,10 @@ internal sealed partial class RequestWorker : IOperationContext
             .Begin(use)
             .PipeTo(
                 Self,
-                success: outcome => new GatewaySignals.Carried(run, outcome),
-                failure: _ => new GatewaySignals.Carried(run, null)
+                success: outcome => new GatewaySignals.SmallTransferEnded(run, outcome),
+                failure: _ => new GatewaySignals.SmallTransferEnded(run, null)
             );
-        return (T?)(await ReceiveAsync<GatewaySignals.Carried>(carried => carried.Question == run)).Outcome;
+        return (T?)(await ReceiveAsync<GatewaySignals.SmallTransferEnded>(carried => carried.Question == run)).Outcome;
     }
 
     async Task<Roster.RosterState?> IOperationContext.ReadRosterAsync()
@@ -216,7 +219,7 @@ internal sealed partial class RequestWorker : IOperationContext
     )
     {
         Order([.. orders]);
-        var open = new OpenOrders(orders);
+        var open = new PendingOrders(orders);
         if (orders.IsEmpty || timeout == TimeSpan.Zero)
         {
             open.End();
@@ -247,13 +250,16 @@ internal sealed partial class RequestWorker : IOperationContext
         {
             DirectoryProtocol.ICommand command => command.Call.Op,
             DirectoryProtocol.IQuery query => query.Op,
-            _ => throw new ArgumentException($"{message.GetType().Name} is not a message that gets a reply", nameof(message)),
+            _ => throw new ArgumentException(
+                $"{message.GetType().Name} is not a message that gets a reply",
+                nameof(message)
+            ),
         };
 
     /// <summary>Sends a request to an actor that may reply late or twice.</summary>
     private Task<T> AskOtherAsync<T>(IActorRef whom, object request)
     {
-        _mayHearMore = true;
+        _mayGetLateReply = true;
         return AskAsync<T>(whom, request);
     }
 
@@ -284,7 +290,7 @@ internal sealed partial class RequestWorker : IOperationContext
     private void Complete(DirectoryProtocol.IReply reply)
     {
         var key = (reply.Directory, reply.Op);
-        if (reply is DirectoryProtocol.Unknown || !_open.Remove(key, out var question))
+        if (reply is DirectoryProtocol.Unknown || !_pendingQueries.Remove(key, out var question))
             return;
         _parts.Locations.Learn(reply.Directory, Sender.Path.Address);
         if (question.IsTimed)
@@ -304,7 +310,7 @@ internal sealed partial class RequestWorker : IOperationContext
 
     private void StopWaiting((DirectoryId, OpId) key)
     {
-        if (_open.Remove(key, out var question))
+        if (_pendingQueries.Remove(key, out var question))
             question.Reply.SetResult(null);
     }
 
@@ -316,7 +322,7 @@ internal sealed partial class RequestWorker : IOperationContext
 
     private void Complete(OrderResult result)
     {
-        if (_orders?.Note(result) != true)
+        if (_orders?.Record(result) != true)
             return;
 
         _hasAsked = true;
@@ -346,16 +352,16 @@ internal sealed partial class RequestWorker : IOperationContext
     /// </summary>
     private void Repeat()
     {
-        foreach (var question in _open.Values)
+        foreach (var question in _pendingQueries.Values)
             _parts.Directories.Tell(question.Message, Self);
         if (_moving is { } order)
             _parts.Mover.Tell(order, Self);
         Order([.. _orders?.Unanswered ?? []]);
-        _pause = _hasAsked ? _settings.RetryInterval : _pause * 1.5;
-        if (_pause > _settings.RetryInterval * 4)
-            _pause = _settings.RetryInterval * 4;
+        _retryDelay = _hasAsked ? _settings.RetryInterval : _retryDelay * 1.5;
+        if (_retryDelay > _settings.RetryInterval * 4)
+            _retryDelay = _settings.RetryInterval * 4;
         _hasAsked = false;
-        RepeatAfter(_pause);
+        ScheduleRetry(_retryDelay);
     }
 
     /// <summary>Handles a cumulative acknowledgement. The client's address may have changed.</summary>
@@ -384,7 +390,7 @@ internal sealed partial class RequestWorker : IOperationContext
     }
 
     /// <param name="IsTimed">Whether the query has a timeout.</param>
-    private sealed record DirectoryQuestion(IForDirectory Message, bool IsTimed)
+    private sealed record DirectoryQuery(IForDirectory Message, bool IsTimed)
     {
         public TaskCompletionSource<DirectoryProtocol.IReply?> Reply { get; } = new();
     }

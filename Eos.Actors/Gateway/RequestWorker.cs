@@ -22,7 +22,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     private readonly GatewaySettings _settings = parts.Settings;
     private GatewaySignals.Run? _request;
     private OpId _run;
-    private Instant _begun;
+    private Instant _startedAt;
     private Task<IFinal> _running = null!;
     private IActorRef _client = ActorRefs.Nobody;
 
@@ -33,12 +33,12 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     private void StartRequest(GatewaySignals.Run request)
     {
         _request = request;
-        _begun = _parts.Clock.Now;
+        _startedAt = _parts.Clock.Now;
         _client = request.Client;
         _run = request.Facts.NewOp();
-        _pause = _settings.RetryInterval;
+        _retryDelay = _settings.RetryInterval;
         StartDeadline();
-        RepeatAfter(_pause);
+        ScheduleRetry(_retryDelay);
         _running = request.Operation.RunAsync(this);
     }
 
@@ -90,7 +90,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             case Acknowledge acknowledge:
                 HandleAcknowledge(acknowledge);
                 break;
-            case GatewaySignals.AskedAgain again:
+            case GatewaySignals.ClientRetried again:
                 SendAgain(again.Client);
                 break;
             case GatewaySignals.NodeGone:
@@ -130,7 +130,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
     /// </summary>
     private void Answer(GatewaySignals.Run request, IFinal result)
     {
-        var isFree = _running.IsCompleted && !_mayHearMore && _complete is null;
+        var isFree = _running.IsCompleted && !_mayGetLateReply && _complete is null;
         _request = null;
         Finish(request, result, isFree);
         if (!isFree)
@@ -138,9 +138,9 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             Context.Stop(Self);
             return;
         }
-        foreach (var key in _open.Keys)
+        foreach (var key in _pendingQueries.Keys)
             Timers.Cancel(key);
-        _open.Clear();
+        _pendingQueries.Clear();
         _rowReads.Clear();
         _unacknowledged.Clear();
         _nextAnswer = null;
@@ -157,7 +157,7 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             new GatewaySignals.Finished(
                 request.Op,
                 request.Command,
-                _parts.Clock.Now - _begun,
+                _parts.Clock.Now - _startedAt,
                 result is not (Refused or Unknown),
                 (result as Refused)?.Why ?? Errno.None
             )

@@ -23,9 +23,12 @@ public static class Routes
     {
         if (who.Scopes is { } scopes)
         {
-            var closed = new Refusal(Errno.NotPermitted, "this request is not permitted with a macaroon or a token from an external issuer");
+            var closed = new Refusal(
+                Errno.NotPermitted,
+                "this request is not permitted with a macaroon or a token from an external issuer"
+            );
             if (ScopeRules.Narrow(request, who, scopes, facts.Instance()) is not { } narrowed)
-                return new RefusalOperation(request.Head, closed, who, facts);
+                return new RejectedRequestOperation(request.Head, closed, who, facts);
             (request, who) = narrowed;
         }
         if (request is Administer command)

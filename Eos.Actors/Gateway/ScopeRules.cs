@@ -65,7 +65,7 @@ internal static class ScopeRules
         VirtualIdentity Needing(Activities needed, bool opensWay = false) =>
             who with
             {
-                Scopes = scopes with { Needed = needed, OpensWay = opensWay },
+                Scopes = scopes with { Needed = needed, AllowsAncestors = opensWay },
             };
 
         // A link may resolve to another path, so the activities allowed at the literal path are required there too.

@@ -21,13 +21,15 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
             || subject.Length == text.Length
             || text[subject.Length] is not (':' or '=')
         )
-            return (null, AclText.Bad(text));
+            return (null, AclText.InvalidRuleError(text));
         var about = subject.Rule;
         var flags = text[(subject.Length + 1)..];
         if (text[subject.Length] == '=' && flags.Length == 0)
             return (new AclEdit(about, true, about, about), null);
         if (text[subject.Length] == ':' && flags.StartsWith('+') || flags.StartsWith('-'))
-            return Changes(about, flags, isUser) is { } edit ? (edit, null) : (null, AclText.Bad(text));
+            return ParseChanges(about, flags, isUser) is { } edit
+                ? (edit, null)
+                : (null, AclText.InvalidRuleError(text));
         return AclText.ParseFlags(flags, isUser) is { } rule
             ? (
                 new AclEdit(
@@ -43,7 +45,7 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
                 ),
                 null
             )
-            : (null, AclText.Bad(text));
+            : (null, AclText.InvalidRuleError(text));
     }
 
     /// <param name="position">The 1-based position, or null to keep the rule's place or append it.</param>
@@ -68,7 +70,7 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
                 Reallows = before.Reallows | rule.Reallows,
             };
         }
-        var after = Sets ? Added : Changed(before);
+        var after = Sets ? Added : ApplyChanges(before);
         var place =
             position is { } wanted ? (int)Math.Clamp((long)wanted - 1, 0, others.Count)
             : at < 0 ? others.Count
@@ -78,7 +80,7 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
         return others.ToImmutable();
     }
 
-    private AclRule Changed(AclRule rule)
+    private AclRule ApplyChanges(AclRule rule)
     {
         var grants = (rule.Grants & ~Removed.Grants & ~Added.Denials) | Added.Grants;
         if (Added.Grants.HasFlag(AclFlags.Write))
@@ -93,7 +95,7 @@ public sealed record AclEdit(AclRule About, bool Sets, AclRule Added, AclRule Re
         };
     }
 
-    private static AclEdit? Changes(AclRule about, string flags, bool isUser)
+    private static AclEdit? ParseChanges(AclRule about, string flags, bool isUser)
     {
         var added = about;
         var removed = about;

@@ -14,7 +14,7 @@ namespace Eos.Identity;
 public readonly record struct AclRights(AclFlags Granted, AclFlags Denied, AclFlags Reallowed, bool TakesOwnership)
 {
     /// <summary>The flags that <c>user.acl</c> cannot grant. It cannot re-allow denied flags either.</summary>
-    private const AclFlags NotOfUser =
+    private const AclFlags SysAclOnlyFlags =
         AclFlags.SetQuota | AclFlags.SysAcl | AclFlags.SysAttributes | AclFlags.ChangeOwner;
 
     /// <summary>Whether files may be created but not changed or removed: <c>wo</c> without any <c>w</c>.</summary>
@@ -43,20 +43,20 @@ public readonly record struct AclRights(AclFlags Granted, AclFlags Denied, AclFl
         {
             if (!rule.Matches(caller))
                 continue;
-            grants |= rule.Grants & ~NotOfUser;
+            grants |= rule.Grants & ~SysAclOnlyFlags;
             denials |= rule.Denials;
             takes |= rule.Grants.HasFlag(AclFlags.ChangeOwner);
         }
-        return Settle(grants, denials, reallows, takes && !denials.HasFlag(AclFlags.ChangeOwner));
+        return Combine(grants, denials, reallows, takes && !denials.HasFlag(AclFlags.ChangeOwner));
     }
 
     /// <summary>Returns the rights of a token, whose flags replace all rules.</summary>
     public static AclRights FromToken(TokenGrant token) =>
         AclText.ParseFlags(token.Permission, isUser: false) is { } rule
-            ? Settle(rule.Grants, rule.Denials, rule.Reallows, false)
+            ? Combine(rule.Grants, rule.Denials, rule.Reallows, false)
             : default;
 
-    private static AclRights Settle(AclFlags grants, AclFlags denials, AclFlags reallows, bool takes) =>
+    private static AclRights Combine(AclFlags grants, AclFlags denials, AclFlags reallows, bool takes) =>
         new((grants & ~denials) | reallows, denials & ~reallows, reallows, takes);
 
     private static void Add(

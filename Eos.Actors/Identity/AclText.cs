@@ -34,7 +34,7 @@ public static class AclText
     ];
 
     /// <summary>The flags in the order in which EOS writes them, followed by those that EOS omits.</summary>
-    private static readonly string[] Written =
+    private static readonly string[] WriteOrder =
     [
         "r",
         "w",
@@ -67,7 +67,7 @@ public static class AclText
         "!t",
     ];
 
-    private const AclFlags OnlyOfSys = AclFlags.Prepare | AclFlags.IssueTokens;
+    private const AclFlags SysAclOnlyFlags = AclFlags.Prepare | AclFlags.IssueTokens;
     private const AclFlags NeverGranted = AclFlags.Delete | AclFlags.Update;
 
     /// <summary>Parses an ACL with numeric ids. Returns EINVAL if a rule is malformed.</summary>
@@ -79,7 +79,7 @@ public static class AclText
         foreach (var part in text.Split(','))
         {
             if (ParseRule(part, isUser) is not { } rule)
-                return ([], Bad(part));
+                return ([], InvalidRuleError(part));
             rules.Add(rule);
         }
         return (rules.ToImmutable(), null);
@@ -94,7 +94,7 @@ public static class AclText
             ',',
             text.Split(',')
                 .Select(part =>
-                    Head(part) switch
+                    SplitSubject(part) switch
                     {
                         { Subject: AclSubject.User } head when user(head.Name) is { } id =>
                             $"u:{id}{part[head.Length..]}",
@@ -124,14 +124,14 @@ public static class AclText
             text.Append(name?.Invoke(rule) ?? rule.Id.ToString(CultureInfo.InvariantCulture)).Append(':');
         else if (rule.Subject != AclSubject.Everybody)
             text.Append(rule.Name).Append(':');
-        foreach (var part in Written)
-            if (Says(rule, part))
+        foreach (var part in WriteOrder)
+            if (ContainsFlag(rule, part))
                 text.Append(part);
         return text.ToString();
     }
 
     /// <summary>Checks whether a rule has a flag, given with an optional <c>!</c> or <c>+</c> prefix.</summary>
-    private static bool Says(AclRule rule, string text) =>
+    private static bool ContainsFlag(AclRule rule, string text) =>
         text[0] switch
         {
             '!' => rule.Denials.HasFlag(FlagAt(text, 1)!.Value.Flag),
@@ -146,7 +146,7 @@ public static class AclText
     /// <summary>Parses a rule's subject, and returns it with its length, or null if it is invalid.</summary>
     public static (AclRule Rule, int Length)? ParseSubject(string text)
     {
-        if (Head(text) is not { } head)
+        if (SplitSubject(text) is not { } head)
             return null;
         if (head.Subject is not (AclSubject.User or AclSubject.Group))
             return (new AclRule(head.Subject, 0, head.Name, 0, 0, 0), head.Length);
@@ -166,9 +166,9 @@ public static class AclText
         return null;
     }
 
-    internal static bool IsAllowed(AclFlags flag, bool isUser) => !isUser || (flag & OnlyOfSys) == 0;
+    internal static bool IsAllowed(AclFlags flag, bool isUser) => !isUser || (flag & SysAclOnlyFlags) == 0;
 
-    internal static Refusal Bad(string part) =>
+    internal static Refusal InvalidRuleError(string part) =>
         new(
             Errno.Invalid,
             $"'{part}' is not a valid ACL rule: use u:<id>:<flags>, g:, egroup:, k: or z:<flags>, with the flags rwxmiqcaAXpt, wo, !<flag>, +d and +u"
@@ -206,7 +206,7 @@ public static class AclText
     }
 
     /// <summary>Splits off the subject of a rule, which ends at the <c>:</c> or <c>=</c> before the flags.</summary>
-    private static (AclSubject Subject, string Name, int Length)? Head(string text)
+    private static (AclSubject Subject, string Name, int Length)? SplitSubject(string text)
     {
         if (text.Length > 1 && text[0] == 'z' && text[1] is ':' or '=')
             return (AclSubject.Everybody, "", 1);

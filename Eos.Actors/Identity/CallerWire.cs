@@ -20,7 +20,7 @@ public static class CallerWire
                 w.UInts(3, [.. v.Gids.Select(g => (ulong)g)]);
             w.Parts(4, NameShape, v.Groups);
         },
-        r => new TokenIssuer(r.UInt32(1), r.UInt32(2), Numbers(r.UInts(3)), r.Parts(4, NameShape))
+        r => new TokenIssuer(r.UInt32(1), r.UInt32(2), ToIds(r.UInts(3)), r.Parts(4, NameShape))
     );
 
     private static readonly Shape<TokenGrant> GrantCodec = new(
@@ -99,7 +99,7 @@ public static class CallerWire
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
-            Gids = Numbers(r.UInts(4)),
+            Gids = ToIds(r.UInts(4)),
             IsSudoer = r.Flag(5),
             Groups = r.Parts(6, NameShape),
             Key = r.Text(7),
@@ -117,6 +117,6 @@ public static class CallerWire
         }
     );
 
-    private static ImmutableArray<uint> Numbers(ImmutableArray<ulong> values) =>
+    private static ImmutableArray<uint> ToIds(ImmutableArray<ulong> values) =>
         values.IsEmpty ? [] : [.. values.Select(v => checked((uint)v))];
 }

@@ -23,13 +23,13 @@ internal sealed record ConsoleSession(uint Uid, uint Gid, long Ends, string Dige
     public bool IsLoggedOut => Digest == NoDigest;
 
     /// <summary>Checks for a session login. A password login always has a colon, so it never matches.</summary>
-    public static bool IsOne(string login) =>
+    public static bool IsSessionLogin(string login) =>
         login.StartsWith(Prefix, StringComparison.Ordinal) && !login.Contains(':', StringComparison.Ordinal);
 
     public static string LoginOf(string id, string secret) => $"{Prefix}{id}.{secret}";
 
     /// <summary>Returns the session id in a login, or an empty string if it is not a session login.</summary>
-    public static string IdOf(string login) => IsOne(login) && login.Split('.') is [_, var id, _] ? id : "";
+    public static string IdOf(string login) => IsSessionLogin(login) && login.Split('.') is [_, var id, _] ? id : "";
 
     /// <summary>Returns the id of the root session that this one derives from. A family ends together.</summary>
     public static string FamilyOf(string id) => id.Split('-')[0];

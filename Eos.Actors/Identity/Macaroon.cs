@@ -22,19 +22,19 @@ internal sealed record Macaroon(string Location, string Identifier, ImmutableArr
     public const int MaxText = 16 * 1024;
 
     /// <summary>The number of hexadecimal digits in a packet's prefix, which holds its total length.</summary>
-    private const int Digits = 4;
+    private const int LengthDigits = 4;
 
     public static Macaroon Create(string location, string identifier, byte[] key) =>
         new(location, identifier, [], Sign(key, identifier));
 
     /// <summary>Checks whether a text starts like a macaroon, with a <c>location</c> packet.</summary>
-    public static bool IsOne(string text)
+    public static bool IsMacaroon(string text)
     {
         const int head = 16;
         return text.Length >= head
             && Base64Url.IsValid(text.AsSpan(0, head), out var length)
-            && length > Digits
-            && Base64Url.DecodeFromChars(text.AsSpan(0, head)).AsSpan(Digits).SequenceEqual("location"u8);
+            && length > LengthDigits
+            && Base64Url.DecodeFromChars(text.AsSpan(0, head)).AsSpan(LengthDigits).SequenceEqual("location"u8);
     }
 
     /// <summary>Parses a macaroon. Returns null if it is malformed, too large or has a third-party caveat.</summary>
@@ -77,7 +77,11 @@ internal sealed record Macaroon(string Location, string Identifier, ImmutableArr
     private static string TextOf(byte[] bytes) => Encoding.UTF8.GetString(bytes);
 
     private static byte[] Packet(string name, byte[] value) =>
-        [.. Encoding.ASCII.GetBytes($"{Digits + name.Length + value.Length + 2:x4}{name} "), .. value, (byte)'\n'];
+        [
+            .. Encoding.ASCII.GetBytes($"{LengthDigits + name.Length + value.Length + 2:x4}{name} "),
+            .. value,
+            (byte)'\n',
+        ];
 
     private static List<(string Name, byte[] Value)>? ReadPackets(ReadOnlySpan<byte> rest)
     {
@@ -85,14 +89,14 @@ internal sealed record Macaroon(string Location, string Identifier, ImmutableArr
         while (!rest.IsEmpty)
         {
             if (
-                rest.Length < Digits
-                || !int.TryParse(rest[..Digits], NumberStyles.AllowHexSpecifier, null, out var length)
-                || length <= Digits
+                rest.Length < LengthDigits
+                || !int.TryParse(rest[..LengthDigits], NumberStyles.AllowHexSpecifier, null, out var length)
+                || length <= LengthDigits
                 || length > rest.Length
                 || rest[length - 1] != '\n'
             )
                 return null;
-            var packet = rest[Digits..(length - 1)];
+            var packet = rest[LengthDigits..(length - 1)];
             var blank = packet.IndexOf((byte)' ');
             if (blank < 0)
                 return null;

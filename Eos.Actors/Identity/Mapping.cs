@@ -20,12 +20,12 @@ public static class Mapping
     /// <param name="open">Decodes and verifies a token.</param>
     public static Mapped Map(Credentials c, VidBook book, UserBook users, Func<string, TokenCheck> open)
     {
-        var who = Base(c, book, users) with { Geotag = book.GeotagOf(c.Host) };
+        var who = MapBaseIdentity(c, book, users) with { Geotag = book.GeotagOf(c.Host) };
         if (c.Key.Length > 0)
             who = ByKey(c, who, book, users);
         who = ByEndorsement(c, ByRule(c, who, book, users), book, users);
         if (c is { Proof: Proof.Issuer, Endorsement: { } token })
-            return Scoped(c, who, token.ReadScopes(), book);
+            return WithScopes(c, who, token.ReadScopes(), book);
         var isSudoer = IsSudoer(who, book); // Checked first, because a token clears the sudoer flag.
         if (c.Token.Length > 0)
         {
@@ -35,7 +35,7 @@ public static class Mapping
             who =
                 who.Uid == bearer.Uid || who.Uid == VirtualIdentity.NobodyId ? bearer : bearer with { Principal = who };
         }
-        return Named(InRole(c, Allowed(who, book), isSudoer, book, users));
+        return WithAuthName(ApplyRole(c, WithMemberships(who, book), isSudoer, book, users));
     }
 
     /// <summary>Maps the bearer of a macaroon to its user, regardless of other credentials.</summary>
@@ -47,7 +47,7 @@ public static class Mapping
             Geotag = book.GeotagOf(c.Host),
             Lineage = bearer.Lineage,
         };
-        return Scoped(c, who, bearer.Scopes, book);
+        return WithScopes(c, who, bearer.Scopes, book);
     }
 
     /// <summary>Maps a console session or a stored login to its user, with the user's current rights.</summary>
@@ -55,20 +55,23 @@ public static class Mapping
     {
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = method };
         var who = ToIdentity(user, nobody, users) with { Geotag = book.GeotagOf(c.Host) };
-        return Named(InRole(c, Allowed(who, book), IsSudoer(who, book), book, users));
+        return WithAuthName(ApplyRole(c, WithMemberships(who, book), IsSudoer(who, book), book, users));
     }
 
     /// <summary>Applies scopes. The bearer cannot take a role or be root, whose rights go beyond paths.</summary>
-    private static Mapped Scoped(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
+    private static Mapped WithScopes(Credentials c, VirtualIdentity who, Scopes scopes, VidBook book)
     {
         if (who.Uid == 0 || (c.RoleUid ?? who.Uid) != who.Uid || (c.RoleGid ?? who.Gid) != who.Gid)
-            return new Mapped(who, new Refusal(Errno.NotPermitted, "this token cannot be used to act as root or to take a role"));
-        var caller = Allowed(who, book).Caller with { IsSudoer = false };
-        return Named(new Mapped(who with { Scopes = scopes, Caller = caller }, null));
+            return new Mapped(
+                who,
+                new Refusal(Errno.NotPermitted, "this token cannot be used to act as root or to take a role")
+            );
+        var caller = WithMemberships(who, book).Caller with { IsSudoer = false };
+        return WithAuthName(new Mapped(who with { Scopes = scopes, Caller = caller }, null));
     }
 
     /// <summary>Sets the authenticated name that <c>sys.owner.auth</c> matches, such as <c>sss:ann</c>.</summary>
-    private static Mapped Named(Mapped mapped) =>
+    private static Mapped WithAuthName(Mapped mapped) =>
         mapped.Who.Proof == Proof.None
             ? mapped
             : mapped with
@@ -84,11 +87,11 @@ public static class Mapping
     /// theirs from the kernel, and other callers get the uid of their name from the node that authenticated them. A
     /// certificate subject is nobody unless a rule maps it, as CAs do not assign this instance's ids.
     /// </summary>
-    private static VirtualIdentity Base(Credentials c, VidBook book, UserBook users)
+    private static VirtualIdentity MapBaseIdentity(Credentials c, VidBook book, UserBook users)
     {
         var nobody = VirtualIdentity.Nobody(c.Host, c.App) with { Proof = c.Proof };
         if (c.Proof == Proof.None)
-            return IsGateway(c, book)
+            return IsTrustedProxy(c, book)
                 ? ToIdentity(users.Find(c.Name) is { } user ? user : (c.Uid, c.Gid), nobody, users)
                 : nobody;
         return c.Proof is not (Proof.Certificate or Proof.Proxy or Proof.Issuer) && book.IsByName(c.Protocol)
@@ -114,7 +117,7 @@ public static class Mapping
         && !book.Gids.GetValueOrDefault(c.Uid, []).Contains(c.Gid);
 
     /// <summary>Checks whether the caller's host is a trusted proxy: <c>tident:"*@host":uid</c>.</summary>
-    private static bool IsGateway(Credentials c, VidBook book) =>
+    private static bool IsTrustedProxy(Credentials c, VidBook book) =>
         book.Maps.ContainsKey(new MapRule("tident", $"*@{c.Host}"))
         || book.Maps.ContainsKey(new MapRule("tident", $"{c.Protocol}@{c.Host}"));
 
@@ -157,7 +160,10 @@ public static class Mapping
         if (check.Token is not { } token)
             return new Mapped(who, check.Refusal);
         if (!SignedToken.ComesFrom(token, c.Host, c.Name, c.Protocol))
-            return new Mapped(who, new Refusal(Errno.NotPermitted, "the token is not valid for this host, user or protocol"));
+            return new Mapped(
+                who,
+                new Refusal(Errno.NotPermitted, "the token is not valid for this host, user or protocol")
+            );
         var isOwner = book.TokenSudo switch
         {
             TokenSudo.Always => true,
@@ -196,7 +202,7 @@ public static class Mapping
         return new TokenIssuer(uid, gid, gids, [.. gids.Append(gid).Distinct().Select(users.Group)]);
     }
 
-    private static VirtualIdentity Allowed(VirtualIdentity who, VidBook book) =>
+    private static VirtualIdentity WithMemberships(VirtualIdentity who, VidBook book) =>
         who with
         {
             Uids = [who.Uid, .. book.Uids.GetValueOrDefault(who.Uid, []).Where(u => u != who.Uid)],
@@ -210,7 +216,7 @@ public static class Mapping
     private static bool IsSudoer(VirtualIdentity who, VidBook book) => who.Uid == 0 || book.Sudoers.Contains(who.Uid);
 
     /// <summary>Switches to the requested role, if the caller is allowed that role or is a sudoer.</summary>
-    private static Mapped InRole(Credentials c, VirtualIdentity who, bool isSudoer, VidBook book, UserBook users)
+    private static Mapped ApplyRole(Credentials c, VirtualIdentity who, bool isSudoer, VidBook book, UserBook users)
     {
         if (c.RoleUid is null && c.RoleGid is null)
             return new Mapped(who, null);
@@ -232,7 +238,7 @@ public static class Mapping
         return new Mapped(
             role with
             {
-                Caller = Allowed(role, book).Caller with
+                Caller = WithMemberships(role, book).Caller with
                 {
                     IsSudoer = who.Caller.Token is null && IsSudoer(role, book),
                 },

@@ -38,7 +38,7 @@ internal sealed record Scopes(ImmutableArray<Scope> All)
     public Activities Needed { get; init; } = Activities.All;
 
     /// <summary>Whether the request may also stat or create the ancestor directories of a scope.</summary>
-    public bool OpensWay { get; init; }
+    public bool AllowsAncestors { get; init; }
 
     public static bool IsWithin(string path, string top) =>
         top == "/" || path == top || path.StartsWith(top + "/", StringComparison.Ordinal);
@@ -48,7 +48,7 @@ internal sealed record Scopes(ImmutableArray<Scope> All)
 
     public bool Allow(string path) =>
         At(path).HasFlag(Needed)
-        || (OpensWay && All.Any(scope => scope.Activities.HasFlag(Needed) && IsWithin(scope.Path, path)));
+        || (AllowsAncestors && All.Any(scope => scope.Activities.HasFlag(Needed) && IsWithin(scope.Path, path)));
 
     /// <summary>Returns the scopes that apply if the path names a file.</summary>
     public Scopes ForFile(string path) =>

@@ -49,7 +49,7 @@ public static class SignedTicket
     /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
     private static readonly System.Runtime.CompilerServices.ConditionalWeakTable<CapabilityKey, byte[]> Secrets = [];
 
-    private static readonly Shape<Endorsement> Endorsed = new(
+    private static readonly Shape<Endorsement> EndorsementCodec = new(
         "endorsement",
         (v, w) =>
         {
@@ -66,7 +66,7 @@ public static class SignedTicket
         }
     );
 
-    private static readonly Shape<Ticket> Body = new(
+    private static readonly Shape<Ticket> BodyCodec = new(
         "ticket",
         (v, w) =>
         {
@@ -76,15 +76,15 @@ public static class SignedTicket
             w.Text(4, v.Name);
             w.Text(5, v.Host);
             w.At(6, v.Expires);
-            w.Part(7, Endorsed, v.Endorsement);
+            w.Part(7, EndorsementCodec, v.Endorsement);
         },
         r => new Ticket((Proof)r.UInt(1), r.UInt32(2), r.UInt32(3), r.Text(4), r.Text(5), r.At(6))
         {
-            Endorsement = r.OptionalPart(7, Endorsed),
+            Endorsement = r.OptionalPart(7, EndorsementCodec),
         }
     );
 
-    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> Whole = new(
+    private static readonly Shape<(ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Mac)> EnvelopeCodec = new(
         "signed-ticket",
         (v, w) =>
         {
@@ -100,27 +100,27 @@ public static class SignedTicket
 
     public static string Sign(Ticket ticket, ReadOnlySpan<byte> key)
     {
-        var body = Body.Encode(ticket);
-        return Base64Url.EncodeToString(Whole.Encode((body, Hmac.Sha256(key, body))));
+        var body = BodyCodec.Encode(ticket);
+        return Base64Url.EncodeToString(EnvelopeCodec.Encode((body, Hmac.Sha256(key, body))));
     }
 
     public static TicketCheck Open(string text, ReadOnlySpan<byte> key, Instant now)
     {
         if (text.Length > MaxText || !Ascii.IsValid(text) || !Base64Url.IsValid(text))
-            return No(Errno.Invalid, "the ticket can't be decoded");
+            return Reject(Errno.Invalid, "the ticket can't be decoded");
         try
         {
-            var (body, mac) = Whole.Decode(Base64Url.DecodeFromChars(text));
+            var (body, mac) = EnvelopeCodec.Decode(Base64Url.DecodeFromChars(text));
             if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
-                return No(Errno.NotPermitted, "the ticket has a bad signature");
-            var ticket = Body.Decode(body);
+                return Reject(Errno.NotPermitted, "the ticket has a bad signature");
+            var ticket = BodyCodec.Decode(body);
             return ticket.Expires <= now
-                ? No(Errno.KeyExpired, "the ticket has expired")
+                ? Reject(Errno.KeyExpired, "the ticket has expired")
                 : new TicketCheck(ticket, null);
         }
         catch (InvalidDataException)
         {
-            return No(Errno.Invalid, "the ticket can't be decoded");
+            return Reject(Errno.Invalid, "the ticket can't be decoded");
         }
     }
 
@@ -133,5 +133,5 @@ public static class SignedTicket
             : check;
     }
 
-    private static TicketCheck No(Errno why, string text) => new(null, new Refusal(why, text));
+    private static TicketCheck Reject(Errno why, string text) => new(null, new Refusal(why, text));
 }

@@ -10,7 +10,7 @@ namespace Eos.Identity;
 public sealed class UserBook
 {
     /// <summary>The offset that is added to a uid to get the private gid of a user without a group.</summary>
-    private const uint PrivateGroups = 1 << 30;
+    private const uint PrivateGidOffset = 1 << 30;
 
     public static readonly UserBook Empty = Parse("", "");
 
@@ -45,7 +45,7 @@ public sealed class UserBook
         var userNames = ImmutableDictionary.CreateBuilder<uint, string>();
         foreach (var fields in Rows(passwd))
         {
-            if (fields.Length < 4 || Number(fields[2]) is not { } uid || Number(fields[3]) is not { } gid)
+            if (fields.Length < 4 || ParseId(fields[2]) is not { } uid || ParseId(fields[3]) is not { } gid)
                 continue;
             users.TryAdd(fields[0], (uid, gid));
             userNames.TryAdd(uid, fields[0]);
@@ -55,7 +55,7 @@ public sealed class UserBook
         var members = ImmutableDictionary.CreateBuilder<string, ImmutableArray<uint>>(StringComparer.Ordinal);
         foreach (var fields in Rows(group))
         {
-            if (fields.Length < 3 || Number(fields[2]) is not { } gid)
+            if (fields.Length < 3 || ParseId(fields[2]) is not { } gid)
                 continue;
             groups.TryAdd(fields[0], gid);
             groupNames.TryAdd(gid, fields[0]);
@@ -94,11 +94,11 @@ public sealed class UserBook
         new(_users, _userNames, _groups, _groupNames, _memberships) { Accounts = accounts };
 
     /// <summary>Returns the id for a name or a numeric string, or null if the name is unknown.</summary>
-    public uint? Uid(string nameOrNumber) => Number(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
+    public uint? Uid(string nameOrNumber) => ParseId(nameOrNumber) ?? Find(nameOrNumber)?.Uid;
 
     /// <inheritdoc cref="Uid"/>
     public uint? Gid(string nameOrNumber) =>
-        Number(nameOrNumber)
+        ParseId(nameOrNumber)
         ?? Accounts.Gid(nameOrNumber)
         ?? (_groups.TryGetValue(nameOrNumber, out var gid) ? gid : null);
 
@@ -137,7 +137,7 @@ public sealed class UserBook
     internal uint PrimaryGroupOf(uint uid) =>
         uid is 0 or VirtualIdentity.NobodyId ? uid
         : Find(User(uid)) is { Gid: not VirtualIdentity.NobodyId and var gid } ? gid
-        : unchecked(uid + PrivateGroups);
+        : unchecked(uid + PrivateGidOffset);
 
     internal bool IsSystemId(uint id) => _userNames.ContainsKey(id) || _groupNames.ContainsKey(id);
 
@@ -146,6 +146,6 @@ public sealed class UserBook
             .Where(line => line.Length > 0 && line[0] is not ('#' or '+' or '-'))
             .Select(line => line.TrimEnd('\r').Split(':'));
 
-    private static uint? Number(string text) =>
+    private static uint? ParseId(string text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -52,7 +52,9 @@ public sealed class ConfigurationActor : ReceivePersistentActor
             });
         });
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("could not save a snapshot of the configuration: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f =>
+            Log.Warning("could not save a snapshot of the configuration: {0}", f.Cause.Message)
+        );
         Command<DeleteMessagesSuccess>(_ => { });
         Command<DeleteMessagesFailure>(f =>
             Log.Warning("could not delete old configuration events: {0}", f.Cause.Message)

@@ -15,56 +15,56 @@ namespace Eos.Instance;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InstanceActor : ReceiveActor, IWithTimers
 {
-    private readonly IInstanceBook _book;
+    private readonly IInstanceBook _store;
     private readonly InstanceSettings _settings;
     private readonly IClock _clock;
     private readonly IActorRef _mediator;
-    private readonly HashSet<IActorRef> _readers = [];
+    private readonly HashSet<IActorRef> _subscribers = [];
     private readonly Queue<(Change Change, IActorRef Asker)> _waiting = new();
     private (Change Change, IActorRef Asker)? _current;
     private InstanceState? _state;
-    private bool _isLooking;
-    private bool _isWoken;
+    private bool _isPolling;
+    private bool _isPollRequested;
 
     /// <param name="mediator">The publish/subscribe mediator, or Nobody if there are no other nodes.</param>
     public InstanceActor(IInstanceBook book, InstanceSettings settings, IClock clock, IActorRef mediator)
     {
-        _book = book;
+        _store = book;
         _settings = settings;
         _clock = clock;
         _mediator = mediator;
         Receive<InstanceProtocol.Subscribe>(_ =>
         {
-            if (_readers.Add(Sender))
+            if (_subscribers.Add(Sender))
                 Context.Watch(Sender);
             if (_state is not null)
                 Sender.Tell(new Published(_state));
         });
-        Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
-        Receive<Poll>(_ => Look());
+        Receive<Terminated>(gone => _subscribers.Remove(gone.ActorRef));
+        Receive<Poll>(_ => StartPoll());
         Receive<Wake>(wake =>
         {
             if (_state is null || wake.Version > _state.Version)
-                Look();
+                StartPoll();
         });
-        Receive<Looked>(x =>
+        Receive<Polled>(x =>
         {
-            _isLooking = false;
-            Learn(x.Answer);
-            if (!_isWoken)
+            _isPolling = false;
+            UpdateState(x.Answer);
+            if (!_isPollRequested)
                 return;
-            _isWoken = false;
-            Look();
+            _isPollRequested = false;
+            StartPoll();
         });
         Receive<Change>(change =>
         {
             _waiting.Enqueue((change, Sender));
-            Begin();
+            StartNextChange();
         });
-        Receive<Read>(x => Judge(x.Answer));
-        Receive<Written>(x => Hear(x.Answer));
+        Receive<Read>(x => EvaluateChange(x.Answer));
+        Receive<Written>(x => HandleWriteResult(x.Answer));
         Receive<ReadRows>(x =>
-            _book
+            _store
                 .ReadAsync(new ReadConfiguration(x.Prefix, null), _settings.ChangeTimeout)
                 .PipeTo(Sender, success: answer =>
                     answer is ConfigurationRead { Values: { } rows }
@@ -73,10 +73,12 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                 )
         );
         Receive<WriteRows>(x =>
-            _book
+            _store
                 .WriteAsync(new SetConfiguration(null, x.Rows, null), _settings.ChangeTimeout)
                 .PipeTo(Sender, success: answer =>
-                    answer is ConfigurationSet ? (IReply)new RowWritten() : new NotKnown("the metadata store does not respond")
+                    answer is ConfigurationSet
+                        ? (IReply)new RowWritten()
+                        : new NotKnown("the metadata store does not respond")
                 )
         );
         Receive<SubscribeAck>(_ => { });
@@ -91,28 +93,28 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
     {
         _mediator.Tell(new Akka.Cluster.Tools.PublishSubscribe.Subscribe(Topic, Self));
         Timers.StartPeriodicTimer("poll", new Poll(), _settings.PollInterval);
-        Look();
+        StartPoll();
     }
 
-    private void Look()
+    private void StartPoll()
     {
-        if (_isLooking)
+        if (_isPolling)
         {
-            _isWoken = true;
+            _isPollRequested = true;
             return;
         }
-        _isLooking = true;
-        Ask(answer => new Looked(answer));
+        _isPolling = true;
+        ReadLatest(answer => new Polled(answer));
     }
 
     /// <summary>Reads the configuration, unless it still has the known version.</summary>
-    private void Ask(Func<IAnswer, object> wrap) =>
-        _book
+    private void ReadLatest(Func<IAnswer, object> wrap) =>
+        _store
             .ReadAsync(new ReadConfiguration(InstanceRows.Live, _state?.Version), _settings.ChangeTimeout)
             .PipeTo(Self, success: wrap);
 
     /// <summary>Adopts a newly read configuration and notifies subscribers. Ignores stale responses.</summary>
-    private void Learn(IAnswer answer)
+    private void UpdateState(IAnswer answer)
     {
         if (
             answer is not ConfigurationRead { Values: { } rows } read
@@ -124,37 +126,37 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
         _state = next;
         if (!isNew)
             return;
-        foreach (var reader in _readers)
+        foreach (var reader in _subscribers)
             reader.Tell(new Published(next));
     }
 
-    private void Begin()
+    private void StartNextChange()
     {
         if (_current is not null || !_waiting.TryDequeue(out var next))
             return;
         _current = next;
-        Ask(answer => new Read(answer));
+        ReadLatest(answer => new Read(answer));
     }
 
-    private void Judge(IAnswer answer)
+    private void EvaluateChange(IAnswer answer)
     {
-        Learn(answer);
+        UpdateState(answer);
         if (answer is not ConfigurationRead || _state is null)
         {
-            End(new NotKnown("the metadata store does not respond"));
+            CompleteChange(new NotKnown("the metadata store does not respond"));
             return;
         }
         var change = _current!.Value.Change;
         if (_state.Recent.Contains(change.Op.ToString()))
         {
-            End(new Changed(_state));
+            CompleteChange(new Changed(_state));
             return;
         }
         var revision = change.Revise(_state);
         if (revision.Refusal is { } refusal)
-            End(new NotChanged(refusal));
+            CompleteChange(new NotChanged(refusal));
         else if (InstanceRows.Effective(_state, revision) is { } effective)
-            _book
+            _store
                 .WriteAsync(
                     new SetConfiguration(
                         _state.Version,
@@ -165,44 +167,44 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
                 )
                 .PipeTo(Self, success: outcome => new Written(outcome));
         else
-            End(new Changed(_state));
+            CompleteChange(new Changed(_state));
     }
 
     /// <summary>
     /// Handles a write result by reading again. After a success, the read finds the operation among the recent ones;
     /// after a conflict, the change is evaluated again.
     /// </summary>
-    private void Hear(IAnswer answer)
+    private void HandleWriteResult(IAnswer answer)
     {
         switch (answer)
         {
             case ConfigurationSet set:
                 _mediator.Tell(new Publish(Topic, new Wake(set.Version)));
-                Ask(a => new Read(a));
+                ReadLatest(a => new Read(a));
                 break;
             case Refused { Why: Errno.Stale }:
-                Ask(a => new Read(a));
+                ReadLatest(a => new Read(a));
                 break;
             case Refused refused:
-                End(new NotChanged(new Refusal(refused.Why, refused.Text)));
+                CompleteChange(new NotChanged(new Refusal(refused.Why, refused.Text)));
                 break;
             default:
                 Context.GetLogger().Warning("the outcome of a configuration change is unknown: {0}", answer);
-                End(new NotKnown("the metadata store does not respond"));
+                CompleteChange(new NotKnown("the metadata store does not respond"));
                 break;
         }
     }
 
-    private void End(IReply reply)
+    private void CompleteChange(IReply reply)
     {
         _current!.Value.Asker.Tell(reply);
         _current = null;
-        Begin();
+        StartNextChange();
     }
 
     private sealed record Poll;
 
-    private sealed record Looked(IAnswer Answer);
+    private sealed record Polled(IAnswer Answer);
 
     private sealed record Read(IAnswer Answer);
 

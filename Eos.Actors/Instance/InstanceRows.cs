@@ -31,16 +31,16 @@ public static class InstanceRows
     /// </summary>
     public const string Text = "instance-text/";
 
-    private const string Value = Live + "v/",
-        Count = Live + "changes",
-        Operations = Live + "recent",
-        Called = Live + "name";
+    private const string ValuePrefix = Live + "v/",
+        ChangeCountKey = Live + "changes",
+        RecentOperationsKey = Live + "recent",
+        NameKey = Live + "name";
 
     /// <summary>The max characters per change log row, so that the whole log fits in one response.</summary>
-    private const int LongestNote = 2_000;
+    private const int MaxNoteLength = 2_000;
 
     /// <summary>The number of recent operations that are kept to detect retries.</summary>
-    private const int Remembered = 64;
+    private const int MaxRecentOperations = 64;
 
     /// <summary>Builds the state from the rows under <see cref="Live"/>.</summary>
     public static InstanceState Read(ulong version, ImmutableSortedDictionary<string, string> rows)
@@ -48,14 +48,15 @@ public static class InstanceRows
         var state = InstanceState.Empty with { Version = version };
         foreach (var (row, text) in rows)
         {
-            if (row == Count)
+            if (row == ChangeCountKey)
                 state = state with { Changes = ulong.Parse(text, CultureInfo.InvariantCulture) };
-            else if (row == Called)
+            else if (row == NameKey)
                 state = state with { Name = text };
-            else if (row == Operations)
+            else if (row == RecentOperationsKey)
                 state = state with { Recent = [.. text.Split(' ')] };
             else if (
-                row.StartsWith(Value, StringComparison.Ordinal) && Split(row[Value.Length..]) is var (section, key)
+                row.StartsWith(ValuePrefix, StringComparison.Ordinal)
+                && Split(row[ValuePrefix.Length..]) is var (section, key)
             )
                 state = state.With(section, key, text);
         }
@@ -68,14 +69,14 @@ public static class InstanceRows
         string section
     )
     {
-        var prefix = $"{Value}{section}:";
+        var prefix = $"{ValuePrefix}{section}:";
         return rows.Where(row => row.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(row => KeyValuePair.Create(row.Key[prefix.Length..], row.Value));
     }
 
     /// <summary>Returns a row's section and key, or empty strings if it is not a configuration value.</summary>
     internal static (string Section, string Key) NameOf(string row) =>
-        row.StartsWith(Value, StringComparison.Ordinal) ? Split(row[Value.Length..]) : ("", "");
+        row.StartsWith(ValuePrefix, StringComparison.Ordinal) ? Split(row[ValuePrefix.Length..]) : ("", "");
 
     /// <summary>Reduces a revision to what differs from the state. Returns null if nothing does.</summary>
     public static Revision? Effective(InstanceState state, Revision revision)
@@ -108,11 +109,11 @@ public static class InstanceRows
         var number = state.Changes + 1;
         var rows = revision.Rows.ToBuilder();
         foreach (var (key, value) in revision.Values)
-            rows[Value + key] = value;
-        rows[Count] = number.ToString(CultureInfo.InvariantCulture);
-        rows[Operations] = string.Join(' ', state.Recent.Append(op.ToString()).TakeLast(Remembered));
+            rows[ValuePrefix + key] = value;
+        rows[ChangeCountKey] = number.ToString(CultureInfo.InvariantCulture);
+        rows[RecentOperationsKey] = string.Join(' ', state.Recent.Append(op.ToString()).TakeLast(MaxRecentOperations));
         if (revision.Name is { } name)
-            rows[Called] = name;
+            rows[NameKey] = name;
         rows[LogRow(number)] = Describe(revision, now);
         if (number > keep)
             rows[LogRow(number - keep)] = null;
@@ -135,7 +136,7 @@ public static class InstanceRows
     private static string Describe(Revision revision, Instant now)
     {
         var text = DescribeWhole(revision, now);
-        return text.Length > LongestNote ? text[..LongestNote] + "…" : text;
+        return text.Length > MaxNoteLength ? text[..MaxNoteLength] + "…" : text;
     }
 
     private static string DescribeWhole(Revision revision, Instant now)

@@ -47,7 +47,7 @@ public sealed record InstanceState(
     /// <summary>All values except those of accounts, keyed by <c>section:key</c> and sorted.</summary>
     public IEnumerable<KeyValuePair<string, string>> All =>
         Sections
-            .Where(s => !IsOfAccounts(s.Key))
+            .Where(s => !IsAccountSection(s.Key))
             .SelectMany(s => s.Value.Select(v => KeyValuePair.Create($"{s.Key}:{v.Key}", v.Value)));
 
     /// <summary>Returns a state with one value set, or removed if null. Takes logarithmic time.</summary>
@@ -57,5 +57,5 @@ public sealed record InstanceState(
         return this with { Sections = keys.IsEmpty ? Sections.Remove(section) : Sections.SetItem(section, keys) };
     }
 
-    internal static bool IsOfAccounts(string key) => key.StartsWith(AccountPrefix, StringComparison.Ordinal);
+    internal static bool IsAccountSection(string key) => key.StartsWith(AccountPrefix, StringComparison.Ordinal);
 }

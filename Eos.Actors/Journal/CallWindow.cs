@@ -15,7 +15,7 @@ internal sealed class CallWindow
     /// <summary>The sequence number below which all calls are answered.</summary>
     public ulong Floor { get; private set; } = 1;
 
-    public bool HasRoom => _next - Floor < Size;
+    public bool HasCapacity => _next - Floor < Size;
 
     public bool IsEmpty => _next == Floor;
 
@@ -40,7 +40,7 @@ internal sealed class CallWindow
     }
 
     /// <summary>Returns the unanswered calls in order.</summary>
-    public IEnumerable<KvCall> Open()
+    public IEnumerable<KvCall> Unanswered()
     {
         for (var number = Floor; number < _next; number++)
             if (_calls[number % Size] is { } call)

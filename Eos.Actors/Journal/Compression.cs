@@ -11,32 +11,32 @@ internal static class Compression
 {
     private const int Quality = 2;
     private const int Window = 18;
-    private const int Head = 8;
+    private const int HeaderSize = 8;
 
     /// <summary>The marker of compressed data. A protobuf message never starts with a zero byte.</summary>
-    private static ReadOnlySpan<byte> Mark => "\0Br1"u8;
+    private static ReadOnlySpan<byte> Marker => "\0Br1"u8;
 
     /// <summary>Compresses the bytes, or returns them unchanged if that saves no space.</summary>
     public static ReadOnlyMemory<byte> Compress(ReadOnlyMemory<byte> bytes)
     {
-        var stored = new byte[Head + BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
-        if (!BrotliEncoder.TryCompress(bytes.Span, stored.AsSpan(Head), out var length, Quality, Window))
+        var stored = new byte[HeaderSize + BrotliEncoder.GetMaxCompressedLength(bytes.Length)];
+        if (!BrotliEncoder.TryCompress(bytes.Span, stored.AsSpan(HeaderSize), out var length, Quality, Window))
             throw new InvalidOperationException($"could not compress {bytes.Length} bytes");
-        if (Head + length >= bytes.Length && !bytes.Span.StartsWith(Mark))
+        if (HeaderSize + length >= bytes.Length && !bytes.Span.StartsWith(Marker))
             return bytes;
-        Mark.CopyTo(stored);
-        BinaryPrimitives.WriteInt32BigEndian(stored.AsSpan(Mark.Length), bytes.Length);
-        return stored.AsMemory(0, Head + length);
+        Marker.CopyTo(stored);
+        BinaryPrimitives.WriteInt32BigEndian(stored.AsSpan(Marker.Length), bytes.Length);
+        return stored.AsMemory(0, HeaderSize + length);
     }
 
     /// <summary>Decompresses stored bytes. Data without the marker is returned unchanged.</summary>
     /// <exception cref="InvalidDataException">The data is corrupt.</exception>
-    public static ReadOnlyMemory<byte> Expand(ReadOnlyMemory<byte> stored)
+    public static ReadOnlyMemory<byte> Decompress(ReadOnlyMemory<byte> stored)
     {
-        if (stored.Length < Head || !stored.Span.StartsWith(Mark))
+        if (stored.Length < HeaderSize || !stored.Span.StartsWith(Marker))
             return stored;
-        var bytes = new byte[Math.Max(0, BinaryPrimitives.ReadInt32BigEndian(stored.Span[Mark.Length..]))];
-        return BrotliDecoder.TryDecompress(stored.Span[Head..], bytes, out var length) && length == bytes.Length
+        var bytes = new byte[Math.Max(0, BinaryPrimitives.ReadInt32BigEndian(stored.Span[Marker.Length..]))];
+        return BrotliDecoder.TryDecompress(stored.Span[HeaderSize..], bytes, out var length) && length == bytes.Length
             ? bytes
             : throw new InvalidDataException("a compressed page or snapshot is damaged");
     }

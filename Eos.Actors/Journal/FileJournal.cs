@@ -10,10 +10,10 @@ namespace Eos.Journal;
 /// <param name="config">The plugin configuration, in which <c>file</c> is the database path.</param>
 [Obsolete("Use the journal of Akka.Persistence.Sql, which opens the same file.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class FileJournal(Config config) : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: true))
+public sealed class FileJournal(Config config) : SqlWriteJournal(LocalJournal.ForLibrary(config, createsTables: true))
 {
     /// <summary>The plugin id.</summary>
-    public const string Id = OwnJournal.JournalId;
+    public const string Id = LocalJournal.JournalId;
 
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId,

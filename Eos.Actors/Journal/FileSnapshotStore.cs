@@ -9,8 +9,8 @@ namespace Eos.Journal;
 [Obsolete("Use the snapshot store of Akka.Persistence.Sql, which opens the same file.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileSnapshotStore(Config config)
-    : SqlSnapshotStore(OwnJournal.ForLibrary(config, createsTables: true))
+    : SqlSnapshotStore(LocalJournal.ForLibrary(config, createsTables: true))
 {
     /// <summary>The plugin id.</summary>
-    public const string Id = OwnJournal.SnapshotsId;
+    public const string Id = LocalJournal.SnapshotsId;
 }

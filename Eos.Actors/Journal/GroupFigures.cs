@@ -16,8 +16,8 @@ public sealed class GroupFigures
     private long _maxPending;
     private long _count;
     private long _sum;
-    private long _least = long.MaxValue;
-    private long _longest;
+    private long _minTicks = long.MaxValue;
+    private long _maxTicks;
 
     /// <summary>
     /// A snapshot of the statistics. Times are round-trip times, and the peaks are the maxima over the last one, two
@@ -46,8 +46,8 @@ public sealed class GroupFigures
         Volatile.Write(ref _peaks[slot], _minutes[slot] == minute ? Math.Max(_peaks[slot], ticks) : ticks);
         Volatile.Write(ref _minutes[slot], minute);
         Volatile.Write(ref _sum, _sum + ticks);
-        Volatile.Write(ref _least, Math.Min(_least, ticks));
-        Volatile.Write(ref _longest, Math.Max(_longest, ticks));
+        Volatile.Write(ref _minTicks, Math.Min(_minTicks, ticks));
+        Volatile.Write(ref _maxTicks, Math.Max(_maxTicks, ticks));
         Volatile.Write(ref _count, _count + 1);
     }
 
@@ -68,9 +68,9 @@ public sealed class GroupFigures
             : new Reading(
                 Volatile.Read(ref _pending),
                 Volatile.Read(ref _maxPending),
-                new TimeSpan(Volatile.Read(ref _least)),
+                new TimeSpan(Volatile.Read(ref _minTicks)),
                 new TimeSpan(Volatile.Read(ref _sum) / count),
-                new TimeSpan(Volatile.Read(ref _longest)),
+                new TimeSpan(Volatile.Read(ref _maxTicks)),
                 Peak(now, 1),
                 Peak(now, 2),
                 Peak(now, 5)

@@ -7,19 +7,19 @@ namespace Eos.Journal;
 internal sealed class Inlet<T>(IActorRef actor, object notice)
 {
     private readonly ConcurrentQueue<T> _queue = new();
-    private int _isNoticed;
+    private int _isNotified;
 
     public void Put(T item)
     {
         _queue.Enqueue(item);
-        if (Interlocked.Exchange(ref _isNoticed, 1) == 0)
+        if (Interlocked.Exchange(ref _isNotified, 1) == 0)
             actor.Tell(notice, ActorRefs.NoSender);
     }
 
     /// <summary>Dequeues all items in order. The actor calls this when it receives the notification.</summary>
     public IEnumerable<T> Take()
     {
-        Volatile.Write(ref _isNoticed, 0);
+        Volatile.Write(ref _isNotified, 0);
         Interlocked.MemoryBarrier();
         while (_queue.TryDequeue(out var next))
             yield return next;

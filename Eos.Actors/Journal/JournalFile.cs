@@ -45,19 +45,19 @@ internal sealed class JournalFile(string path) : IDisposable
         if (_isReady)
             return;
         _file ??= Open();
-        _isReady = RunIfRoom(_file, Tags);
+        _isReady = RunUnlessDiskFull(_file, Tags);
     }
 
     /// <summary>Also closes the library's pooled connections, which would outlive the actor system.</summary>
     public void Dispose()
     {
-        using var pooled = new SqliteConnection(OwnJournal.ConnectionTo(path));
+        using var pooled = new SqliteConnection(LocalJournal.ConnectionTo(path));
         SqliteConnection.ClearPool(pooled);
         _file?.Dispose();
     }
 
     /// <summary>Runs a change, or returns false if the disk is full, so an older file stays readable.</summary>
-    private static bool RunIfRoom(SqliteFile file, string change)
+    private static bool RunUnlessDiskFull(SqliteFile file, string change)
     {
         try
         {
@@ -75,7 +75,7 @@ internal sealed class JournalFile(string path) : IDisposable
         var file = SqliteFile.Open(path, create: true, Timeout);
         try
         {
-            RunIfRoom(file, "PRAGMA journal_mode = WAL"); // One sync per commit instead of several.
+            RunUnlessDiskFull(file, "PRAGMA journal_mode = WAL"); // One sync per commit instead of several.
             foreach (var table in Tables)
                 file.Run(table);
             StableStorage.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);

@@ -15,7 +15,7 @@ namespace Eos.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KvClient
 {
-    internal static readonly Unknown Ended = new("this node's metadata store client has stopped");
+    internal static readonly Unknown ClientStopped = new("this node's metadata store client has stopped");
 
     private readonly IActorRef _actor;
     private readonly Lock _lock = new();
@@ -51,7 +51,7 @@ public sealed class KvClient
     public void Look(IQuestion question, TimeSpan? within, Action<IAnswer> answered)
     {
         if (question is ReadConfiguration { MaxBytes: 0 } all)
-            new ConfigurationReading(all, (page, take) => Look(page, within, take), answered).Begin();
+            new PagedConfigurationReader(all, (page, take) => Look(page, within, take), answered).Begin();
         else
             Post(new KvCall(null, question, within, answered) { Client = this });
     }
@@ -84,7 +84,7 @@ public sealed class KvClient
         if (isTaken)
             _actor.Tell(call, ActorRefs.NoSender);
         else
-            call.Answer(Ended);
+            call.Answer(ClientStopped);
     }
 
     private async Task EndWithActorAsync()
@@ -97,7 +97,7 @@ public sealed class KvClient
             _unanswered = null;
         }
         foreach (var call in left)
-            call.Answer(Ended);
+            call.Answer(ClientStopped);
     }
 }
 
@@ -110,8 +110,8 @@ internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? withi
     private int _isAnswered;
 
     public IEntry? Entry => entry;
-    public IQuestion? Question => question;
-    public TimeSpan? Within => within;
+    public IQuestion? Query => question;
+    public TimeSpan? Timeout => within;
     public bool IsAnswered => Volatile.Read(ref _isAnswered) != 0;
 
     /// <summary>The client that tracks this call until it is answered.</summary>
@@ -127,16 +127,16 @@ internal sealed class KvCall(IEntry? entry, IQuestion? question, TimeSpan? withi
     public TimeSpan Deadline { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>The start time, or null once the call has ended and its duration is recorded.</summary>
-    public TimeSpan? Begun { get; set; }
+    public TimeSpan? StartedAt { get; set; }
 
     /// <summary>The time at which to send or resend the call, unless it is answered first.</summary>
     public TimeSpan Due { get; set; }
 
     /// <summary>The member whose response is outstanding, or null if there is none.</summary>
-    public MemberId? Asked { get; set; }
+    public MemberId? SentTo { get; set; }
 
     /// <summary>The number of times the call was sent.</summary>
-    public int Sendings { get; set; }
+    public int Attempts { get; set; }
 
     public void Answer(IAnswer answer)
     {

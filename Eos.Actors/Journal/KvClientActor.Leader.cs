@@ -10,12 +10,12 @@ internal sealed partial class KvClientActor
     /// Handles a leader change. Resends the requests that went to the previous or presumed leader, since they may be
     /// lost and duplicates are harmless.
     /// </summary>
-    private void Follow(RaftNodeProtocol.LeadershipChanged change)
+    private void HandleLeaderChange(RaftNodeProtocol.LeadershipChanged change)
     {
-        var before = _route.Sure;
-        _route = _route.Said(change.Leader);
-        if (_route.Sure is { } leader && leader != before)
-            SendAgain(Open().Where(c => c.Due < TimeSpan.MaxValue));
+        var before = _route.ConfirmedLeader;
+        _route = _route.OnLeaderReported(change.Leader);
+        if (_route.ConfirmedLeader is { } leader && leader != before)
+            SendAgain(PendingCalls().Where(c => c.Due < TimeSpan.MaxValue));
     }
 
     private void SendAgain(IEnumerable<KvCall> calls)
@@ -28,26 +28,26 @@ internal sealed partial class KvClientActor
     }
 
     /// <summary>Resends all requests after the local member has terminated.</summary>
-    private void Lose()
+    private void HandleLocalMemberStopped()
     {
-        _own = null;
-        _route = _route with { Own = null };
-        SendAgain(Open());
+        _localMember = null;
+        _route = _route with { LocalMember = null };
+        SendAgain(PendingCalls());
     }
 
-    private void Know(Serve m)
+    private void SetMembers(Serve m)
     {
-        _own = m is { Own: { } id, Member: { } member } ? (id, member) : null;
+        _localMember = m is { Own: { } id, Member: { } member } ? (id, member) : null;
         _route = LeaderRoute.None with
         {
-            Own = _own?.Id,
+            LocalMember = _localMember?.Id,
             Members = m.Own is { } own ? [own, .. m.Members.Where(other => other != own)] : m.Members,
         };
-        if (_own is { } here)
+        if (_localMember is { } here)
         {
             Context.Watch(here.Member);
             here.Member.Tell(new RaftNodeProtocol.FollowLeadership());
         }
-        SendAgain(Open());
+        SendAgain(PendingCalls());
     }
 }

@@ -19,20 +19,20 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private readonly IClock _clock;
     private readonly KvClientSettings _settings;
     private readonly CallWindow _entries = new();
-    private readonly Dictionary<ulong, KvCall> _questions = [];
+    private readonly Dictionary<ulong, KvCall> _queries = [];
     private readonly Queue<KvCall> _waiting = new();
 
     /// <summary>The refs of endpoints that have replied. An actor selection costs several times as much.</summary>
     private readonly Dictionary<MemberId, IActorRef> _endpoints = [];
-    private readonly Action<MemberId?>? _leads;
+    private readonly Action<MemberId?>? _onLeaderChanged;
     private readonly GroupFigures _figures;
     private readonly CallTimer _timer;
-    private MemberId? _told;
-    private readonly Inlet<(KvCall Call, MemberId By, KvFate Fate)> _fates;
+    private MemberId? _reportedLeader;
+    private readonly Inlet<(KvCall Call, MemberId By, KvFate Fate)> _outcomes;
     private LeaderRoute _route = LeaderRoute.None;
-    private (MemberId Id, IActorRef Member)? _own;
+    private (MemberId Id, IActorRef Member)? _localMember;
     private readonly List<KvCall> _fresh = [];
-    private ulong _lastQuestion;
+    private ulong _lastQueryNumber;
     private bool _isFlushing;
     private bool _isDue;
 
@@ -48,11 +48,11 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         _settings = settings;
         _clock = clock;
         _figures = figures;
-        _leads = leads;
-        _fates = new(Self, Told.Instance);
+        _onLeaderChanged = leads;
+        _outcomes = new(Self, OutcomesReady.Instance);
         _timer = new CallTimer(settings.Tick, delay => Timers.StartSingleTimer(nameof(Tick), Tick.Instance, delay));
         if (served() is { } group)
-            Know(group);
+            SetMembers(group);
     }
 
     /// <summary>Sets the members of the Raft group, including the local member if there is one.</summary>
@@ -84,41 +84,41 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             case Flush:
                 Send();
                 break;
-            case Told:
-                HandleFates();
+            case OutcomesReady:
+                HandleLocalOutcomes();
                 break;
             case Answers m:
                 HandleAnswers(m);
                 break;
             case Tick:
-                Look();
+                CheckTimeouts();
                 break;
             case Terminated:
-                Lose();
+                HandleLocalMemberStopped();
                 break;
             case RaftNodeProtocol.LeadershipChanged m:
-                Follow(m);
+                HandleLeaderChange(m);
                 break;
             case Serve m:
-                Know(m);
+                SetMembers(m);
                 break;
             default:
                 Unhandled(message);
                 break;
         }
-        if (_route.Leader == _told)
+        if (_route.Leader == _reportedLeader)
             return;
-        _told = _route.Leader;
-        _leads?.Invoke(_told);
+        _reportedLeader = _route.Leader;
+        _onLeaderChanged?.Invoke(_reportedLeader);
     }
 
     /// <summary>Completes all outstanding calls as Unknown, since their outcome can no longer be found.</summary>
     protected override void PostStop()
     {
-        foreach (var call in Open().Concat(_waiting))
+        foreach (var call in PendingCalls().Concat(_waiting))
         {
-            call.Answer(KvClient.Ended);
-            Count(call);
+            call.Answer(KvClient.ClientStopped);
+            RecordDuration(call);
         }
     }
 
@@ -131,17 +131,17 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         }
         var now = Now;
         call.Due = now;
-        call.Begun = now;
+        call.StartedAt = now;
         _figures.Began();
-        if (call.Within is { } within)
+        if (call.Timeout is { } within)
             call.Deadline = now + within;
         _timer.FireBy(call.Deadline, now);
-        if (call.Question is null)
+        if (call.Query is null)
             _waiting.Enqueue(call);
         else
         {
-            call.Number = ++_lastQuestion;
-            _questions.Add(call.Number, call);
+            call.Number = ++_lastQueryNumber;
+            _queries.Add(call.Number, call);
             _fresh.Add(call);
         }
         FlushSoon();
@@ -159,7 +159,7 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     private void Send()
     {
         _isFlushing = false;
-        while (_entries.HasRoom && _waiting.TryDequeue(out var call))
+        while (_entries.HasCapacity && _waiting.TryDequeue(out var call))
         {
             _entries.Add(call);
             _fresh.Add(call);
@@ -167,32 +167,32 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         var now = Now;
         if (_route.Target is not { } target)
         {
-            if (!_entries.IsEmpty || _questions.Count > 0)
+            if (!_entries.IsEmpty || _queries.Count > 0)
                 _timer.FireBy(now, now);
             _fresh.Clear();
             return;
         }
-        List<KvCall> due = _isDue ? [.. Open().Where(c => c.Due <= now && !c.IsAnswered)] : [.. _fresh];
+        List<KvCall> due = _isDue ? [.. PendingCalls().Where(c => c.Due <= now && !c.IsAnswered)] : [.. _fresh];
         _fresh.Clear();
         _isDue = false;
         if (due.Count == 0)
             return;
         foreach (var call in due)
         {
-            call.Sendings = call.Sendings + 1;
-            call.Asked = target;
+            call.Attempts = call.Attempts + 1;
+            call.SentTo = target;
         }
-        if (_own is { } own && own.Id == target)
-            SendWithin(own.Member, target, due);
+        if (_localMember is { } own && own.Id == target)
+            SendLocal(own.Member, target, due);
         else
-            SendAway(target, due, now);
+            SendRemote(target, due, now);
         _timer.FireBy(due.Min(call => call.Due), now);
     }
 
-    private IEnumerable<KvCall> Open() => _entries.Open().Concat(_questions.Values);
+    private IEnumerable<KvCall> PendingCalls() => _entries.Unanswered().Concat(_queries.Values);
 
     /// <summary>Sends calls to the local member. It always replies, so the calls need no retry timer.</summary>
-    private void SendWithin(IActorRef member, MemberId target, List<KvCall> due)
+    private void SendLocal(IActorRef member, MemberId target, List<KvCall> due)
     {
         foreach (var call in due)
             call.Due = TimeSpan.MaxValue;
@@ -203,8 +203,8 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         ];
         ImmutableArray<IReading> questions =
         [
-            .. due.Where(c => c.Question is not null)
-                .Select(c => new KvReading(c.Question!, fate => AnswerCall(c, target, fate))),
+            .. due.Where(c => c.Query is not null)
+                .Select(c => new KvReading(c.Query!, fate => AnswerCall(c, target, fate))),
         ];
         if (!entries.IsEmpty)
             member.Tell(new RaftNodeProtocol.Submit(entries));
@@ -217,10 +217,10 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     {
         if (fate.Kind == KvFateKind.Done)
             call.Answer(fate.Outcome is KvProtocol.Outcome outcome ? outcome.Answer : (IAnswer)fate.Outcome!);
-        _fates.Put((call, by, fate));
+        _outcomes.Put((call, by, fate));
     }
 
-    private void SendAway(MemberId target, List<KvCall> due, TimeSpan now)
+    private void SendRemote(MemberId target, List<KvCall> due, TimeSpan now)
     {
         ICanTell endpoint = _endpoints.TryGetValue(target, out var known)
             ? known
@@ -231,11 +231,11 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         foreach (var call in due)
         {
             if (call.Bytes.IsEmpty)
-                call.Bytes = call.Question is { } question ? KvWire.Encode(question) : KvWire.Encode(OnceOf(call));
-            call.Due = now + _settings.PatienceAt(call.Sendings);
+                call.Bytes = call.Query is { } question ? KvWire.Encode(question) : KvWire.Encode(OnceOf(call));
+            call.Due = now + _settings.PatienceAt(call.Attempts);
             if (size > 0 && size + call.Bytes.Length > _settings.BatchBytes)
                 Post();
-            (call.Question is null ? entries : questions).Add(new Item(call.Number, call.Bytes));
+            (call.Query is null ? entries : questions).Add(new Item(call.Number, call.Bytes));
             size += call.Bytes.Length;
         }
         Post();
@@ -249,16 +249,16 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
 
     private Once OnceOf(KvCall call) => new(new OpId(_session, call.Number), _entries.Floor, call.Entry!);
 
-    private void HandleFates()
+    private void HandleLocalOutcomes()
     {
-        foreach (var (call, by, fate) in _fates.Take())
+        foreach (var (call, by, fate) in _outcomes.Take())
         {
             if (fate.Kind == KvFateKind.Done)
                 End(call);
             else
-                Again(call, by, fate.Kind == KvFateKind.Refused, fate.Leader);
+                ScheduleRetry(call, by, fate.Kind == KvFateKind.Refused, fate.Leader);
             if (fate.Kind == KvFateKind.Done)
-                _route = _route.Answered(by);
+                _route = _route.OnResponse(by);
         }
         if (_waiting.Count > 0)
             FlushSoon();
@@ -269,34 +269,39 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
         var by = new MemberId($"{Sender.Path.Address.Host}:{Sender.Path.Address.Port}");
         _endpoints[by] = Sender;
         foreach (var fate in answers.Entries)
-            HandleFate(_entries.Find(fate.Number), by, fate);
+            HandleRemoteOutcome(_entries.Find(fate.Number), by, fate);
         foreach (var fate in answers.Questions)
-            HandleFate(_questions.GetValueOrDefault(fate.Number), by, fate);
+            HandleRemoteOutcome(_queries.GetValueOrDefault(fate.Number), by, fate);
         if (_waiting.Count > 0)
             FlushSoon();
     }
 
-    private void HandleFate(KvCall? call, MemberId by, Fate fate)
+    private void HandleRemoteOutcome(KvCall? call, MemberId by, Fate fate)
     {
         if (call is null)
             return;
         if (fate.Kind != FateKind.Done)
         {
-            Again(call, by, fate.Kind == FateKind.Refused, fate.Leader.Length == 0 ? null : new MemberId(fate.Leader));
+            ScheduleRetry(
+                call,
+                by,
+                fate.Kind == FateKind.Refused,
+                fate.Leader.Length == 0 ? null : new MemberId(fate.Leader)
+            );
             return;
         }
         call.Answer(KvWire.DecodeAnswer(fate.Answer));
         End(call);
-        _route = _route.Answered(by);
+        _route = _route.OnResponse(by);
     }
 
     /// <summary>Schedules a retry, which is immediate if the next member to try is known.</summary>
-    private void Again(KvCall call, MemberId by, bool isRefused, MemberId? leader)
+    private void ScheduleRetry(KvCall call, MemberId by, bool isRefused, MemberId? leader)
     {
         var atOnce = false;
         if (isRefused)
-            (_route, atOnce) = _route.Refused(by, leader);
-        call.Asked = null;
+            (_route, atOnce) = _route.OnRejected(by, leader);
+        call.SentTo = null;
         call.Due = atOnce ? TimeSpan.Zero : Now + _settings.Pause;
         _timer.FireBy(call.Due, Now);
         if (!atOnce)
@@ -306,32 +311,32 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     }
 
     /// <summary>Records a call's duration once, even if duplicate responses arrive.</summary>
-    private void Count(KvCall call)
+    private void RecordDuration(KvCall call)
     {
-        if (call.Begun is not { } begun)
+        if (call.StartedAt is not { } begun)
             return;
-        call.Begun = null;
+        call.StartedAt = null;
         var now = Now;
         _figures.Ended(now - begun, now);
     }
 
     private void End(KvCall call)
     {
-        Count(call);
-        if (call.Question is null)
+        RecordDuration(call);
+        if (call.Query is null)
             _entries.Remove(call.Number);
         else
-            _questions.Remove(call.Number);
+            _queries.Remove(call.Number);
     }
 
     /// <summary>
     /// Times out expired calls and resends those that are due. A remote member that has not responded in time is
     /// suspected to have failed.
     /// </summary>
-    private void Look()
+    private void CheckTimeouts()
     {
         var now = Now;
-        foreach (var call in Open().Where(c => c.Deadline <= now).ToList())
+        foreach (var call in PendingCalls().Where(c => c.Deadline <= now).ToList())
         {
             call.Answer(new KvClient.Unknown("the metadata store did not respond in time"));
             End(call);
@@ -344,21 +349,21 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
             else
             {
                 call.Answer(new Refused(Errno.TryAgain, "the metadata store did not respond in time"));
-                Count(call);
+                RecordDuration(call);
             }
         }
         if (
             _route.Target is { } target
-            && target != _own?.Id
-            && Open().Any(c => c.Asked == target && c.Due > TimeSpan.Zero && c.Due <= now)
+            && target != _localMember?.Id
+            && PendingCalls().Any(c => c.SentTo == target && c.Due > TimeSpan.Zero && c.Due <= now)
         )
         {
             _endpoints.Remove(target);
-            _route = _route.Silent(target);
+            _route = _route.OnTimeout(target);
         }
         _isDue = true;
         Send();
-        _timer.Restart(Open(), _waiting, now);
+        _timer.Restart(PendingCalls(), _waiting, now);
     }
 
     private sealed class Flush
@@ -372,8 +377,8 @@ internal sealed partial class KvClientActor : UntypedActor, IWithTimers
     }
 
     /// <summary>Notifies the actor that request outcomes are queued.</summary>
-    private sealed class Told
+    private sealed class OutcomesReady
     {
-        public static readonly Told Instance = new();
+        public static readonly OutcomesReady Instance = new();
     }
 }

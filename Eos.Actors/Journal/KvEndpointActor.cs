@@ -16,13 +16,13 @@ internal sealed class KvEndpointActor : UntypedActor
 
     private readonly IActorRef _member;
     private readonly long _batchBytes;
-    private readonly Inlet<(IActorRef Client, bool IsEntry, ulong Number, KvFate Fate)> _fates;
+    private readonly Inlet<(IActorRef Client, bool IsEntry, ulong Number, KvFate Fate)> _outcomes;
 
     public KvEndpointActor(IActorRef member, long batchBytes)
     {
         _member = member;
         _batchBytes = batchBytes;
-        _fates = new(Self, Told.Instance);
+        _outcomes = new(Self, OutcomesReady.Instance);
     }
 
     public static Props Props(IActorRef member, KvClientSettings settings) =>
@@ -39,7 +39,7 @@ internal sealed class KvEndpointActor : UntypedActor
             case Requests m:
                 Forward(m, Sender);
                 break;
-            case Told:
+            case OutcomesReady:
                 Answer();
                 break;
             default:
@@ -54,7 +54,7 @@ internal sealed class KvEndpointActor : UntypedActor
             _member.Tell(
                 new RaftNodeProtocol.Submit([
                     .. requests.Entries.Select(i => new Submission(i.Bytes, f =>
-                        _fates.Put((client, true, i.Number, f))
+                        _outcomes.Put((client, true, i.Number, f))
                     )),
                 ])
             );
@@ -62,7 +62,7 @@ internal sealed class KvEndpointActor : UntypedActor
             _member.Tell(
                 new RaftNodeProtocol.Ask([
                     .. requests.Questions.Select(i => new KvReading(KvWire.DecodeQuestion(i.Bytes), f =>
-                        _fates.Put((client, false, i.Number, f))
+                        _outcomes.Put((client, false, i.Number, f))
                     )),
                 ])
             );
@@ -70,7 +70,7 @@ internal sealed class KvEndpointActor : UntypedActor
 
     private void Answer()
     {
-        foreach (var client in _fates.Take().GroupBy(f => f.Client))
+        foreach (var client in _outcomes.Take().GroupBy(f => f.Client))
         {
             var entries = ImmutableArray.CreateBuilder<Fate>();
             var questions = ImmutableArray.CreateBuilder<Fate>();
@@ -108,20 +108,21 @@ internal sealed class KvEndpointActor : UntypedActor
         };
 
     /// <summary>An entry in the encoded form in which it was received.</summary>
-    private sealed class Submission(ReadOnlyMemory<byte> entry, Action<KvFate> told) : ISubmission
+    private sealed class Submission(ReadOnlyMemory<byte> entry, Action<KvFate> onOutcome) : ISubmission
     {
         public ReadOnlyMemory<byte> Entry => entry;
 
-        public void Applied(object outcome) => told(new KvFate(KvFateKind.Done, outcome, null, null));
+        public void Applied(object outcome) => onOutcome(new KvFate(KvFateKind.Done, outcome, null, null));
 
-        public void Refused(MemberId? leader, string why) => told(new KvFate(KvFateKind.Refused, null, leader, why));
+        public void Refused(MemberId? leader, string why) =>
+            onOutcome(new KvFate(KvFateKind.Refused, null, leader, why));
 
-        public void Unknown(string why) => told(new KvFate(KvFateKind.Unknown, null, null, why));
+        public void Unknown(string why) => onOutcome(new KvFate(KvFateKind.Unknown, null, null, why));
     }
 
     /// <summary>Notifies the actor that request outcomes are queued.</summary>
-    private sealed class Told
+    private sealed class OutcomesReady
     {
-        public static readonly Told Instance = new();
+        public static readonly OutcomesReady Instance = new();
     }
 }

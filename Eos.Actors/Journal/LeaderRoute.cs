@@ -8,19 +8,19 @@ namespace Eos.Journal;
 /// else each member in turn. Pure.
 /// </summary>
 /// <param name="Members">All possible members, the local one first.</param>
-/// <param name="Own">The local member, if there is one.</param>
+/// <param name="LocalMember">The local member, if there is one.</param>
 /// <param name="Leader">The last reported leader.</param>
 /// <param name="Turn">The index of the member to try while no leader is known.</param>
 /// <param name="Hints">The number of consecutive wrong leader hints.</param>
-/// <param name="Sure">The leader according to the local member, which is in contact with it.</param>
+/// <param name="ConfirmedLeader">The leader according to the local member, which is in contact with it.</param>
 /// <param name="Waits">How many times in a row the local member had no leader or an unresponsive one.</param>
 internal sealed record LeaderRoute(
     ImmutableArray<MemberId> Members,
-    MemberId? Own,
+    MemberId? LocalMember,
     MemberId? Leader,
     int Turn,
     int Hints,
-    MemberId? Sure,
+    MemberId? ConfirmedLeader,
     int Waits
 )
 {
@@ -40,58 +40,58 @@ internal sealed record LeaderRoute(
     /// <summary>
     /// Handles a rejection by a member. With a leader hint, the retry is immediate, unless too many hints were wrong.
     /// </summary>
-    public (LeaderRoute Next, bool AtOnce) Refused(MemberId by, MemberId? hint)
+    public (LeaderRoute Next, bool AtOnce) OnRejected(MemberId by, MemberId? hint)
     {
         if (Target != by)
             return (this, true);
         if (hint is { } leader && leader != by && Hints < MaxHints)
             return (this with { Leader = leader, Hints = Hints + 1 }, true);
-        if (by == Sure)
+        if (by == ConfirmedLeader)
             return (this, false); // The member is the leader, but is overloaded.
-        return (by == Own && Waits < MaxWaits ? this with { Waits = Waits + 1 } : After(by), false);
+        return (by == LocalMember && Waits < MaxWaits ? this with { Waits = Waits + 1 } : NextAfter(by), false);
     }
 
     /// <summary>
     /// Handles a timeout. A leader that the local member is in contact with is retried for a while: the local member
     /// soon detects its loss, and other members would only redirect to it.
     /// </summary>
-    public LeaderRoute Silent(MemberId by)
+    public LeaderRoute OnTimeout(MemberId by)
     {
         if (Target != by)
             return this;
-        return by == Sure && Waits < MaxWaits ? this with { Waits = Waits + 1 } : After(by);
+        return by == ConfirmedLeader && Waits < MaxWaits ? this with { Waits = Waits + 1 } : NextAfter(by);
     }
 
     /// <summary>
     /// Adopts the leader that the local member reports. If there is none, the old leader may be lost, so requests go to
     /// the local member until it has a new one.
     /// </summary>
-    public LeaderRoute Said(MemberId? leader) =>
+    public LeaderRoute OnLeaderReported(MemberId? leader) =>
         leader is null
             ? this with
             {
                 Leader = null,
                 Turn = 0,
                 Hints = 0,
-                Sure = null,
+                ConfirmedLeader = null,
                 Waits = 0,
             }
             : this with
             {
                 Leader = leader,
                 Hints = 0,
-                Sure = leader,
+                ConfirmedLeader = leader,
                 Waits = 0,
             };
 
     /// <summary>Records that a member has answered a request, which confirms it as the leader.</summary>
-    public LeaderRoute Answered(MemberId by) =>
+    public LeaderRoute OnResponse(MemberId by) =>
         Leader == by && Hints == 0 && Waits == 0 ? this : this with { Leader = by, Hints = 0, Waits = 0 };
 
     /// <summary>Advances to the next member, skipping the one that was just tried.</summary>
-    private LeaderRoute After(MemberId asked)
+    private LeaderRoute NextAfter(MemberId asked)
     {
-        var next = this with { Leader = null, Turn = Turn + 1, Hints = 0, Sure = null, Waits = 0 };
+        var next = this with { Leader = null, Turn = Turn + 1, Hints = 0, ConfirmedLeader = null, Waits = 0 };
         return next.Target == asked && Members.Length > 1 ? next with { Turn = Turn + 2 } : next;
     }
 }

@@ -62,7 +62,7 @@ public sealed class NodeSession
     internal void Begin(ulong token) => _begun.TrySetResult(new Fence(LeaseName, token));
 
     /// <summary>Extends the session's validity. A late renewal response never shortens it.</summary>
-    internal void Hold(Instant until)
+    internal void ExtendUntil(Instant until)
     {
         if (!_over.IsCancellationRequested)
             Volatile.Write(ref _heldUntil, Math.Max(until.Nanoseconds, Volatile.Read(ref _heldUntil)));

@@ -77,7 +77,7 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
             case LeaseGranted granted:
                 var isFirst = _token == 0;
                 _token = granted.Token;
-                _session.Hold(m.SentAt + _settings.Believed);
+                _session.ExtendUntil(m.SentAt + _settings.Believed);
                 if (!isFirst)
                     break;
                 Context.GetLogger().Info("session of {0} started with token {1}", _session.Holder, _token);
@@ -93,7 +93,9 @@ internal sealed class NodeSessionActor : UntypedActor, IWithTimers
                 // There is no leader at the moment. The session may outlast that, as the next renewal will show.
                 break;
             default:
-                throw new InvalidOperationException($"unexpected response {m.Answer.GetType().Name} to a lease request");
+                throw new InvalidOperationException(
+                    $"unexpected response {m.Answer.GetType().Name} to a lease request"
+                );
         }
     }
 

@@ -24,13 +24,13 @@ public sealed record PersistencePlugins(
     /// <param name="all">The full configuration, whose default Akka plugins apply if a setting is empty.</param>
     public static PersistencePlugins From(Settings s, Config all) =>
         new(
-            Or(s.Text("journal-plugin"), all, "akka.persistence.journal.plugin"),
-            Or(s.Text("snapshot-plugin"), all, "akka.persistence.snapshot-store.plugin"),
+            OrDefault(s.Text("journal-plugin"), all, "akka.persistence.journal.plugin"),
+            OrDefault(s.Text("snapshot-plugin"), all, "akka.persistence.snapshot-store.plugin"),
             s.Text("filesystem-journal-plugin"),
             s.Text("filesystem-snapshot-plugin")
         );
 
-    private static string Or(string chosen, Config all, string defaultValue) =>
+    private static string OrDefault(string chosen, Config all, string defaultValue) =>
         chosen.Length > 0 ? chosen : all.GetString(defaultValue, "");
 
     private sealed class Provider : ExtensionIdProvider<PersistencePlugins>

@@ -9,7 +9,7 @@ namespace Eos.Journal;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftEventReader(ExtendedActorSystem system, KvGroup group, JournalSettings settings) : IEventReader
 {
-    private readonly EventBytes _bytes = new(system, settings.MostBytes, SystemClock.Instance);
+    private readonly JournalEventSerializer _bytes = new(system, settings.MostBytes, SystemClock.Instance);
 
     public async Task<IReadOnlyList<object>?> ReadAsync(string persistenceId, long after)
     {
@@ -24,7 +24,7 @@ public sealed class RaftEventReader(ExtendedActorSystem system, KvGroup group, J
                 )
                 .ConfigureAwait(false);
             if (answer is not JournalEvents page)
-                throw RaftJournal.CauseOf(persistenceId, answer);
+                throw RaftJournal.ToException(persistenceId, answer);
             foreach (var e in page.Events)
             {
                 if (e.SequenceNr != next)

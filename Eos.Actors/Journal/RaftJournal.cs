@@ -25,7 +25,7 @@ public sealed class RaftJournal : WriteJournalBase
 
     private readonly KvGroup _group;
     private readonly JournalSettings _settings;
-    private readonly EventBytes _bytes;
+    private readonly JournalEventSerializer _bytes;
 
     /// <summary>Receives completed replays and deletions; null unless <c>publish-plugin-commands</c> is on.</summary>
     private readonly EventStream? _published;
@@ -40,7 +40,7 @@ public sealed class RaftJournal : WriteJournalBase
         var system = (ExtendedActorSystem)Context.System;
         _group = KvGroup.Get(system);
         _settings = JournalSettings.From(new Settings(system.Settings.Config, "eos.journal"));
-        _bytes = new EventBytes(system, _settings.MostBytes, SystemClock.Instance);
+        _bytes = new JournalEventSerializer(system, _settings.MostBytes, SystemClock.Instance);
         _published = Persistence.Instance.Apply(system).Settings.Internal.PublishPluginCommands
             ? system.EventStream
             : null;
@@ -59,7 +59,7 @@ public sealed class RaftJournal : WriteJournalBase
             case DeleteMessagesTo m:
                 StartWork(m.PersistenceId, () => DeleteAsync(m));
                 return true;
-            case Ended m:
+            case WorkCompleted m:
                 Next(m.Lane);
                 return true;
             default:
@@ -127,7 +127,7 @@ public sealed class RaftJournal : WriteJournalBase
                 {
                     if (done.Exception is { } fault)
                         _log.Error(fault, "{0}: a journal operation failed", lane.Id);
-                    self.Tell(new Ended(lane), ActorRefs.NoSender);
+                    self.Tell(new WorkCompleted(lane), ActorRefs.NoSender);
                 },
                 TaskContinuationOptions.ExecuteSynchronously
             );
@@ -177,7 +177,7 @@ public sealed class RaftJournal : WriteJournalBase
         _group.Client.Do(entry, within: null, answered.SetResult);
         var answer = await answered.Task.ConfigureAwait(false);
         if (answer is not Done)
-            throw CauseOf(id, answer);
+            throw ToException(id, answer);
     }
 
     private async Task ReplayAsync(ReplayMessages m)
@@ -190,7 +190,7 @@ public sealed class RaftJournal : WriteJournalBase
             var left = m.Max;
             while (next <= last && left > 0)
             {
-                var page = await LookAsync<JournalEvents>(
+                var page = await QueryAsync<JournalEvents>(
                         m.PersistenceId,
                         new ReadJournal(m.PersistenceId, next, last, _settings.PageBytes)
                     )
@@ -223,7 +223,7 @@ public sealed class RaftJournal : WriteJournalBase
         return await _group.Client.DoAsync(new ClaimJournal(id, fence), _settings.Patience).ConfigureAwait(false) switch
         {
             Claimed claimed => claimed.HighestSequenceNr,
-            var other => throw CauseOf(id, other),
+            var other => throw ToException(id, other),
         };
     }
 
@@ -239,7 +239,7 @@ public sealed class RaftJournal : WriteJournalBase
             reply =
                 answer is Done
                     ? new DeleteMessagesSuccess(m.ToSequenceNr)
-                    : new DeleteMessagesFailure(CauseOf(m.PersistenceId, answer), m.ToSequenceNr);
+                    : new DeleteMessagesFailure(ToException(m.PersistenceId, answer), m.ToSequenceNr);
         }
         catch (Exception failure)
         {
@@ -249,22 +249,24 @@ public sealed class RaftJournal : WriteJournalBase
         _published?.Publish(m);
     }
 
-    private async Task<T> LookAsync<T>(string id, Kv.KvProtocol.IQuestion question)
+    private async Task<T> QueryAsync<T>(string id, Kv.KvProtocol.IQuestion question)
         where T : class =>
         await _group.Client.LookAsync(question, _settings.Patience).ConfigureAwait(false) is var answer
         && answer is T found
             ? found
-            : throw CauseOf(id, answer);
+            : throw ToException(id, answer);
 
     private ValueTask<Fence> FenceOfAsync(string id) => _group.FenceOfAsync(id, _settings.Patience);
 
-    internal static Exception CauseOf(string id, IAnswer answer) =>
+    internal static Exception ToException(string id, IAnswer answer) =>
         answer switch
         {
             Refused { Why: Errno.Stale } x => new StaleWriterException($"{id}: {x.Text}"),
             Refused x => new InvalidOperationException($"{id}: {x.Why.Text()}: {x.Text}"),
             KvClient.Unknown x => new UnknownOutcomeException($"{id}: {x.Why}"),
-            _ => new InvalidOperationException($"{id}: unexpected response {answer.GetType().Name} from the metadata store"),
+            _ => new InvalidOperationException(
+                $"{id}: unexpected response {answer.GetType().Name} from the metadata store"
+            ),
         };
 
     private void Deliver(IPersistentRepresentation e, IActorRef target)
@@ -283,5 +285,5 @@ public sealed class RaftJournal : WriteJournalBase
         public HashSet<IActorRef> Writers { get; } = [];
     }
 
-    private sealed record Ended(Lane Lane) : INoSerializationVerificationNeeded;
+    private sealed record WorkCompleted(Lane Lane) : INoSerializationVerificationNeeded;
 }

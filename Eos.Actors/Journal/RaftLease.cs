@@ -18,7 +18,7 @@ public sealed class RaftLease : Lease
     public const string Id = "eos.coordination.lease.raft";
 
     private readonly KvGroup _group;
-    private Task _turn = Task.CompletedTask;
+    private Task _lastRequest = Task.CompletedTask;
     private long _token;
     private CancellationTokenRegistration _onLoss;
 
@@ -31,7 +31,7 @@ public sealed class RaftLease : Lease
     public override async Task<bool> Acquire(Action<Exception?> leaseLostCallback)
     {
         var attempt = new Attempt();
-        var asked = InTurnAsync(() => AskAsync(attempt, leaseLostCallback));
+        var asked = RunInOrderAsync(() => TryAcquireAsync(attempt, leaseLostCallback));
         try
         {
             return await asked.WaitAsync(Settings.TimeoutSettings.OperationTimeout).ConfigureAwait(false);
@@ -39,7 +39,10 @@ public sealed class RaftLease : Lease
         catch (TimeoutException e)
         {
             if (attempt.Abandon())
-                throw new LeaseTimeoutException($"{Settings.LeaseName}: timed out before it was known whether the lease was granted", e);
+                throw new LeaseTimeoutException(
+                    $"{Settings.LeaseName}: timed out before it was known whether the lease was granted",
+                    e
+                );
             return await asked.ConfigureAwait(false);
         }
     }
@@ -51,13 +54,13 @@ public sealed class RaftLease : Lease
     /// </summary>
     public override Task<bool> Release()
     {
-        _ = InTurnAsync(GiveUpAsync);
+        _ = RunInOrderAsync(ReleaseHeldAsync);
         return Task.FromResult(true);
     }
 
     public override bool CheckLease() => Interlocked.Read(ref _token) != 0 && _group.Session.Holds;
 
-    private async Task<bool> AskAsync(Attempt attempt, Action<Exception?> lost)
+    private async Task<bool> TryAcquireAsync(Attempt attempt, Action<Exception?> lost)
     {
         if (attempt.IsAbandoned)
             return false;
@@ -70,10 +73,10 @@ public sealed class RaftLease : Lease
         )
         {
             case LeaseGranted granted when attempt.Succeed():
-                Keep(session, granted.Token, lost);
+                OnGranted(session, granted.Token, lost);
                 return true;
             case LeaseGranted late:
-                await GiveBackAsync(late.Token).ConfigureAwait(false);
+                await ReleaseTokenAsync(late.Token).ConfigureAwait(false);
                 return false;
             case LeaseHeld:
                 return false;
@@ -84,20 +87,20 @@ public sealed class RaftLease : Lease
         }
     }
 
-    private async Task<bool> GiveUpAsync()
+    private async Task<bool> ReleaseHeldAsync()
     {
         var token = (ulong)Interlocked.Exchange(ref _token, 0);
         if (token == 0)
             return true;
         await _onLoss.DisposeAsync().ConfigureAwait(false);
         _group.Session.Unbind(Settings.LeaseName, token);
-        return await GiveBackAsync(token).ConfigureAwait(false);
+        return await ReleaseTokenAsync(token).ConfigureAwait(false);
     }
 
-    private async Task<bool> GiveBackAsync(ulong token) =>
+    private async Task<bool> ReleaseTokenAsync(ulong token) =>
         await _group.Client.DoAsync(new ReleaseLease(Settings.LeaseName, token)).ConfigureAwait(false) is Done;
 
-    private void Keep(NodeSession session, ulong token, Action<Exception?> lost)
+    private void OnGranted(NodeSession session, ulong token, Action<Exception?> lost)
     {
         Interlocked.Exchange(ref _token, (long)token);
         session.Bind(Settings.LeaseName, token);
@@ -109,10 +112,10 @@ public sealed class RaftLease : Lease
         });
     }
 
-    private async Task<bool> InTurnAsync(Func<Task<bool>> work)
+    private async Task<bool> RunInOrderAsync(Func<Task<bool>> work)
     {
         var mine = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await Interlocked.Exchange(ref _turn, mine.Task).ConfigureAwait(false);
+        await Interlocked.Exchange(ref _lastRequest, mine.Task).ConfigureAwait(false);
         try
         {
             return await work().ConfigureAwait(false);
@@ -126,12 +129,12 @@ public sealed class RaftLease : Lease
     /// <summary>An attempt to acquire the lease. It is either granted or abandoned by the caller, never both.</summary>
     private sealed class Attempt
     {
-        private int _end;
+        private int _outcome;
 
-        public bool IsAbandoned => Volatile.Read(ref _end) == 2;
+        public bool IsAbandoned => Volatile.Read(ref _outcome) == 2;
 
-        public bool Succeed() => Interlocked.CompareExchange(ref _end, 1, 0) == 0;
+        public bool Succeed() => Interlocked.CompareExchange(ref _outcome, 1, 0) == 0;
 
-        public bool Abandon() => Interlocked.CompareExchange(ref _end, 2, 0) == 0;
+        public bool Abandon() => Interlocked.CompareExchange(ref _outcome, 2, 0) == 0;
     }
 }

@@ -12,7 +12,7 @@ namespace Eos.Journal;
 public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPageStore
 {
     /// <summary>The number of pages per read request. The response has as many as fit in one message.</summary>
-    private const int Some = 64;
+    private const int PagesPerRead = 64;
 
     private const int KeysPerEntry = 10_000;
 
@@ -21,22 +21,26 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
         var fence = await group.FenceOfAsync(persistenceId, settings.Patience).ConfigureAwait(false);
         ImmutableArray<PageRow> stored = [.. pages.Select(page => page with { Bytes = group.Compact(page.Bytes) })];
         foreach (var wave in Batches(stored).Chunk(settings.ChunksInFlight))
-            await Task.WhenAll(wave.Select(some => DoneAsync(persistenceId, new PutPages(persistenceId, fence, some))))
+            await Task.WhenAll(
+                    wave.Select(some => ExecuteAsync(persistenceId, new PutPages(persistenceId, fence, some)))
+                )
                 .ConfigureAwait(false);
     }
 
     public async Task<ImmutableArray<PageRow>> ReadAsync(string persistenceId, ImmutableArray<ulong> keys)
     {
-        var parts = await Task.WhenAll(keys.Chunk(Some).Select(some => ReadSomeAsync(persistenceId, [.. some])))
+        var parts = await Task.WhenAll(
+                keys.Chunk(PagesPerRead).Select(some => ReadBatchAsync(persistenceId, [.. some]))
+            )
             .ConfigureAwait(false);
-        return [.. parts.SelectMany(p => p).Select(page => page with { Bytes = Compression.Expand(page.Bytes) })];
+        return [.. parts.SelectMany(p => p).Select(page => page with { Bytes = Compression.Decompress(page.Bytes) })];
     }
 
     public async Task DropAsync(string persistenceId, ImmutableArray<ulong> keys)
     {
         var fence = await group.FenceOfAsync(persistenceId, settings.Patience).ConfigureAwait(false);
         foreach (var some in keys.Chunk(KeysPerEntry))
-            await DoneAsync(persistenceId, new DropPages(persistenceId, fence, [.. some])).ConfigureAwait(false);
+            await ExecuteAsync(persistenceId, new DropPages(persistenceId, fence, [.. some])).ConfigureAwait(false);
     }
 
     public async Task<ImmutableArray<ulong>> ListAsync(string persistenceId)
@@ -44,7 +48,7 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
         var keys = ImmutableArray.CreateBuilder<ulong>();
         for (var from = 0ul; ; )
         {
-            var part = await LookAsync<PageKeys>(persistenceId, new ListPages(persistenceId, from))
+            var part = await QueryAsync<PageKeys>(persistenceId, new ListPages(persistenceId, from))
                 .ConfigureAwait(false);
             keys.AddRange(part.Keys);
             if (!part.More)
@@ -53,12 +57,12 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
         }
     }
 
-    private async Task<List<PageRow>> ReadSomeAsync(string id, ImmutableArray<ulong> keys)
+    private async Task<List<PageRow>> ReadBatchAsync(string id, ImmutableArray<ulong> keys)
     {
         var found = new List<PageRow>();
         while (found.Count < keys.Length)
             found.AddRange(
-                (await LookAsync<PagesRead>(id, new ReadPages(id, keys[found.Count..])).ConfigureAwait(false)).Pages
+                (await QueryAsync<PagesRead>(id, new ReadPages(id, keys[found.Count..])).ConfigureAwait(false)).Pages
             );
         return found;
     }
@@ -82,17 +86,17 @@ public sealed class RaftPageStore(KvGroup group, JournalSettings settings) : IPa
             yield return pages[first..];
     }
 
-    private async Task DoneAsync(string id, Kv.KvProtocol.IEntry entry)
+    private async Task ExecuteAsync(string id, Kv.KvProtocol.IEntry entry)
     {
         var answer = await group.Client.DoAsync(entry, settings.Patience).ConfigureAwait(false);
         if (answer is not Done)
-            throw RaftJournal.CauseOf(id, answer);
+            throw RaftJournal.ToException(id, answer);
     }
 
-    private async Task<T> LookAsync<T>(string id, Kv.KvProtocol.IQuestion question)
+    private async Task<T> QueryAsync<T>(string id, Kv.KvProtocol.IQuestion question)
         where T : class =>
         await group.Client.LookAsync(question, settings.Patience).ConfigureAwait(false) is var answer
         && answer is T found
             ? found
-            : throw RaftJournal.CauseOf(id, answer);
+            : throw RaftJournal.ToException(id, answer);
 }

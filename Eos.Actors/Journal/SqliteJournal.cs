@@ -11,7 +11,7 @@ namespace Eos.Journal;
 /// library's own batching has no effect, because the SQLite driver never yields.
 /// </summary>
 internal sealed class SqliteJournal(Config config)
-    : SqlWriteJournal(OwnJournal.ForLibrary(config, createsTables: false))
+    : SqlWriteJournal(LocalJournal.ForLibrary(config, createsTables: false))
 {
     private readonly JournalFile _file = new(config.GetString("file"));
     private readonly IActorRef _self = Context.Self;
@@ -59,7 +59,7 @@ internal sealed class SqliteJournal(Config config)
 
     protected override bool ReceivePluginInternal(object message)
     {
-        if (message is not Turn turn)
+        if (message is not RunWork turn)
             return base.ReceivePluginInternal(message);
         turn.Work.RunSynchronously(TaskScheduler.Default);
         return true;
@@ -74,7 +74,7 @@ internal sealed class SqliteJournal(Config config)
     private async Task StoreWaitingAsync(Task earlier)
     {
         await earlier.ConfigureAwait(false);
-        var batch = await InTurnAsync(() => Interlocked.Exchange(ref _waiting, [])).ConfigureAwait(false);
+        var batch = await RunInActorAsync(() => Interlocked.Exchange(ref _waiting, [])).ConfigureAwait(false);
         await StoreAsync(batch).ConfigureAwait(false);
     }
 
@@ -107,17 +107,17 @@ internal sealed class SqliteJournal(Config config)
 
     /// <summary>Calls the library in the actor's context, after preparing the database file.</summary>
     private Task<T> CallAsync<T>(Func<T> call) =>
-        InTurnAsync(() =>
+        RunInActorAsync(() =>
         {
             _file.Prepare();
             return call();
         });
 
     /// <summary>Runs the work in the actor, after the messages that are already in its mailbox.</summary>
-    private Task<T> InTurnAsync<T>(Func<T> work)
+    private Task<T> RunInActorAsync<T>(Func<T> work)
     {
         var task = new Task<T>(work);
-        _self.Tell(new Turn(task), ActorRefs.NoSender);
+        _self.Tell(new RunWork(task), ActorRefs.NoSender);
         return task;
     }
 
@@ -127,5 +127,5 @@ internal sealed class SqliteJournal(Config config)
         TaskCompletionSource<IImmutableList<Exception>> Done
     );
 
-    private sealed record Turn(Task Work) : INoSerializationVerificationNeeded;
+    private sealed record RunWork(Task Work) : INoSerializationVerificationNeeded;
 }

@@ -6,7 +6,7 @@ namespace Eos.Journal;
 
 /// <summary>The Akka.Persistence.Sql snapshot store, in the same file as <see cref="SqliteJournal"/>.</summary>
 internal sealed class SqliteSnapshotStore(Config config)
-    : SqlSnapshotStore(OwnJournal.ForLibrary(config, createsTables: false))
+    : SqlSnapshotStore(LocalJournal.ForLibrary(config, createsTables: false))
 {
     private readonly JournalFile _file = new(config.GetString("file"));
 

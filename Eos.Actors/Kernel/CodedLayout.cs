@@ -18,7 +18,7 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
     /// <summary>The min number of stripes that EOS requires for its five layouts.</summary>
     private const int MinStripes = 5;
 
-    private const string FreePrefix = "rs:";
+    private const string CustomPrefix = "rs:";
 
     /// <summary>The layouts that EOS defines.</summary>
     public static ImmutableArray<CodedLayout> Named { get; } =
@@ -37,8 +37,8 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
     /// Parses a layout name. Returns null if it is unknown, or if K or M in <c>rs:K+M</c> is out of range.
     /// </summary>
     public static CodedLayout? Parse(string name) =>
-        name.StartsWith(FreePrefix, StringComparison.Ordinal)
-            ? ParseFree(name)
+        name.StartsWith(CustomPrefix, StringComparison.Ordinal)
+            ? ParseCustom(name)
             : Named.FirstOrDefault(layout => layout.Name == name);
 
     /// <summary>Validates an erasure-coded layout id. Returns null if it is valid or not erasure-coded.</summary>
@@ -46,10 +46,13 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
     {
         if (layout.Type < LayoutType.Archive)
             return null;
-        var known = layout.Type == LayoutType.Rs || Named.Any(named => IsOf(named, layout));
+        var known = layout.Type == LayoutType.Rs || Named.Any(named => Matches(named, layout));
         var least = layout.Type == LayoutType.Rs ? layout.Parities + 1 : MinStripes;
         if (!known || layout.Parities == 0)
-            return new Refusal(Errno.NotSupported, $"layout {layout} is not supported; the erasure-coded layouts are {Names}");
+            return new Refusal(
+                Errno.NotSupported,
+                $"layout {layout} is not supported; the erasure-coded layouts are {Names}"
+            );
         return layout.Stripes >= least && layout.Stripes <= MaxStripes
             ? null
             : new Refusal(
@@ -58,14 +61,14 @@ public sealed record CodedLayout(string Name, LayoutType Type, int Parities, int
             );
     }
 
-    private static bool IsOf(CodedLayout named, LayoutId layout) =>
+    private static bool Matches(CodedLayout named, LayoutId layout) =>
         named.Type == layout.Type && named.Parities == layout.Parities;
 
     private static string NameOf(LayoutId layout) => layout.Type == LayoutType.Rs ? "rs" : layout.TypeName;
 
-    private static CodedLayout? ParseFree(string name)
+    private static CodedLayout? ParseCustom(string name)
     {
-        var numbers = name[FreePrefix.Length..].Split('+');
+        var numbers = name[CustomPrefix.Length..].Split('+');
         if (
             numbers.Length != 2
             || !int.TryParse(numbers[0], NumberStyles.None, CultureInfo.InvariantCulture, out var data)

@@ -9,17 +9,17 @@ namespace Eos.Kernel;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public struct Derived : IEquatable<Derived>
 {
-    private Made? _made;
+    private CachedValue? _cached;
 
-    private sealed record Made(object Source, object Value);
+    private sealed record CachedValue(object Source, object Value);
 
     public T GetOrCreate<TSource, T>(TSource source, Func<TSource, T> make)
         where TSource : class
         where T : class
     {
-        var made = _made;
+        var made = _cached;
         if (made is null || !ReferenceEquals(made.Source, source) || made.Value is not T)
-            _made = made = new Made(source, make(source));
+            _cached = made = new CachedValue(source, make(source));
         return (T)made.Value;
     }
 

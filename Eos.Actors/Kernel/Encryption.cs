@@ -16,20 +16,23 @@ public static class Encryption
     internal static Refusal? ValidateAttribute(string key, string value) =>
         key.Split('.') switch
         {
-            [_, "file", "obfuscate"] or ["sys", "obfuscate" or "encrypted"] when value != "0" => Refuse(key),
-            [_, "obfuscate", "key"] or [_, "encrypted", "fp"] => Refuse(key),
+            [_, "file", "obfuscate"] or ["sys", "obfuscate" or "encrypted"] when value != "0" => NotSupported(key),
+            [_, "obfuscate", "key"] or [_, "encrypted", "fp"] => NotSupported(key),
             _ => null,
         };
 
     /// <summary>Checks a directory for obfuscation attributes, which earlier releases accepted.</summary>
     internal static Refusal? ValidateDirectory(IReadOnlyDictionary<string, string> attributes) =>
         DirectoryKeys.FirstOrDefault(key => attributes.GetValueOrDefault(key, "0") != "0") is { } set
-            ? new(Errno.NotSupported, $"{Refuse(set).Text}; to write here, remove that attribute of the directory")
+            ? new(
+                Errno.NotSupported,
+                $"{NotSupported(set).Text}; to write here, remove that attribute of the directory"
+            )
             : null;
 
     /// <summary>Checks a URL query parameter.</summary>
     internal static Refusal? ValidateOption(string key, string value) =>
-        (key, value) is ("eos.key", not "") or ("eos.obfuscate", not ("" or "0")) ? Refuse(key) : null;
+        (key, value) is ("eos.key", not "") or ("eos.obfuscate", not ("" or "0")) ? NotSupported(key) : null;
 
     /// <exception cref="EosException">The URL query parameter requests encryption or obfuscation.</exception>
     public static void RequireNoOption(string key, string value)
@@ -45,9 +48,9 @@ public static class Encryption
             throw Error(SecretVariable);
     }
 
-    internal static EosException Error(string setting) => new(Errno.NotSupported, Refuse(setting).Text);
+    internal static EosException Error(string setting) => new(Errno.NotSupported, NotSupported(setting).Text);
 
-    private static Refusal Refuse(string setting) =>
+    private static Refusal NotSupported(string setting) =>
         new(
             Errno.NotSupported,
             $"{setting}: Eos neither encrypts nor obfuscates files; encrypt the disks, or the files before the upload"

@@ -26,10 +26,10 @@ internal readonly record struct LevelRange(int Lowest, int Highest)
 internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 {
     /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>
-    public const int OfPacks = 4;
+    public const int PacksFormat = 4;
 
     /// <summary>The first format in which a file's hard links may be in different directories.</summary>
-    public const int OfSpreadLinks = 4;
+    public const int CrossDirectoryLinksFormat = 4;
 
     /// <summary>The first format with checksums on metadata rows and store ids in disk labels.</summary>
     public const int VerifiedMetadata = 5;
@@ -38,25 +38,25 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// The first format in which all protocols create S3 versions, and hard links and renames are recorded in file
     /// attributes.
     /// </summary>
-    public const int OfEntryRoles = 5;
+    public const int EntryRolesFormat = 5;
 
     /// <summary>The first format with users, teams, POSIX permissions and bucket policies.</summary>
-    public const int OfAccounts = 5;
+    public const int AccountsFormat = 5;
 
     /// <summary>The first format in which file records list the mounts that have the file open.</summary>
-    public const int OfOpenState = 5;
+    public const int OpenStateFormat = 5;
 
     /// <summary>The first format with trees, change feeds, mirrors and requests forwarded by other sites.</summary>
-    public const int OfSites = 5;
+    public const int SitesFormat = 5;
 
     /// <summary>
     /// The first format in which data servers fetch the sources of a copy and send rebuilt stripes to each other, and
     /// in which object metadata is replaced in place.
     /// </summary>
-    public const int OfServerCopies = 5;
+    public const int ServerCopiesFormat = 5;
 
     /// <summary>Each range includes the highest level of the previous release.</summary>
-    public static Levels OfThisBuild { get; } = Parse("messages 1..3, formats 3..5")!;
+    public static Levels Current { get; } = Parse("messages 1..3, formats 3..5")!;
 
     /// <summary>The first format with short index rows and compressed pages and snapshots.</summary>
     public const int CompactMetadata = 4;
@@ -71,9 +71,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
             ? new Levels(messages, formats)
             : null;
 
-    /// <summary>Returns an error if the format is older than <see cref="OfAccounts"/>, or else null.</summary>
+    /// <summary>Returns an error if the format is older than <see cref="AccountsFormat"/>, or else null.</summary>
     public static Refusal? RequireAccounts(int format, string feature) =>
-        format >= OfAccounts ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
+        format >= AccountsFormat ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
 
     /// <summary>Returns an error if this build does not support the format, or else null.</summary>
     /// <param name="what">The name of the data, used as the subject of the message.</param>

@@ -21,7 +21,7 @@ internal static class LimitedXml
 
     private const int MaxErrorLength = 300;
 
-    private static readonly XmlReaderSettings Reading = new() { DtdProcessing = DtdProcessing.Prohibit };
+    private static readonly XmlReaderSettings ReaderSettings = new() { DtdProcessing = DtdProcessing.Prohibit };
 
     /// <param name="maxNodes">The max number of elements and attributes.</param>
     /// <param name="why">The errno for invalid XML.</param>
@@ -31,7 +31,7 @@ internal static class LimitedXml
         try
         {
             CheckLimits(bytes, maxNodes, maxNames);
-            using var again = XmlReader.Create(new MemoryStream(bytes), Reading);
+            using var again = XmlReader.Create(new MemoryStream(bytes), ReaderSettings);
             return XElement.Load(again, LoadOptions.PreserveWhitespace);
         }
         catch (Exception bad) when (bad is XmlException or ArgumentException)
@@ -49,21 +49,23 @@ internal static class LimitedXml
         {
             element.Name = element.Name.LocalName;
             // Only Grantee has an attribute, its type. Any other, such as a filter's prefix, would be silently ignored.
-            if (element.Name != "Grantee" && element.Attributes().Any(IsOfContent))
+            if (element.Name != "Grantee" && element.Attributes().Any(IsContentAttribute))
                 throw new EosException(Errno.BadMessage, $"the element {element.Name} must not have attributes");
             element.RemoveAttributes();
         }
 
-        return top.Name == root ? top : throw new EosException(Errno.BadMessage, $"the root element of the XML must be {root}");
+        return top.Name == root
+            ? top
+            : throw new EosException(Errno.BadMessage, $"the root element of the XML must be {root}");
     }
 
-    private static bool IsOfContent(XAttribute attribute) =>
+    private static bool IsContentAttribute(XAttribute attribute) =>
         !attribute.IsNamespaceDeclaration && attribute.Name.Namespace == XNamespace.None;
 
     private static void CheckLimits(byte[] bytes, int maxNodes, int maxNames)
     {
         using var input = new MeteredInput(bytes);
-        using var reader = XmlReader.Create(input, Reading);
+        using var reader = XmlReader.Create(input, ReaderSettings);
         var names = new HashSet<(string Namespace, string Name)>();
         var nodes = 0;
         var texts = 0;
@@ -88,7 +90,9 @@ internal static class LimitedXml
             do
             {
                 if (++nodes > maxNodes || reader.NamespaceURI.Length + reader.Name.Length > MaxNameLength)
-                    throw new XmlException($"the document has more than {maxNodes} elements and attributes, or a name longer than {MaxNameLength} characters");
+                    throw new XmlException(
+                        $"the document has more than {maxNodes} elements and attributes, or a name longer than {MaxNameLength} characters"
+                    );
                 if (names.Add((reader.NamespaceURI, reader.LocalName)) && names.Count > maxNames)
                     throw new XmlException($"the document has more than {maxNames} different names");
             } while (reader.MoveToNextAttribute());

@@ -8,24 +8,24 @@ namespace Eos.Kernel;
 /// </summary>
 internal sealed class LocalAsk : MinimalActorRef
 {
-    private readonly TaskCompletionSource<object> _answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly IActorRef _asked;
+    private readonly TaskCompletionSource<object> _reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly IActorRef _target;
 
-    private LocalAsk(IActorRef asked) => _asked = asked;
+    private LocalAsk(IActorRef asked) => _target = asked;
 
-    public override ActorPath Path => _asked.Path / "$asker";
+    public override ActorPath Path => _target.Path / "$asker";
 
-    public override IActorRefProvider Provider => ((IInternalActorRef)_asked).Provider;
+    public override IActorRefProvider Provider => ((IInternalActorRef)_target).Provider;
 
     /// <returns>The first reply.</returns>
     public static async Task<object> AskAsync(IActorRef actor, object question, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         var asker = new LocalAsk(actor);
-        using var ending = cancel.Register(() => asker._answer.TrySetCanceled(cancel));
+        using var ending = cancel.Register(() => asker._reply.TrySetCanceled(cancel));
         actor.Tell(question, asker);
-        return await asker._answer.Task;
+        return await asker._reply.Task;
     }
 
-    protected override void TellInternal(object message, IActorRef sender) => _answer.TrySetResult(message);
+    protected override void TellInternal(object message, IActorRef sender) => _reply.TrySetResult(message);
 }

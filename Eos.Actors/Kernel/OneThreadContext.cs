@@ -54,7 +54,7 @@ internal sealed class OneThreadContext(WorkQueue queue) : SynchronizationContext
     public override void Post(SendOrPostCallback d, object? state)
     {
         var step = new Step(this, d, state);
-        if (queue.MayKeep(this))
+        if (queue.CanRunInline(this))
             queue.Add(step);
         else
             ThreadPool.UnsafeQueueUserWorkItem(static step => step.Lend(), step, preferLocal: false);

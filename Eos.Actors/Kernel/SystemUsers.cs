@@ -18,25 +18,25 @@ public readonly record struct SystemGroup(uint Gid, string Name);
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SystemUsers
 {
-    private const int NotEnough = 34; // ERANGE
-    private const int FirstBuffer = 16 << 10,
-        LastBuffer = 4 << 20;
-    private const int FirstGroups = 64,
+    private const int BufferTooSmall = 34; // ERANGE
+    private const int InitialBufferSize = 16 << 10,
+        MaxBufferSize = 4 << 20;
+    private const int InitialGroups = 64,
         MaxGroups = 1 << 16;
 
-    private delegate int Call(out Entry entry, nint buffer, nint size, out nint found);
+    private delegate int LookupCall(out Entry entry, nint buffer, nint size, out nint found);
 
     public static string? User(uint uid) =>
-        Ask((out Entry e, nint b, nint s, out nint f) => UserOf(uid, out e, b, s, out f))?.Name;
+        Lookup((out Entry e, nint b, nint s, out nint f) => UserOf(uid, out e, b, s, out f))?.Name;
 
     public static string? Group(uint gid) =>
-        Ask((out Entry e, nint b, nint s, out nint f) => GroupOf(gid, out e, b, s, out f))?.Name;
+        Lookup((out Entry e, nint b, nint s, out nint f) => GroupOf(gid, out e, b, s, out f))?.Name;
 
     public static uint? Uid(string name) =>
-        Ask((out Entry e, nint b, nint s, out nint f) => UserNamed(name, out e, b, s, out f))?.Id;
+        Lookup((out Entry e, nint b, nint s, out nint f) => UserNamed(name, out e, b, s, out f))?.Id;
 
     public static uint? Gid(string name) =>
-        Ask((out Entry e, nint b, nint s, out nint f) => GroupNamed(name, out e, b, s, out f))?.Id;
+        Lookup((out Entry e, nint b, nint s, out nint f) => GroupNamed(name, out e, b, s, out f))?.Id;
 
     /// <summary>Looks up a user on another thread.</summary>
     /// <exception cref="TimeoutException">The lookup took longer than the limit.</exception>
@@ -47,13 +47,16 @@ public static partial class SystemUsers
         Task.Run(() => Find(name)).WaitAsync(limit);
 
     private static (uint Uid, uint Gid)? Find(string name) =>
-        Ask((out Entry e, nint b, nint s, out nint f) => UserNamed(name, out e, b, s, out f)) is var (_, uid, gid)
+        Lookup((out Entry e, nint b, nint s, out nint f) => UserNamed(name, out e, b, s, out f)) is var (_, uid, gid)
             ? (uid, gid)
             : null;
 
     private static SystemUser? Find(uint uid)
     {
-        if (Ask((out Entry e, nint b, nint s, out nint f) => UserOf(uid, out e, b, s, out f)) is not var (name, _, own))
+        if (
+            Lookup((out Entry e, nint b, nint s, out nint f) => UserOf(uid, out e, b, s, out f))
+            is not var (name, _, own)
+        )
             return null;
         var groups = GroupsOf(name, own).Prepend(own).Distinct();
         return new SystemUser(name, uid, [.. groups.Select(gid => new SystemGroup(gid, Group(gid) ?? ""))]);
@@ -61,7 +64,7 @@ public static partial class SystemUsers
 
     private static uint[] GroupsOf(string name, uint own)
     {
-        for (var count = FirstGroups; count <= MaxGroups; count *= 8)
+        for (var count = InitialGroups; count <= MaxGroups; count *= 8)
         {
             var groups = new uint[count];
             var found = count;
@@ -71,17 +74,17 @@ public static partial class SystemUsers
         return [];
     }
 
-    private static (string Name, uint Id, uint Group)? Ask(Call call)
+    private static (string Name, uint Id, uint Group)? Lookup(LookupCall call)
     {
         if (!OperatingSystem.IsLinux())
             return null;
-        for (var size = FirstBuffer; size <= LastBuffer; size *= 4)
+        for (var size = InitialBufferSize; size <= MaxBufferSize; size *= 4)
         {
             var buffer = Marshal.AllocHGlobal(size);
             try
             {
                 var error = call(out var entry, buffer, size, out var found);
-                if (error == NotEnough)
+                if (error == BufferTooSmall)
                     continue;
                 var isFound = error == 0 && found != 0 && entry.Name != 0;
                 return isFound && Marshal.PtrToStringUTF8(entry.Name) is { Length: > 0 } name

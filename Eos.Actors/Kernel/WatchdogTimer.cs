@@ -37,7 +37,7 @@ internal sealed partial class WatchdogTimer
 
         // A time of zero stops a timerfd.
         var (seconds, ticks) = Math.DivRem(Math.Max(0, delay.Ticks), TimeSpan.TicksPerSecond);
-        var setting = new Setting(0, 0, (nint)seconds, (nint)(ticks * TimeSpan.NanosecondsPerTick));
+        var setting = new TimerSpec(0, 0, (nint)seconds, (nint)(ticks * TimeSpan.NanosecondsPerTick));
         if (SetTime(_descriptor, 0, in setting, 0) != 0)
             throw new IOException($"timerfd_settime failed: {Marshal.GetLastPInvokeErrorMessage()}");
     }
@@ -57,12 +57,17 @@ internal sealed partial class WatchdogTimer
     private static partial int Create(int clock, int flags);
 
     [LibraryImport("libc", EntryPoint = "timerfd_settime", SetLastError = true)]
-    private static partial int SetTime(int descriptor, int flags, in Setting setting, nint previous);
+    private static partial int SetTime(int descriptor, int flags, in TimerSpec setting, nint previous);
 
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
     private static partial nint Read(int descriptor, out ulong expirations, nuint length);
 
     /// <summary>Linux's struct itimerspec.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    private readonly record struct Setting(nint PeriodSeconds, nint PeriodNanoseconds, nint Seconds, nint Nanoseconds);
+    private readonly record struct TimerSpec(
+        nint PeriodSeconds,
+        nint PeriodNanoseconds,
+        nint Seconds,
+        nint Nanoseconds
+    );
 }

@@ -16,7 +16,7 @@ namespace Eos.Kernel;
 public sealed class WorkQueue
 {
     /// <summary>The max number of items that wait for the adding thread before another thread is woken.</summary>
-    private const int MaxKept = 2;
+    private const int MaxPendingPerThread = 2;
 
     /// <summary>The max items a thread runs before returning to the pool, which sockets and timers also need.</summary>
     private const int MaxConsecutive = 256;
@@ -25,11 +25,11 @@ public sealed class WorkQueue
     private const int MaxOnLentThread = 32;
 
     [ThreadStatic]
-    private static WorkQueue? _served;
+    private static WorkQueue? _currentQueue;
 
     /// <summary>The caller that is blocked until this thread stops serving the queue, or null.</summary>
     [ThreadStatic]
-    private static object? _held;
+    private static object? _blockedCaller;
 
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _work = new();
     private readonly int _maxThreads;
@@ -37,7 +37,7 @@ public sealed class WorkQueue
     private readonly StandbyThread _standby;
     private long _added;
     private long _taken;
-    private long _addedAtLook;
+    private long _addedAtLastCheck;
     private int _threads;
     private int _starting;
     private bool _isWatched;
@@ -45,20 +45,20 @@ public sealed class WorkQueue
     public WorkQueue(int mostThreads)
     {
         _maxThreads = mostThreads;
-        _timer = new WatchdogTimer(Look);
+        _timer = new WatchdogTimer(CheckProgress);
         _standby = new StandbyThread("work-queue", ServeOnOwnThread);
     }
 
     public static WorkQueue Shared { get; } = new(Math.Max(2, Environment.ProcessorCount));
 
-    internal TimeSpan LookInterval { get; init; } = TimeSpan.FromMilliseconds(10);
+    internal TimeSpan WatchdogInterval { get; init; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Queues a work item, which must not throw.</summary>
     public void Add(IThreadPoolWorkItem work)
     {
         _work.Enqueue(work);
         var waiting = Interlocked.Increment(ref _added) - Volatile.Read(ref _taken);
-        if (waiting <= MaxKept && (_served == this || Volatile.Read(ref _starting) > 0))
+        if (waiting <= MaxPendingPerThread && (_currentQueue == this || Volatile.Read(ref _starting) > 0))
             Watch();
         else
             StartThreadOrWatch();
@@ -79,25 +79,25 @@ public sealed class WorkQueue
     /// <summary>
     /// Hands this thread's queue, if any, to other threads until disposed. Call it before blocking on a disk.
     /// </summary>
-    internal static Absence StepAside()
+    internal static BlockingSection EnterBlockingSection()
     {
-        if (_served is not { } queue)
+        if (_currentQueue is not { } queue)
             return default;
         queue.Leave();
-        return new Absence(queue);
+        return new BlockingSection(queue);
     }
 
     /// <summary>
     /// Checks whether this thread may run work that can block on a disk. A hung disk must not stall other work.
     /// </summary>
     /// <param name="owner">The work's owner, as passed to <see cref="LendThread(object)"/>.</param>
-    internal bool MayKeep(object? owner) => IsServedAlone && (_held is null || _held == owner);
+    internal bool CanRunInline(object? owner) => IsServedAlone && (_blockedCaller is null || _blockedCaller == owner);
 
     /// <summary>Whether only this thread serves the queue, and little work is waiting in the queue or pool.</summary>
     private bool IsServedAlone =>
-        _served == this
+        _currentQueue == this
         && Volatile.Read(ref _threads) == 1
-        && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MaxKept
+        && Volatile.Read(ref _added) - Volatile.Read(ref _taken) < MaxPendingPerThread
         && ThreadPool.PendingWorkItemCount == 0;
 
     private bool IsIdle => Volatile.Read(ref _threads) == 0 && ThreadPool.PendingWorkItemCount == 0;
@@ -127,16 +127,16 @@ public sealed class WorkQueue
 
     private void ServeOnLentThread(Action first, object? held)
     {
-        var before = _held;
-        _held = held ?? before;
+        var before = _blockedCaller;
+        _blockedCaller = held ?? before;
         Interlocked.Increment(ref _threads);
         Serve(first, MaxOnLentThread);
-        _held = before;
+        _blockedCaller = before;
     }
 
     private void Serve(Action? first, int max)
     {
-        _served = this;
+        _currentQueue = this;
         first?.Invoke();
         for (var i = 0; i < max && _work.TryDequeue(out var work); i++)
         {
@@ -148,7 +148,7 @@ public sealed class WorkQueue
 
     private void Leave()
     {
-        _served = null;
+        _currentQueue = null;
         var isLast = Interlocked.Decrement(ref _threads) == 0;
         if (!_work.IsEmpty)
             StartThreadOrWatch();
@@ -159,7 +159,7 @@ public sealed class WorkQueue
     private void Watch()
     {
         if (!Volatile.Read(ref _isWatched) && !Interlocked.Exchange(ref _isWatched, true))
-            _timer.Change(LookInterval);
+            _timer.Change(WatchdogInterval);
     }
 
     /// <summary>Stops the watchdog, then rechecks the queue, because new work may have relied on the timer.</summary>
@@ -172,11 +172,11 @@ public sealed class WorkQueue
     }
 
     /// <summary>Starts another thread if work has been waiting since the last check.</summary>
-    private void Look()
+    private void CheckProgress()
     {
-        if (Volatile.Read(ref _taken) < _addedAtLook)
+        if (Volatile.Read(ref _taken) < _addedAtLastCheck)
             StartThread();
-        _addedAtLook = Volatile.Read(ref _added);
+        _addedAtLastCheck = Volatile.Read(ref _added);
         Interlocked.Exchange(ref _isWatched, false);
         if (!_work.IsEmpty)
             Watch();
@@ -201,14 +201,14 @@ public sealed class WorkQueue
         public void GetResult() { }
     }
 
-    internal readonly ref struct Absence(WorkQueue? queue)
+    internal readonly ref struct BlockingSection(WorkQueue? queue)
     {
         public void Dispose()
         {
             if (queue is null)
                 return;
             Interlocked.Increment(ref queue._threads);
-            _served = queue;
+            _currentQueue = queue;
         }
     }
 

@@ -18,18 +18,20 @@ internal static class Keys
 
     public static byte[] Config(ReadOnlySpan<byte> key) => [(byte)'c', .. key];
 
-    public static byte[] Fields(ReadOnlySpan<byte> key) => Sized('f', key);
+    public static byte[] Fields(ReadOnlySpan<byte> key) => LengthPrefixed('f', key);
 
-    public static byte[] Field(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) => [.. Sized('f', key), .. field];
+    public static byte[] Field(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) =>
+        [.. LengthPrefixed('f', key), .. field];
 
-    public static byte[] Localities(ReadOnlySpan<byte> key) => Sized('d', key);
+    public static byte[] Localities(ReadOnlySpan<byte> key) => LengthPrefixed('d', key);
 
     public static byte[] Locality(ReadOnlySpan<byte> key, ReadOnlySpan<byte> hint, ReadOnlySpan<byte> field) =>
-        [.. Sized('d', key), .. Hinted(hint, field)];
+        [.. LengthPrefixed('d', key), .. EncodeHintAndField(hint, field)];
 
-    public static byte[] Hints(ReadOnlySpan<byte> key) => Sized('i', key);
+    public static byte[] Hints(ReadOnlySpan<byte> key) => LengthPrefixed('i', key);
 
-    public static byte[] Hint(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) => [.. Sized('i', key), .. field];
+    public static byte[] Hint(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field) =>
+        [.. LengthPrefixed('i', key), .. field];
 
     public static byte[] Expiration(ulong deadline, ReadOnlySpan<byte> key) => [(byte)'e', .. Number(deadline), .. key];
 
@@ -46,7 +48,7 @@ internal static class Keys
     /// <summary>
     /// Encodes a hint and a field so that they sort as a pair. A zero in the hint becomes 0 255, and 0 0 ends it.
     /// </summary>
-    public static byte[] Hinted(ReadOnlySpan<byte> hint, ReadOnlySpan<byte> field)
+    public static byte[] EncodeHintAndField(ReadOnlySpan<byte> hint, ReadOnlySpan<byte> field)
     {
         var bytes = new List<byte>(hint.Length + field.Length + 2);
         foreach (var b in hint)
@@ -61,8 +63,8 @@ internal static class Keys
         return [.. bytes];
     }
 
-    /// <summary>Decodes the output of <see cref="Hinted"/>.</summary>
-    public static (byte[] Hint, byte[] Field) Unhinted(ReadOnlySpan<byte> bytes)
+    /// <summary>Decodes the output of <see cref="EncodeHintAndField"/>.</summary>
+    public static (byte[] Hint, byte[] Field) DecodeHintAndField(ReadOnlySpan<byte> bytes)
     {
         var hint = new List<byte>(bytes.Length);
         var at = 0;
@@ -75,7 +77,7 @@ internal static class Keys
         return ([.. hint], bytes[(at + 2)..].ToArray());
     }
 
-    private static byte[] Sized(char kind, ReadOnlySpan<byte> key)
+    private static byte[] LengthPrefixed(char kind, ReadOnlySpan<byte> key)
     {
         var bytes = new byte[5 + key.Length];
         bytes[0] = (byte)kind;

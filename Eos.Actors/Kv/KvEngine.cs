@@ -18,7 +18,7 @@ public sealed partial class KvEngine : IStateMachine
 
     private sealed record Batch(LogBatch What, IReadOnlyList<ISubmission>? Own);
 
-    private sealed record Question(
+    private sealed record QueuedQuery(
         LogIndex At,
         TimeSpan LogTime,
         IReadOnlyList<IReading> Readings,
@@ -29,15 +29,15 @@ public sealed partial class KvEngine : IStateMachine
     private readonly object _gate = new();
     private readonly Queue<Batch> _batches = [];
     private int _ownBatches; // The queued batches that this member proposed.
-    private readonly List<Question> _asked = [];
-    private readonly Queue<Action> _orders = [];
+    private readonly List<QueuedQuery> _newReads = [];
+    private readonly Queue<Action> _actions = [];
     private bool _closing;
 
     private readonly IStateMachineOwner _owner;
     private readonly string _file;
     private readonly StateOrigin _origin;
     private readonly StateSettings _settings;
-    private readonly StateErrands _errands;
+    private readonly StateWorker _worker;
     private readonly StateExport _export;
     private readonly StateImport _import;
     private readonly SnapshotErrors _snapshotErrors;
@@ -47,8 +47,8 @@ public sealed partial class KvEngine : IStateMachine
 
     // Used only by the engine thread.
     private readonly List<Batch> _round = [];
-    private readonly List<Question> _waiting = [];
-    private readonly LateAnswers _answers = new();
+    private readonly List<QueuedQuery> _waiting = [];
+    private readonly DelayedResponses _answers = new();
     private volatile StateFile _state; // Replaced while background tasks are paused.
     private KvMachine _machine;
     private LogIndex _applied;
@@ -67,8 +67,8 @@ public sealed partial class KvEngine : IStateMachine
         _settings = settings;
         _owner = owner;
         _digests = new DigestRing(digestInterval);
-        _errands = new StateErrands(ErrandFailed);
-        _export = new StateExport(_file, origin.Cluster, settings, _errands, owner.Kept);
+        _worker = new StateWorker(OnBackgroundError);
+        _export = new StateExport(_file, origin.Cluster, settings, _worker, owner.Kept);
         _import = new StateImport(_file, origin.Cluster, settings);
         _snapshotErrors = new SnapshotErrors(_file, owner, settings.SnapshotHold);
         try
@@ -80,10 +80,10 @@ public sealed partial class KvEngine : IStateMachine
         }
         catch
         {
-            _errands.Dispose();
+            _worker.Dispose();
             throw;
         }
-        _scrub = new StateScrub(_file, settings, _errands, () => _state.Writer);
+        _scrub = new StateScrub(_file, settings, _worker, () => _state.Writer);
         Opened = _state.Sealed.Info();
         _thread = new Thread(Run) { IsBackground = true, Name = "kv-engine" };
         _thread.Start();
@@ -125,7 +125,7 @@ public sealed partial class KvEngine : IStateMachine
     {
         lock (_gate)
         {
-            _asked.Add(new Question(at, logTime, readings, current, stale));
+            _newReads.Add(new QueuedQuery(at, logTime, readings, current, stale));
             Monitor.Pulse(_gate);
         }
     }
@@ -153,26 +153,26 @@ public sealed partial class KvEngine : IStateMachine
             while (WaitForWork())
             {
                 if (_state.IsLost)
-                    ApplyAgain();
+                    ReopenAndReplay();
                 else
                     Work();
             }
-            _answers.GiveDue(all: true);
-            EndErrands();
+            _answers.SendDue(all: true);
+            StopBackgroundWork();
             _state.Close();
         }
         catch (Exception e)
         {
-            _answers.GiveDue(all: true);
-            EndErrands();
+            _answers.SendDue(all: true);
+            StopBackgroundWork();
             _state.Dispose();
             _owner.Failed(e is SqliteFailure failure ? StateRefused.FromFailure(failure, _file) : e);
         }
     }
 
-    private void EndErrands()
+    private void StopBackgroundWork()
     {
-        _errands.Dispose();
+        _worker.Dispose();
         _scrub.Dispose();
         _import.Dispose();
     }
@@ -182,9 +182,9 @@ public sealed partial class KvEngine : IStateMachine
     {
         lock (_gate)
         {
-            while (!_closing && !_state.IsLost && _asked.Count == 0 && _orders.Count == 0 && !CanApply)
+            while (!_closing && !_state.IsLost && _newReads.Count == 0 && _actions.Count == 0 && !CanApply)
             {
-                var idle = _state.Idle;
+                var idle = _state.TimeUntilFlush;
                 if (_answers.Due is { } due && !(idle <= due))
                     idle = due;
                 if (idle == TimeSpan.Zero)
@@ -212,8 +212,8 @@ public sealed partial class KvEngine : IStateMachine
             EnableChecksums();
         }
         Answer();
-        _state.Rest();
-        _answers.GiveDue(all: !_state.IsBehind);
+        _state.FlushIfDue();
+        _answers.SendDue(all: !_state.IsBehind);
     }
 
     /// <summary>Takes the next round's batches and queries, and returns its queued actions.</summary>
@@ -224,7 +224,7 @@ public sealed partial class KvEngine : IStateMachine
         {
             for (
                 var bytes = 0L;
-                _orders.Count == 0 && CanApply && _round.Count < BatchesPerRound && bytes < BytesPerRound;
+                _actions.Count == 0 && CanApply && _round.Count < BatchesPerRound && bytes < BytesPerRound;
 
             )
             {
@@ -234,26 +234,26 @@ public sealed partial class KvEngine : IStateMachine
                 _round.Add(batch);
                 bytes += batch.What.Payload.Length;
             }
-            _waiting.AddRange(_asked);
-            _asked.Clear();
-            Action[] orders = [.. _orders];
-            _orders.Clear();
+            _waiting.AddRange(_newReads);
+            _newReads.Clear();
+            Action[] orders = [.. _actions];
+            _actions.Clear();
             return orders;
         }
     }
 
     /// <summary>
     /// Whether a batch is queued and the write backlog allows applying it. Batches proposed by this member get a higher
-    /// limit, because they include node leases and <see cref="LateAnswers"/> already slows their senders.
+    /// limit, because they include node leases and <see cref="DelayedResponses"/> already slows their senders.
     /// </summary>
     private bool CanApply => _batches.Count > 0 && !(_ownBatches > 0 ? _state.IsFull : _state.IsBehind);
 
     /// <summary>Queues an action to run on the engine thread between two rounds.</summary>
-    private void Order(Action what)
+    private void Post(Action what)
     {
         lock (_gate)
         {
-            _orders.Enqueue(what);
+            _actions.Enqueue(what);
             Monitor.Pulse(_gate);
         }
     }
@@ -268,11 +268,13 @@ public sealed partial class KvEngine : IStateMachine
     {
         var what = batch.What;
         if (what.First != _applied.Next)
-            throw new InvalidOperationException($"batch {what.First} does not follow the last applied entry {_applied}");
+            throw new InvalidOperationException(
+                $"batch {what.First} does not follow the last applied entry {_applied}"
+            );
         if (what.Kind == BatchKind.Commands)
             ApplyEntries(what, batch.Own);
         else
-            _digests.Note(what.First, _machine.Mark.Digest);
+            _digests.Record(what.First, _machine.Mark.Digest);
         _applied = what.Last;
         _state.Seal(what);
     }
@@ -287,9 +289,9 @@ public sealed partial class KvEngine : IStateMachine
             var submission = own?[count];
             var entry = submission is KvSubmission mine ? mine.Asked : KvWire.DecodeEntry(bytes);
             var outcome = _machine.Apply(index, batch.LogTime, entry);
-            _digests.Note(index, _machine.Mark.Digest);
+            _digests.Record(index, _machine.Mark.Digest);
             if (submission is not null)
-                _answers.Give(submission, entry, outcome, _state.IsBehind);
+                _answers.Send(submission, entry, outcome, _state.IsBehind);
         }
         if (count != batch.Count)
             throw new InvalidDataException($"batch {batch.First} holds {count} entries instead of {batch.Count}");
@@ -306,7 +308,7 @@ public sealed partial class KvEngine : IStateMachine
     }
 
     /// <summary>Computes all responses first, then checks once that the read is still current.</summary>
-    private void Answer(Question question)
+    private void Answer(QueuedQuery question)
     {
         if (question.At == LogIndex.None && IsRebuilding)
         {

@@ -13,23 +13,23 @@ public sealed partial class KvEngine
     private static readonly TimeSpan FlushPause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Reopens the file and replays the missing entries from the log.</summary>
-    private void ApplyAgain()
+    private void ReopenAndReplay()
     {
         var reached = _applied;
         var awaited = _state.TakeAwaited();
-        _answers.GiveDue(all: true); // These entries are durable in the log.
+        _answers.SendDue(all: true); // These entries are durable in the log.
         do
         {
-            var firm = _state.Firm;
+            var firm = _state.DurablePosition;
             _state.Dispose();
-            if (!Reopened())
+            if (!TryReopen())
                 return;
             if (_applied < firm.Index)
                 throw StateRefused.Damaged(
                     _file,
                     $"it had come to {firm.Index} and says {_applied} after its disk failed"
                 );
-            if (!AppliedAgain(reached))
+            if (!TryReplay(reached))
                 return;
         } while (_state.IsLost);
         foreach (var done in awaited)
@@ -38,22 +38,22 @@ public sealed partial class KvEngine
     }
 
     /// <summary>Retries until the closed state file is rewritten. Returns false if the engine stops first.</summary>
-    private bool Recovered()
+    private bool TryRecover()
     {
-        if (!Tried(() => StateDatabase.Recover(_file, _origin, _settings)))
+        if (!RetryUntilStopped(() => StateDatabase.Recover(_file, _origin, _settings)))
             return false;
         _owner.Disk(null);
         return true;
     }
 
-    private bool Reopened() =>
-        Tried(() =>
+    private bool TryReopen() =>
+        RetryUntilStopped(() =>
         {
             StateDatabase.Recover(_file, _origin, _settings);
             (_state, _machine, _applied) = OpenState();
         });
 
-    private bool Tried(Action work)
+    private bool RetryUntilStopped(Action work)
     {
         while (true)
         {
@@ -62,9 +62,9 @@ public sealed partial class KvEngine
                 work();
                 return true;
             }
-            catch (Exception e) when (StateRefused.MayPass(e))
+            catch (Exception e) when (StateRefused.IsTransient(e))
             {
-                if (!Paused(_settings.RetryInterval))
+                if (!TryWait(_settings.RetryInterval))
                     return false;
             }
         }
@@ -74,7 +74,7 @@ public sealed partial class KvEngine
     /// Replays the log up to <c>upTo</c>. Returns false if the engine stops. It ends early if the disk fails again,
     /// which sets <see cref="StateFile.IsLost"/>.
     /// </summary>
-    private bool AppliedAgain(LogIndex upTo)
+    private bool TryReplay(LogIndex upTo)
     {
         while (_applied < upTo && !_state.IsLost)
         {
@@ -88,12 +88,12 @@ public sealed partial class KvEngine
                 );
             foreach (var batch in lost)
                 Apply(new Batch(batch, null));
-            _state.Rest();
+            _state.FlushIfDue();
             while (_state.IsBehind && !_state.IsLost)
             {
-                if (!Paused(FlushPause))
+                if (!TryWait(FlushPause))
                     return false;
-                _state.Rest();
+                _state.FlushIfDue();
             }
         }
         return true;
@@ -120,7 +120,7 @@ public sealed partial class KvEngine
     }
 
     /// <summary>Waits for the given time. Returns false if the engine stops.</summary>
-    private bool Paused(TimeSpan time)
+    private bool TryWait(TimeSpan time)
     {
         var begun = Stopwatch.GetTimestamp();
         lock (_gate)

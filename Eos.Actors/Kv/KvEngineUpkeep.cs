@@ -14,7 +14,7 @@ public sealed partial class KvEngine
 
     private bool IsRebuilding => _applied < _rebuildsUntil;
 
-    void IStateMachine.BeginRebuild(LogIndex until) => Order(() => _rebuildsUntil = until);
+    void IStateMachine.BeginRebuild(LogIndex until) => Post(() => _rebuildsUntil = until);
 
     public void Export(SnapshotInfo snapshot, ulong offset, int maxBytes, Action<SnapshotPiece> found) =>
         _export.Enqueue(() =>
@@ -22,14 +22,14 @@ public sealed partial class KvEngine
         );
 
     public void Import(SnapshotChunk piece, Action<ulong, bool> kept) =>
-        _errands.Run(() => _snapshotErrors.Guard(() => Keep(piece, kept)));
+        _worker.Run(() => _snapshotErrors.Guard(() => StoreChunk(piece, kept)));
 
     /// <summary>Recomputes the digest by reading every row of the file, and compares it with the stored one.</summary>
     public void Verify(Action<StateVerdict> found) =>
         AfterWriting(
             () =>
             {
-                var verdict = LongReading(() => StateCare.Verify(_file, _settings, () => _errands.IsClosing));
+                var verdict = RunLongRead(() => StateMaintenance.Verify(_file, _settings, () => _worker.IsClosing));
                 found(verdict);
                 if (verdict.Trouble is not null)
                     _scrub.Restart(); // The scrub reports the damage to the member.
@@ -46,7 +46,7 @@ public sealed partial class KvEngine
         AfterWriting(
             () =>
                 done(
-                    LongReading(() => StateCare.Copy(_file, folder, _settings, () => _errands.IsClosing)).Info(),
+                    RunLongRead(() => StateMaintenance.Copy(_file, folder, _settings, () => _worker.IsClosing)).Info(),
                     null
                 ),
             e => done(null, e.Message)
@@ -55,10 +55,10 @@ public sealed partial class KvEngine
     /// <summary>Writes a checkpoint with a filtered configuration.</summary>
     internal void Extract(string folder, ConfigurationFilter filter, Action<SnapshotInfo?, string?> done)
     {
-        AfterWriting(() => done(LongReading(Write).Info(), null), e => done(null, e.Message));
+        AfterWriting(() => done(RunLongRead(Write).Info(), null), e => done(null, e.Message));
 
         StateMark Write() =>
-            StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _errands.IsClosing);
+            StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _worker.IsClosing);
     }
 
     /// <summary>Replaces the file with a compacted copy. Entries are applied and written meanwhile.</summary>
@@ -66,7 +66,7 @@ public sealed partial class KvEngine
     public void Compact(Action<string?> done) =>
         AfterWriting(() => PrepareCompaction(done), e => done(StateCompaction.Describe(_file, e)));
 
-    public void Describe(Action<StateFigures> found) => Order(() => found(_state.Figures()));
+    public void Describe(Action<StateFigures> found) => Post(() => found(_state.Figures()));
 
     /// <summary>Enables page checksums once no node can downgrade to a release that would leave them stale.</summary>
     private void EnableChecksums()
@@ -86,18 +86,18 @@ public sealed partial class KvEngine
 
     private (StateFile, KvMachine, LogIndex) OpenState()
     {
-        var state = StateFile.Open(_file, _origin, _settings, new StateFileEvents(Kept, Wake, _owner));
+        var state = StateFile.Open(_file, _origin, _settings, new StateFileEvents(OnDurable, Wake, _owner));
         return (state, new KvMachine(state), state.Sealed.Position.Index);
     }
 
     /// <summary>Lets the log be trimmed, unless a lagging member is fetching a snapshot.</summary>
-    private void Kept(StateMark mark)
+    private void OnDurable(StateMark mark)
     {
         if (_export.IsHeld)
             return;
-        _errands.Run(() =>
+        _worker.Run(() =>
         {
-            _export.Forget();
+            _export.DeleteIfIdle();
             _snapshotErrors.Expire();
         });
         _owner.Kept(mark.Info());
@@ -106,26 +106,26 @@ public sealed partial class KvEngine
     private void PrepareCompaction(Action<string?> done)
     {
         _scrub.Postpone();
-        var compaction = StateCompaction.Prepare(_file, _settings, _state.Writer, () => _errands.IsClosing);
-        _errands.Hold();
-        Order(() => InstallCompaction(compaction, done));
+        var compaction = StateCompaction.Prepare(_file, _settings, _state.Writer, () => _worker.IsClosing);
+        _worker.Pause();
+        Post(() => InstallCompaction(compaction, done));
     }
 
     private void InstallCompaction(StateCompaction compaction, Action<string?> done)
     {
         _state.Close();
         var error = compaction.Install();
-        ApplyAgain();
-        _errands.Release(compaction.Dispose, () => done(error));
+        ReopenAndReplay();
+        _worker.Resume(compaction.Dispose, () => done(error));
     }
 
     private void AfterWriting(Action errand, Action<Exception> failed) =>
-        Order(() =>
+        Post(() =>
         {
             if (IsRebuilding)
                 failed(new IOException(Rebuilding));
             else
-                _state.WhenWritten(() => _errands.Run(() => Attempt(errand, failed)));
+                _state.WhenWritten(() => _worker.Run(() => Attempt(errand, failed)));
         });
 
     private void Attempt(Action errand, Action<Exception> failed)
@@ -134,7 +134,7 @@ public sealed partial class KvEngine
         {
             errand();
         }
-        catch (Exception e) when (IsOrdinary(e))
+        catch (Exception e) when (IsExpectedError(e))
         {
             failed(e);
             if (e is SqliteFailure { IsDamage: true } or StateRefused { IsDamage: true })
@@ -143,33 +143,33 @@ public sealed partial class KvEngine
     }
 
     /// <summary>Checks whether a background task's exception is an expected error rather than a bug.</summary>
-    private static bool IsOrdinary(Exception e) =>
+    private static bool IsExpectedError(Exception e) =>
         e is IOException or UnauthorizedAccessException or SqliteFailure or StateRefused or OperationCanceledException;
 
-    private T LongReading<T>(Func<T> read)
+    private T RunLongRead<T>(Func<T> read)
     {
         var writer = _state.Writer;
-        writer.LongReading(begins: true);
+        writer.TrackLongRead(begins: true);
         try
         {
             return read();
         }
         finally
         {
-            writer.LongReading(begins: false);
+            writer.TrackLongRead(begins: false);
         }
     }
 
     /// <summary>Fails the member on a damaged file or a bug. Other snapshot errors lead to a new transfer.</summary>
-    private void ErrandFailed(Exception e)
+    private void OnBackgroundError(Exception e)
     {
         if (e is SqliteFailure { IsDamage: true } damage)
             _owner.Failed(StateRefused.FromFailure(damage, _file));
-        else if (e is StateRefused { IsDamage: true } || !IsOrdinary(e))
+        else if (e is StateRefused { IsDamage: true } || !IsExpectedError(e))
             _owner.Failed(e);
     }
 
-    private void Keep(SnapshotChunk piece, Action<ulong, bool> kept)
+    private void StoreChunk(SnapshotChunk piece, Action<ulong, bool> kept)
     {
         var snapshot = piece.Snapshot;
         if (snapshot.Position.Index <= _state.Sealed.Position.Index)
@@ -181,7 +181,7 @@ public sealed partial class KvEngine
         var built = false;
         try
         {
-            here = _import.Keep(piece);
+            here = _import.StoreChunk(piece);
             if (!_import.Build(piece, here))
                 here = 0;
             built = here > 0 && here == snapshot.Size;
@@ -194,8 +194,8 @@ public sealed partial class KvEngine
         if (!built)
             return;
         _scrub.Cancel();
-        _errands.Hold();
-        Order(() => Install(snapshot, kept));
+        _worker.Pause();
+        Post(() => Install(snapshot, kept));
     }
 
     /// <summary>Replaces the state with the one built from a snapshot. The rename makes the switch atomic.</summary>
@@ -205,16 +205,16 @@ public sealed partial class KvEngine
         if (isNewer)
         {
             _state.Close();
-            if (_state.IsLost && !Recovered())
+            if (_state.IsLost && !TryRecover())
                 return;
-            StateDatabase.Replace(_file, _import.Built);
+            StateDatabase.Replace(_file, _import.NewStatePath);
             _digests.Clear();
             (_state, _machine, _applied) = OpenState();
             _owner.Applied(_applied);
             EnableChecksums();
         }
         _import.Drop(snapshot);
-        _errands.Release();
+        _worker.Resume();
         kept(snapshot.Size, isNewer);
     }
 }

@@ -60,38 +60,46 @@ public static class KvLimits
         {
             UserCommands x => x
                 .Requests.SelectMany(r => r.Words)
-                .Select(arg => Value("an argument", arg))
+                .Select(arg => ValidateValue("an argument", arg))
                 .FirstOrDefault(refused => refused is not null),
             Once x => Refusal(x.Entry),
-            AcquireLease x => Name("lease", x.Name) ?? Name("holder", x.Holder) ?? Duration(x.Duration),
-            AcquireRole x => Name("lease", x.Name)
-                ?? Name("holder", x.Holder)
-                ?? Duration(x.Duration)
-                ?? Name("session", x.Sessions + x.Holder),
-            RenewLease x => Name("lease", x.Name) ?? Duration(x.Duration),
-            AcquireBound x => Name("lease", x.Name) ?? Name("holder", x.Holder) ?? Name("session", x.Session.Lease),
-            ReleaseLease x => Name("lease", x.Name),
-            ClaimJournal x => Written(x.PersistenceId, x.Fence),
-            AppendJournal x => Written(x.PersistenceId, x.Fence) ?? Events(x.Events) ?? Index(x.Index),
-            TrimJournal x => Written(x.PersistenceId, x.Fence),
-            PutSnapshot x => Written(x.PersistenceId, x.Fence) ?? Chunk(x),
-            DropSnapshots x => Written(x.PersistenceId, x.Fence),
-            PutPages x => Written(x.PersistenceId, x.Fence) ?? Events([.. x.Pages.Select(p => p.Bytes)]),
-            DropPages x => Written(x.PersistenceId, x.Fence),
-            TakeNumbers x => Name("counter", x.Counter) ?? (x.Count == 0 ? Invalid("no numbers are asked for") : null),
-            SetConfiguration x => Changes(x.Changes),
+            AcquireLease x => ValidateName("lease", x.Name)
+                ?? ValidateName("holder", x.Holder)
+                ?? ValidateDuration(x.Duration),
+            AcquireRole x => ValidateName("lease", x.Name)
+                ?? ValidateName("holder", x.Holder)
+                ?? ValidateDuration(x.Duration)
+                ?? ValidateName("session", x.Sessions + x.Holder),
+            RenewLease x => ValidateName("lease", x.Name) ?? ValidateDuration(x.Duration),
+            AcquireBound x => ValidateName("lease", x.Name)
+                ?? ValidateName("holder", x.Holder)
+                ?? ValidateName("session", x.Session.Lease),
+            ReleaseLease x => ValidateName("lease", x.Name),
+            ClaimJournal x => ValidateWriter(x.PersistenceId, x.Fence),
+            AppendJournal x => ValidateWriter(x.PersistenceId, x.Fence)
+                ?? ValidateEvents(x.Events)
+                ?? ValidateIndex(x.Index),
+            TrimJournal x => ValidateWriter(x.PersistenceId, x.Fence),
+            PutSnapshot x => ValidateWriter(x.PersistenceId, x.Fence) ?? ValidateChunk(x),
+            DropSnapshots x => ValidateWriter(x.PersistenceId, x.Fence),
+            PutPages x => ValidateWriter(x.PersistenceId, x.Fence) ?? ValidateEvents([.. x.Pages.Select(p => p.Bytes)]),
+            DropPages x => ValidateWriter(x.PersistenceId, x.Fence),
+            TakeNumbers x => ValidateName("counter", x.Counter)
+                ?? (x.Count == 0 ? Invalid("no numbers are asked for") : null),
+            SetConfiguration x => ValidateChanges(x.Changes),
             _ => null,
         };
 
-    private static Refused? Written(string id, Fence fence) => Name("persistence id", id) ?? Name("lease", fence.Lease);
+    private static Refused? ValidateWriter(string id, Fence fence) =>
+        ValidateName("persistence id", id) ?? ValidateName("lease", fence.Lease);
 
-    private static Refused? Events(ImmutableArray<ReadOnlyMemory<byte>> events)
+    private static Refused? ValidateEvents(ImmutableArray<ReadOnlyMemory<byte>> events)
     {
         var sum = 0L;
         foreach (var bytes in events)
         {
             if (bytes.Length > MaxValue)
-                return Value("an event", bytes);
+                return ValidateValue("an event", bytes);
             sum += bytes.Length;
         }
         return sum > MaxAppend
@@ -99,32 +107,32 @@ public static class KvLimits
             : null;
     }
 
-    private static Refused? Index(ImmutableArray<IndexOp> changes)
+    private static Refused? ValidateIndex(ImmutableArray<IndexOp> changes)
     {
         foreach (var change in changes)
         {
-            if (Name("index", change.Index) is { } wrong)
+            if (ValidateName("index", change.Index) is { } wrong)
                 return wrong;
             if (change.Key.Length is 0 or > MaxIndexKey)
                 return Invalid($"a key of an index has 1 to {MaxIndexKey} bytes, not {change.Key.Length}");
-            if (Value("a row of an index", change.Value) is { } large)
+            if (ValidateValue("a row of an index", change.Value) is { } large)
                 return large;
         }
         return null;
     }
 
-    private static Refused? Chunk(PutSnapshot x)
+    private static Refused? ValidateChunk(PutSnapshot x)
     {
         if (x.Chunks is < 1 or > MaxChunks || x.Chunk < 0 || x.Chunk >= x.Chunks)
             return Invalid($"chunk {x.Chunk} of {x.Chunks} can't be; the limit is {MaxChunks}");
-        return x.SequenceNr < 0 ? Invalid($"snapshot {x.SequenceNr} can't be") : Value("a chunk", x.Bytes);
+        return x.SequenceNr < 0 ? Invalid($"snapshot {x.SequenceNr} can't be") : ValidateValue("a chunk", x.Bytes);
     }
 
-    private static Refused? Changes(ImmutableSortedDictionary<string, string?> changes)
+    private static Refused? ValidateChanges(ImmutableSortedDictionary<string, string?> changes)
     {
         foreach (var (key, value) in changes)
         {
-            if (Name("key of the configuration", key) is { } wrong)
+            if (ValidateName("key of the configuration", key) is { } wrong)
                 return wrong;
             if (value is not null && Encoding.UTF8.GetByteCount(value) is > MaxValue and var size)
                 return TooLarge("a value of the configuration", size);
@@ -132,7 +140,7 @@ public static class KvLimits
         return null;
     }
 
-    private static Refused? Name(string what, string name)
+    private static Refused? ValidateName(string what, string name)
     {
         if (name.Length == 0)
             return Invalid($"the {what} is empty");
@@ -141,12 +149,12 @@ public static class KvLimits
             : null;
     }
 
-    private static Refused? Duration(TimeSpan duration) =>
+    private static Refused? ValidateDuration(TimeSpan duration) =>
         duration <= TimeSpan.Zero || duration > MaxLease
             ? Invalid($"a lease of {duration.TotalSeconds} s can't be; the limit is {MaxLease.TotalSeconds} s")
             : null;
 
-    private static Refused? Value(string what, ReadOnlyMemory<byte> value) =>
+    private static Refused? ValidateValue(string what, ReadOnlyMemory<byte> value) =>
         value.Length > MaxValue ? TooLarge(what, value.Length) : null;
 
     private static Refused TooLarge(string what, int size) =>

@@ -18,7 +18,7 @@ public sealed class KvMachine
     private const int SmallReply = 256;
 
     private readonly IKvStore _store;
-    private readonly Rows _rows;
+    private readonly DigestTrackingStore _rows;
     private readonly UserSpace _user;
     private readonly SystemSpace _system;
 
@@ -26,7 +26,7 @@ public sealed class KvMachine
     public KvMachine(IKvStore store)
     {
         _store = store;
-        _rows = new Rows(store);
+        _rows = new DigestTrackingStore(store);
         _user = new UserSpace(new KeySpace(_rows, KeySpace.User));
         _system = new SystemSpace(new KeySpace(_rows, KeySpace.System));
     }
@@ -71,7 +71,9 @@ public sealed class KvMachine
         {
             UserCommands x => new Outcome(Run(x.Requests, Access.Write), _user.Publications()),
             ClearKeys x => new Outcome(
-                new Replies([Reply.BulkOrNil(Removal.Of(_user.Rows, x.From, new Allowance(x.Rows, x.Bytes)))]),
+                new Replies([
+                    Reply.BulkOrNil(KeyRemoval.Remove(_user.Rows, x.From, new DeletionBudget(x.Rows, x.Bytes))),
+                ]),
                 []
             ),
             _ => new Outcome(_system.Apply(entry, at), []),
@@ -83,7 +85,7 @@ public sealed class KvMachine
         var room = (long)KvLimits.MaxReplies;
         for (var i = 0; i < replies.Length; i++)
         {
-            _user.Room = room;
+            _user.ReplyBudget = room;
             var reply = CommandTable.Run(_user, requests[i], access);
             if (reply.Size is > SmallReply and var size && size > room)
                 reply = UserSpace.TooLarge;
@@ -102,8 +104,9 @@ public sealed class KvMachine
         var taken = 0L;
         for (; count < replies.Length; count++)
         {
-            _user.Room = max - taken;
-            var reply = _user.Room > 0 ? CommandTable.Run(_user, requests[count], Access.Read) : UserSpace.TooLarge;
+            _user.ReplyBudget = max - taken;
+            var reply =
+                _user.ReplyBudget > 0 ? CommandTable.Run(_user, requests[count], Access.Read) : UserSpace.TooLarge;
             if (ReferenceEquals(reply, UserSpace.TooLarge) || reply.Size > max - taken)
                 break;
             taken += reply.Size;

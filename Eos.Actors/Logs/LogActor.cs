@@ -14,7 +14,7 @@ namespace Eos.Logs;
 public sealed class LogActor : ReceiveActor
 {
     /// <summary>The max number of characters in a response.</summary>
-    private const int Room = 200_000;
+    private const int MaxResponseLength = 200_000;
 
     private LogState _state;
 
@@ -50,7 +50,7 @@ public sealed class LogActor : ReceiveActor
             Sender.Tell(new Level(place, name, set.Severity));
         });
         Receive<Read>(read =>
-            Sender.Tell(new Lines(place, _state.Find(clock.Now - read.Age, read.Least, read.Word, Room)))
+            Sender.Tell(new Lines(place, _state.Find(clock.Now - read.Age, read.Least, read.Word, MaxResponseLength)))
         );
     }
 

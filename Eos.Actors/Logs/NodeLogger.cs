@@ -12,21 +12,21 @@ namespace Eos.Logs;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeLogger : DefaultLogger
 {
-    private LogLevel _least;
+    private LogLevel _minLevel;
 
-    public NodeLogger() => _least = LogLevels.AtStart(Context.System);
+    public NodeLogger() => _minLevel = LogLevels.AtStart(Context.System);
 
     protected override bool Receive(object message)
     {
         switch (message)
         {
             case LogLevels.Changed changed:
-                _least = changed.Least;
-                LogLevels.Listen(Context.System.EventStream, Self, _least);
+                _minLevel = changed.Least;
+                LogLevels.Listen(Context.System.EventStream, Self, _minLevel);
                 return true;
-            case LogEvent e when e.LogLevel() < _least:
+            case LogEvent e when e.LogLevel() < _minLevel:
                 // Akka subscribes loggers to all levels from its own upward, so narrow the subscription again.
-                LogLevels.Listen(Context.System.EventStream, Self, _least);
+                LogLevels.Listen(Context.System.EventStream, Self, _minLevel);
                 return true;
             case LogEvent e
                 when e.LogLevel() > LogLevel.DebugLevel && LogRules.IsNoise(e.LogSource, e.Message.ToString() ?? ""):

@@ -24,14 +24,14 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     /// that the peer no longer reads, if it was opened while the peer's reader was stopping. Only a new incarnation
     /// gets a new connection.
     /// </summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly KvGroup _group = KvGroup.Get(Context.System);
     private readonly Enrolment _self;
     private readonly FormationSettings _settings;
     private readonly Action<int> _formed;
-    private readonly ClusterLook _look;
+    private readonly ClusterLook _reader;
     private FormationState _state = FormationState.Start;
     private Contacts _contacts = Contacts.None;
     private ImmutableArray<string> _awaited = [];
@@ -44,7 +44,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     {
         _settings = settings;
         _formed = formed;
-        _look = new ClusterLook(_group.Client);
+        _reader = new ClusterLook(_group.Client);
         _self = new Enrolment(
             Incarnation.FromAddress(_cluster.SelfUniqueAddress),
             0,
@@ -52,12 +52,12 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             name
         );
 
-        Receive<Begun>(_ => LookNow());
-        Receive<LookTick>(_ => LookNow());
-        Receive<Seen>(seen => HandlePicture(seen.Picture));
+        Receive<SessionStarted>(_ => Poll());
+        Receive<PollMembership>(_ => Poll());
+        Receive<MembershipRead>(seen => HandlePollResult(seen.Picture));
         Receive<ActorIdentity>(x => _contacts = _contacts.Hear((string)x.MessageId));
         Receive<FormationInput>(Handle);
-        Receive<NodeSessionLost>(lost => End(lost.Why));
+        Receive<NodeSessionLost>(lost => DownSelf(lost.Why));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -68,8 +68,8 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(NodeSessionLost));
-        _group.Session.Begun.PipeTo(Self, success: _ => new Begun());
-        Farewell(Context.System, _group);
+        _group.Session.Begun.PipeTo(Self, success: _ => new SessionStarted());
+        ReleaseSessionOnShutdown(Context.System, _group);
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
@@ -78,7 +78,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     /// Registers a task that releases the session at the end of a graceful shutdown, so that the next incarnation at
     /// this address need not wait for it to expire.
     /// </summary>
-    private static void Farewell(ActorSystem system, KvGroup group) =>
+    private static void ReleaseSessionOnShutdown(ActorSystem system, KvGroup group) =>
         CoordinatedShutdown
             .Get(system)
             .AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "give the node session back", async () =>
@@ -95,13 +95,14 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
 
     private TimeSpan Now => BootClock.Instance.Now - Instant.Epoch;
 
-    private void LookNow() => _look.TakeAsync(_settings.Patience).PipeTo(Self, success: picture => new Seen(picture));
+    private void Poll() =>
+        _reader.TakeAsync(_settings.Patience).PipeTo(Self, success: picture => new MembershipRead(picture));
 
-    private void HandlePicture(ClusterPicture? picture)
+    private void HandlePollResult(ClusterPicture? picture)
     {
         if (picture is null)
         {
-            LookSoon();
+            SchedulePoll();
             return;
         }
         foreach (var row in picture.Sessions)
@@ -126,7 +127,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                         .Where(m => m.UniqueAddress != _cluster.SelfUniqueAddress)
                         .Select(m => Incarnation.FromAddress(m.UniqueAddress)),
                 ],
-                See(roll, living),
+                ProbeLinks(roll, living),
                 Incarnation.Parse(picture.Role?.Holder ?? "")
             )
         );
@@ -136,7 +137,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
     /// Returns the results of the probes so far, and sends the next probe to all live members and to the nodes that
     /// Akka reports as unreachable.
     /// </summary>
-    private LinksSeen See(ClusterRoll roll, ImmutableHashSet<Incarnation> living)
+    private LinksSeen ProbeLinks(ClusterRoll roll, ImmutableHashSet<Incarnation> living)
     {
         var unreachable = _cluster
             .State.Unreachable.Select(m => Incarnation.FromAddress(m.UniqueAddress))
@@ -174,15 +175,15 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
         foreach (var effect in effects)
             asks |= Perform(effect);
         if (!asks)
-            LookSoon();
+            SchedulePoll();
     }
 
-    private void LookSoon()
+    private void SchedulePoll()
     {
         if (_state.Phase != FormationPhase.Ended)
             Timers.StartSingleTimer(
                 "look",
-                new LookTick(),
+                new PollMembership(),
                 _state.Phase == FormationPhase.Member ? PollGrid.NextDelay(_settings.MemberLook) : _settings.Look
             );
     }
@@ -193,7 +194,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
         switch (effect)
         {
             case FormationEffect.Contend:
-                Do(new AcquireLease(SeedLease, _self.Node.ToString(), _settings.SeedLease), answer => answer switch
+                Submit(new AcquireLease(SeedLease, _self.Node.ToString(), _settings.SeedLease), answer => answer switch
                     {
                         LeaseGranted granted => new FormationInput.Granted(granted.Token),
                         LeaseHeld => new FormationInput.Held(),
@@ -202,7 +203,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                 return true;
             case FormationEffect.Write x:
                 Fence? fence = x.Token is { } token ? new Fence(SeedLease, token) : null;
-                Do(new SetConfiguration(x.IfVersion, x.Changes, fence), answer => answer switch
+                Submit(new SetConfiguration(x.IfVersion, x.Changes, fence), answer => answer switch
                     {
                         ConfigurationSet => new FormationInput.Written(),
                         Refused => new FormationInput.NotWritten(),
@@ -225,7 +226,7 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
                 Serve();
                 return false;
             case FormationEffect.End x:
-                End(x.Why);
+                DownSelf(x.Why);
                 return false;
             default:
                 throw new InvalidOperationException($"unhandled effect {effect.GetType().Name}");
@@ -252,20 +253,20 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
             Context.GetLogger().Info("formation: waiting for a response from {0}", string.Join(", ", places));
             (_awaited, _awaitedSince) = (places, Now);
         }
-        else if (Now - _awaitedSince > LongestWait)
+        else if (Now - _awaitedSince > MaxWait)
         {
-            End($"{string.Join(", ", places)} did not respond for {LongestWait.TotalSeconds} s");
+            DownSelf($"{string.Join(", ", places)} did not respond for {MaxWait.TotalSeconds} s");
         }
     }
 
-    private void Do(Kv.KvProtocol.IEntry entry, Func<IAnswer, FormationInput> read) =>
+    private void Submit(Kv.KvProtocol.IEntry entry, Func<IAnswer, FormationInput> read) =>
         _group.Client.DoAsync(entry, _settings.Patience).PipeTo(Self, success: read);
 
     /// <summary>
     /// Ends this incarnation by downing the node, because a graceful leave needs the consent of members that may be
     /// unreachable. The next incarnation joins again.
     /// </summary>
-    private void End(string why)
+    private void DownSelf(string why)
     {
         _state = _state with { Phase = FormationPhase.Ended };
         Context.GetLogger().Warning("this node is leaving the cluster and restarting: {0}", why);
@@ -273,9 +274,9 @@ public sealed class ClusterFormation : ReceiveActor, IWithTimers
         CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
-    private sealed record Begun;
+    private sealed record SessionStarted;
 
-    private sealed record LookTick;
+    private sealed record PollMembership;
 
-    private sealed record Seen(ClusterPicture? Picture);
+    private sealed record MembershipRead(ClusterPicture? Picture);
 }

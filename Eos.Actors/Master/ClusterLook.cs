@@ -38,11 +38,11 @@ public sealed record ClusterPicture(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterLook(KvClient client)
 {
-    private static readonly ImmutableSortedDictionary<string, string> Nothing = ImmutableSortedDictionary.Create<
+    private static readonly ImmutableSortedDictionary<string, string> EmptyValues = ImmutableSortedDictionary.Create<
         string,
         string
     >(StringComparer.Ordinal);
-    private ConfigurationRead _last = new(0, Nothing);
+    private ConfigurationRead _last = new(0, EmptyValues);
 
     /// <summary>Returns the current state, or null if the metadata store does not respond in time.</summary>
     public async Task<ClusterPicture?> TakeAsync(TimeSpan within)

@@ -48,7 +48,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
     private const string LeavesKey = Prefix + "leaves.";
 
     /// <summary>The default shard count of the releases that do not store it.</summary>
-    private const int UnwrittenShards = 256;
+    private const int LegacyShardCount = 256;
 
     public static readonly ClusterRoll Empty = new(
         0,
@@ -57,7 +57,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
     );
 
     /// <summary>The number of directory shards. If members disagreed, a directory could run on two nodes.</summary>
-    public int Shards { get; init; } = UnwrittenShards;
+    public int Shards { get; init; } = LegacyShardCount;
 
     /// <summary>The broken links that the nodes have reported.</summary>
     public ImmutableArray<Cut> Cuts { get; init; } = [];
@@ -86,7 +86,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
         {
             Shards = int.TryParse(values.GetValueOrDefault(ShardsKey), CultureInfo.InvariantCulture, out var shards)
                 ? shards
-                : UnwrittenShards,
+                : LegacyShardCount,
             Cuts =
             [
                 .. values
@@ -116,7 +116,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
             Members
                 .Keys.Where(place => place != founder.Node.Place)
                 .Select(place => KeyValuePair.Create(MemberKey + place, (string?)null))
-                .Concat(Struck(_ => true))
+                .Concat(DeleteLinkRecords(_ => true))
                 .Append(
                     KeyValuePair.Create(FoundedKey, (string?)founder.Cluster.ToString(CultureInfo.InvariantCulture))
                 )
@@ -130,7 +130,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
             Members
                 .Values.Where(m => m.Node.Place != member.Node.Place && !sessions.Contains(m.Node))
                 .Select(m => KeyValuePair.Create(MemberKey + m.Node.Place, (string?)null))
-                .Concat(Struck(node => !sessions.Contains(node)))
+                .Concat(DeleteLinkRecords(node => !sessions.Contains(node)))
                 .Append(KeyValuePair.Create(MemberKey + member.Node.Place, (string?)member.ToString()))
         );
 
@@ -145,7 +145,7 @@ public sealed record ClusterRoll(ulong Version, ulong Cluster, ImmutableSortedDi
         Changes([KeyValuePair.Create(LeavesKey + node.Place, (string?)node.ToString())]);
 
     /// <summary>Returns the changes that delete the broken-link and leaving records of the matching nodes.</summary>
-    private IEnumerable<KeyValuePair<string, string?>> Struck(Func<Incarnation, bool> by) =>
+    private IEnumerable<KeyValuePair<string, string?>> DeleteLinkRecords(Func<Incarnation, bool> by) =>
         Cuts.Select(cut => cut.From)
             .Where(by)
             .Select(node => CutKey + node.Place)

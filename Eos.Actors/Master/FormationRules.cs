@@ -26,7 +26,7 @@ namespace Eos.Master;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormationRules
 {
-    private const string Unheard = "the link between this node and another member is broken";
+    private const string BrokenLinkReason = "the link between this node and another member is broken";
 
     /// <param name="self">This node. Its cluster id is ignored.</param>
     /// <param name="now">The current time of a monotonic clock.</param>
@@ -38,10 +38,10 @@ public static class FormationRules
         FormationSettings settings
     ) =>
         input is FormationInput.Looked x
-            ? OnPicture(Count(s, x), x, self, now, settings)
-            : OnAnswer(s, input, self, now, settings.Shards);
+            ? OnPoll(CountStablePolls(s, x), x, self, now, settings)
+            : OnResponse(s, input, self, now, settings.Shards);
 
-    private static Step OnPicture(
+    private static Step OnPoll(
         FormationState s,
         FormationInput.Looked x,
         Enrolment self,
@@ -50,22 +50,32 @@ public static class FormationRules
     ) =>
         s.Phase switch
         {
-            FormationPhase.Joining or FormationPhase.Enrolling when MustGo(s, x, self, settings) => End(s, Unheard),
-            FormationPhase.Looking => OnLook(s, x, self, now),
+            FormationPhase.Joining or FormationPhase.Enrolling when MustLeave(s, x, self, settings) => End(
+                s,
+                BrokenLinkReason
+            ),
+            FormationPhase.Looking => OnPollWhileDiscovering(s, x, self, now),
             FormationPhase.Founding => x.Roll.Cluster == s.Token && x.Roll.Has(self.Node)
                 ? JoinSelf(s, now)
                 : GiveUp(s),
-            FormationPhase.Joining => OnLookWhileJoining(s, x, self, now, settings.Patience),
+            FormationPhase.Joining => OnPollWhileJoining(s, x, self, now, settings.Patience),
             FormationPhase.Enrolling => Enrol(s, x, self),
-            FormationPhase.Member => OnLookAsMember(s, x, self, settings),
+            FormationPhase.Member => OnPollAsMember(s, x, self, settings),
             FormationPhase.Contending => (s with { Phase = FormationPhase.Looking }, []),
             _ => (s, []),
         };
 
-    private static Step OnAnswer(FormationState s, FormationInput input, Enrolment self, TimeSpan now, int shards) =>
+    private static Step OnResponse(FormationState s, FormationInput input, Enrolment self, TimeSpan now, int shards) =>
         (s.Phase, input) switch
         {
-            (FormationPhase.Contending, FormationInput.Granted x) => Found(s with { Token = x.Token }, self, shards),
+            (FormationPhase.Contending, FormationInput.Granted x) => FoundCluster(
+                s with
+                {
+                    Token = x.Token,
+                },
+                self,
+                shards
+            ),
             (FormationPhase.Contending, _) => (s with { Phase = FormationPhase.Looking }, []),
             (FormationPhase.Founding, FormationInput.Written) => JoinSelf(s, now),
             (FormationPhase.Founding, FormationInput.Unknown) => (s, []),
@@ -86,14 +96,16 @@ public static class FormationRules
     public static bool IsFormer(Incarnation session, Incarnation self) =>
         session.Place == self.Place && session.Uid != self.Uid;
 
-    private static Step OnLook(FormationState s, FormationInput.Looked x, Enrolment self, TimeSpan now)
+    private static Step OnPollWhileDiscovering(FormationState s, FormationInput.Looked x, Enrolment self, TimeSpan now)
     {
         var living = x.Roll.Living(x.Sessions);
         if (living.IsEmpty)
             return (s with { Phase = FormationPhase.Contending, Roll = x.Roll }, [new FormationEffect.Contend()]);
         ImmutableArray<string> others = [.. living.Where(m => m.Node != self.Node).Select(m => m.Node.Place)];
         ImmutableArray<string> silent = [.. others.Where(place => !x.Links.Answering.Contains(place))];
-        return silent.IsEmpty ? Ask(s with { Roll = x.Roll }, others, now) : (s, [new FormationEffect.Await(silent)]);
+        return silent.IsEmpty
+            ? RequestJoin(s with { Roll = x.Roll }, others, now)
+            : (s, [new FormationEffect.Await(silent)]);
     }
 
     /// <summary>
@@ -101,7 +113,7 @@ public static class FormationRules
     /// it, so if different versions select two nodes, one write fails and that node polls again. A leaving node stays
     /// registered while it is alive, because a node that sees no live member founds a new cluster.
     /// </summary>
-    private static Step OnLookAsMember(
+    private static Step OnPollAsMember(
         FormationState s,
         FormationInput.Looked x,
         Enrolment self,
@@ -111,8 +123,8 @@ public static class FormationRules
         if (!(x.Roll.Cluster == s.Cluster && x.Roll.Has(self.Node)))
             return End(s, "this node is no longer registered as a cluster member");
         if (x.Roll.Leavers.Contains(self.Node))
-            return End(s, Unheard);
-        if (MustGo(s, x, self, settings))
+            return End(s, BrokenLinkReason);
+        if (MustLeave(s, x, self, settings))
             return (s, [new FormationEffect.Write(x.Roll.Version, ClusterRoll.Leaves(self.Node), null)]);
         var written = x.Roll.Cuts.Where(cut => cut.From == self.Node).Select(cut => cut.To);
         return x.Links.Silent.SetEquals(written)
@@ -120,7 +132,7 @@ public static class FormationRules
             : (s, [new FormationEffect.Write(x.Roll.Version, ClusterRoll.Unheard(self.Node, x.Links.Silent), null)]);
     }
 
-    private static FormationState Count(FormationState s, FormationInput.Looked x) =>
+    private static FormationState CountStablePolls(FormationState s, FormationInput.Looked x) =>
         x.Roll.Cuts.SequenceEqual(s.Cuts)
             ? s with
             {
@@ -132,12 +144,16 @@ public static class FormationRules
                 CutsStood = 0,
             };
 
-    private static bool MustGo(FormationState s, FormationInput.Looked x, Enrolment self, FormationSettings settings) =>
-        s.CutsStood >= settings.CutLooks && CutRules.Leaver(x.Roll, x.Sessions, x.Master) == self.Node;
+    private static bool MustLeave(
+        FormationState s,
+        FormationInput.Looked x,
+        Enrolment self,
+        FormationSettings settings
+    ) => s.CutsStood >= settings.CutLooks && CutRules.Leaver(x.Roll, x.Sessions, x.Master) == self.Node;
 
     private static Step GiveUp(FormationState s) => (FormationState.Start, [new FormationEffect.GiveBack(s.Token)]);
 
-    private static Step Ask(FormationState s, ImmutableArray<string> places, TimeSpan now) =>
+    private static Step RequestJoin(FormationState s, ImmutableArray<string> places, TimeSpan now) =>
         (
             s with
             {
@@ -149,7 +165,7 @@ public static class FormationRules
             [new FormationEffect.Join(places)]
         );
 
-    private static Step Found(FormationState s, Enrolment self, int shards) =>
+    private static Step FoundCluster(FormationState s, Enrolment self, int shards) =>
         (
             s with
             {
@@ -176,7 +192,7 @@ public static class FormationRules
             [new FormationEffect.GiveBack(s.Token), new FormationEffect.JoinSelf()]
         );
 
-    private static Step OnLookWhileJoining(
+    private static Step OnPollWhileJoining(
         FormationState s,
         FormationInput.Looked x,
         Enrolment self,
@@ -185,7 +201,7 @@ public static class FormationRules
     )
     {
         var isOurs = x.Roll.Cluster == s.Cluster;
-        if (x.Admission != Admission.None && !(isOurs && IsWithin(x, self)))
+        if (x.Admission != Admission.None && !(isOurs && IsInRecordedCluster(x, self)))
             return End(s, "the cluster that this node was joining no longer exists");
         if (x.Admission == Admission.Up)
             return Enrol(s with { Phase = FormationPhase.Enrolling }, x, self);
@@ -196,13 +212,13 @@ public static class FormationRules
             return (FormationState.Start, []);
         ImmutableArray<string> places = [.. living.Select(m => m.Node.Place)];
         return !places.SequenceEqual(s.Asked) || now - s.AskedAt >= timeout
-            ? Ask(s with { Roll = x.Roll }, places, now)
+            ? RequestJoin(s with { Roll = x.Roll }, places, now)
             : (s, []);
     }
 
     private static Step Enrol(FormationState s, FormationInput.Looked x, Enrolment self)
     {
-        if (x.Roll.Cluster != s.Cluster || !IsWithin(x, self))
+        if (x.Roll.Cluster != s.Cluster || !IsInRecordedCluster(x, self))
             return End(s, "another cluster was founded while this node was joining");
         if (x.Roll.Has(self.Node))
             return (s with { Phase = FormationPhase.Member }, [new FormationEffect.Serve()]);
@@ -222,7 +238,7 @@ public static class FormationRules
     /// Checks whether the cluster that admitted this node is the recorded one, which holds if they share a live member.
     /// An admission by an earlier cluster may arrive late.
     /// </summary>
-    private static bool IsWithin(FormationInput.Looked x, Enrolment self) =>
+    private static bool IsInRecordedCluster(FormationInput.Looked x, Enrolment self) =>
         x.Roll.Has(self.Node) || x.Roll.Living(x.Sessions).Any(m => x.Peers.Contains(m.Node));
 
     private static Step End(FormationState s, string why) =>

@@ -38,9 +38,9 @@ public sealed record MasterParts(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MasterActor : ReceiveActor, IWithTimers
 {
-    private readonly MasterParts _parts;
-    private readonly ClusterLook _look;
-    private readonly HashSet<IActorRef> _followers = [];
+    private readonly MasterParts _dependencies;
+    private readonly ClusterLook _reader;
+    private readonly HashSet<IActorRef> _subscribers = [];
     private readonly List<(string Place, bool WasThere, IActorRef Asker, TimeSpan Until)> _moves = [];
     private MasterState _state = MasterState.Start;
     private ClusterPicture? _picture;
@@ -48,17 +48,17 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
     private string _qdbLeader = "";
     private ImmutableArray<string> _qdbMembers;
     private IActorRef? _services;
-    private readonly List<IActorRef> _leaving = [];
-    private bool _isLooking;
-    private bool _isGivingBack;
+    private readonly List<IActorRef> _leaveRequesters = [];
+    private bool _isPolling;
+    private bool _isReleasing;
 
     public MasterActor(MasterParts parts)
     {
-        _parts = parts;
-        _look = new ClusterLook(parts.Group.Client);
+        _dependencies = parts;
+        _reader = new ClusterLook(parts.Group.Client);
         _qdbMembers = parts.Members;
         Receive<Tick>(_ => OnTick());
-        Receive<Seen>(seen => HandlePicture(seen.Picture));
+        Receive<RoleStateRead>(seen => HandlePollResult(seen.Picture));
         Receive<MasterInput>(Handle);
         Receive<NodeSessionLost>(_ => Handle(new MasterInput.SessionLost()));
         Receive<Terminated>(
@@ -69,44 +69,44 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
                 Handle(new MasterInput.ServicesStopped());
             }
         );
-        Receive<Terminated>(t => _followers.Remove(t.ActorRef));
+        Receive<Terminated>(t => _subscribers.Remove(t.ActorRef));
         Receive<RaftNodeProtocol.LeadershipChanged>(x =>
         {
             _qdbLeader = x.Leader?.Value ?? "";
-            Tell();
+            PublishStatus();
         });
         Receive<RaftNodeProtocol.MemberStatus>(x => _qdbMembers = [.. x.Membership.All.Select(m => m.Value)]);
         Receive<Follow>(_ =>
         {
-            if (_followers.Add(Sender))
+            if (_subscribers.Add(Sender))
                 Context.Watch(Sender);
             Sender.Tell(_standing);
         });
         Receive<Move>(MoveTo);
         Receive<Leave>(_ =>
         {
-            _leaving.Add(Sender);
+            _leaveRequesters.Add(Sender);
             Handle(new MasterInput.Leave());
         });
-        Receive<GivenBack>(_ =>
+        Receive<RoleReleased>(_ =>
         {
-            _isGivingBack = false;
-            EndLeaving();
+            _isReleasing = false;
+            CompleteLeaveRequests();
         });
         Receive<SetFailover>(x => Write(MasterBook.LetFailover(x.On), Sender));
         Receive<ClearLog>(_ => Write(MasterBook.ClearLog(Values), Sender));
         Receive<ReadLog>(_ =>
-            _parts
-                .Group.Client.LookAsync(new ReadConfiguration("master.", null), _parts.Settings.MoveTimeout)
+            _dependencies
+                .Group.Client.LookAsync(new ReadConfiguration("master.", null), _dependencies.Settings.MoveTimeout)
                 .PipeTo(Sender, success: answer =>
                     answer is ConfigurationRead { Values: { } values }
                         ? (IReply)new Log(MasterBook.Log(values))
-                        : NoAnswer
+                        : NoResponse
                 )
         );
     }
 
-    private static NotDone NoAnswer => new(Errno.TryAgain, "the metadata store does not respond");
+    private static NotDone NoResponse => new(Errno.TryAgain, "the metadata store does not respond");
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -119,18 +119,18 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer("tick", new Tick(), _parts.Settings.Retry);
-        _parts.Member.Tell(new RaftNodeProtocol.FollowLeadership());
+        Timers.StartPeriodicTimer("tick", new Tick(), _dependencies.Settings.Retry);
+        _dependencies.Member.Tell(new RaftNodeProtocol.FollowLeadership());
         Context.System.EventStream.Subscribe(Self, typeof(NodeSessionLost));
         OnTick();
-        Farewell();
+        ReleaseRoleOnShutdown();
     }
 
     /// <summary>Releases the role on graceful shutdown, so that the next master need not wait for expiry.</summary>
-    private void Farewell()
+    private void ReleaseRoleOnShutdown()
     {
         var self = Self;
-        var timeout = _parts.Settings.LeaveTimeout;
+        var timeout = _dependencies.Settings.LeaveTimeout;
         CoordinatedShutdown
             .Get(Context.System)
             .AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "give the master role back", async () =>
@@ -147,12 +147,12 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
             });
     }
 
-    private void EndLeaving()
+    private void CompleteLeaveRequests()
     {
-        if (_state.Phase != MasterPhase.Standby || _isGivingBack)
+        if (_state.Phase != MasterPhase.Standby || _isReleasing)
             return;
-        _leaving.ForEach(asker => asker.Tell(new Done()));
-        _leaving.Clear();
+        _leaveRequesters.ForEach(asker => asker.Tell(new Done()));
+        _leaveRequesters.Clear();
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
@@ -160,43 +160,50 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
     private void OnTick()
     {
         Handle(new MasterInput.Tick());
-        if (_isLooking)
+        if (_isPolling)
             return;
-        _isLooking = true;
-        _parts.Member.Tell(new RaftNodeProtocol.DescribeMember());
-        _look.TakeAsync(_parts.Settings.Lease).PipeTo(Self, success: picture => new Seen(picture));
+        _isPolling = true;
+        _dependencies.Member.Tell(new RaftNodeProtocol.DescribeMember());
+        _reader.TakeAsync(_dependencies.Settings.Lease).PipeTo(Self, success: picture => new RoleStateRead(picture));
     }
 
-    private void HandlePicture(ClusterPicture? picture)
+    private void HandlePollResult(ClusterPicture? picture)
     {
-        _isLooking = false;
+        _isPolling = false;
         if (picture is null)
             return;
         if (_picture is null)
             Write(
-                MasterBook.Entry(picture.Values, _parts.Self.Place, _parts.Date.Now, "boots", _parts.Settings.LogLines),
+                MasterBook.Entry(
+                    picture.Values,
+                    _dependencies.Self.Place,
+                    _dependencies.Date.Now,
+                    "boots",
+                    _dependencies.Settings.LogLines
+                ),
                 null
             );
         _picture = picture;
         if (
             picture.Role is { } role
             && Incarnation.Parse(role.Holder) is { } holder
-            && FormationRules.IsFormer(holder, _parts.Self)
+            && FormationRules.IsFormer(holder, _dependencies.Self)
         )
-            _parts.Group.Client.Do(new ReleaseLease(LeaseName, role.Token), _parts.Settings.Lease, _ => { });
-        Tell();
+            _dependencies.Group.Client.Do(new ReleaseLease(LeaseName, role.Token), _dependencies.Settings.Lease, _ =>
+            { });
+        PublishStatus();
         Handle(
             new MasterInput.Looked(
                 _standing.Master,
                 MasterRules.Prefer(
                     MasterBook.Wishes(picture.Values),
                     _standing.Master,
-                    [.. _parts.Preferred().Where(Candidates.ContainsKey)]
+                    [.. _dependencies.Preferred().Where(Candidates.ContainsKey)]
                 ),
                 Candidates.Keys.ToImmutableSortedSet()
             )
         );
-        EndMoves();
+        CompleteMoves();
     }
 
     /// <summary>The names of the live members that can become master, by address.</summary>
@@ -205,15 +212,15 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
             ? ImmutableSortedDictionary<string, string>.Empty
             : _picture
                 .Roll.Living(_picture.Living)
-                .Where(m => m.Has(_parts.Role))
+                .Where(m => m.Has(_dependencies.Role))
                 .ToImmutableSortedDictionary(m => m.Node.Place, m => m.Name);
 
     private void Handle(MasterInput input)
     {
-        (_state, var effects) = MasterRules.Next(_state, input, _parts.Self.Place, Now, _parts.Settings);
+        (_state, var effects) = MasterRules.Next(_state, input, _dependencies.Self.Place, Now, _dependencies.Settings);
         foreach (var effect in effects)
             Perform(effect);
-        EndLeaving();
+        CompleteLeaveRequests();
     }
 
     private void Perform(MasterEffect effect)
@@ -222,17 +229,24 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         switch (effect)
         {
             case MasterEffect.Acquire:
-                Ask(new AcquireRole(LeaseName, _parts.Self.ToString(), _parts.Settings.Lease, NodeSession.Prefix));
+                RequestLease(
+                    new AcquireRole(
+                        LeaseName,
+                        _dependencies.Self.ToString(),
+                        _dependencies.Settings.Lease,
+                        NodeSession.Prefix
+                    )
+                );
                 break;
             case MasterEffect.Renew x:
-                Ask(new RenewLease(LeaseName, x.Token, _parts.Settings.Lease));
+                RequestLease(new RenewLease(LeaseName, x.Token, _dependencies.Settings.Lease));
                 break;
             case MasterEffect.GiveBack x:
-                GiveBack(x.Token);
+                ReleaseRole(x.Token);
                 break;
             case MasterEffect.StartServices x:
                 _services = Context.Watch(
-                    Context.ActorOf(MasterServices.Props(_parts.Services, x.Token), $"services-{x.Token}")
+                    Context.ActorOf(MasterServices.Props(_dependencies.Services, x.Token), $"services-{x.Token}")
                 );
                 break;
             case MasterEffect.StopServices:
@@ -241,18 +255,24 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
             case MasterEffect.Record x:
                 log.Info("master: this node {0}", x.Text);
                 Write(
-                    MasterBook.Entry(Values, _parts.Self.Place, _parts.Date.Now, x.Text, _parts.Settings.LogLines),
+                    MasterBook.Entry(
+                        Values,
+                        _dependencies.Self.Place,
+                        _dependencies.Date.Now,
+                        x.Text,
+                        _dependencies.Settings.LogLines
+                    ),
                     null
                 );
                 break;
             case MasterEffect.Settle:
-                _parts.Group.Client.Do(
+                _dependencies.Group.Client.Do(
                     new SetConfiguration(
                         _picture!.Version,
-                        MasterBook.Settle(_parts.Self.Place),
+                        MasterBook.Settle(_dependencies.Self.Place),
                         new Fence(LeaseName, _state.Token)
                     ),
-                    _parts.Settings.Lease,
+                    _dependencies.Settings.Lease,
                     _ => { }
                 );
                 break;
@@ -261,20 +281,20 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void GiveBack(ulong token)
+    private void ReleaseRole(ulong token)
     {
         var self = Self;
-        _isGivingBack = true;
-        _parts.Group.Client.Do(new ReleaseLease(LeaseName, token), _parts.Settings.Lease, _ =>
-            self.Tell(new GivenBack())
+        _isReleasing = true;
+        _dependencies.Group.Client.Do(new ReleaseLease(LeaseName, token), _dependencies.Settings.Lease, _ =>
+            self.Tell(new RoleReleased())
         );
     }
 
-    private void Ask(Kv.KvProtocol.IEntry entry)
+    private void RequestLease(Kv.KvProtocol.IEntry entry)
     {
         var sent = Now;
-        _parts
-            .Group.Client.DoAsync(entry, _parts.Settings.Lease)
+        _dependencies
+            .Group.Client.DoAsync(entry, _dependencies.Settings.Lease)
             .PipeTo(Self, success: answer => answer switch
                 {
                     LeaseGranted granted => new MasterInput.Granted(granted.Token, sent),
@@ -299,16 +319,16 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
         var asker = Sender;
         var place = found[0];
         var self = Self;
-        _moves.Add((place, _standing.Master == place, asker, Now + _parts.Settings.MoveTimeout));
-        _parts.Group.Client.Do(
+        _moves.Add((place, _standing.Master == place, asker, Now + _dependencies.Settings.MoveTimeout));
+        _dependencies.Group.Client.Do(
             new SetConfiguration(null, MasterBook.Want(place), null),
-            _parts.Settings.MoveTimeout,
+            _dependencies.Settings.MoveTimeout,
             _ => self.Tell(new Tick())
         );
     }
 
     /// <summary>Replies to the move requests whose target has become master or that have timed out.</summary>
-    private void EndMoves()
+    private void CompleteMoves()
     {
         foreach (var move in _moves.Where(m => m.Place == _standing.Master || m.Until <= Now).ToList())
         {
@@ -327,18 +347,21 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
     /// <summary>Changes the configuration, and replies to the requester if there is one.</summary>
     private void Write(ImmutableSortedDictionary<string, string?> changes, IActorRef? asker)
     {
-        var done = _parts.Group.Client.DoAsync(new SetConfiguration(null, changes, null), _parts.Settings.MoveTimeout);
+        var done = _dependencies.Group.Client.DoAsync(
+            new SetConfiguration(null, changes, null),
+            _dependencies.Settings.MoveTimeout
+        );
         if (asker is not null)
-            done.PipeTo(asker, success: answer => answer is ConfigurationSet ? (IReply)new Done() : NoAnswer);
+            done.PipeTo(asker, success: answer => answer is ConfigurationSet ? (IReply)new Done() : NoResponse);
     }
 
-    private void Tell()
+    private void PublishStatus()
     {
         var master = _picture?.Role is { } role && Incarnation.Parse(role.Holder) is { } holder ? holder.Place : "";
         // A Raft member that is waiting to be added to the group does not know the leader.
-        var leader = _qdbLeader.Length > 0 ? _qdbLeader : _parts.Group.Leader;
+        var leader = _qdbLeader.Length > 0 ? _qdbLeader : _dependencies.Group.Leader;
         var next = new Standing(
-            _parts.Self.Place,
+            _dependencies.Self.Place,
             master,
             _picture?.Role?.Token ?? 0,
             [.. Candidates.Keys.Where(place => place != master)],
@@ -346,13 +369,13 @@ public sealed class MasterActor : ReceiveActor, IWithTimers
             [.. _qdbMembers.Where(m => m != leader)]
         );
         _standing = next;
-        foreach (var follower in _followers)
+        foreach (var follower in _subscribers)
             follower.Tell(next);
     }
 
     private sealed record Tick;
 
-    private sealed record GivenBack;
+    private sealed record RoleReleased;
 
-    private sealed record Seen(ClusterPicture? Picture);
+    private sealed record RoleStateRead(ClusterPicture? Picture);
 }

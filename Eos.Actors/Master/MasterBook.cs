@@ -27,21 +27,22 @@ public static class MasterBook
     public static ImmutableArray<string> Log(ImmutableSortedDictionary<string, string> values) =>
         [.. values.Where(v => v.Key.StartsWith(LogPrefix, StringComparison.Ordinal)).Select(v => v.Value)];
 
-    public static ImmutableSortedDictionary<string, string?> Want(string place) => Of((Wanted, place));
+    public static ImmutableSortedDictionary<string, string?> Want(string place) => ToChanges((Wanted, place));
 
     public static ImmutableSortedDictionary<string, string?> LetFailover(bool isOn) =>
-        Of((Failover, isOn ? null : "off"));
+        ToChanges((Failover, isOn ? null : "off"));
 
     public static ImmutableSortedDictionary<string, string?> ClearLog(
         ImmutableSortedDictionary<string, string> values
     ) =>
-        Of([
+        ToChanges([
             .. values
                 .Keys.Where(key => key.StartsWith(LogPrefix, StringComparison.Ordinal))
                 .Select(key => (key, (string?)null)),
         ]);
 
-    public static ImmutableSortedDictionary<string, string?> Settle(string self) => Of((Last, self), (Wanted, null));
+    public static ImmutableSortedDictionary<string, string?> Settle(string self) =>
+        ToChanges((Last, self), (Wanted, null));
 
     /// <summary>Returns the changes that append a log line and delete the oldest lines beyond the limit.</summary>
     /// <param name="now">The wall-clock time of the line.</param>
@@ -56,12 +57,12 @@ public static class MasterBook
         var lines = values.Keys.Where(key => key.StartsWith(LogPrefix, StringComparison.Ordinal)).ToList();
         var line =
             $"{now.ToDateTimeOffset().UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)} {self} {text}";
-        return Of([
+        return ToChanges([
             .. lines.Take(Math.Max(0, lines.Count + 1 - keep)).Select(key => (key, (string?)null)),
             ($"{LogPrefix}{now.Nanoseconds:x16}.{self}", line),
         ]);
     }
 
-    private static ImmutableSortedDictionary<string, string?> Of(params (string Key, string? Value)[] changes) =>
+    private static ImmutableSortedDictionary<string, string?> ToChanges(params (string Key, string? Value)[] changes) =>
         changes.ToImmutableSortedDictionary(c => c.Key, c => c.Value, StringComparer.Ordinal);
 }

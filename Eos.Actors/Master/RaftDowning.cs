@@ -28,9 +28,9 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             if (e.Member.UniqueAddress != _cluster.SelfUniqueAddress)
                 _members.Add(Incarnation.FromAddress(e.Member.UniqueAddress));
         });
-        Receive<Begin>(_ => Watch());
-        Receive<LookTick>(_ => Look());
-        Receive<Seen>(seen => Judge(seen));
+        Receive<Begin>(_ => Initialize());
+        Receive<PollSessions>(_ => Poll());
+        Receive<SessionsRead>(seen => DownExpiredMembers(seen));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -42,7 +42,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _cluster?.Unsubscribe(Self);
 
-    private void Watch()
+    private void Initialize()
     {
         _cluster = Cluster.Get(Context.System);
         _group = KvGroup.Get(Context.System);
@@ -51,15 +51,15 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
             ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
             typeof(ClusterEvent.IMemberEvent)
         );
-        LookAfter(_settings.LongestWatch);
+        SchedulePoll(_settings.LongestWatch);
     }
 
-    private void Look()
+    private void Poll()
     {
         // A node with an uplink never joins the cluster, and must not start a session.
         if (_cluster.State.Members.IsEmpty && !_group.HasSession)
         {
-            LookAfter(_settings.LongestWatch);
+            SchedulePoll(_settings.LongestWatch);
             return;
         }
 
@@ -78,21 +78,21 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         }
         if (_members.Count == 0)
         {
-            LookAfter(_settings.LongestWatch);
+            SchedulePoll(_settings.LongestWatch);
             return;
         }
 
         Incarnation[] known = [.. _members];
         _group
             .Client.LookAsync(new LookAtLeases(NodeSession.Prefix), _settings.Patience)
-            .PipeTo(Self, success: answer => new Seen(known, answer as Leases));
+            .PipeTo(Self, success: answer => new SessionsRead(known, answer as Leases));
     }
 
-    private void Judge(Seen seen)
+    private void DownExpiredMembers(SessionsRead seen)
     {
         if (seen.Leases is not { } leases)
         {
-            LookAfter(_settings.ShortestWatch);
+            SchedulePoll(_settings.ShortestWatch);
             return;
         }
         var holding = DowningRules.Holding(leases.Rows);
@@ -111,7 +111,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
                 )
             );
         }
-        LookAfter(
+        SchedulePoll(
             DowningRules.NextLook(
                 _members.Where(holding.ContainsKey).Select(member => holding[member]),
                 _settings.ShortestWatch,
@@ -120,8 +120,8 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
         );
     }
 
-    private void LookAfter(TimeSpan pause) =>
-        Timers.StartSingleTimer("look", new LookTick(), PollGrid.NextDelay(pause));
+    private void SchedulePoll(TimeSpan pause) =>
+        Timers.StartSingleTimer("look", new PollSessions(), PollGrid.NextDelay(pause));
 
     private static string Host(string place) => place[..place.LastIndexOf(':')];
 
@@ -130,7 +130,7 @@ internal sealed class RaftDowning : ReceiveActor, IWithTimers
 
     private sealed record Begin;
 
-    private sealed record LookTick;
+    private sealed record PollSessions;
 
-    private sealed record Seen(Incarnation[] Known, Leases? Leases);
+    private sealed record SessionsRead(Incarnation[] Known, Leases? Leases);
 }

@@ -1,5 +1,5 @@
 using Eos.Kernel;
-using static Eos.Mounts.KeeperProtocol;
+using static Eos.Mounts.LeaseManagerProtocol;
 
 namespace Eos.Mounts;
 
@@ -14,18 +14,18 @@ internal sealed class ChangeSource(Action<AskChanges> send)
     /// <summary>The node's latest response, or null if none has arrived.</summary>
     public Changes? Last { get; private set; }
 
-    public ulong RegisteredOf(LeaseBook book) => Last?.Book == book.Announced.Id ? Last.Registered : 0;
+    public ulong RegisteredOf(MountLeaseTable book) => Last?.Book == book.Announced.Id ? Last.Registered : 0;
 
-    public void Ask(LeaseBook book, Instant now)
+    public void Poll(MountLeaseTable book, Instant now)
     {
-        if (book.Announced.Count - RegisteredOf(book) > ChangeLog.Room)
+        if (book.Announced.Count - RegisteredOf(book) > ChangeLog.Capacity)
             book.DropAll(now);
         var (count, leased) = book.Announced.After(RegisteredOf(book));
         var leases = new Registration(book.Announced.Id, RegisteredOf(book), count, leased!.Value, _confirmed);
         send(new AskChanges(Last?.Log ?? 0, Last?.Count ?? 0, now) { Leases = leases });
     }
 
-    public void Learn(Changes changes, LeaseBook book, Instant now)
+    public void HandleChanges(Changes changes, MountLeaseTable book, Instant now)
     {
         if (changes.Sent <= Last?.Sent)
             return;

@@ -9,35 +9,35 @@ internal sealed class PendingRecalls
     /// <summary>How long a mount is denied binding leases after it was slow to confirm a recall.</summary>
     public static readonly TimeSpan Suspension = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan Slow = BindingTime / 2;
+    private static readonly TimeSpan SlowThreshold = BindingTime / 2;
 
     private readonly Queue<Recall> _all = new();
-    private readonly Dictionary<LeaseHolder, Recall> _untold = [];
-    private readonly Dictionary<LeaseHolder, Recall> _told = [];
+    private readonly Dictionary<LeaseHolder, Recall> _unsent = [];
+    private readonly Dictionary<LeaseHolder, Recall> _sent = [];
 
     /// <summary>The mounts that must renew in order to receive a recall.</summary>
-    public IEnumerable<ulong> Untold => _untold.Keys.Select(holder => holder.Mount);
+    public IEnumerable<ulong> MountsToNotify => _unsent.Keys.Select(holder => holder.Mount);
 
     /// <param name="position">The position up to which the mount is known to be current.</param>
     public void Add(LeaseHolder holder, ulong position, Instant now)
     {
-        if (now < holder.BindingUntil && !_untold.ContainsKey(holder))
-            _all.Enqueue(_untold[holder] = new Recall(holder, position, now, holder.BindingUntil));
+        if (now < holder.BindingUntil && !_unsent.ContainsKey(holder))
+            _all.Enqueue(_unsent[holder] = new Recall(holder, position, now, holder.BindingUntil));
     }
 
     /// <summary>Marks the mount's pending recall as sent, just before the response goes out.</summary>
     /// <returns>Whether the mount must confirm the response.</returns>
-    public bool Tell(LeaseHolder holder)
+    public bool MarkSent(LeaseHolder holder)
     {
-        if (_untold.Remove(holder, out var recall))
-            _told[holder] = recall;
-        return _told.ContainsKey(holder);
+        if (_unsent.Remove(holder, out var recall))
+            _sent[holder] = recall;
+        return _sent.ContainsKey(holder);
     }
 
     /// <summary>Records that the mount has received its last response.</summary>
     public void Confirm(LeaseHolder holder, Instant now)
     {
-        if (_told.Remove(holder, out var recall))
+        if (_sent.Remove(holder, out var recall))
             recall.End(now);
     }
 
@@ -50,7 +50,7 @@ internal sealed class PendingRecalls
                 return first.Position;
 
             first.End(first.Until);
-            foreach (var recalls in (Dictionary<LeaseHolder, Recall>[])[_untold, _told])
+            foreach (var recalls in (Dictionary<LeaseHolder, Recall>[])[_unsent, _sent])
                 if (recalls.GetValueOrDefault(first.Holder) == first)
                     recalls.Remove(first.Holder);
         }
@@ -71,7 +71,7 @@ internal sealed class PendingRecalls
 
         public void End(Instant at)
         {
-            if (!HasEnded && at - begun > Slow)
+            if (!HasEnded && at - begun > SlowThreshold)
                 holder.SuspendedUntil = at + Suspension;
             HasEnded = true;
         }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Kernel;
-using static Eos.Mounts.KeeperProtocol;
+using static Eos.Mounts.LeaseManagerProtocol;
 
 namespace Eos.Mounts;
 
@@ -14,9 +14,9 @@ namespace Eos.Mounts;
 internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
 {
     /// <summary>The max leases per lease manager before it must reset. Released leases stay registered.</summary>
-    private const int MaxRegistered = 2 * LeaseBook.MaxLeases;
+    private const int MaxRegistered = 2 * MountLeaseTable.MaxLeases;
 
-    private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(1),
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(1),
         TimerResolution = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
@@ -32,9 +32,9 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
             var recalls = Task.CompletedTask;
             foreach (var (id, watcher) in _watchers)
             {
-                var timeout = watcher.Heard + Api.LeaseProtocol.BindingTime - clock.Now;
+                var timeout = watcher.PolledAt + Api.LeaseProtocol.BindingTime - clock.Now;
                 var isLeased = watcher.Leased.Remove(directory.Value) || watcher.Recalling.ContainsKey(directory.Value);
-                if (timeout < -MaxSilence)
+                if (timeout < -IdleTimeout)
                     _watchers.Remove(id);
                 else if (isLeased && timeout > TimeSpan.Zero)
                     recalls = Task.WhenAll(recalls, AwaitAsync(watcher.RecallAsync(directory.Value, count), timeout));
@@ -45,7 +45,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
     }
 
     /// <param name="node">The name of this node.</param>
-    public Changes Answer(string node, AskChanges question, IActorRef keeper)
+    public Changes HandlePoll(string node, AskChanges question, IActorRef keeper)
     {
         lock (_lock)
         {
@@ -81,7 +81,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
             return null;
 
         _watchers[leases.Book] = watcher;
-        watcher.Heard = clock.Now;
+        watcher.PolledAt = clock.Now;
         watcher.Leased.UnionWith(leases.To > watcher.Registered ? leases.Directories : ImmutableArray<ulong>.Empty);
         watcher.Registered = Math.Max(watcher.Registered, leases.To);
         if (log == _log.Id)
@@ -94,7 +94,7 @@ internal sealed class RecallGate(IClock clock, TimeProvider? timers = null)
     {
         private readonly Queue<(ulong Count, ulong Directory, TaskCompletionSource Confirmed)> _waiting = new();
 
-        public Instant Heard { get; set; }
+        public Instant PolledAt { get; set; }
 
         public ulong Registered { get; set; }
 

@@ -40,7 +40,7 @@ public sealed class AwakeDirectories
         if (
             !_actors.TryGetValue(query.Directory, out var activation)
             || activation.Stored is not { Life: Life.Live, Prepared.IsEmpty: true } state
-            || !activation.Holds()
+            || !activation.IsSessionValid()
         )
             return null;
 
@@ -61,7 +61,7 @@ public sealed class AwakeDirectories
     {
         public IActorRef Actor => actor;
 
-        public Func<bool> Holds => holds;
+        public Func<bool> IsSessionValid => holds;
 
         /// <summary>The latest persisted state, or null until the actor has completed a message.</summary>
         public DirectoryState? Stored

@@ -16,7 +16,7 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
     internal Instant ExpiryTime => DeletionPause.ExpiryTime(Now);
 
     /// <inheritdoc cref="DirectoryParts.Format"/>
-    internal int Format { get; init; } = Levels.OfThisBuild.Formats.Highest;
+    internal int Format { get; init; } = Levels.Current.Formats.Highest;
 }
 
 /// <summary>A side effect that runs after a decision's events are persisted.</summary>
@@ -35,7 +35,7 @@ public abstract record Effect
     /// Sends a command to the directory that now holds a hard link's hidden file, and treats it as done if there is
     /// none. It is retried until it is acknowledged.
     /// </summary>
-    internal sealed record TellHome(HardLinkProtocol.ForgetLink Command) : Effect;
+    internal sealed record SendToHome(HardLinkProtocol.ForgetLink Command) : Effect;
 
     /// <summary>Sends a totals message to another directory. Reports are retried until acknowledged.</summary>
     public sealed record SendTotals(IForDirectory Message) : Effect;

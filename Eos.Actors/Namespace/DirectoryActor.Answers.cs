@@ -23,13 +23,13 @@ public sealed partial class DirectoryActor
     private sealed record SendDrops : INoSerializationVerificationNeeded;
 
     /// <param name="unknown">The reply to send instead if the node's session has expired, or null.</param>
-    private void Answer(IActorRef asker, object? reply, object? unknown, bool isQuery = false)
+    private void SendReply(IActorRef asker, object? reply, object? unknown, bool isQuery = false)
     {
         if (reply is null)
             return;
         if (reply is Found found && (found.Writer is not null || _writers is not null))
-            reply = (_writers ??= new OpenWriters()).Exchange(found, _parts.Clock.Now);
-        var answer = _parts.Holds() ? reply : unknown;
+            reply = (_writers ??= new OpenWriters()).RecordOrFill(found, _dependencies.Clock.Now);
+        var answer = _dependencies.Holds() ? reply : unknown;
         if (answer is not null && (isQuery || _recall.IsCompleted))
             asker.Tell(answer);
         else if (answer is not null)
@@ -39,23 +39,23 @@ public sealed partial class DirectoryActor
     /// <summary>Sends or queues a deletion. It awaits any recall, during which mounts report open files.</summary>
     private void Drop(FstProtocol.DropReplicas order)
     {
-        if ((!_drops.IsGathering && _recall.IsCompleted) || !_drops.TryAdd(order, _state))
-            _parts.Views.Tell(new ViewProtocol.Deliver(order, Self));
-        if (!_drops.IsGathering)
+        if ((!_drops.IsBatching && _recall.IsCompleted) || !_drops.TryAdd(order, _state))
+            _dependencies.Views.Tell(new ViewProtocol.Deliver(order, Self));
+        if (!_drops.IsBatching)
             Timers.StartSingleTimer("drops", new SendDrops(), DropQueue.Interval);
-        _drops.IsGathering = true;
+        _drops.IsBatching = true;
     }
 
     private void SendQueuedDrops()
     {
-        var orders = _recall.IsCompleted ? _drops.TakeAll(_state, _parts.Clock.Now) : null;
-        orders?.ForEach(order => _parts.Views.Tell(new ViewProtocol.Deliver(order, Self)));
-        _drops.IsGathering = orders is not [];
-        if (_drops.IsGathering)
+        var orders = _recall.IsCompleted ? _drops.TakeAll(_state, _dependencies.Clock.Now) : null;
+        orders?.ForEach(order => _dependencies.Views.Tell(new ViewProtocol.Deliver(order, Self)));
+        _drops.IsBatching = orders is not [];
+        if (_drops.IsBatching)
             Timers.StartSingleTimer("drops", new SendDrops(), DropQueue.Interval);
     }
 
-    private void AnswerAfter(ulong handover, IActorRef asker, object? reply, object? unknown)
+    private void ReplyAfterHandover(ulong handover, IActorRef asker, object? reply, object? unknown)
     {
         if (!_afterHandover.TryGetValue(handover, out var answers))
             _afterHandover[handover] = answers = [];
@@ -67,10 +67,10 @@ public sealed partial class DirectoryActor
         if (!_afterHandover.Remove(handover, out var answers))
             return;
         foreach (var (asker, reply, unknown) in answers)
-            Answer(asker, reply, unknown);
+            SendReply(asker, reply, unknown);
     }
 
-    private void CarryOut(Effect effect)
+    private void RunEffect(Effect effect)
     {
         switch (effect)
         {
@@ -78,13 +78,13 @@ public sealed partial class DirectoryActor
                 Drop(drop.Order);
                 break;
             case Effect.SendTotals pass:
-                _parts.Directories().Tell(pass.Message);
+                _dependencies.Directories().Tell(pass.Message);
                 break;
             case Effect.SendCommand tell:
-                _parts.Directories().Tell(tell.Command);
+                _dependencies.Directories().Tell(tell.Command);
                 break;
-            case Effect.TellHome tell:
-                _ = TellHomeAsync(_parts, tell.Command, Self);
+            case Effect.SendToHome tell:
+                _ = SendToHomeAsync(_dependencies, tell.Command, Self);
                 break;
             case TapeNotice notice:
                 Context.ActorSelection($"/user/{Context.System.NameOf(TapeNotice.Relay)}").Tell(notice, Self);
@@ -97,7 +97,7 @@ public sealed partial class DirectoryActor
         }
     }
 
-    private static async Task TellHomeAsync(DirectoryParts parts, HardLinkProtocol.ForgetLink command, IActorRef self)
+    private static async Task SendToHomeAsync(DirectoryParts parts, HardLinkProtocol.ForgetLink command, IActorRef self)
     {
         try
         {
@@ -113,10 +113,14 @@ public sealed partial class DirectoryActor
     }
 
     /// <summary>Replies with Unknown to all outstanding requests when the actor stops.</summary>
-    private void AnswerAllUnknown()
+    private void ReplyUnknownToAll()
     {
         var unknown = _unstored
-            .Concat(_waiting.Concat(_setAside).Select(waiting => (waiting.Asker, Unknown: UnknownOf(waiting.Message))))
+            .Concat(
+                _waiting
+                    .Concat(_awaitingIdIndex)
+                    .Select(waiting => (waiting.Asker, Unknown: UnknownOf(waiting.Message)))
+            )
             .Concat(_afterHandover.Values.SelectMany(answers => answers).Select(a => (a.Asker, a.Unknown)));
         foreach (var (asker, answer) in unknown)
         {

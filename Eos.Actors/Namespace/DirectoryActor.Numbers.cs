@@ -2,36 +2,36 @@ using Akka.Actor;
 
 namespace Eos.Namespace;
 
-/// <remarks>This part handles requests that need all entries. See <see cref="EntryNumbers"/>.</remarks>
+/// <remarks>This part handles requests that need all entries. See <see cref="EntryIdIndex"/>.</remarks>
 public sealed partial class DirectoryActor
 {
     /// <summary>How long the id index stays in memory after its last use.</summary>
-    private static readonly TimeSpan NumbersKept = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IdIndexLifetime = TimeSpan.FromSeconds(30);
 
-    private readonly Queue<(object Message, IActorRef Asker)> _setAside = new();
+    private readonly Queue<(object Message, IActorRef Asker)> _awaitingIdIndex = new();
 
-    private sealed record ForgetNumbers;
+    private sealed record DropIdIndex;
 
     /// <summary>
     /// Defers a lookup by id until all pages of a large directory have been indexed. Other requests continue in the
     /// meantime, and their changes are tracked.
     /// </summary>
-    private void SetAside(object message, IActorRef asker)
+    private void DeferUntilIndexed(object message, IActorRef asker)
     {
-        _setAside.Enqueue((message, asker));
-        if (_setAside.Count > 1)
+        _awaitingIdIndex.Enqueue((message, asker));
+        if (_awaitingIdIndex.Count > 1)
             return;
-        _snapshots.KeepPages();
-        _state = _state with { Entries = _state.Entries.AwaitingNumbers() };
+        _snapshots.SuspendPageDeletion();
+        _state = _state with { Entries = _state.Entries.BeginIdIndex() };
         _pager.ReadNumbers(_state.Entries);
     }
 
     private void HandleNumbersRead(DirectoryPager.NumbersRead read)
     {
-        _snapshots.DropPagesAgain();
+        _snapshots.ResumePageDeletion();
         _state = _state with { Entries = _state.Entries.With(read.Tables) };
-        Timers.StartSingleTimer("numbers", new ForgetNumbers(), NumbersKept);
-        while (_setAside.TryDequeue(out var next))
+        Timers.StartSingleTimer("numbers", new DropIdIndex(), IdIndexLifetime);
+        while (_awaitingIdIndex.TryDequeue(out var next))
             _waiting.Enqueue(next);
         RunTurns();
     }
@@ -39,9 +39,9 @@ public sealed partial class DirectoryActor
     private void HandleNumbersNotRead(DirectoryPager.NumbersNotRead failure)
     {
         Warn("failed to index the entries by id", failure.Cause);
-        _snapshots.DropPagesAgain();
-        _state = _state with { Entries = _state.Entries.WithoutNumbers() };
-        while (_setAside.TryDequeue(out var next))
+        _snapshots.ResumePageDeletion();
+        _state = _state with { Entries = _state.Entries.WithoutIdIndex() };
+        while (_awaitingIdIndex.TryDequeue(out var next))
         {
             if (UnknownOf(next.Message) is { } unknown)
                 next.Asker.Tell(unknown);
@@ -52,11 +52,11 @@ public sealed partial class DirectoryActor
     /// Drops the id index if it is unused. It takes memory for every entry and is needed only in bursts: after a
     /// filesystem starts, or for changes to a whole tree.
     /// </summary>
-    private void ForgetIdleNumbers()
+    private void DropIdleIdIndex()
     {
-        if (_state.Entries.WereNumbersUsed())
-            Timers.StartSingleTimer("numbers", new ForgetNumbers(), NumbersKept);
-        else if (_setAside.Count == 0)
-            _state = _state with { Entries = _state.Entries.WithoutNumbers() };
+        if (_state.Entries.WasIdIndexUsed())
+            Timers.StartSingleTimer("numbers", new DropIdIndex(), IdIndexLifetime);
+        else if (_awaitingIdIndex.Count == 0)
+            _state = _state with { Entries = _state.Entries.WithoutIdIndex() };
     }
 }

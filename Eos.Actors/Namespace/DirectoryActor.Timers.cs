@@ -9,10 +9,10 @@ public sealed partial class DirectoryActor
 {
     private Instant? _reportsDue;
     private Instant _memoryReported = Instant.Epoch;
-    private bool _awaitsQuiet;
+    private bool _isIdleTimerRunning;
 
     /// <summary>A timer message for detecting that the journal has not grown beyond this sequence number.</summary>
-    private sealed record Quiet(long SequenceNr) : INoSerializationVerificationNeeded;
+    private sealed record IdleCheck(long SequenceNr) : INoSerializationVerificationNeeded;
 
     private void StartTimers()
     {
@@ -26,7 +26,7 @@ public sealed partial class DirectoryActor
             Timers.StartSingleTimer(
                 "tick",
                 new Tick(),
-                OpenRules.TimeToNextIdle(_state, facts, _parts.Settings.TickInterval)
+                OpenRules.TimeToNextIdle(_state, facts, _dependencies.Settings.TickInterval)
             );
         if (
             !_state.Kept.IsEmpty
@@ -37,14 +37,14 @@ public sealed partial class DirectoryActor
 
         var hasLeaving = !_state.Outbox.IsEmpty || !_state.Moves.IsEmpty;
         if (hasLeaving && !Timers.IsTimerActive("handovers"))
-            Timers.StartSingleTimer("handovers", new RepeatHandovers(), _parts.Settings.HandoverInterval);
+            Timers.StartSingleTimer("handovers", new RepeatHandovers(), _dependencies.Settings.HandoverInterval);
     }
 
     /// <summary>Schedules the next totals tick, unless an earlier one is already scheduled.</summary>
     private void StartReportTimer()
     {
-        var now = _parts.Clock.Now;
-        if (TotalsRules.TimeToNextTick(_reports, _state, _parts.Settings.Totals, now) is not { } wait)
+        var now = _dependencies.Clock.Now;
+        if (TotalsRules.TimeToNextTick(_reports, _state, _dependencies.Settings.Totals, now) is not { } wait)
             return;
         if (_reportsDue is { } due && due <= now + wait)
             return;
@@ -52,34 +52,34 @@ public sealed partial class DirectoryActor
         Timers.StartSingleTimer("totals", new TotalsTick(), wait);
     }
 
-    private void StartRestTimer()
+    private void StartIdleTimer()
     {
-        if (_awaitsQuiet || _parts.Settings.RestAfter is not { } wait)
+        if (_isIdleTimerRunning || _dependencies.Settings.RestAfter is not { } wait)
             return;
-        _awaitsQuiet = true;
-        Timers.StartSingleTimer("rest", new Quiet(LastSequenceNr), wait);
+        _isIdleTimerRunning = true;
+        Timers.StartSingleTimer("rest", new IdleCheck(LastSequenceNr), wait);
     }
 
-    private void HandleQuiet(Quiet quiet)
+    private void HandleIdleCheck(IdleCheck quiet)
     {
-        _awaitsQuiet = false;
+        _isIdleTimerRunning = false;
         if (quiet.SequenceNr != LastSequenceNr)
-            StartRestTimer();
-        else if (_snapshots.IsUntidy)
-            Enqueue(new Rest());
+            StartIdleTimer();
+        else if (_snapshots.NeedsCleanup)
+            Enqueue(new CompactJournal());
     }
 
     /// <summary>Reports the directory's memory use, at most once per interval.</summary>
     private void ReportMemory()
     {
-        var now = _parts.Clock.Now;
+        var now = _dependencies.Clock.Now;
         if (
-            _sleep != SleepStep.Awake
-            || _parts.Memory.Keeper.IsNobody()
-            || now - _memoryReported < _parts.Memory.Interval
+            _passivation != PassivationStep.Awake
+            || _dependencies.Memory.Keeper.IsNobody()
+            || now - _memoryReported < _dependencies.Memory.Interval
         )
             return;
         _memoryReported = now;
-        _parts.Memory.Keeper.Tell(new DirectoryMemory.Uses(_state.Bytes));
+        _dependencies.Memory.Keeper.Tell(new DirectoryMemory.Uses(_state.Bytes));
     }
 }

@@ -34,13 +34,13 @@ public sealed partial class DirectoryActor
         public bool IsQuery { get; init; }
 
         /// <summary>Whether the directory compacts its journal after this turn.</summary>
-        public bool IsRest { get; init; }
+        public bool IsCompaction { get; init; }
 
         /// <summary>Whether the resulting state has opens that are not persisted yet.</summary>
-        public bool IsAhead { get; init; }
+        public bool HasUnstoredOpens { get; init; }
     }
 
-    private sealed record Rest;
+    private sealed record CompactJournal;
 
     private void Enqueue(object message)
     {
@@ -48,7 +48,7 @@ public sealed partial class DirectoryActor
         if (_waiting.Count == 1)
             RunTurns();
         else if (message is not Stop)
-            _pager.Foresee(() => Decide(message));
+            _pager.Prefetch(() => Decide(message));
     }
 
     private void RunTurns()
@@ -109,7 +109,7 @@ public sealed partial class DirectoryActor
         }
         catch (NumbersAwayException)
         {
-            SetAside(message, asker);
+            DeferUntilIndexed(message, asker);
             return true;
         }
 
@@ -118,12 +118,12 @@ public sealed partial class DirectoryActor
         if (message is TotalsTick)
             _reportsDue = null;
         if (message is Condense)
-            _snapshots.Hurry();
+            _snapshots.RequestSnapshot();
         _unstored.Enqueue((asker, UnknownOf(message)));
         var stored = _opens.Take(message, turn.Decision, turn.Stored);
         Store(stored);
-        DeferAsync(turn with { Stored = stored, IsAhead = _opens.AreWaiting }, HandleStored);
-        _pager.TurnEnded();
+        DeferAsync(turn with { Stored = stored, HasUnstoredOpens = _opens.HasBufferedEvents }, HandleStored);
+        _pager.EvictUnusedPages();
         return true;
     }
 
@@ -140,28 +140,28 @@ public sealed partial class DirectoryActor
     {
         var state = _state;
         var (reports, decided) = Decide(state, message);
-        decided = TreeRules.Guard(state, message, decided, _parts.View, Facts);
-        var decision = TotalsRules.WithDueMark(state, decided, _parts.Clock.Now);
+        decided = TreeRules.Guard(state, message, decided, _dependencies.View, Facts);
+        var decision = TotalsRules.WithDueMark(state, decided, _dependencies.Clock.Now);
         var stored = new List<object>(decision.Events.Length);
         foreach (var e in decision.Events)
         {
             var before = state;
             state = before.Apply(e);
-            stored.Add(_parts.KeepsRows ? WithRows(before, e, state) : e);
+            stored.Add(_dependencies.KeepsRows ? WithRows(before, e, state) : e);
         }
         if (
             stored is [.., Indexed last]
-            && TreeRules.RowsFor(_state, message, decision, state, _parts.Clock.Now) is [_, ..] feed
+            && TreeRules.RowsFor(_state, message, decision, state, _dependencies.Clock.Now) is [_, ..] feed
         )
             stored[^1] = last with { Rows = last.Rows.AddRange(feed) };
-        return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _parts.Clock.Now), reports, stored, state)
+        return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _dependencies.Clock.Now), reports, stored, state)
         {
-            IsRest = message is Rest or Condense,
+            IsCompaction = message is CompactJournal or Condense,
             IsQuery = message is IQuery or OpenStateProtocol.Hold { Kind: not HoldKind.Delegate },
             IsVisible =
                 stored.Count > 0
                 && (
-                    !OpenStateRules.AreSoft(decided.Events)
+                    !OpenStateRules.CanDefer(decided.Events)
                     || message is OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
                 )
                 && !(
@@ -174,10 +174,13 @@ public sealed partial class DirectoryActor
 
     private Indexed WithRows(DirectoryState before, DirectoryProtocol.IEvent e, DirectoryState after)
     {
-        var format = _parts.Format();
+        var format = _dependencies.Format();
         var changes = IndexRules.Changes(before, e, after, format);
         var hasCrowdedIndex = format >= Levels.VerifiedMetadata;
-        return new(e, hasCrowdedIndex ? CrowdedIndex.AddChanges(changes, before, e, after, _parts.View()) : changes);
+        return new(
+            e,
+            hasCrowdedIndex ? CrowdedIndex.AddChanges(changes, before, e, after, _dependencies.View()) : changes
+        );
     }
 
     private (PendingReports Reports, Decision Decision) Decide(DirectoryState state, object message) =>
@@ -187,8 +190,13 @@ public sealed partial class DirectoryActor
             TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(_reports, state, m), Decision.Nothing),
             TotalsProtocol.ReportDue => (_reports, Decision.Nothing), // Activation is enough.
             Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // The turn compacts.
-            Rest => (_reports, Decision.Nothing),
-            TotalsTick => TotalsRules.HandleTick(_reports, state, _parts.Settings.Totals, _parts.Clock.Now),
+            CompactJournal => (_reports, Decision.Nothing),
+            TotalsTick => TotalsRules.HandleTick(
+                _reports,
+                state,
+                _dependencies.Settings.Totals,
+                _dependencies.Clock.Now
+            ),
             IForDirectory m => (_reports, _opens.Decide(state, m, Facts)),
             RemovalDecided answer => (_reports, RemovalRules.HandleDecided(state, answer, Facts)),
             MoveDecided answer => (_reports, MoveRules.HandleDecided(state, answer, Facts)),
@@ -203,22 +211,22 @@ public sealed partial class DirectoryActor
     {
         var (asker, unknown) = _unstored.Dequeue();
         var decision = turn.Decision;
-        _parts.Awake.Publish(_id, Self, turn.After);
+        _dependencies.Awake.Publish(_id, Self, turn.After);
         if (turn.IsVisible)
-            _recall = _parts.Changed(_id);
+            _recall = _dependencies.Changed(_id);
         if (decision.Until is { } handover)
-            AnswerAfter(handover, asker, decision.Reply, unknown);
+            ReplyAfterHandover(handover, asker, decision.Reply, unknown);
         else
-            Answer(asker, decision.Reply, unknown, turn.IsQuery);
+            SendReply(asker, decision.Reply, unknown, turn.IsQuery);
         foreach (var effect in decision.Effects)
-            CarryOut(effect);
-        if (turn.IsRest)
-            _snapshots.Rest(turn.After);
-        if (!turn.IsAhead)
+            RunEffect(effect);
+        if (turn.IsCompaction)
+            _snapshots.BeginIdleCleanup(turn.After);
+        if (!turn.HasUnstoredOpens)
             _snapshots.Stored(turn.Stored.Count, turn.After, LastSequenceNr);
-        if (turn.IsRest)
-            HandleRested();
+        if (turn.IsCompaction)
+            HandleCompacted();
         else if (turn.Stored.Count > 0)
-            StartRestTimer();
+            StartIdleTimer();
     }
 }

@@ -19,7 +19,7 @@ namespace Eos.Namespace;
 public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
 {
     private readonly DirectoryId _id;
-    private readonly DirectoryParts _parts;
+    private readonly DirectoryParts _dependencies;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly DeletionGate _deletion = DeletionGate.Of(Context.System);
     private readonly DirectoryPager _pager;
@@ -27,12 +27,12 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     private DirectoryState _state = DirectoryState.Unborn;
     private PendingReports _reports = PendingReports.None;
     private UnstoredOpens _opens = new(0);
-    private SleepStep _sleep;
+    private PassivationStep _passivation;
 
     public DirectoryActor(DirectoryId id, DirectoryParts parts)
     {
         _id = id;
-        _parts = parts;
+        _dependencies = parts;
         var plugins = PersistencePlugins.Find(Context.System);
         JournalPluginId = plugins.Journal;
         SnapshotPluginId = plugins.Snapshots;
@@ -52,7 +52,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     }
 
     /// <summary>The steps of passivation. A directory first takes a snapshot and deletes older data.</summary>
-    private enum SleepStep
+    private enum PassivationStep
     {
         Awake,
         Told,
@@ -84,9 +84,9 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Recover<RecoveryCompleted>(_ =>
         {
             _opens = new UnstoredOpens(LastSequenceNr);
-            _parts.Awake.Add(_id, Self, _parts.Holds);
+            _dependencies.Awake.Add(_id, Self, _dependencies.Holds);
             FetchPagesOfReplayed();
-            StartRestTimer();
+            StartIdleTimer();
             RunTurns();
         });
     }
@@ -99,10 +99,10 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<RepeatHandovers>(Enqueue);
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
-        Command<Quiet>(HandleQuiet);
+        Command<IdleCheck>(HandleIdleCheck);
         Command<SendDrops>(_ => SendQueuedDrops());
-        Command<Sleep>(_ => GoToSleep());
-        Command<DirectoryMemory.Sleep>(_ => GoToSleep());
+        Command<Sleep>(_ => BeginPassivation());
+        Command<DirectoryMemory.Sleep>(_ => BeginPassivation());
     }
 
     private void HandleStorage()
@@ -117,13 +117,13 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         );
         Command<DirectoryPager.NumbersRead>(HandleNumbersRead);
         Command<DirectoryPager.NumbersNotRead>(HandleNumbersNotRead);
-        Command<ForgetNumbers>(_ => ForgetIdleNumbers());
+        Command<DropIdIndex>(_ => DropIdleIdIndex());
 
         Command<DirectorySnapshots.PagesStored>(stored =>
         {
             _snapshots.SaveManifest(stored);
             foreach (var (page, _) in stored.Pages)
-                _pager.IsClean(page);
+                _pager.MarkClean(page);
         });
         Command<DirectorySnapshots.NotStored>(f => HandleSnapshotFailed(f.Cause));
         Command<SaveSnapshotSuccess>(saved => DeleteBefore(_snapshots.Saved(saved.Metadata.SequenceNr)));
@@ -134,14 +134,14 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<DeleteSnapshotsSuccess>(_ =>
         {
             _snapshots.ManifestsDeleted();
-            SleepIfDue();
+            PassivateIfReady();
         });
         Command<DeleteSnapshotsFailure>(f =>
         {
             Warn("failed to delete old snapshots", f.Cause);
-            SleepIfDue();
+            PassivateIfReady();
         });
-        Command<DirectorySnapshots.Listed>(_snapshots.DropUnnamed);
+        Command<DirectorySnapshots.Listed>(_snapshots.DropUnreferenced);
         Command<DirectorySnapshots.Dropped>(d => Warn("failed to delete unused pages", d.Cause));
     }
 
@@ -164,10 +164,10 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
 
     protected override void PostStop()
     {
-        _parts.Awake.Remove(_id, Self);
+        _dependencies.Awake.Remove(_id, Self);
         if (_unstored.Count > 0)
-            _ = _parts.Changed(_id); // The pending events may have been persisted.
-        AnswerAllUnknown();
+            _ = _dependencies.Changed(_id); // The pending events may have been persisted.
+        ReplyUnknownToAll();
     }
 
     /// <summary>Deletes the events covered by the given snapshot, and older snapshots. Zero deletes nothing.</summary>
@@ -175,33 +175,33 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         if (snapshot == 0)
         {
-            SleepIfDue();
+            PassivateIfReady();
             return;
         }
         DeleteMessages(snapshot);
         DeleteSnapshots(new SnapshotSelectionCriteria(snapshot - 1));
     }
 
-    private void GoToSleep()
+    private void BeginPassivation()
     {
-        if (_sleep != SleepStep.Awake)
+        if (_passivation != PassivationStep.Awake)
             return;
-        _sleep = SleepStep.Told;
-        Enqueue(new Rest());
+        _passivation = PassivationStep.Told;
+        Enqueue(new CompactJournal());
     }
 
-    private void HandleRested()
+    private void HandleCompacted()
     {
-        if (_sleep == SleepStep.Told)
-            _sleep = SleepStep.Resting;
-        DeleteBefore(_snapshots.Rested());
+        if (_passivation == PassivationStep.Told)
+            _passivation = PassivationStep.Resting;
+        DeleteBefore(_snapshots.EndIdleCleanup());
     }
 
-    private void SleepIfDue()
+    private void PassivateIfReady()
     {
-        if (_sleep != SleepStep.Resting || _snapshots.IsSaving)
+        if (_passivation != PassivationStep.Resting || _snapshots.IsSaving)
             return;
-        _sleep = SleepStep.Leaving;
+        _passivation = PassivationStep.Leaving;
         Context.Parent.Tell(new Passivate(new Stop()));
     }
 
@@ -209,7 +209,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         _snapshots.Failed();
         Warn("failed to save a snapshot", cause);
-        SleepIfDue();
+        PassivateIfReady();
     }
 
     private void Warn(string what, Exception? cause)
@@ -226,8 +226,12 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
     {
         get
         {
-            var now = _parts.Clock.Now;
-            return new Facts(now, _parts.Settings) { DeletionPause = _deletion.PauseAt(now), Format = _parts.Format() };
+            var now = _dependencies.Clock.Now;
+            return new Facts(now, _dependencies.Settings)
+            {
+                DeletionPause = _deletion.PauseAt(now),
+                Format = _dependencies.Format(),
+            };
         }
     }
 }

@@ -40,7 +40,7 @@ public sealed record DirectoryParts(
     internal Func<string, Task<DirectoryId?>> FindHome { get; init; } = _ => Task.FromResult<DirectoryId?>(null);
 
     /// <summary>Returns the instance's storage format, which determines what may be stored.</summary>
-    internal Func<int> Format { get; init; } = () => Levels.OfThisBuild.Formats.Highest;
+    internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
 
     public AwakeDirectories Awake { get; init; } = new();
 

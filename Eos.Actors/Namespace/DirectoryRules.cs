@@ -47,7 +47,7 @@ public static class DirectoryRules
         return new Decision(
             expired.IsEmpty ? [.. swept] : [new OpensEnded(stamp, expired), .. swept],
             null,
-            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.WakeBookers(s, facts, op)]
+            [.. deletions, .. MoveRules.Overdue(s, facts), .. OpenRules.ActivateChildrenWithBookings(s, facts, op)]
         );
     }
 
@@ -59,7 +59,7 @@ public static class DirectoryRules
         // A removed directory still serves requests for the files that were removed from it.
         if (c is IDetachedCommand)
             return s.Life == Life.Unborn ? Unborn(c) : MoveRules.AwaitNames(s, c, facts) ?? c.Decide(s, facts);
-        if (AnswerRepeated(s, c) is { } answered)
+        if (ReplyToRetry(s, c) is { } answered)
             return answered;
         if (c is Begin or Bury)
             return c.Decide(s, facts);
@@ -82,7 +82,7 @@ public static class DirectoryRules
     }
 
     /// <summary>Returns the reply for a retried operation, or null if this is the first attempt.</summary>
-    private static Decision? AnswerRepeated(DirectoryState s, ICommand c)
+    private static Decision? ReplyToRetry(DirectoryState s, ICommand c)
     {
         // ChildIs reuses the id of the operation that changed the child, which may have completed.
         if (c is ChildIs)

@@ -18,11 +18,11 @@ public sealed class EosPath
     public const int MaxPath = 4096;
 
     /// <summary>The number of characters of an overlong name that an error message shows.</summary>
-    private const int Shown = 32;
+    private const int ShownNameLength = 32;
 
     public static readonly EosPath Root = new([]);
 
-    private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
     private EosPath(ImmutableArray<string> names) => Names = names;
 
@@ -62,7 +62,8 @@ public sealed class EosPath
     }
 
     /// <summary>Parses <c>ToString</c> output without limits: renames and mounts create paths of any length.</summary>
-    internal static EosPath OfOwn(string text) => new([.. text.Split('/', StringSplitOptions.RemoveEmptyEntries)]);
+    internal static EosPath ParseUnchecked(string text) =>
+        new([.. text.Split('/', StringSplitOptions.RemoveEmptyEntries)]);
 
     /// <summary>Resolves a path relative to this directory, as for the target of a symbolic link.</summary>
     internal (EosPath? Path, Refusal? Refusal) Follow(string text)
@@ -98,7 +99,7 @@ public sealed class EosPath
             null => new Refusal(Errno.Invalid, "name is not valid Unicode"),
             > MaxName and var bytes when bytes > MaxName + Api.ObjectNames.OverheadOf(name) => new Refusal(
                 Errno.NameTooLong,
-                $"name '{name[..Shown]}…' is {bytes} bytes long; the limit is {MaxName}"
+                $"name '{name[..ShownNameLength]}…' is {bytes} bytes long; the limit is {MaxName}"
             ),
             _ => null,
         };
@@ -119,7 +120,7 @@ public sealed class EosPath
 
     /// <summary>Formats the path for URLs and capabilities. An overlong path keeps only its last name.</summary>
     internal string ToShortString() =>
-        ToString() is var whole && Strict.GetByteCount(whole) <= MaxPath ? whole : $"/…/{Name}";
+        ToString() is var whole && StrictUtf8.GetByteCount(whole) <= MaxPath ? whole : $"/…/{Name}";
 
     private static int? ByteCount(string text)
     {
@@ -131,6 +132,6 @@ public sealed class EosPath
                 return null;
             i++;
         }
-        return Strict.GetByteCount(text);
+        return StrictUtf8.GetByteCount(text);
     }
 }

@@ -13,15 +13,15 @@ namespace Eos.Namespace;
 public sealed class RuleSet
 {
     /// <summary>The max number of rules that are scanned without an index.</summary>
-    private const int Few = 32;
+    private const int MaxUnindexedRules = 32;
 
     /// <summary>The min length of an ACL, in characters, for its parsed form to be cached.</summary>
-    private const int Long = 512;
+    private const int MinCachedLength = 512;
 
     public static readonly RuleSet None = new([]);
 
-    private static readonly ConditionalWeakTable<string, RuleSet> OfSystem = [];
-    private static readonly ConditionalWeakTable<string, RuleSet> OfUsers = [];
+    private static readonly ConditionalWeakTable<string, RuleSet> SystemAclCache = [];
+    private static readonly ConditionalWeakTable<string, RuleSet> UserAclCache = [];
 
     private readonly ImmutableArray<AclRule> _rules;
     private readonly ILookup<(AclSubject, uint, string), AclRule>? _bySubject;
@@ -29,7 +29,7 @@ public sealed class RuleSet
     private RuleSet(ImmutableArray<AclRule> rules)
     {
         _rules = rules;
-        if (rules.Length > Few)
+        if (rules.Length > MaxUnindexedRules)
             _bySubject = rules.ToLookup(r => (r.Subject, r.Id, r.Name));
     }
 
@@ -40,11 +40,11 @@ public sealed class RuleSet
     {
         if (text.Length == 0)
             return None;
-        if (text.Length < Long)
+        if (text.Length < MinCachedLength)
             return ParseUncached(text, isUser);
         return isUser
-            ? OfUsers.GetValue(text, t => ParseUncached(t, true))
-            : OfSystem.GetValue(text, t => ParseUncached(t, false));
+            ? UserAclCache.GetValue(text, t => ParseUncached(t, true))
+            : SystemAclCache.GetValue(text, t => ParseUncached(t, false));
     }
 
     /// <summary>Returns all rules that match the caller, and possibly a few others.</summary>

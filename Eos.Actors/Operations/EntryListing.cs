@@ -23,7 +23,7 @@ internal static class EntryListing
             IsOnTape = file.IsOnTape(),
             Origin = file.Origin,
             OtherLinks = (ulong)Math.Max(0, SharedNames.CountIn(file) - 1),
-            IsSpread = SharedNames.HasAway(file),
+            IsSpread = SharedNames.HasRemoteLinks(file),
             Accessed = file.Accessed,
             Holes = file.Holes,
             Special = file.Special,

@@ -41,7 +41,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
             request.Replace
         )
         {
-            Bucket = RulesOf(parent),
+            Bucket = BucketRulesOf(parent),
         });
     }
 }
@@ -88,7 +88,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
                 Special = request.Special,
                 SetIds = request.SetIds,
                 Delegates = IsHeld && request.Opens.HasFlag(MountProtocol.Rights.Write),
-                Bucket = RulesOf(directory),
+                Bucket = BucketRulesOf(directory),
                 MustExist = mustExist || ReservedNames.MustExist(path),
             },
             links
@@ -98,7 +98,9 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         if (reply is DirectoryProtocol.Done && request.WantsStatus)
             return await DescribeAsync(place.Directory, place.Path.Child(path.Name));
         return reply is DirectoryProtocol.LinkMet met
-            ? await GoOnAtAsync(place, path, met, (at, followed, isHard) => TouchAsync(at, file, followed, isHard))
+            ? await ContinueAtLinkTargetAsync(place, path, met, (at, followed, isHard) =>
+                TouchAsync(at, file, followed, isHard)
+            )
             : OutcomeOf(reply, path);
     }
 
@@ -109,11 +111,14 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             DirectoryProtocol.Found { Entry: FileEntry { File: var file } } found when file.Open.Op == Op => IsHeld
                 ? await HoldAsync(found.Self, path, file)
                 : new Status(Op, path.ToString(), EntryListing.ToEntry(path.Name, file)),
-            DirectoryProtocol.Found { Entry: not null } => Refuse(Errno.Exists, $"{path}: was replaced by another file"),
+            DirectoryProtocol.Found { Entry: not null } => Refuse(
+                Errno.Exists,
+                $"{path}: was replaced by another file"
+            ),
             _ => new Done(Op),
         };
 
-    private bool IsHeld => request.Opens != default && Facts.Format >= Levels.OfOpenState;
+    private bool IsHeld => request.Opens != default && Facts.Format >= Levels.OpenStateFormat;
 
     /// <summary>Holds a new file open for its creator, who may use it regardless of its mode.</summary>
     private async Task<IFinal> HoldAsync(DirectoryRecord directory, EosPath path, FileRecord file)
@@ -126,7 +131,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
             rights,
             asksQuota: true
         );
-        return held with { TakesSettings = !Facts.IsAudited && RewriteRules.TakesSettings(directory, Caller, file) };
+        return held with { TakesSettings = !Facts.IsAudited && RewriteRules.CanDeferSettings(directory, Caller, file) };
     }
 
     /// <summary>Checks quota for a new file. Touching an existing file needs none.</summary>

@@ -12,7 +12,7 @@ public sealed record GatewaySettings
     /// <summary>The key of the default space that is <c>on</c> if <c>replicas = auto</c> means two replicas.</summary>
     internal const string RedundantKey = "redundant";
 
-    private const int MaxByProcessors = 4;
+    private const int MaxAutoWalkWidthPerNode = 4;
 
     public GatewaySettings(Settings s, string instance, TimeSpan offlineAfter, string geotag)
     {
@@ -37,7 +37,7 @@ public sealed record GatewaySettings
         WalkWidth = Between(s, "walk-width", 1, 1024);
         WalkWidthPerNode = Between(s, "walk-width-per-node", 0, 1024) is var width and > 0
             ? width
-            : Math.Clamp(Environment.ProcessorCount / 2, 1, MaxByProcessors);
+            : Math.Clamp(Environment.ProcessorCount / 2, 1, MaxAutoWalkWidthPerNode);
         WalkWindow = Between(s, "walk-window", 1, 1024);
         WalkPart = (int)
             SettingRange.Check(

@@ -24,11 +24,11 @@ public static class GatewaySignals
     }
 
     /// <summary>Reports that the client has retried, so the response must go to this address.</summary>
-    internal sealed record AskedAgain(IActorRef Client);
+    internal sealed record ClientRetried(IActorRef Client);
 
-    internal sealed record AskNumber(IdProtocol.Counter Counter);
+    internal sealed record NextIdRequest(IdProtocol.Counter Counter);
 
-    internal sealed record NumberGiven(IdProtocol.Counter Counter, ulong Number);
+    internal sealed record NextIdResponse(IdProtocol.Counter Counter, ulong Number);
 
     /// <summary>The rows that a worker has read from an index, or null after a timeout.</summary>
     internal sealed record RowsRead(
@@ -40,15 +40,15 @@ public static class GatewaySignals
     internal sealed record DirectoriesListed(OpId Question, Kv.SystemProtocol.LongJournalsFound? Found);
 
     /// <summary>The filesystems whose data ports refuse connections.</summary>
-    internal sealed record PortsAsked(ImmutableArray<FsId> Refusing);
+    internal sealed record PortsProbed(ImmutableArray<FsId> Refusing);
 
     internal sealed record WorkflowEnded(string Job, Workflows.WorkflowOutcome Outcome);
 
     /// <summary>A data port's response to a file length query.</summary>
-    internal sealed record LengthAsked(OpId Question, ulong? Length);
+    internal sealed record LengthReceived(OpId Question, ulong? Length);
 
     /// <summary>The result of a small-file transfer by this node's data server, or null if there is none.</summary>
-    internal sealed record Carried(OpId Question, object? Outcome);
+    internal sealed record SmallTransferEnded(OpId Question, object? Outcome);
 
     /// <summary>The metadata store's response to a roster query.</summary>
     internal sealed record RosterRead(OpId Question, Roster.RosterState? Roster);

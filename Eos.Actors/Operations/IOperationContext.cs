@@ -93,12 +93,12 @@ public interface IOperationContext
 
     /// <summary>Queries a data port for the file length that it has acknowledged to open writers.</summary>
     /// <returns>Null if it does not report one.</returns>
-    internal Task<ulong?> AskAnsweredLengthAsync(ReplicaPlace place, string capability) =>
+    internal Task<ulong?> QueryAcknowledgedLengthAsync(ReplicaPlace place, string capability) =>
         Task.FromResult<ulong?>(null);
 
     /// <summary>Reads or writes a small file through this node's data server.</summary>
     /// <returns>Null if the node has no data server or the transfer failed.</returns>
-    internal Task<T?> CarryAsync<T>(Func<Transfers.CarriedFiles, Task<T?>> use) => Task.FromResult(default(T));
+    internal Task<T?> CarryAsync<T>(Func<Transfers.InlineFileTransfers, Task<T?>> use) => Task.FromResult(default(T));
 
     /// <summary>Runs a synchronous workflow action on this node, at most once per job id.</summary>
     internal Task<WorkflowOutcome> RunWorkflowAsync(WorkflowJob job) =>

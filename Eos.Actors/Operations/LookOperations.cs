@@ -36,19 +36,19 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         if (AccessRules.Check(Caller, page.Self, Intent.Read) is { } denied)
             return Refuse(denied, path);
 
-        var known = request.Long ? await LookIntoAsync(page) : [];
-        return new Listing(Op, [.. (await WithSharedAsync(page)).Select(entry => Row(entry, known))], page.More);
+        var known = request.Long ? await QuerySubdirectoriesAsync(page) : [];
+        return new Listing(Op, [.. (await ResolveHardLinksAsync(page)).Select(entry => Row(entry, known))], page.More);
     }
 
     /// <summary>Returns the page's entries, with hard links replaced by their target files.</summary>
-    private async Task<IEnumerable<DirectoryEntry>> WithSharedAsync(DirectoryProtocol.Page page)
+    private async Task<IEnumerable<DirectoryEntry>> ResolveHardLinksAsync(DirectoryProtocol.Page page)
     {
         if (!page.Entries.Any(entry => entry is FileEntry { File.IsHardLink: true }))
             return page.Entries;
 
         var shown = new List<DirectoryEntry?>();
         foreach (var some in page.Entries.Chunk(Facts.Settings.WalkWidth))
-            shown.AddRange(await Task.WhenAll(some.Select(entry => Shared.ShowAsync(page.Directory, entry))));
+            shown.AddRange(await Task.WhenAll(some.Select(entry => Shared.ResolveAsync(page.Directory, entry))));
 
         // Keep the last entry, because its name is the cursor for the next page.
         if (page.More)
@@ -62,12 +62,14 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         var (found, end) = await FindAsync(path);
         if (end is not null || found is not FoundFile file)
             return end ?? new Unknown(Op, $"{path}: changed concurrently");
-        var shown = request.After.Length == 0 ? await Shared.ShowAsync(file.Parent, file.Entry) : null;
+        var shown = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
         return new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
     }
 
     /// <summary>Queries each subdirectory on the page for its current record and totals.</summary>
-    private async Task<Dictionary<DirectoryId, DirectoryProtocol.Found>> LookIntoAsync(DirectoryProtocol.Page page)
+    private async Task<Dictionary<DirectoryId, DirectoryProtocol.Found>> QuerySubdirectoriesAsync(
+        DirectoryProtocol.Page page
+    )
     {
         var replies = await AskAllAsync(page.Entries.OfType<ChildEntry>().Select(child => Lookup(child.Id, "")));
         return replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
@@ -146,13 +148,13 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
     {
         var content = file.Record.Content;
         var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);
-        var health = Facts.Places.Judge(content, findings);
+        var health = Facts.Places.Evaluate(content, findings);
         var replicas = ViewRules.Filesystems(Facts.View(), content.Locations, Facts.Now, Facts.Settings.OfflineAfter);
         return new FileInformation(Op, path.ToString(), file.Parent, file.Record, [.. replicas])
         {
             Unlinked = file.Entry.Unlinked,
             Damaged = [.. health.Bad.Select(place => place.Fs)],
-            Absent = [.. health.Away.Select(place => place.Fs)],
+            Absent = [.. health.Offline.Select(place => place.Fs)],
             Dead = [.. health.Dead.Select(place => place.Fs)],
         };
     }

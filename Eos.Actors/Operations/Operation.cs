@@ -37,22 +37,25 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
     /// <summary>Returns the bucket rules to store with an open or rename, or null outside a versioned bucket.</summary>
-    private protected BucketRules? RulesOf(KnownPlace directory) =>
-        directory.Bucket is { } bucket && Facts.Format >= Levels.OfEntryRoles
+    private protected BucketRules? BucketRulesOf(KnownPlace directory) =>
+        directory.Bucket is { } bucket && Facts.Format >= Levels.EntryRolesFormat
             ? BucketRules.Of(bucket, Facts.Now)
             : null;
 
     /// <summary>
     /// Returns EXDEV if an entry would cross the boundary of a closed tree. Uploads and versions are exempt.
     /// </summary>
-    private protected Refusal? CheckTreeBorder(EosPath from, DirectoryRecord source, DirectoryRecord target) =>
+    private protected Refusal? CheckTreeBoundary(EosPath from, DirectoryRecord source, DirectoryRecord target) =>
         source.Tree != target.Tree
         && (from.Role.HasKey() || from.Role == EntryRole.HardLinkTarget)
         && !from.Parent.Role.IsUnfinished()
         && new[] { source.Tree, target.Tree }.Any(tree =>
             Facts.View().Configuration.Trees.GetValueOrDefault(tree) is { IsClosed: true }
         )
-            ? new Refusal(Errno.CrossDevice, $"{from}: cannot be moved or linked across the boundary of a tree; copy it instead")
+            ? new Refusal(
+                Errno.CrossDevice,
+                $"{from}: cannot be moved or linked across the boundary of a tree; copy it instead"
+            )
             : null;
 
     /// <summary>Checks whether an open file counts as removed: it is now a version or in the recycle bin.</summary>
@@ -111,7 +114,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     {
         if (
             entry is not FileEntry { File.IsHardLink: true } link
-            || RulesOf(directory) is null
+            || BucketRulesOf(directory) is null
             || !EntryRoles.OfName(link.Name).HasKey()
             || !AccessRules.May(Caller, directory.Record, Intent.Update)
             || await LookAtAsync(directory.Path.Child(link.Name), follow: true)
@@ -161,7 +164,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
 
     /// <summary>Follows a link that a change has encountered, and repeats the change at the link's target.</summary>
     /// <param name="change">Takes the path, the number of links followed, and whether the file must exist.</param>
-    private protected async Task<IFinal> GoOnAtAsync(
+    private protected async Task<IFinal> ContinueAtLinkTargetAsync(
         Place place,
         EosPath path,
         DirectoryProtocol.LinkMet met,
@@ -196,13 +199,13 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             new CapabilityContent(content.Layout, content.Checksum, content.Size, 0, 0, 0),
             new CapabilityGrant(Who.Uid, Who.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         );
-        return await Context.AskAnsweredLengthAsync(place, Facts.Sign(capability));
+        return await Context.QueryAcknowledgedLengthAsync(place, Facts.Sign(capability));
     }
 
     /// <summary>
     /// Rebuilds the directory stack of an interrupted walk, so that it resumes after the last reported path.
     /// </summary>
-    private protected async Task<List<TreeNode>> FindWayAsync(EosPath path, DirectoryId top, string after)
+    private protected async Task<List<TreeNode>> FindResumePointAsync(EosPath path, DirectoryId top, string after)
     {
         var node = new TreeNode(path.ToString(), 0, top, null, null) { WasReported = after.Length > 0 };
         var way = new List<TreeNode> { node };

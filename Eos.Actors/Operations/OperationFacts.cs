@@ -51,7 +51,7 @@ public sealed record OperationFacts(
     internal Func<RosterState?> Roster { get; init; } = () => null;
 
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
-    internal int Format => Roster()?.Format ?? Levels.OfThisBuild.Formats.Highest;
+    internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
     internal FileCensus Census { get; init; } = new();
 
@@ -110,7 +110,7 @@ public sealed record OperationFacts(
     ) => Placement.ChooseForUpload(View(), Now, request, unreachable);
 
     /// <summary>The current state of file locations. Only the master tracks expired grace periods.</summary>
-    internal Places Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+    internal LocationEvaluator Places => new(View(), Now, Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
 
     /// <summary>Returns the keys that authenticate a location's data port, or none if it is unencrypted.</summary>
     internal KeyPins KeysOf(Fst.ReplicaPlace place) => place.IsEncrypted ? ServerKeys() : new KeyPins("");

@@ -41,7 +41,7 @@ internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
     public Task PauseAsync() => Task.CompletedTask;
 
     private static EntryRole RoleOf(TreeNode directory) =>
-        EntryRoles.OfName(directory.Entry?.Name ?? EosPath.OfOwn(directory.Path).Name);
+        EntryRoles.OfName(directory.Entry?.Name ?? EosPath.ParseUnchecked(directory.Path).Name);
 
     private void CheckEntry(TreeNode directory, DirectoryEntry entry)
     {

@@ -42,9 +42,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
                 : RecycleBin.Takes(Policy, Bin, real, home.Record);
         if (wrong is not null)
             return Refuse(wrong, path);
-        var answer = await AnnounceAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
+        var answer = await FireEventAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
             ?? (takes ? await RecycleAsync(path, real) : await RemoveAsync(path));
-        if (answer is Done && RulesOf(home) is { IsEnabled: false } && real.Role.HasKey() && !LeavesNoMarker)
+        if (answer is Done && BucketRulesOf(home) is { IsEnabled: false } && real.Role.HasKey() && !LeavesNoMarker)
             await MarkDeletedAsync(home.Directory, real.Name);
         return answer;
     }
@@ -53,7 +53,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         request.IsTemporary
         && await LookAtAsync(real) is ((_, { Entry: FileEntry { File: var file } }), null)
         && file.Owner.Uid == Who.Uid
-        && TemporaryNames.Has(real.Name, file.Content.Size == 0);
+        && TemporaryNames.Matches(real.Name, file.Content.Size == 0);
 
     /// <summary>
     /// Turns an editor's backup file into a version of its <see cref="FormerName"/>. Returns null for other files.
@@ -132,7 +132,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     }
 
     /// <summary>Fires a workflow event if the file exists and may be removed. Returns null to proceed.</summary>
-    private async Task<IFinal?> AnnounceAsync(string name, EosPath real, DirectoryRecord directory)
+    private async Task<IFinal?> FireEventAsync(string name, EosPath real, DirectoryRecord directory)
     {
         var events = WorkflowEvents.For(
             request.Head,
@@ -185,7 +185,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var ((at, found), end) = await LookAtAsync(path, Op);
         if (end is null && found.Entry is FileEntry { File: { IsHardLink: true } link })
         {
-            await Shared.GatherAsync(found.Directory, link.Link); // The last link takes the file to the bin.
+            await Shared.RelocateStrandedAsync(found.Directory, link.Link); // The last link takes the file to the bin.
             ((at, found), end) = await LookAtAsync(path, Op);
         }
         if (end is not null)
@@ -262,7 +262,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         Learn(found.Directory, child);
         var keeper =
-            request.IsRecycled && Facts.Format >= Levels.OfEntryRoles ? new RecycleKeeper(Facts, Context) : null;
+            request.IsRecycled && Facts.Format >= Levels.EntryRolesFormat ? new RecycleBinClient(Facts, Context) : null;
         var recycled =
             keeper is not null
             && RecycleBin
@@ -279,7 +279,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         if (left is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
             left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
         if (left is null && recycled is not null)
-            await keeper!.NoteDirectoryAsync(real, recycled.Self, Who);
+            await keeper!.RecordRemovedDirectoryAsync(real, recycled.Self, Who);
         return left is null ? new Done(Op) : Refuse(left);
     }
 

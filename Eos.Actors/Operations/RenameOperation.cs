@@ -21,8 +21,8 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <summary>The destination of a rename.</summary>
     /// <param name="Path">The new path, with symbolic links resolved.</param>
     /// <param name="Directory">The record of the new parent directory.</param>
-    /// <param name="There">The entry that already has the new name, if any and if relevant.</param>
-    private sealed record Target(EosPath Path, DirectoryRecord Directory, DirectoryEntry? There);
+    /// <param name="Existing">The entry that already has the new name, if any and if relevant.</param>
+    private sealed record Target(EosPath Path, DirectoryRecord Directory, DirectoryEntry? Existing);
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -53,7 +53,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(denied, from);
 
         var (target, end) = OnlyChangesName(from, to, moved)
-            ? new Target(source.Parent.Child(to.Name), found.Self, There: null)
+            ? new Target(source.Parent.Child(to.Name), found.Self, Existing: null)
             : await FindTargetAsync(from, to, moved);
         if (end is not null)
             return end;
@@ -65,7 +65,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
                 ?? (
                     target.Path.Parent.Role.IsUnfinished()
                         ? null
-                        : CheckTreeBorder(source, found.Self, target.Directory)
+                        : CheckTreeBoundary(source, found.Self, target.Directory)
                 )
             ) is
             { } limit
@@ -78,13 +78,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             moved is ChildEntry
             && found.Self.IsPosix()
             && target.Directory.Id != found.Directory
-            && await CheckOwnRightAsync(source) is { } foreign
+            && await CheckReparentPermissionAsync(source) is { } foreign
         )
             return Refuse(foreign, from);
         if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
             return Refuse(locked);
         // An existing target directory is removed first, so check now that the move will not be rejected.
-        if (moved is ChildEntry && (request.IsTrial || target.There is ChildEntry))
+        if (moved is ChildEntry && (request.IsTrial || target.Existing is ChildEntry))
         {
             if ((await KnowAsync(source)).Value is { Record.IsQuotaNode: true })
                 return Refuse(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed");
@@ -111,14 +111,14 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     }
 
     /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
-    private async Task<Refusal?> CheckOwnRightAsync(EosPath directory) =>
+    private async Task<Refusal?> CheckReparentPermissionAsync(EosPath directory) =>
         (await KnowAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
             ? AccessRules.Check(Caller, record, Intent.RenameIn)
             : null;
 
     private async Task<IFinal> MoveTreeAsync(MoveOrder order, ChildEntry tree, DirectoryRecord parent, Target target)
     {
-        if (request.Overwrite && target.There is ChildEntry empty && empty.Id != tree.Id)
+        if (request.Overwrite && target.Existing is ChildEntry empty && empty.Id != tree.Id)
         {
             var left = await WithOwnIdAsync(call =>
                 RemoveDirectoryAsync($"{target.Path}", target.Directory, empty, call)
@@ -148,11 +148,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (refused is not null)
             return refused;
 
-        if (RulesOf(to) is { } bucket)
+        if (BucketRulesOf(to) is { } bucket)
         {
             if (file.File.IsHardLink && order.Source != order.Target)
                 return Refuse(Errno.CrossDevice, $"{target.Path}: a file in a versioned bucket cannot have hard links");
-            if (request.Overwrite && (await UnshareAsync(to, target.There)).End is { } failed)
+            if (request.Overwrite && (await UnshareAsync(to, target.Existing)).End is { } failed)
                 return failed;
             displacement = (displacement ?? new(null, null)) with { Bucket = bucket };
         }
@@ -174,7 +174,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (done is not Done)
             return done;
 
-        if (RulesOf(from) is not null)
+        if (BucketRulesOf(from) is not null)
             await MarkDeletedAsync(order.Source, order.Name);
         await new VersionMover(Facts, Context).MoveAsync(order.Source, order.Name, order.Target, target.Path);
 
@@ -193,7 +193,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     private async Task<IFinal?> PreserveAsync(KnownPlace from, FileEntry file, KnownPlace to, Target target)
     {
         if (
-            RulesOf(from) is not { } bucket
+            BucketRulesOf(from) is not { } bucket
             || !KeyHistory.IsKept(file, bucket)
             || file.File.IsLink
             || RewriteRules.IsPlaceholder(file.File)
@@ -264,7 +264,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         // The target is a directory, or a link that may point to one.
         var inside = to.Child(from.Name);
         var ((at, there), missing) = await LookAtAsync(inside, Op);
-        if (missing is Refused { Why: not Errno.AccessDenied } && named is { There: FileEntry })
+        if (missing is Refused { Why: not Errno.AccessDenied } && named is { Existing: FileEntry })
             return named; // The link itself is replaced.
         if (missing is not null)
             return new(missing);
@@ -298,7 +298,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (!takes)
             return new(null, null);
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        if (target.There is not FileEntry { File: var file })
+        if (target.Existing is not FileEntry { File: var file })
             return new DirectoryProtocol.Displacement(null, new DirectoryProtocol.BinPlan(default, null, none));
 
         var (bin, end) = await FindRoomAsync(

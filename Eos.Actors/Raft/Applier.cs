@@ -8,21 +8,21 @@ namespace Eos.Raft;
 /// </summary>
 internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimits limits)
 {
-    private const ulong Piece = 1 << 20;
-    private const ulong MaxGathered = 256;
+    private const ulong ReadSizeBytes = 1 << 20;
+    private const ulong MaxDeferredEntries = 256;
 
     private readonly Queue<(LogIndex Last, long Bytes)> _ahead = new();
-    private LogIndex _handed = files.Start.AppliedUpTo;
-    private LogIndex _told = files.Start.CommitTold;
+    private LogIndex _dispatchedUpTo = files.Start.AppliedUpTo;
+    private LogIndex _committedUpTo = files.Start.CommitTold;
     private long _bytes;
     private bool _reading;
-    private bool _hasHandedSinceTick;
+    private bool _hasDispatchedSinceTick;
     private SnapshotChunk? _installing;
 
     /// <summary>Whether committed entries may be waiting for the next tick.</summary>
-    public bool HasDeferred => _hasHandedSinceTick && _handed < _told;
+    public bool HasDeferred => _hasDispatchedSinceTick && _dispatchedUpTo < _committedUpTo;
 
-    public void Commit(LogIndex upTo) => _told = LogIndex.Max(_told, upTo);
+    public void Commit(LogIndex upTo) => _committedUpTo = LogIndex.Max(_committedUpTo, upTo);
 
     public void Applied(LogIndex upTo)
     {
@@ -30,28 +30,30 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             _bytes -= _ahead.Dequeue().Bytes;
     }
 
-    public void Tick() => _hasHandedSinceTick = false;
+    public void Tick() => _hasDispatchedSinceTick = false;
 
     /// <summary>Passes committed batches to the state machine, as far as the limits allow.</summary>
     /// <param name="isAwaited">
     /// Whether a client is waiting. If not, as on a follower, small amounts are deferred to the next tick, which avoids
     /// waking the state machine's thread for each entry.
     /// </param>
-    public void Go(LogView log, bool isAwaited)
+    public void DispatchCommitted(LogView log, bool isAwaited)
     {
-        if (!isAwaited && _hasHandedSinceTick && _told.Value < _handed.Value + MaxGathered)
+        if (!isAwaited && _hasDispatchedSinceTick && _committedUpTo.Value < _dispatchedUpTo.Value + MaxDeferredEntries)
             return;
-        while (_handed < _told && !_reading && _installing is null && _bytes < limits.ApplyAhead)
+        while (_dispatchedUpTo < _committedUpTo && !_reading && _installing is null && _bytes < limits.ApplyAhead)
         {
-            if (log.After(_handed, Piece) is { } batches)
+            if (log.After(_dispatchedUpTo, ReadSizeBytes) is { } batches)
             {
                 foreach (var batch in batches)
-                    Hand(batch);
-                _hasHandedSinceTick = true;
+                    Dispatch(batch);
+                _hasDispatchedSinceTick = true;
                 continue;
             }
             _reading = true;
-            files.Log.Read(_handed.Next, Piece, slice => files.Upcalls.Say(new Upcalls.ReadBack(slice)));
+            files.Log.Read(_dispatchedUpTo.Next, ReadSizeBytes, slice =>
+                files.Upcalls.Enqueue(new Upcalls.EntriesForState(slice))
+            );
         }
     }
 
@@ -59,19 +61,19 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
     {
         _reading = false;
         foreach (var batch in slice.Batches)
-            if (batch.Last > _handed)
-                Hand(batch);
+            if (batch.Last > _dispatchedUpTo)
+                Dispatch(batch);
     }
 
-    private void Hand(LogBatch batch)
+    private void Dispatch(LogBatch batch)
     {
-        if (batch.Last > _told)
+        if (batch.Last > _committedUpTo)
             return;
-        if (batch.First != _handed.Next)
+        if (batch.First != _dispatchedUpTo.Next)
             throw new InvalidOperationException(
-                $"committed entry {_handed.Next} is missing from the log, which continues at {batch.First}"
+                $"committed entry {_dispatchedUpTo.Next} is missing from the log, which continues at {batch.First}"
             );
-        _handed = batch.Last;
+        _dispatchedUpTo = batch.Last;
         _ahead.Enqueue((batch.Last, batch.Payload.Length));
         _bytes += batch.Payload.Length;
         files.Machine.Apply(batch, proposals.Committed(batch));
@@ -80,9 +82,9 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
     /// <summary>
     /// Imports a snapshot chunk. Before the last chunk, the log records that the snapshot is about to be installed.
     /// </summary>
-    public void Keep(MemberId from, SnapshotChunk chunk)
+    public void ReceiveChunk(MemberId from, SnapshotChunk chunk)
     {
-        if (_installing is not null || chunk.Snapshot.Position.Index <= _handed)
+        if (_installing is not null || chunk.Snapshot.Position.Index <= _dispatchedUpTo)
             return;
         if (!IsLast(chunk))
         {
@@ -90,16 +92,18 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             return;
         }
         _installing = chunk;
-        files.Log.Expect(chunk.Snapshot.Position, _ => files.Upcalls.Say(new Upcalls.Expected(from, chunk)));
+        files.Log.Expect(chunk.Snapshot.Position, _ =>
+            files.Upcalls.Enqueue(new Upcalls.SnapshotExpected(from, chunk))
+        );
     }
 
     public void Import(MemberId from, SnapshotChunk chunk) =>
         files.Machine.Import(chunk, (received, installed) =>
-            files.Upcalls.Say(new Upcalls.Kept(from, chunk, received, installed))
+            files.Upcalls.Enqueue(new Upcalls.SnapshotChunkStored(from, chunk, received, installed))
         );
 
     /// <summary>Handles an imported chunk. Returns true, and moves the log on, if it completed a snapshot.</summary>
-    public bool Kept(SnapshotChunk chunk, bool installed)
+    public bool OnChunkImported(SnapshotChunk chunk, bool installed)
     {
         if (ReferenceEquals(_installing, chunk))
             _installing = null;
@@ -107,8 +111,8 @@ internal sealed class Applier(RaftNodeFiles files, Proposals proposals, QdbLimit
             return false;
         var snapshot = chunk.Snapshot;
         files.Log.StartAfter(snapshot.Position, snapshot.LogTime, _ => { });
-        _handed = LogIndex.Max(_handed, snapshot.Position.Index);
-        _told = LogIndex.Max(_told, snapshot.Position.Index);
+        _dispatchedUpTo = LogIndex.Max(_dispatchedUpTo, snapshot.Position.Index);
+        _committedUpTo = LogIndex.Max(_committedUpTo, snapshot.Position.Index);
         proposals.Overtaken(snapshot.Position.Index);
         return true;
     }

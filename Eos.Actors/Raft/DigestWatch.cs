@@ -11,7 +11,7 @@ namespace Eos.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSortedDictionary<MemberId, string>> Told)
 {
-    private const int Remembered = 16;
+    private const int MaxIndexes = 16;
 
     public static readonly DigestWatch Empty = new(
         ImmutableSortedDictionary<LogIndex, ImmutableSortedDictionary<MemberId, string>>.Empty
@@ -33,7 +33,7 @@ public sealed record DigestWatch(ImmutableSortedDictionary<LogIndex, ImmutableSo
     {
         var at = Told.GetValueOrDefault(index, ImmutableSortedDictionary<MemberId, string>.Empty);
         var told = Told.SetItem(index, at.SetItem(member, digest));
-        while (told.Count > Remembered)
+        while (told.Count > MaxIndexes)
             told = told.Remove(told.Keys.First());
         return new DigestWatch(told);
     }

@@ -16,16 +16,16 @@ internal sealed class EffectRunner
     private readonly IClock _clock;
     private readonly Action<string> _note;
     private readonly Queue<IInput> _inputs = new();
-    private readonly Dictionary<MemberId, PieceWindow> _exporting = [];
-    private readonly Readers _readers;
+    private readonly Dictionary<MemberId, SnapshotChunkWindow> _exporting = [];
+    private readonly PendingReads _readers;
     private readonly Applier _applier;
     private long _leaseUntil = long.MinValue;
     private ulong _tag;
     private bool _stepping;
-    private Exception? _logTrouble;
-    private Exception? _stateTrouble;
-    private Exception? _snapshotTrouble;
-    private Exception? _spaceTrouble;
+    private Exception? _logError;
+    private Exception? _stateError;
+    private Exception? _snapshotError;
+    private Exception? _spaceError;
 
     /// <param name="note">Logs a message for operators.</param>
     public EffectRunner(RaftNodeFiles files, QdbLimits limits, IClock clock, IActorRef self, Action<string> note)
@@ -40,7 +40,7 @@ internal sealed class EffectRunner
         Proposals = new Proposals(limits);
         Requests = new MemberRequests(self);
         Outbox = new Outbox(State.Settings.MessageBytes);
-        _readers = new Readers(files.Machine, files.Upcalls, limits, () =>
+        _readers = new PendingReads(files.Machine, files.Upcalls, limits, () =>
             clock.Now < new Instant(Volatile.Read(ref _leaseUntil))
         );
         _applier = new Applier(files, Proposals, limits);
@@ -62,9 +62,7 @@ internal sealed class EffectRunner
 
     /// <summary>The current disk error or the reason for a state rebuild, or an empty string.</summary>
     public string Trouble =>
-        (_logTrouble ?? _stateTrouble ?? _spaceTrouble ?? _snapshotTrouble)?.Message
-        ?? _files.Rebuild?.Describe(State)
-        ?? "";
+        (_logError ?? _stateError ?? _spaceError ?? _snapshotError)?.Message ?? _files.Rebuild?.Describe(State) ?? "";
 
     /// <summary>Whether messages or committed entries are waiting for the next tick.</summary>
     public bool HasDeferredWork => Outbox.HasDeferred || _applier.HasDeferred;
@@ -84,18 +82,18 @@ internal sealed class EffectRunner
     public void Round(IReadOnlyList<Func<Instant, IInput>> came)
     {
         Now = _clock.Now;
-        Listen();
+        ProcessUpcalls();
         for (var i = 0; i < came.Count; i++)
             Input(came[i](Now));
         Propose();
         if (_readers.AnyGathered)
         {
             var tag = NextTag();
-            _readers.Asked(tag);
+            _readers.MarkRequested(tag);
             Input(new AskRead(Now, tag));
         }
         if (!State.NeedsSnapshot)
-            _applier.Go(State.Log, isAwaited: State.Lead is not null);
+            _applier.DispatchCommitted(State.Log, isAwaited: State.Lead is not null);
     }
 
     public void Input(IInput input)
@@ -140,7 +138,8 @@ internal sealed class EffectRunner
     private void Propose()
     {
         while (
-            Proposals.AnyWaiting && (State.Lead is null || Proposals.Above(State.StoredUpTo) < _limits.UnstoredBatches)
+            Proposals.AnyWaiting
+            && (State.Lead is null || Proposals.CountAbove(State.StoredUpTo) < _limits.UnstoredBatches)
         )
         {
             var tag = NextTag();
@@ -157,13 +156,13 @@ internal sealed class EffectRunner
             if (effect is Persist persist)
             {
                 var write = last = new LogWrite(persist);
-                _files.Keep.Store(persist);
-                _files.Log.Store(persist, end => _files.Upcalls.Say(new Upcalls.Stored(write, end)));
+                _files.Retention.RecordWrite(persist);
+                _files.Log.Store(persist, end => _files.Upcalls.Enqueue(new Upcalls.Stored(write, end)));
             }
             else if (last is null)
                 Do(effect);
             else
-                last.Then.Add(effect);
+                last.WaitingEffects.Add(effect);
         }
     }
 
@@ -191,7 +190,7 @@ internal sealed class EffectRunner
                 Requests.Lost(l.Above);
                 break;
             case ReadFrom r:
-                _readers.Answer(r, State.LogTime(Now));
+                _readers.Serve(r, State.LogTime(Now));
                 break;
             case Taken t:
                 Requests.Taken(t.Tag, State.Log.Last.Index);
@@ -201,7 +200,7 @@ internal sealed class EffectRunner
                 break;
             case KeepChunk k:
                 if (Castagnoli.Compute(k.Chunk.Bytes.Span) == k.Chunk.Crc32C)
-                    _applier.Keep(k.From, k.Chunk);
+                    _applier.ReceiveChunk(k.From, k.Chunk);
                 else
                     _note($"a snapshot chunk from {k.From} failed its checksum");
                 break;
@@ -209,7 +208,9 @@ internal sealed class EffectRunner
                 _files.Log.Trim(t.UpTo);
                 break;
             case ReadLog r:
-                _files.Log.Read(r.From, r.MaxBytes, slice => _files.Upcalls.Say(new Upcalls.ReadFor(r.For, slice)));
+                _files.Log.Read(r.From, r.MaxBytes, slice =>
+                    _files.Upcalls.Enqueue(new Upcalls.EntriesForFollower(r.For, slice))
+                );
                 break;
             case Note n:
                 _note(n.Text);
@@ -221,9 +222,9 @@ internal sealed class EffectRunner
     /// Handles results from the log and state threads. The rules see only the last stored position, but the effects
     /// that waited for each write run in order.
     /// </summary>
-    private void Listen()
+    private void ProcessUpcalls()
     {
-        _files.Upcalls.Listen();
+        _files.Upcalls.ResetWakeUp();
         Upcalls.Stored? last = null;
         var stored = new List<Upcalls.Stored>();
         var rest = new List<object>();
@@ -240,7 +241,7 @@ internal sealed class EffectRunner
             Input(new Stored(Now, last.End));
         }
         foreach (var s in stored)
-            s.Write.Then.ForEach(Do);
+            s.Write.WaitingEffects.ForEach(Do);
         foreach (var said in rest)
             HandleResult(said);
         var applied = _files.Upcalls.AppliedUpTo;
@@ -257,41 +258,41 @@ internal sealed class EffectRunner
             case Upcalls.LogHealth h:
                 if (h.Trouble is RaftLogRefused or InvalidOperationException)
                     throw h.Trouble;
-                Health(h.Trouble, _stateTrouble);
+                UpdateDiskHealth(h.Trouble, _stateError);
                 break;
             case Upcalls.StateHealth h:
-                Health(_logTrouble, h.Trouble);
+                UpdateDiskHealth(_logError, h.Trouble);
                 break;
             case Upcalls.SnapshotHealth h:
-                _snapshotTrouble = h.Trouble;
+                _snapshotError = h.Trouble;
                 _note(h.Trouble is null ? "snapshots can be written again" : h.Trouble.Message);
                 break;
             case Upcalls.SpaceHealth h:
-                _spaceTrouble = h.Trouble;
+                _spaceError = h.Trouble;
                 _note(h.Trouble is null ? "disk space is available again" : h.Trouble.Message);
                 break;
             case Upcalls.StateFailed f:
                 throw new InvalidOperationException($"the state machine cannot continue: {f.Why.Message}", f.Why);
-            case Upcalls.StateKept k:
-                Input(new SnapshotMade(Now, k.Snapshot, _files.Keep.Made(k.Snapshot.Position.Index)));
+            case Upcalls.StatePersisted k:
+                Input(new SnapshotMade(Now, k.Snapshot, _files.Retention.RecordSnapshot(k.Snapshot.Position.Index)));
                 break;
-            case Upcalls.ReadBack r:
+            case Upcalls.EntriesForState r:
                 _applier.ReadBack(r.Slice);
                 break;
-            case Upcalls.ReadFor r:
+            case Upcalls.EntriesForFollower r:
                 Input(new LogRead(Now, r.For, r.Slice.Previous, r.Slice.Batches));
                 break;
-            case Upcalls.Stale s:
+            case Upcalls.StaleReadings s:
                 Read(s.Readings);
                 break;
-            case Upcalls.Piece p:
-                SendPiece(p.Asked, p.Found);
+            case Upcalls.SnapshotChunkRead p:
+                SendChunk(p.Asked, p.Found);
                 break;
-            case Upcalls.Expected e:
+            case Upcalls.SnapshotExpected e:
                 _applier.Import(e.From, e.Last);
                 break;
-            case Upcalls.Kept k:
-                if (_applier.Kept(k.Chunk, k.Installed))
+            case Upcalls.SnapshotChunkStored k:
+                if (_applier.OnChunkImported(k.Chunk, k.Installed))
                     Input(new SnapshotInstalled(Now, k.From, k.Chunk.Snapshot, k.Chunk.SentAt));
                 else
                     Outbox.Add(
@@ -308,12 +309,12 @@ internal sealed class EffectRunner
         }
     }
 
-    private void Health(Exception? log, Exception? state)
+    private void UpdateDiskHealth(Exception? log, Exception? state)
     {
-        var before = _logTrouble ?? _stateTrouble;
+        var before = _logError ?? _stateError;
         var after = log ?? state;
-        _logTrouble = log;
-        _stateTrouble = state;
+        _logError = log;
+        _stateError = state;
         if ((before is null) == (after is null))
             return;
         _note(after is null ? "the disk works again" : $"the disk refuses: {ErrorText.Of(after)}");
@@ -326,14 +327,14 @@ internal sealed class EffectRunner
     private void Export(SendSnapshot s)
     {
         if (!_exporting.TryGetValue(s.To, out var window))
-            _exporting[s.To] = window = new PieceWindow(State.Settings, _limits);
-        foreach (var offset in window.Ask(s.Snapshot, s.Offset, Now))
+            _exporting[s.To] = window = new SnapshotChunkWindow(State.Settings, _limits);
+        foreach (var offset in window.NextOffsets(s.Snapshot, s.Offset, Now))
             _files.Machine.Export(s.Snapshot, offset, _limits.ChunkSize, found =>
-                _files.Upcalls.Say(new Upcalls.Piece(s, found))
+                _files.Upcalls.Enqueue(new Upcalls.SnapshotChunkRead(s, found))
             );
     }
 
-    private void SendPiece(SendSnapshot asked, SnapshotPiece found)
+    private void SendChunk(SendSnapshot asked, SnapshotPiece found)
     {
         _exporting[asked.To].Sent(found, Now);
         if (State.Lead is null)

@@ -20,24 +20,24 @@ internal sealed class MemberRequests(IActorRef self)
         Succeeded,
     }
 
-    private readonly Dictionary<ulong, (IActorRef Asker, Until Until)> _asked = [];
-    private readonly List<(LogIndex At, IActorRef Asker)> _logged = [];
-    private readonly List<IActorRef> _leaving = [];
+    private readonly Dictionary<ulong, (IActorRef Asker, Until Until)> _pending = [];
+    private readonly List<(LogIndex At, IActorRef Asker)> _awaitingCommit = [];
+    private readonly List<IActorRef> _retiring = [];
 
-    public void Asked(ulong tag, IActorRef asker, Until until) => _asked.Add(tag, (asker, until));
+    public void Add(ulong tag, IActorRef asker, Until until) => _pending.Add(tag, (asker, until));
 
     /// <param name="last">The last index of the log, including the request's entry.</param>
     public void Taken(ulong tag, LogIndex last)
     {
-        if (!_asked.Remove(tag, out var a))
+        if (!_pending.Remove(tag, out var a))
             return;
         switch (a.Until)
         {
             case Until.Committed:
-                _logged.Add((last, a.Asker));
+                _awaitingCommit.Add((last, a.Asker));
                 break;
             case Until.Succeeded:
-                _leaving.Add(a.Asker);
+                _retiring.Add(a.Asker);
                 break;
             default:
                 a.Asker.Tell(new Done(), self);
@@ -47,45 +47,45 @@ internal sealed class MemberRequests(IActorRef self)
 
     public void NotTaken(NotTaken no)
     {
-        if (_asked.Remove(no.Tag, out var a))
+        if (_pending.Remove(no.Tag, out var a))
             a.Asker.Tell(new NotDone(no.Leader, no.Why, Unknown: false), self);
     }
 
-    public void Committed(LogIndex upTo) => Answer(r => r.At <= upTo, new Done());
+    public void Committed(LogIndex upTo) => Reply(r => r.At <= upTo, new Done());
 
     public void Lost(LogIndex above)
     {
-        Answer(r => r.At > above, new NotDone(null, "the leadership was lost", Unknown: true));
-        Leave(new Done());
+        Reply(r => r.At > above, new NotDone(null, "the leadership was lost", Unknown: true));
+        ReplyToRetiring(new Done());
     }
 
     /// <summary>Fails retire requests if the successor did not take over in time. Called after each round.</summary>
-    public void Look(RaftState state)
+    public void CheckHandOver(RaftState state)
     {
         if (state.Lead is { Successor: null })
-            Leave(new NotDone(state.Self, "no other full node became leader in time", Unknown: false));
+            ReplyToRetiring(new NotDone(state.Self, "no other full node became leader in time", Unknown: false));
     }
 
     /// <summary>Fails all pending requests because the member is stopping.</summary>
     public void Close(string why)
     {
-        foreach (var (asker, _) in _asked.Values)
+        foreach (var (asker, _) in _pending.Values)
             asker.Tell(new NotDone(null, why, Unknown: false), self);
-        _asked.Clear();
-        Answer(_ => true, new NotDone(null, why, Unknown: true));
-        Leave(new NotDone(null, why, Unknown: false));
+        _pending.Clear();
+        Reply(_ => true, new NotDone(null, why, Unknown: true));
+        ReplyToRetiring(new NotDone(null, why, Unknown: false));
     }
 
-    private void Leave(object answer)
+    private void ReplyToRetiring(object answer)
     {
-        _leaving.ForEach(asker => asker.Tell(answer, self));
-        _leaving.Clear();
+        _retiring.ForEach(asker => asker.Tell(answer, self));
+        _retiring.Clear();
     }
 
-    private void Answer(Predicate<(LogIndex At, IActorRef Asker)> which, object answer)
+    private void Reply(Predicate<(LogIndex At, IActorRef Asker)> which, object answer)
     {
-        foreach (var (_, asker) in _logged.FindAll(which))
+        foreach (var (_, asker) in _awaitingCommit.FindAll(which))
             asker.Tell(answer, self);
-        _logged.RemoveAll(which);
+        _awaitingCommit.RemoveAll(which);
     }
 }

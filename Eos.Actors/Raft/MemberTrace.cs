@@ -13,7 +13,7 @@ namespace Eos.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosition Last)
 {
-    private const string Cure =
+    private const string Remedy =
         ". A member that has lost data must not vote: restore the right folder, or remove the member from the group (raft-remove-member), start it on an empty folder and add it again (raft-add-observer)";
 
     /// <summary>
@@ -23,11 +23,11 @@ public sealed record MemberTrace(string Folder, ulong Epoch, Term Term, LogPosit
     public string? Against(MemberTrace before)
     {
         if (Folder != before.Folder)
-            return Epoch > before.Epoch ? null : $"its folder has been replaced by a different one{Cure}";
+            return Epoch > before.Epoch ? null : $"its folder has been replaced by a different one{Remedy}";
         if (Term < before.Term)
-            return $"its log is at term {Term}, but had reached term {before.Term}: its folder was replaced by an old copy{Cure}";
+            return $"its log is at term {Term}, but had reached term {before.Term}: its folder was replaced by an old copy{Remedy}";
         if (Last.CompareTo(before.Last) < 0)
-            return $"its log ends at entry {Last.Index} of term {Last.Term}, but it had entry {before.Last.Index} of term {before.Last.Term}: its folder was replaced by an old copy{Cure}";
+            return $"its log ends at entry {Last.Index} of term {Last.Term}, but it had entry {before.Last.Index} of term {before.Last.Term}: its folder was replaced by an old copy{Remedy}";
         return null;
     }
 }
@@ -60,7 +60,7 @@ internal sealed class MemberTraces(
 
     /// <summary>Records a member's trace, unless a newer one from the same folder has already arrived.</summary>
     /// <param name="epoch">The epoch of the newest membership known to this member.</param>
-    public void Learn(MemberId member, MemberTrace told, ulong epoch)
+    public void Record(MemberId member, MemberTrace told, ulong epoch)
     {
         var known = Find(member);
         if (known?.Folder == told.Folder && told.Against(known) is not null)
@@ -71,7 +71,7 @@ internal sealed class MemberTraces(
     }
 
     /// <summary>Deletes the traces of former members, so that they may rejoin with any folder.</summary>
-    public void Keep(Membership members)
+    public void RetainOnly(Membership members)
     {
         if (ReferenceEquals(members, _kept))
             return;

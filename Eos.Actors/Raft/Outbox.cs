@@ -7,9 +7,9 @@ internal sealed class Outbox(ulong messageBytes)
 {
     private const ulong MaxDeferredBytes = 64 << 10;
 
-    private readonly Dictionary<MemberId, List<IPeerMessage>> _letters = [];
+    private readonly Dictionary<MemberId, List<IPeerMessage>> _messages = [];
     private readonly HashSet<MemberId> _sentSinceTick = [];
-    private readonly HashSet<MemberId> _spare = [];
+    private readonly HashSet<MemberId> _outsideQuorum = [];
 
     /// <summary>
     /// Finds the followers that the last commit did not need. They get small appends only once per tick, which saves
@@ -17,15 +17,15 @@ internal sealed class Outbox(ulong messageBytes)
     /// </summary>
     public void NoteCommit(RaftState s)
     {
-        _spare.Clear();
+        _outsideQuorum.Clear();
         if (s.Lead is not { Successor: null, Peers: { IsEmpty: false } peers })
             return;
         var needed = peers
             .Where(peer => s.Membership.Voters.Contains(peer.Key))
             .OrderByDescending(peer => peer.Value.Match.Value)
             .Take(s.Membership.Quorum - 1);
-        _spare.UnionWith(peers.Keys);
-        _spare.ExceptWith(needed.Select(peer => peer.Key));
+        _outsideQuorum.UnionWith(peers.Keys);
+        _outsideQuorum.ExceptWith(needed.Select(peer => peer.Key));
     }
 
     /// <summary>Whether the last <see cref="Post"/> held a message back until the next tick.</summary>
@@ -35,9 +35,9 @@ internal sealed class Outbox(ulong messageBytes)
 
     public void Add(MemberId to, IPeerMessage message)
     {
-        if (!_letters.TryGetValue(to, out var letters))
-            _letters.Add(to, letters = []);
-        if (letters.Count > 0 && Together(letters[^1], message) is { } one)
+        if (!_messages.TryGetValue(to, out var letters))
+            _messages.Add(to, letters = []);
+        if (letters.Count > 0 && TryMerge(letters[^1], message) is { } one)
             letters[^1] = one;
         else
             letters.Add(message);
@@ -47,9 +47,9 @@ internal sealed class Outbox(ulong messageBytes)
     public void Post(Action<MemberId, IPeerMessage> send)
     {
         HasDeferred = false;
-        foreach (var (to, letters) in _letters)
+        foreach (var (to, letters) in _messages)
         {
-            var mayWait = letters is [Append one] && _spare.Contains(to) && Size(one) < MaxDeferredBytes;
+            var mayWait = letters is [Append one] && _outsideQuorum.Contains(to) && Size(one) < MaxDeferredBytes;
             if (mayWait && !_sentSinceTick.Add(to))
             {
                 HasDeferred = true;
@@ -61,7 +61,7 @@ internal sealed class Outbox(ulong messageBytes)
         }
     }
 
-    private IPeerMessage? Together(IPeerMessage first, IPeerMessage second) =>
+    private IPeerMessage? TryMerge(IPeerMessage first, IPeerMessage second) =>
         (first, second) switch
         {
             (Appended a, Appended b) when a.Term == b.Term => b with { Match = LogIndex.Max(a.Match, b.Match) },

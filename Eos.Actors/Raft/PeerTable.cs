@@ -8,14 +8,14 @@ namespace Eos.Raft;
 /// Tracks the current actor and node info of each other member. Messages are accepted only from members that have
 /// completed the handshake.
 /// </summary>
-/// <param name="mine">Creates this member's hello for the given member; called for each hello.</param>
+/// <param name="createHello">Creates this member's hello for the given member; called for each hello.</param>
 /// <param name="validate">Returns another reason to reject a hello, or null. Its flag means a known sender.</param>
-/// <param name="heard">Called for each accepted hello.</param>
+/// <param name="accepted">Called for each accepted hello.</param>
 internal sealed class PeerTable(
     IActorContext context,
-    Func<MemberId, Hello> mine,
+    Func<MemberId, Hello> createHello,
     Func<Hello, bool, string?> validate,
-    Action<Hello> heard,
+    Action<Hello> accepted,
     Action<string> warn
 )
 {
@@ -26,17 +26,17 @@ internal sealed class PeerTable(
     {
         public IActorRef? Actor;
         public PeerCard Info = new(MemberEndpoints.None, "");
-        public Instant Heard;
-        public string Refused = "";
+        public Instant LastContact;
+        public string RejectReason = "";
     }
 
     private readonly Dictionary<MemberId, Peer> _peers = [];
-    private readonly Dictionary<IActorRef, MemberId> _met = [];
+    private readonly Dictionary<IActorRef, MemberId> _membersByActor = [];
 
     /// <summary>The number of messages that were ignored because the sender is not a peer.</summary>
-    public ulong Strangers { get; private set; }
+    public ulong IgnoredMessages { get; private set; }
 
-    public IEnumerable<MemberId> Met => _met.Values;
+    public IEnumerable<MemberId> KnownMembers => _membersByActor.Values;
 
     public PeerCard? InfoOf(MemberId member) =>
         _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.Info : null;
@@ -44,18 +44,18 @@ internal sealed class PeerTable(
     public IActorRef? ActorOf(MemberId member) => _peers.TryGetValue(member, out var p) ? p.Actor : null;
 
     /// <summary>Returns when the last message from a member arrived, or null if it is not a peer.</summary>
-    public Instant? Heard(MemberId member) =>
-        _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.Heard : null;
+    public Instant? LastContact(MemberId member) =>
+        _peers.TryGetValue(member, out var p) && p.Actor is not null ? p.LastContact : null;
 
     /// <summary>Returns the peer that sent a message and records the contact, or null for a non-peer.</summary>
     public MemberId? Sender(IActorRef sender, Instant now)
     {
-        if (!_met.TryGetValue(sender, out var member))
+        if (!_membersByActor.TryGetValue(sender, out var member))
         {
-            Strangers++;
+            IgnoredMessages++;
             return null;
         }
-        _peers[member].Heard = now;
+        _peers[member].LastContact = now;
         return member;
     }
 
@@ -69,7 +69,7 @@ internal sealed class PeerTable(
         var address = root.WithHost(member.Value[..colon]).WithPort(int.Parse(member.Value.AsSpan(colon + 1)));
         context
             .ActorSelection(new RootActorPath(address) / context.Self.Path.Elements)
-            .Tell(mine(member), context.Self);
+            .Tell(createHello(member), context.Self);
     }
 
     /// <summary>
@@ -77,30 +77,30 @@ internal sealed class PeerTable(
     /// </summary>
     public bool HandleHello(Hello hello, IActorRef sender, Instant now)
     {
-        if (Objection(hello, sender) is { } objection)
+        if (FindRejectReason(hello, sender) is { } objection)
         {
-            Refuse(hello.Member, objection);
+            Reject(hello.Member, objection);
             return false;
         }
-        heard(hello);
+        accepted(hello);
         if (!_peers.TryGetValue(hello.Member, out var peer))
             _peers.Add(hello.Member, peer = new Peer());
         if (hello.Answer)
-            sender.Tell(mine(hello.Member) with { Answer = false }, context.Self);
+            sender.Tell(createHello(hello.Member) with { Answer = false }, context.Self);
         var news = !sender.Equals(peer.Actor) || peer.Info != hello.Card;
         if (peer.Actor is { } before)
-            _met.Remove(before);
-        _met[sender] = hello.Member;
+            _membersByActor.Remove(before);
+        _membersByActor[sender] = hello.Member;
         peer.Actor = sender;
         peer.Info = hello.Card;
-        peer.Heard = now;
-        peer.Refused = "";
+        peer.LastContact = now;
+        peer.RejectReason = "";
         return news;
     }
 
-    private string? Objection(Hello hello, IActorRef sender)
+    private string? FindRejectReason(Hello hello, IActorRef sender)
     {
-        var own = mine(hello.Member);
+        var own = createHello(hello.Member);
         var path = sender.Path;
         if ($"{path.Address.Host}:{path.Address.Port}" != hello.Member.Value)
             return $"it identifies itself as {hello.Member}, but its address is {path.Address}";
@@ -116,17 +116,17 @@ internal sealed class PeerTable(
             return "its timing settings differ (eos.raft: timeouts, clock-drift): they must be the same on all members";
         if (hello.Founders.Length > 0 && own.Founders.Length > 0 && hello.Founders != own.Founders)
             return "its list of founding members differs from this member's (eos.qdb.members)";
-        return validate(hello, _met.ContainsKey(sender));
+        return validate(hello, _membersByActor.ContainsKey(sender));
     }
 
-    private void Refuse(MemberId member, string why)
+    private void Reject(MemberId member, string why)
     {
-        Strangers++;
+        IgnoredMessages++;
         if (!_peers.TryGetValue(member, out var peer))
             _peers.Add(member, peer = new Peer());
-        if (peer.Refused == why)
+        if (peer.RejectReason == why)
             return;
-        peer.Refused = why;
+        peer.RejectReason = why;
         warn($"{member} is refused as a member: {why}");
     }
 }

@@ -8,11 +8,16 @@ namespace Eos.Raft;
 /// </summary>
 internal sealed class Proposals(QdbLimits limits)
 {
-    private sealed record Own(LogIndex First, LogIndex Last, Term Term, IReadOnlyList<ISubmission> Submissions);
+    private sealed record PendingBatch(
+        LogIndex First,
+        LogIndex Last,
+        Term Term,
+        IReadOnlyList<ISubmission> Submissions
+    );
 
     private readonly Queue<ISubmission> _waiting = new();
     private readonly Dictionary<ulong, IReadOnlyList<ISubmission>> _proposed = [];
-    private readonly LinkedList<Own> _own = [];
+    private readonly LinkedList<PendingBatch> _inLog = [];
     private int _count;
     private long _bytes;
 
@@ -59,10 +64,10 @@ internal sealed class Proposals(QdbLimits limits)
     }
 
     /// <summary>Returns the number of this member's pending batches in the log above an index.</summary>
-    public int Above(LogIndex index)
+    public int CountAbove(LogIndex index)
     {
         var count = 0;
-        for (var at = _own.Last; at is not null && at.Value.Last > index; at = at.Previous)
+        for (var at = _inLog.Last; at is not null && at.Value.Last > index; at = at.Previous)
             count++;
         return count;
     }
@@ -70,14 +75,14 @@ internal sealed class Proposals(QdbLimits limits)
     public void Accepted(Accepted where, Term term)
     {
         if (_proposed.Remove(where.Tag, out var batch))
-            _own.AddLast(new Own(where.First, where.Last, term, batch));
+            _inLog.AddLast(new PendingBatch(where.First, where.Last, term, batch));
     }
 
     public bool NotTaken(NotTaken no)
     {
         if (!_proposed.Remove(no.Tag, out var batch))
             return false;
-        foreach (var s in Settled(batch))
+        foreach (var s in Release(batch))
             s.Refused(no.Leader, no.Why);
         return true;
     }
@@ -88,13 +93,13 @@ internal sealed class Proposals(QdbLimits limits)
     /// </summary>
     public IReadOnlyList<ISubmission>? Committed(LogBatch batch)
     {
-        while (_own.First is { } oldest && oldest.Value.First <= batch.Last)
+        while (_inLog.First is { } oldest && oldest.Value.First <= batch.Last)
         {
-            _own.RemoveFirst();
+            _inLog.RemoveFirst();
             var own = oldest.Value;
             if (own.First == batch.First && own.Term == batch.Term)
-                return Settled(own.Submissions);
-            foreach (var s in Settled(own.Submissions))
+                return Release(own.Submissions);
+            foreach (var s in Release(own.Submissions))
                 s.Unknown("the entry was overwritten by another leader");
         }
         return null;
@@ -103,9 +108,10 @@ internal sealed class Proposals(QdbLimits limits)
     /// <summary>
     /// Completes the submissions that a snapshot covers as unknown, because their results are not available.
     /// </summary>
-    public void Overtaken(LogIndex upTo) => Forget(o => o.First <= upTo, "the log was replaced by a snapshot");
+    public void Overtaken(LogIndex upTo) =>
+        CompleteAsUnknown(o => o.First <= upTo, "the log was replaced by a snapshot");
 
-    public void Lost(LogIndex above, string why) => Forget(o => o.Last > above, why);
+    public void Lost(LogIndex above, string why) => CompleteAsUnknown(o => o.Last > above, why);
 
     /// <summary>Fails all pending submissions because the member is stopping.</summary>
     public void Close(string why)
@@ -115,27 +121,27 @@ internal sealed class Proposals(QdbLimits limits)
         foreach (var s in _proposed.Values.SelectMany(b => b))
             s.Refused(null, why);
         _proposed.Clear();
-        Forget(_ => true, why);
+        CompleteAsUnknown(_ => true, why);
         _count = 0;
         _bytes = 0;
     }
 
-    private void Forget(Func<Own, bool> which, string why)
+    private void CompleteAsUnknown(Func<PendingBatch, bool> which, string why)
     {
-        for (var at = _own.First; at is not null; )
+        for (var at = _inLog.First; at is not null; )
         {
             var next = at.Next;
             if (which(at.Value))
             {
-                _own.Remove(at);
-                foreach (var s in Settled(at.Value.Submissions))
+                _inLog.Remove(at);
+                foreach (var s in Release(at.Value.Submissions))
                     s.Unknown(why);
             }
             at = next;
         }
     }
 
-    private IReadOnlyList<ISubmission> Settled(IReadOnlyList<ISubmission> batch)
+    private IReadOnlyList<ISubmission> Release(IReadOnlyList<ISubmission> batch)
     {
         _count -= batch.Count;
         for (var i = 0; i < batch.Count; i++)

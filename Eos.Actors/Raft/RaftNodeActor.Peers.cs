@@ -14,7 +14,7 @@ internal sealed partial class RaftNodeActor
     {
         if (_peers.ActorOf(to) is not { } actor)
             return;
-        var silent = _peers.Heard(to) is { } heard && _runner.Now - heard > State.Settings.ElectionMax * 2;
+        var silent = _peers.LastContact(to) is { } heard && _runner.Now - heard > State.Settings.ElectionMax * 2;
         if (silent && message is Append { Batches.IsEmpty: false } or SnapshotChunk)
             return;
         actor.Tell(message, Self);
@@ -23,11 +23,11 @@ internal sealed partial class RaftNodeActor
     private void GreetAll()
     {
         foreach (var member in State.Membership.All.Concat(Qdb.Members).Distinct())
-            if (member != _parts.Self)
+            if (member != _dependencies.Self)
                 _peers.Greet(member);
     }
 
-    private Hello Mine(MemberId to)
+    private Hello CreateHello(MemberId to)
     {
         var trace = new MemberTrace(
             _files.Log.Contents.Folder,
@@ -39,13 +39,13 @@ internal sealed partial class RaftNodeActor
             ? string.Join(',', membership.Voters)
             : "";
         return new Hello(
-            _parts.Self,
+            _dependencies.Self,
             Qdb.Group,
             Qdb.Cluster,
             State.Settings.Fingerprint,
             PeerTable.WireVersion,
             founders,
-            _parts.Card,
+            _dependencies.Card,
             trace,
             TraceOf(to),
             Answer: true
@@ -72,39 +72,41 @@ internal sealed partial class RaftNodeActor
         MayBeMember(hello.Member) ? _traces.Validate(hello.Member, hello.Trace, isMet, TraceOf(hello.Member)) : null;
 
     /// <summary>Handles a valid hello. A non-voter may have a new folder, since it has made no promises.</summary>
-    private void Heard(Hello hello)
+    private void OnHelloAccepted(Hello hello)
     {
-        var own = Mine(hello.Member).Trace;
+        var own = CreateHello(hello.Member).Trace;
         if (hello.Known is { } known && own.Against(known) is { } why && (own.Folder == known.Folder || State.IsVoter))
         {
             Stop(
-                new InvalidOperationException($"{_parts.Folder} does not match what {hello.Member} has recorded about this member: {why}")
+                new InvalidOperationException(
+                    $"{_dependencies.Folder} does not match what {hello.Member} has recorded about this member: {why}"
+                )
             );
             return;
         }
         if (State.Membership.Knows(hello.Member))
-            _traces.Learn(hello.Member, hello.Trace, State.Membership.Epoch);
+            _traces.Record(hello.Member, hello.Trace, State.Membership.Epoch);
     }
 
     private void CompareDigests()
     {
         var at = new LogIndex(State.AppliedUpTo.Value / Qdb.DigestInterval * Qdb.DigestInterval);
-        if (at <= _digestTold || at == LogIndex.None)
+        if (at <= _lastDigestIndex || at == LogIndex.None)
             return;
-        _digestTold = at;
+        _lastDigestIndex = at;
         if (_files.Machine.DigestAt(at) is not { } digest)
             return;
-        foreach (var member in _peers.Met)
+        foreach (var member in _peers.KnownMembers)
             _peers.ActorOf(member)!.Tell(new DigestTold(at, digest), Self);
-        HearDigest(_parts.Self, new DigestTold(at, digest));
+        HandleDigest(_dependencies.Self, new DigestTold(at, digest));
     }
 
-    private void HearDigest(MemberId from, DigestTold told)
+    private void HandleDigest(MemberId from, DigestTold told)
     {
-        if (from != _parts.Self && !State.Membership.Knows(from))
+        if (from != _dependencies.Self && !State.Membership.Knows(from))
             return;
         _digests = _digests.Add(from, told.Index, told.Digest);
-        switch (_digests.Judge(_parts.Self, told.Index, State.Membership.Quorum))
+        switch (_digests.Judge(_dependencies.Self, told.Index, State.Membership.Quorum))
         {
             case DigestWatch.Verdict.Alone:
                 Stop(new StateDivergedException(told.Index));
@@ -112,7 +114,7 @@ internal sealed partial class RaftNodeActor
             case DigestWatch.Verdict.Differ:
                 _log.Error(
                     "{0}: the members' states differ after entry {1}, and no majority agrees on one state",
-                    _parts.Self,
+                    _dependencies.Self,
                     told.Index
                 );
                 break;

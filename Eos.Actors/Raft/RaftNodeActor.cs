@@ -19,36 +19,36 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         public static readonly Flush Instance = new();
     }
 
-    private sealed record Beat;
+    private sealed record TickTimer;
 
     private sealed record Greet;
 
     /// <summary>The coordinated shutdown phase in which members stop, after everything that uses them.</summary>
     private const string EndPhase = "qdb-member-end";
 
-    private readonly RaftNodeParts _parts;
+    private readonly RaftNodeParts _dependencies;
     private readonly RaftNodeFiles _files;
     private readonly EffectRunner _runner;
     private readonly TickSchedule _ticks;
     private readonly PeerTable _peers;
     private readonly MemberTraces _traces;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly HashSet<IActorRef> _followers = [];
+    private readonly HashSet<IActorRef> _leadershipSubscribers = [];
     private readonly Action<Exception> _stopped;
-    private List<Func<Instant, IInput>> _came = [];
-    private List<Func<Instant, IInput>> _next = [];
+    private List<Func<Instant, IInput>> _inputs = [];
+    private List<Func<Instant, IInput>> _roundInputs = [];
     private LeadershipChanged _leadership;
     private (RoleKind, Term, MemberId?) _role;
-    private Instant _changed;
+    private Instant _roleChangedAt;
     private DigestWatch _digests = DigestWatch.Empty;
-    private LogIndex _digestTold;
+    private LogIndex _lastDigestIndex;
     private bool _flushing;
     private bool _closed;
 
     /// <param name="stopped">Called with the reason if the member stops itself.</param>
     public RaftNodeActor(RaftNodeParts parts, RaftNodeFiles files, Action<Exception> stopped)
     {
-        _parts = parts;
+        _dependencies = parts;
         _files = files;
         _stopped = stopped;
         _runner = new EffectRunner(files, Qdb.Limits, parts.Clock, Self, text =>
@@ -56,16 +56,18 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         );
         _ticks = new TickSchedule(State.Settings.Heartbeat);
         _traces = new MemberTraces(files.Log.Contents.Traces, files.Log.Trace);
-        _peers = new PeerTable(Context, Mine, Validate, Heard, text => _log.Warning("{0}: {1}", parts.Self, text));
+        _peers = new PeerTable(Context, CreateHello, Validate, OnHelloAccepted, text =>
+            _log.Warning("{0}: {1}", parts.Self, text)
+        );
         _leadership = Leadership();
-        _changed = _runner.Now;
-        _digestTold = files.Start.AppliedUpTo;
+        _roleChangedAt = _runner.Now;
+        _lastDigestIndex = files.Start.AppliedUpTo;
         Running();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private QdbSettings Qdb => _parts.Settings.Qdb;
+    private QdbSettings Qdb => _dependencies.Settings.Qdb;
 
     private RaftState State => _runner.State;
 
@@ -76,17 +78,17 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     {
         Timers.StartPeriodicTimer("greet", new Greet(), TimeSpan.Zero, Qdb.HandshakeInterval);
         _files.Upcalls.Attach(Self);
-        _log.Info("{0}: {1}", _parts.Self, _files.Report.Opened);
+        _log.Info("{0}: {1}", _dependencies.Self, _files.Report.Opened);
         if (_files.Rebuild is { } rebuild)
-            _log.Warning("{0}: the member rebuilds its state: {1}", _parts.Self, rebuild.Reason);
-        Farewell();
+            _log.Warning("{0}: the member rebuilds its state: {1}", _dependencies.Self, rebuild.Reason);
+        RegisterShutdownTasks();
     }
 
     /// <summary>
     /// Registers the shutdown tasks. A leader hands over after the node's last transfers, whose commits would otherwise
     /// wait for the handover, and before the directories stop. The member runs until the rest of the node has stopped.
     /// </summary>
-    private void Farewell()
+    private void RegisterShutdownTasks()
     {
         var self = Self;
         var timeout = Qdb.HandOverTimeout;
@@ -101,7 +103,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             try
             {
                 if (await self.Ask<object>(message, timeout).ConfigureAwait(false) is NotDone no)
-                    _log.Debug("{0}: {1}", _parts.Self, no.Why);
+                    _log.Debug("{0}: {1}", _dependencies.Self, no.Why);
             }
             catch (AskTimeoutException)
             {
@@ -135,15 +137,15 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Receive<IPeerMessage>(m =>
         {
             if (_peers.Sender(Sender, _runner.Now) is { } from)
-                Gather(now => new Received(now, from, m));
+                AddInput(now => new Received(now, from, m));
         });
-        Receive<Beat>(_ =>
+        Receive<TickTimer>(_ =>
         {
             _ticks.TimerFired();
             FlushSoon();
         });
-        Receive<Upcalls.Wake>(_ => Round());
-        Receive<Flush>(_ => Round());
+        Receive<Upcalls.Wake>(_ => RunRound());
+        Receive<Flush>(_ => RunRound());
         Receive<Greet>(_ => GreetAll());
         Receive<Hello>(m =>
         {
@@ -153,7 +155,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Receive<DigestTold>(m =>
         {
             if (_peers.Sender(Sender, _runner.Now) is { } from)
-                HearDigest(from, m);
+                HandleDigest(from, m);
         });
         Receive<ChangeMember>(m =>
             Request(tag => now => new ChangeMembership(now, tag, m.Change, m.Member), MemberRequests.Until.Committed)
@@ -170,19 +172,19 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
             var self = Self;
             _files.Log.Read(m.From, m.MaxBytes, slice => asker.Tell(new Entries(slice.Previous, slice.Batches), self));
         });
-        Always("");
+        ReceiveStatusQueries("");
     }
 
-    private void Always(string stopped)
+    private void ReceiveStatusQueries(string stopped)
     {
         Receive<DescribeMember>(_ => Sender.Tell(Describe(stopped)));
         Receive<FollowLeadership>(_ =>
         {
-            if (_followers.Add(Sender))
+            if (_leadershipSubscribers.Add(Sender))
                 Context.Watch(Sender);
             Sender.Tell(_leadership);
         });
-        Receive<Terminated>(t => _followers.Remove(t.ActorRef));
+        Receive<Terminated>(t => _leadershipSubscribers.Remove(t.ActorRef));
     }
 
     /// <summary>The behavior of a stopped member, which rejects all requests except status queries.</summary>
@@ -204,7 +206,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Receive<RaftNodeProtocol.Retire>(_ => No());
         Receive<End>(_ => Sender.Tell(new Done()));
         Receive<FetchEntries>(_ => Sender.Tell(new Entries(LogPosition.Start, [])));
-        Always(why);
+        ReceiveStatusQueries(why);
         ReceiveAny(_ => { });
 
         void No() => Sender.Tell(new NotDone(null, why, Unknown: false));
@@ -213,13 +215,13 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private void Request(Func<ulong, Func<Instant, IInput>> input, MemberRequests.Until until)
     {
         var tag = _runner.NextTag();
-        _runner.Requests.Asked(tag, Sender, until);
-        Gather(input(tag));
+        _runner.Requests.Add(tag, Sender, until);
+        AddInput(input(tag));
     }
 
-    private void Gather(Func<Instant, IInput> input)
+    private void AddInput(Func<Instant, IInput> input)
     {
-        _came.Add(input);
+        _inputs.Add(input);
         FlushSoon();
     }
 
@@ -231,20 +233,20 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Self.Tell(Flush.Instance);
     }
 
-    private void Round()
+    private void RunRound()
     {
         _flushing = false;
-        if (_ticks.TryTick(_parts.Clock.Now))
-            _came.Add(now => new Tick(now));
-        (_came, _next) = (_next, _came);
+        if (_ticks.TryTick(_dependencies.Clock.Now))
+            _inputs.Add(now => new Tick(now));
+        (_inputs, _roundInputs) = (_roundInputs, _inputs);
         try
         {
-            _runner.Round(_next);
+            _runner.Round(_roundInputs);
             CompareDigests();
             if (_files.Report.Applied(State.AppliedUpTo, _runner.Now) is { } line)
-                _log.Info("{0}: {1}", _parts.Self, line);
+                _log.Info("{0}: {1}", _dependencies.Self, line);
             if (State.Memberships[^1] is { } newest && newest.At <= State.Committed && newest.At > LogIndex.None)
-                _traces.Keep(newest.Membership);
+                _traces.RetainOnly(newest.Membership);
         }
         catch (Exception e)
         {
@@ -253,22 +255,22 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         }
         finally
         {
-            _next.Clear();
+            _roundInputs.Clear();
         }
         if (_closed)
             return;
-        _runner.Requests.Look(State);
+        _runner.Requests.CheckHandOver(State);
         _runner.Outbox.Post(Post);
         if (_ticks.NextTimer(State, _runner.HasDeferredWork, _runner.Now) is { } delay)
-            Timers.StartSingleTimer(nameof(Beat), new Beat(), delay);
-        TellLeadership();
+            Timers.StartSingleTimer(nameof(TickTimer), new TickTimer(), delay);
+        PublishLeadership();
     }
 
     private void Stop(Exception why)
     {
         if (_closed)
             return;
-        _log.Error(why, "{0}: the member is stopping: {1}", _parts.Self, why.Message);
+        _log.Error(why, "{0}: the member is stopping: {1}", _dependencies.Self, why.Message);
         _ = Close($"the member has stopped: {why.Message}");
         _stopped(why);
     }
@@ -280,7 +282,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         Timers.CancelAll();
         _runner.Close(why);
         Become(() => Stopped(why));
-        TellLeadership();
+        PublishLeadership();
         return Task.Factory.StartNew(
             () =>
             {
@@ -296,15 +298,15 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
     private MemberStatus Describe(string stopped)
     {
         var s = State;
-        var now = _parts.Clock.Now;
+        var now = _dependencies.Clock.Now;
         return new MemberStatus(
             new MemberIdentity(
-                _parts.Self,
+                _dependencies.Self,
                 Qdb.Group,
                 Qdb.Cluster,
-                _parts.Card.Endpoints,
-                _parts.Card.Version,
-                _parts.Settings.Timeouts
+                _dependencies.Card.Endpoints,
+                _dependencies.Card.Version,
+                _dependencies.Settings.Timeouts
             ),
             new LeadershipStatus(
                 s.Role,
@@ -312,11 +314,11 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
                 _leadership.Leader,
                 _leadership.Endpoints,
                 _leadership.Serves,
-                now - _changed
+                now - _roleChangedAt
             ),
             MemberStatuses.Log(s, now),
             s.Membership,
-            new MemberHealth(_runner.Trouble, stopped, (ulong)_runner.Proposals.Count, _peers.Strangers),
+            new MemberHealth(_runner.Trouble, stopped, (ulong)_runner.Proposals.Count, _peers.IgnoredMessages),
             MemberStatuses.Replicas(s, now, _peers.InfoOf),
             [.. s.Membership.Voters.Concat(s.Membership.Observers).Select(m => new MemberPlace(m, EndpointsOf(m)))]
         );
@@ -324,7 +326,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
 
     private MemberEndpoints EndpointsOf(MemberId member)
     {
-        var info = member == _parts.Self ? _parts.Card : _peers.InfoOf(member);
+        var info = member == _dependencies.Self ? _dependencies.Card : _peers.InfoOf(member);
         return info?.Endpoints ?? MemberEndpoints.None;
     }
 
@@ -336,15 +338,15 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         return new LeadershipChanged(State.Term, State.Leader, endpoints, MemberStatuses.Serves(State));
     }
 
-    private void TellLeadership()
+    private void PublishLeadership()
     {
         if ((State.Role, State.Term, State.Leader) is var role && role != _role)
         {
             _role = role;
-            _changed = _runner.Now;
+            _roleChangedAt = _runner.Now;
             _log.Info(
                 "{0}: {1} in term {2}, leader {3}",
-                _parts.Self,
+                _dependencies.Self,
                 State.Role,
                 State.Term,
                 State.Leader?.Value ?? "unknown"
@@ -354,9 +356,9 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         if (now == _leadership)
             return;
         if (now.Serves)
-            _log.Info("{0}: serves as leader of term {1}", _parts.Self, State.Term);
+            _log.Info("{0}: serves as leader of term {1}", _dependencies.Self, State.Term);
         _leadership = now;
-        foreach (var follower in _followers)
+        foreach (var follower in _leadershipSubscribers)
             follower.Tell(now);
     }
 }

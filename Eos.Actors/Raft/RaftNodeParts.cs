@@ -56,7 +56,7 @@ internal sealed class RaftNodeFiles : IDisposable
         IStateMachine machine,
         RaftState start,
         Upcalls upcalls,
-        LogKeep keep,
+        LogRetention keep,
         StartReport report
     )
     {
@@ -64,7 +64,7 @@ internal sealed class RaftNodeFiles : IDisposable
         Machine = machine;
         Start = start;
         Upcalls = upcalls;
-        Keep = keep;
+        Retention = keep;
         Report = report;
     }
 
@@ -76,7 +76,7 @@ internal sealed class RaftNodeFiles : IDisposable
 
     public Upcalls Upcalls { get; }
 
-    public LogKeep Keep { get; }
+    public LogRetention Retention { get; }
 
     public StartReport Report { get; }
 
@@ -91,7 +91,7 @@ internal sealed class RaftNodeFiles : IDisposable
         var qdb = parts.Settings.Qdb;
         var begun = parts.Clock.Now;
         StableStorage.CreateFolder(parts.Folder);
-        var reserve = new SpaceReserve(parts.Folder, qdb.Reserve, e => upcalls.Say(new Upcalls.SpaceHealth(e)));
+        var reserve = new SpaceReserve(parts.Folder, qdb.Reserve, e => upcalls.Enqueue(new Upcalls.SpaceHealth(e)));
         upcalls.Attach(reserve);
         var folder = new MemberFolder(parts.Folder);
         // The log's lock covers the whole folder, so no other process can touch the state.
@@ -123,7 +123,7 @@ internal sealed class RaftNodeFiles : IDisposable
                 machine,
                 start,
                 upcalls,
-                new LogKeep(parts.Settings.Log.KeepBytes),
+                new LogRetention(parts.Settings.Log.KeepBytes),
                 new StartReport(start, begun, parts.Clock.Now)
             )
             {
@@ -143,7 +143,7 @@ internal sealed class RaftNodeFiles : IDisposable
                 new RaftLogIdentity($"{qdb.Cluster}/{qdb.Group}", parts.Self),
                 create,
                 parts.Settings.Log,
-                upcalls.LogDisk,
+                upcalls.ReportLogHealth,
                 verify: folder.IsLogSuspect || SqliteFile.SizeOf(folder.Log) <= qdb.VerifyAtStart
             );
     }

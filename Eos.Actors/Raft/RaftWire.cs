@@ -96,7 +96,7 @@ public static class RaftWire
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            .. ShellManifests,
+            .. ActorManifests,
             Manifest.Create<AskPreVote>(
                 "raft.ask-pre-vote",
                 (m, w) =>
@@ -226,7 +226,7 @@ public static class RaftWire
         ];
 
     /// <summary>The messages that the members' actors handle outside the Raft rules.</summary>
-    private static IEnumerable<Manifest> ShellManifests =>
+    private static IEnumerable<Manifest> ActorManifests =>
         [
             Manifest.Create<RaftNodeProtocol.Hello>(
                 "raft.hello",

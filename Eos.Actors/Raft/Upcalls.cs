@@ -31,26 +31,26 @@ internal sealed class Upcalls : IStateMachineOwner
     /// <summary>Reports that the member is using its reserved disk space, or recovery if the error is null.</summary>
     public sealed record SpaceHealth(Exception? Trouble);
 
-    public sealed record StateKept(SnapshotInfo Snapshot);
+    public sealed record StatePersisted(SnapshotInfo Snapshot);
 
     public sealed record StateFailed(Exception Why);
 
     /// <summary>Entries read from the log for the state machine.</summary>
-    public sealed record ReadBack(RaftLogSlice Slice);
+    public sealed record EntriesForState(RaftLogSlice Slice);
 
     /// <summary>Entries read from the log for a follower.</summary>
-    public sealed record ReadFor(MemberId For, RaftLogSlice Slice);
+    public sealed record EntriesForFollower(MemberId For, RaftLogSlice Slice);
 
-    public sealed record Piece(SendSnapshot Asked, SnapshotPiece Found);
+    public sealed record SnapshotChunkRead(SendSnapshot Asked, SnapshotPiece Found);
 
     /// <summary>Reports that the log has recorded the pending snapshot, so its last chunk can be imported.</summary>
-    public sealed record Expected(MemberId From, SnapshotChunk Last);
+    public sealed record SnapshotExpected(MemberId From, SnapshotChunk Last);
 
-    public sealed record Kept(MemberId From, SnapshotChunk Chunk, ulong Received, bool Installed);
+    public sealed record SnapshotChunkStored(MemberId From, SnapshotChunk Chunk, ulong Received, bool Installed);
 
-    public sealed record Stale(IReadOnlyList<IReading> Readings);
+    public sealed record StaleReadings(IReadOnlyList<IReading> Readings);
 
-    private const ulong PieceSize = 1 << 20;
+    private const ulong MaxReadBytes = 1 << 20;
 
     private readonly ConcurrentQueue<object> _queue = new();
     private RaftLog? _log;
@@ -79,11 +79,11 @@ internal sealed class Upcalls : IStateMachineOwner
     public void Detach() => Volatile.Write(ref _actor, null);
 
     /// <summary>Re-enables wake-ups. The actor calls this before it drains the queue.</summary>
-    public void Listen() => Interlocked.Exchange(ref _woken, 0);
+    public void ResetWakeUp() => Interlocked.Exchange(ref _woken, 0);
 
     public bool TryTake(out object said) => _queue.TryDequeue(out said!);
 
-    public void Say(object what)
+    public void Enqueue(object what)
     {
         _queue.Enqueue(what);
         WakeUp();
@@ -103,30 +103,30 @@ internal sealed class Upcalls : IStateMachineOwner
     }
 
     /// <summary>Reports a change in the health of the log's disk. Called on the log's thread.</summary>
-    public void LogDisk(Exception? trouble)
+    public void ReportLogHealth(Exception? trouble)
     {
         Volatile.Read(ref _reserve)?.Check();
-        Say(new LogHealth(trouble));
+        Enqueue(new LogHealth(trouble));
     }
 
     void IStateMachineOwner.Kept(SnapshotInfo snapshot)
     {
         Volatile.Read(ref _reserve)?.Check();
-        Say(new StateKept(snapshot));
+        Enqueue(new StatePersisted(snapshot));
     }
 
     void IStateMachineOwner.ReadAgain(LogIndex from, Action<IReadOnlyList<LogBatch>> found) =>
-        Volatile.Read(ref _log)!.Read(from, PieceSize, slice => found(slice.Batches));
+        Volatile.Read(ref _log)!.Read(from, MaxReadBytes, slice => found(slice.Batches));
 
     void IStateMachineOwner.Disk(Exception? trouble)
     {
         Volatile.Read(ref _reserve)?.Check();
-        Say(new StateHealth(trouble));
+        Enqueue(new StateHealth(trouble));
     }
 
-    void IStateMachineOwner.Snapshots(Exception? trouble) => Say(new SnapshotHealth(trouble));
+    void IStateMachineOwner.Snapshots(Exception? trouble) => Enqueue(new SnapshotHealth(trouble));
 
-    void IStateMachineOwner.Failed(Exception why) => Say(new StateFailed(why));
+    void IStateMachineOwner.Failed(Exception why) => Enqueue(new StateFailed(why));
 
     private void WakeUp()
     {
@@ -140,5 +140,5 @@ internal sealed class LogWrite(Persist what)
 {
     public Persist What { get; } = what;
 
-    public List<Effect> Then { get; } = [];
+    public List<Effect> WaitingEffects { get; } = [];
 }

@@ -10,7 +10,7 @@ namespace Eos.Remoting;
 internal sealed record AsProtobuf(object Message)
 {
     /// <summary>Returns the message in a form that nodes at the given message level can read.</summary>
-    public static object Below(int level, object message, ManifestTable table) =>
+    public static object ForLevel(int level, object message, ManifestTable table) =>
         level >= MessageLevels.Hyperion
             ? message
             : message switch

@@ -18,42 +18,42 @@ internal sealed class Credentials
     private const string CertificatePassword = "akka.remote.dot-netty.tcp.ssl.certificate.password";
     private const SslProtocols Protocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
-    private static readonly TimeSpan RefusalWait = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RejectCloseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly KeyRing? _ring;
-    private readonly SslStreamCertificateContext? _ofFile;
-    private readonly Func<X509Certificate2, string?> _judge;
+    private readonly SslStreamCertificateContext? _fileCertificate;
+    private readonly Func<X509Certificate2, string?> _validate;
 
     private Credentials(KeyRing? ring)
     {
         _ring = ring;
-        _judge = JudgeByKey;
+        _validate = ValidateByKey;
     }
 
     private Credentials(SslStreamCertificateContext own, Func<X509Certificate2, string?> judge)
     {
-        _ofFile = own;
-        _judge = judge;
+        _fileCertificate = own;
+        _validate = judge;
     }
 
     /// <summary>Whether a key or a certificate is configured.</summary>
-    public bool Exist => _ring is not null || AreOfFile;
+    public bool Exist => _ring is not null || AreFromFile;
 
     /// <summary>Whether the credentials come from a certificate file.</summary>
-    public bool AreOfFile => _ofFile is not null;
+    public bool AreFromFile => _fileCertificate is not null;
 
     /// <param name="ring">The configured keys, if the caller has already loaded them.</param>
     /// <exception cref="ConfigurationException">The certificate file can't be used.</exception>
     public static Credentials From(Config config, KeyRing? ring = null) =>
         config.GetString(CertificatePath, "") is { Length: > 0 } path
-            ? OfFile(path, config.GetString(CertificatePassword, ""))
+            ? FromFile(path, config.GetString(CertificatePassword, ""))
             : new Credentials(ring ?? KeyRing.From(config));
 
     /// <summary>Checks whether a peer's certificate belongs to a key that is no longer accepted.</summary>
     public bool IsRetired(X509Certificate? shown) => _ring is not null && !_ring.Keys.Pins.Accepts(shown);
 
     /// <summary>Performs the TLS handshake on an incoming connection.</summary>
-    /// <exception cref="RefusedException">Either side rejects the other.</exception>
+    /// <exception cref="ConnectionRejectedException">Either side rejects the other.</exception>
     public Task<SslStream> AcceptAsync(Stream connection, CancellationToken cancel) =>
         OpenAsync(connection, (stream, verdict) =>
             stream.AuthenticateAsServerAsync(
@@ -66,16 +66,17 @@ internal sealed class Credentials
     /// <summary>Performs the TLS handshake on an outgoing connection.</summary>
     /// <param name="self">The name that this system sends to the peer; see <see cref="CallerName"/>.</param>
     /// <param name="isNode">Whether to offer this build's <see cref="MessageLevels"/>, as nodes do.</param>
-    /// <exception cref="RefusedException">Either side rejects the other.</exception>
+    /// <exception cref="ConnectionRejectedException">Either side rejects the other.</exception>
     public Task<SslStream> ConnectAsync(Stream connection, string self, bool isNode, CancellationToken cancel) =>
         OpenAsync(connection, (stream, verdict) =>
             stream.AuthenticateAsClientAsync(ClientOptions(self, isNode, verdict), cancel)
         );
 
-    private SslServerAuthenticationOptions ServerOptions(string? caller, Verdict verdict) =>
+    private SslServerAuthenticationOptions ServerOptions(string? caller, PeerValidator verdict) =>
         new()
         {
-            ServerCertificateContext = _ofFile ?? _ring?.Keys.Choose(KeyPins.SplitHint(caller ?? "").Hint).Certificate,
+            ServerCertificateContext = _fileCertificate
+                ?? _ring?.Keys.Choose(KeyPins.SplitHint(caller ?? "").Hint).Certificate,
             ClientCertificateRequired = true,
             EnabledSslProtocols = Protocols,
             ApplicationProtocols = MessageLevels.Offer(),
@@ -86,7 +87,7 @@ internal sealed class Credentials
     /// <summary>
     /// Creates the client's TLS options. With two keys, the client asks for the new one and uses the server's choice.
     /// </summary>
-    private SslClientAuthenticationOptions ClientOptions(string self, bool isNode, Verdict verdict)
+    private SslClientAuthenticationOptions ClientOptions(string self, bool isNode, PeerValidator verdict)
     {
         var keys = _ring?.Keys;
         var options = new SslClientAuthenticationOptions
@@ -98,7 +99,7 @@ internal sealed class Credentials
             RemoteCertificateValidationCallback = verdict.Validate,
         };
         if (keys?.Next is null)
-            options.ClientCertificateContext = _ofFile ?? keys?.Current.Certificate;
+            options.ClientCertificateContext = _fileCertificate ?? keys?.Current.Certificate;
         else
             options.LocalCertificateSelectionCallback = (_, _, _, shown, _) =>
                 shown is X509Certificate2 server
@@ -107,10 +108,10 @@ internal sealed class Credentials
         return options;
     }
 
-    private async Task<SslStream> OpenAsync(Stream connection, Func<SslStream, Verdict, Task> handshake)
+    private async Task<SslStream> OpenAsync(Stream connection, Func<SslStream, PeerValidator, Task> handshake)
     {
         var stream = new SslStream(connection, leaveInnerStreamOpen: false);
-        var verdict = new Verdict(_judge);
+        var verdict = new PeerValidator(_validate);
         try
         {
             await handshake(stream, verdict).ConfigureAwait(false);
@@ -119,15 +120,15 @@ internal sealed class Credentials
         catch (Exception e)
         {
             var caller = CallerName.Read(stream.TargetHostName);
-            if (verdict.Refusal is not null)
-                await LetReadAsync(connection).ConfigureAwait(false);
+            if (verdict.RejectReason is not null)
+                await WaitForCloseAsync(connection).ConfigureAwait(false);
             await stream.DisposeAsync().ConfigureAwait(false);
-            if (verdict.Refusal is { } refusal)
-                throw new RefusedException(refusal, e) { Caller = caller };
+            if (verdict.RejectReason is { } refusal)
+                throw new ConnectionRejectedException(refusal, e) { Caller = caller };
             if (e is not AuthenticationException)
                 throw;
             var what = "it does not accept this system's certificate, or speaks no TLS " + $"({ErrorText.Of(e)})";
-            throw new RefusedException(what, e) { Caller = caller };
+            throw new ConnectionRejectedException(what, e) { Caller = caller };
         }
     }
 
@@ -135,9 +136,9 @@ internal sealed class Credentials
     /// Waits for the peer to close the connection. Closing a socket with unread data resets it, which would discard the
     /// alert that explains the rejection.
     /// </summary>
-    private static async Task LetReadAsync(Stream connection)
+    private static async Task WaitForCloseAsync(Stream connection)
     {
-        using var limit = new CancellationTokenSource(RefusalWait);
+        using var limit = new CancellationTokenSource(RejectCloseTimeout);
         var rest = new byte[4 << 10];
         try
         {
@@ -149,14 +150,14 @@ internal sealed class Credentials
         }
     }
 
-    private string? JudgeByKey(X509Certificate2 other)
+    private string? ValidateByKey(X509Certificate2 other)
     {
         if (_ring is null)
             return $"this system has no key to verify it with ({KeyFile.ClientKey})";
         return _ring.Keys.Pins.Accepts(other) ? null : $"it has a different key ({KeyFile.ClientKey})";
     }
 
-    private static Credentials OfFile(string path, string password)
+    private static Credentials FromFile(string path, string password)
     {
         X509Certificate2Collection all;
         try
@@ -202,23 +203,23 @@ internal sealed class Credentials
     }
 
     /// <summary>Validates the peer's certificate during one handshake, and keeps the result.</summary>
-    private sealed class Verdict(Func<X509Certificate2, string?> judge)
+    private sealed class PeerValidator(Func<X509Certificate2, string?> validate)
     {
         /// <summary>The reason why the peer was rejected, or null if it was not.</summary>
-        public string? Refusal { get; private set; }
+        public string? RejectReason { get; private set; }
 
         public bool Validate(object sender, X509Certificate? other, X509Chain? chain, SslPolicyErrors errors)
         {
-            Refusal = other is X509Certificate2 certificate
-                ? judge(certificate)
+            RejectReason = other is X509Certificate2 certificate
+                ? validate(certificate)
                 : "it has no key and sent no certificate";
-            return Refusal is null;
+            return RejectReason is null;
         }
     }
 }
 
 /// <summary>Thrown when either side of a connection rejects the other. In the message, "it" is the peer.</summary>
-internal sealed class RefusedException(string message, Exception? cause = null) : Exception(message, cause)
+internal sealed class ConnectionRejectedException(string message, Exception? cause = null) : Exception(message, cause)
 {
     /// <summary>The unverified name that the connecting side sent, which may be empty.</summary>
     public string Caller { get; init; } = "";

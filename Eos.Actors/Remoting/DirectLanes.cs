@@ -15,7 +15,7 @@ internal sealed class DirectLanes
 {
     private static readonly ConditionalWeakTable<ActorSystem, DirectLanes> All = [];
     private readonly ConcurrentDictionary<string, Lane> _lanes = new(StringComparer.Ordinal);
-    private readonly Lock _changing = new();
+    private readonly Lock _lock = new();
     private readonly ExtendedActorSystem _system;
     private ManifestTable? _messages;
     private long _delivered;
@@ -36,22 +36,22 @@ internal sealed class DirectLanes
 
     public static DirectLanes Find(ActorSystem system) => All.GetValue(system, s => new DirectLanes(s));
 
-    public static string PlaceOf(Address address) => $"{address.Host}:{address.Port}";
+    public static string HostPortOf(Address address) => $"{address.Host}:{address.Port}";
 
     /// <summary>Returns the lane to a <c>host:port</c> address, or null if there is no connection.</summary>
     public Lane? To(string place) => _lanes.GetValueOrDefault(place);
 
     /// <summary>Adds a connection to the lane for an address, and removes it when it closes.</summary>
-    public async Task KeepAsync(string place, TlsLink link)
+    public async Task TrackAsync(string place, TlsLink link)
     {
         Lane lane;
-        lock (_changing)
+        lock (_lock)
         {
             lane = _lanes.GetOrAdd(place, _ => new Lane());
             lane.Add(link);
         }
         await link.Closed.ConfigureAwait(false);
-        lock (_changing)
+        lock (_lock)
         {
             if (!lane.Remove(link))
                 _lanes.TryRemove(place, out _);
@@ -59,10 +59,10 @@ internal sealed class DirectLanes
     }
 
     /// <summary>Handles a frame received from an address.</summary>
-    public void Hear(string place, TlsLink link, byte[] frame)
+    public void Receive(string place, TlsLink link, byte[] frame)
     {
         if (To(place) is { } lane)
-            lane.Hear(link, frame, this);
+            lane.Receive(link, frame, this);
         else
             Deliver(frame);
     }

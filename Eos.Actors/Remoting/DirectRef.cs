@@ -14,7 +14,7 @@ internal sealed class DirectRef : RemoteActorRef
 
     private readonly RemoteTransport _remote;
     private readonly DirectLanes _lanes;
-    private readonly string _place;
+    private readonly string _hostPort;
     private byte[]? _recipient;
 
     public DirectRef(RemoteTransport remote, Address local, ActorPath path, DirectLanes lanes)
@@ -22,14 +22,14 @@ internal sealed class DirectRef : RemoteActorRef
     {
         _remote = remote;
         _lanes = lanes;
-        _place = DirectLanes.PlaceOf(path.Address);
+        _hostPort = DirectLanes.HostPortOf(path.Address);
     }
 
     /// <summary>Sends through the lane, so that a termination notice can't overtake earlier messages.</summary>
     public override void SendSystemMessage(ISystemMessage message) =>
-        Send(_lanes.To(_place), new Outgoing(this, message, null, null));
+        Send(_lanes.To(_hostPort), new Outgoing(this, message, null, null));
 
-    public void SendByEngine(Outgoing outgoing)
+    public void SendViaAkka(Outgoing outgoing)
     {
         if (outgoing.Message is ISystemMessage system)
             base.SendSystemMessage(system);
@@ -57,19 +57,19 @@ internal sealed class DirectRef : RemoteActorRef
             return;
         }
 
-        var lane = _lanes.To(_place);
-        var known = AsProtobuf.Below(lane?.Level ?? 0, message, table);
+        var lane = _lanes.To(_hostPort);
+        var known = AsProtobuf.ForLevel(lane?.Level ?? 0, message, table);
         Send(lane, new Outgoing(this, known, sender, lane is null ? null : FrameOf(message, sender, table)));
     }
 
     private void Send(Lane? lane, Outgoing outgoing)
     {
         if (lane is null)
-            SendByEngine(outgoing);
+            SendViaAkka(outgoing);
         else
             lane.Send(outgoing);
-        if (_lanes.To(_place) is { } newer && newer != lane)
-            newer.NoteInEngine(outgoing.Pair);
+        if (_lanes.To(_hostPort) is { } newer && newer != lane)
+            newer.MarkSentViaAkka(outgoing.Pair);
     }
 
     private ByteString? FrameOf(object message, IActorRef sender, ManifestTable table)

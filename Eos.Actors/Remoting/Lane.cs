@@ -23,31 +23,31 @@ internal sealed class Lane
     private const int MaxUnanswered = 2;
 
     /// <summary>The max time to hold messages. Heartbeats are held too, so it is far below their timeout.</summary>
-    private static readonly TimeSpan LongestHold = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxHoldTime = TimeSpan.FromMilliseconds(500);
 
-    private readonly Lock _sending = new();
-    private readonly Lock _hearing = new();
+    private readonly Lock _sendLock = new();
+    private readonly Lock _receiveLock = new();
     private readonly List<TlsLink> _links = [];
 
     /// <summary>The sender-recipient pairs that have used Akka.Remote since the last probe began.</summary>
-    private readonly HashSet<int> _inEngine = [];
+    private readonly HashSet<int> _pairsInAkka = [];
     private List<Outgoing>? _held;
     private TlsLink? _probed;
     private bool _isProbing;
     private int _probesToBreak = 1;
-    private long _newestHeard;
+    private long _newestReceivingLink;
     private volatile int _level;
 
     /// <summary>The highest message level that all of the lane's connections support.</summary>
     public int Level => _level;
 
     /// <summary>The connection that Akka.Remote writes to: the outgoing one, or else the first open one.</summary>
-    private TlsLink? EnginesLink =>
-        _links.Find(link => link is { IsOpen: true, IsDialled: true }) ?? _links.Find(link => link.IsOpen);
+    private TlsLink? AkkaLink =>
+        _links.Find(link => link is { IsOpen: true, IsOutgoing: true }) ?? _links.Find(link => link.IsOpen);
 
     public void Add(TlsLink link)
     {
-        lock (_sending)
+        lock (_sendLock)
         {
             _links.Add(link);
             _level = _links.Min(known => known.Level);
@@ -57,7 +57,7 @@ internal sealed class Lane
     /// <returns>Whether any connections remain.</returns>
     public bool Remove(TlsLink link)
     {
-        lock (_sending)
+        lock (_sendLock)
         {
             _links.Remove(link);
             _level = _links.Select(known => known.Level).DefaultIfEmpty().Min();
@@ -70,87 +70,87 @@ internal sealed class Lane
     /// <summary>Drops all connections, so that they are opened again.</summary>
     public void Break()
     {
-        lock (_sending)
+        lock (_sendLock)
             _links.ForEach(link => link.Break());
     }
 
     public void Send(Outgoing message)
     {
-        lock (_sending)
+        lock (_sendLock)
         {
-            if (message.Frame is not null && !_isProbing && !IsClear(message.Pair) && EnginesLink is { } link)
+            if (message.Frame is not null && !_isProbing && !CanSendDirectly(message.Pair) && AkkaLink is { } link)
                 BeginProbe(message.To, link);
             if (_held is null)
-                Pass(message);
+                Dispatch(message);
             else
                 _held.Add(message);
         }
     }
 
     /// <summary>Records that a pair has used Akka.Remote, for example while this lane was being created.</summary>
-    public void NoteInEngine(int pair)
+    public void MarkSentViaAkka(int pair)
     {
-        lock (_sending)
+        lock (_sendLock)
         {
-            if (_inEngine.Count < MaxPairs)
-                _inEngine.Add(pair);
+            if (_pairsInAkka.Count < MaxPairs)
+                _pairsInAkka.Add(pair);
         }
     }
 
     /// <summary>Delivers a frame, unless the peer has switched to a newer connection.</summary>
     /// <exception cref="InvalidDataException">The peer has switched, so this connection must close.</exception>
-    public void Hear(TlsLink link, byte[] frame, DirectLanes lanes)
+    public void Receive(TlsLink link, byte[] frame, DirectLanes lanes)
     {
-        lock (_hearing)
+        lock (_receiveLock)
         {
-            if (link.Number < _newestHeard)
+            if (link.SequenceNumber < _newestReceivingLink)
                 throw new InvalidDataException("the peer has switched to a newer connection");
-            _newestHeard = link.Number;
+            _newestReceivingLink = link.SequenceNumber;
             lanes.Deliver(frame);
         }
     }
 
-    private bool IsClear(int pair) =>
-        _probed is { IsOpen: true } && _inEngine.Count < MaxPairs && !_inEngine.Contains(pair);
+    private bool CanSendDirectly(int pair) =>
+        _probed is { IsOpen: true } && _pairsInAkka.Count < MaxPairs && !_pairsInAkka.Contains(pair);
 
-    private void Pass(Outgoing message)
+    private void Dispatch(Outgoing message)
     {
         var isWritten =
             message.Frame is { } frame
-            && IsClear(message.Pair)
-            && frame.Length <= _probed!.LargestFrame
+            && CanSendDirectly(message.Pair)
+            && frame.Length <= _probed!.MaxFrameSize
             && _probed.Write(frame);
         if (isWritten)
             return;
-        NoteInEngine(message.Pair);
-        message.To.SendByEngine(message);
+        MarkSentViaAkka(message.Pair);
+        message.To.SendViaAkka(message);
     }
 
     private void BeginProbe(DirectRef to, TlsLink link)
     {
         _isProbing = true;
         _probed = null;
-        _inEngine.Clear();
+        _pairsInAkka.Clear();
         _held = [];
-        _ = AwaitEchoAsync(to.ProbeAsync(), link);
+        _ = AwaitProbeReplyAsync(to.ProbeAsync(), link);
     }
 
-    private async Task AwaitEchoAsync(Task echo, TlsLink link)
+    private async Task AwaitProbeReplyAsync(Task echo, TlsLink link)
     {
         const ConfigureAwaitOptions later =
             ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing;
         Task ended = Task.WhenAny(echo, link.Closed);
-        await ended.WaitAsync(LongestHold).ConfigureAwait(later);
+        await ended.WaitAsync(MaxHoldTime).ConfigureAwait(later);
         if (!ended.IsCompleted)
         {
-            lock (_sending)
+            lock (_sendLock)
                 Release();
             await ended.ConfigureAwait(false);
         }
-        lock (_sending)
+        lock (_sendLock)
         {
             _isProbing = false;
-            _probed = echo.IsCompletedSuccessfully && link == EnginesLink ? link : null;
+            _probed = echo.IsCompletedSuccessfully && link == AkkaLink ? link : null;
             Release();
             if (echo.IsCompletedSuccessfully)
                 _probesToBreak = MaxUnanswered;
@@ -163,6 +163,6 @@ internal sealed class Lane
     {
         var held = _held;
         _held = null;
-        held?.ForEach(Pass);
+        held?.ForEach(Dispatch);
     }
 }

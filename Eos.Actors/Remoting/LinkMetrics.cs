@@ -25,23 +25,20 @@ internal sealed class LinkMetrics : IDisposable
         Counter("akka.remote.messages.received", "{message}", "Messages received from other nodes and clients.", () =>
             Interlocked.Read(ref _messagesReceived)
         );
-        Counter("akka.remote.bytes.sent", "By", "Message bytes sent, excluding TLS overhead.", () => Interlocked.Read(ref _bytesSent));
+        Counter("akka.remote.bytes.sent", "By", "Message bytes sent, excluding TLS overhead.", () =>
+            Interlocked.Read(ref _bytesSent)
+        );
         Counter("akka.remote.bytes.received", "By", "Message bytes received, excluding TLS overhead.", () =>
             Interlocked.Read(ref _bytesReceived)
         );
-        Counter(
-            "akka.remote.batches.sent",
-            "{write}",
-            "Writes to connections; several messages may share one.",
-            () => Interlocked.Read(ref _batchesSent)
+        Counter("akka.remote.batches.sent", "{write}", "Writes to connections; several messages may share one.", () =>
+            Interlocked.Read(ref _batchesSent)
         );
         Counter("akka.remote.connections.refused", "{connection}", "Connections that had no key or a wrong one.", () =>
             Interlocked.Read(ref _refused)
         );
         Gauge("akka.remote.connections", "{connection}", "Open connections.", () => Interlocked.Read(ref _connections));
-        Gauge("akka.remote.queue", "{message}", "Messages waiting to be written.", () =>
-            Interlocked.Read(ref _queued)
-        );
+        Gauge("akka.remote.queue", "{message}", "Messages waiting to be written.", () => Interlocked.Read(ref _queued));
 
         void Counter(string name, string unit, string text, Func<long> value) =>
             _meter.CreateObservableCounter(name, () => new Measurement<long>(value(), tag), unit, text);

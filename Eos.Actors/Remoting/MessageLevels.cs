@@ -17,12 +17,12 @@ internal static class MessageLevels
 
     /// <summary>The reason for rejecting a node that offers no level that this build supports.</summary>
     public static string Mismatch =>
-        $"it runs a version of Eos that does not support message level {Levels.OfThisBuild.Messages}: stop all nodes, then start them with one version";
+        $"it runs a version of Eos that does not support message level {Levels.Current.Messages}: stop all nodes, then start them with one version";
 
     /// <summary>Returns the levels that this build supports, highest first.</summary>
     public static List<SslApplicationProtocol> Offer()
     {
-        var (lowest, highest) = Levels.OfThisBuild.Messages;
+        var (lowest, highest) = Levels.Current.Messages;
         return
         [
             .. Enumerable

@@ -54,12 +54,12 @@ public abstract class MessageSerializer : SerializerWithStringManifest
 
             """;
 
-    public override string Manifest(object o) => Row(AsProtobuf.Unwrap(o)).Name;
+    public override string Manifest(object o) => GetManifest(AsProtobuf.Unwrap(o)).Name;
 
     public override byte[] ToBinary(object obj)
     {
         var message = AsProtobuf.Unwrap(obj);
-        return Row(message).Encode(message);
+        return GetManifest(message).Encode(message);
     }
 
     public override object FromBinary(byte[] bytes, string manifest) =>
@@ -68,7 +68,7 @@ public abstract class MessageSerializer : SerializerWithStringManifest
             ?? throw new System.Runtime.Serialization.SerializationException($"unknown manifest '{manifest}'")
         ).Decode(bytes);
 
-    private Manifest Row(object message) =>
+    private Manifest GetManifest(object message) =>
         _messages.Find(message.GetType())
         ?? throw new System.Runtime.Serialization.SerializationException(
             $"{message.GetType().FullName} has no manifest and must not leave the process"

@@ -16,55 +16,59 @@ namespace Eos.Remoting;
 internal sealed class NodeProbe(Config config)
 {
     private const byte NameTag = 0x4e;
-    private const int LongestName = 1 << 10;
-    private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
+    private const int MaxNameLength = 1 << 10;
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Credentials _credentials = Credentials.From(config);
 
-    /// <summary>Returns a node's response to <see cref="EarlierVersion.Question"/> over TLS.</summary>
-    public static ByteString Answer(Address self) =>
+    /// <summary>Returns a node's response to <see cref="EarlierVersion.VersionProbe"/> over TLS.</summary>
+    public static ByteString CreateResponse(Address self) =>
         ByteString.CopyFrom([NameTag, .. Encoding.UTF8.GetBytes($"{self.Host}:{self.Port}")]);
 
     /// <param name="place">The <c>host:port</c> of the node's remoting endpoint.</param>
-    public async Task<NodeFinding> AskAsync(string place, CancellationToken cancel)
+    public async Task<NodeProbeResult> ProbeAsync(string place, CancellationToken cancel)
     {
         var colon = place.LastIndexOf(':');
         var host = place[..colon].Trim('[', ']');
         var port = int.Parse(place.AsSpan(colon + 1), CultureInfo.InvariantCulture);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(ConnectLimit);
+        limit.CancelAfter(ConnectTimeout);
         try
         {
             using var socket = await HostSockets.ConnectAsync(host, port, limit.Token).ConfigureAwait(false);
-            limit.CancelAfter(AnswerLimit);
+            limit.CancelAfter(ResponseTimeout);
             await using var stream = await _credentials
                 .ConnectAsync(new NetworkStream(socket), "", isNode: false, limit.Token)
                 .ConfigureAwait(false);
-            var name = await NameAsync(stream, limit.Token).ConfigureAwait(false);
-            return new NodeFinding(place, name, $"{place} is running and accepts the key, but does not serve the namespace yet");
+            var name = await RequestNameAsync(stream, limit.Token).ConfigureAwait(false);
+            return new NodeProbeResult(
+                place,
+                name,
+                $"{place} is running and accepts the key, but does not serve the namespace yet"
+            );
         }
-        catch (RefusedException refused)
+        catch (ConnectionRejectedException refused)
         {
-            return _credentials.AreOfFile
-                ? new NodeFinding(place, null, $"{place} can't be used: {refused.Message}", IsRefused: true)
-                : Refusal(place);
+            return _credentials.AreFromFile
+                ? new NodeProbeResult(place, null, $"{place} can't be used: {refused.Message}", IsRefused: true)
+                : KeyRejected(place);
         }
         catch (IOException e) when (IsAlert(e))
         {
-            return Refusal(place);
+            return KeyRejected(place);
         }
         catch (Exception e) when (e is SocketException or IOException)
         {
-            return new NodeFinding(place, null, $"{place}: {ErrorText.Of(e)}");
+            return new NodeProbeResult(place, null, $"{place}: {ErrorText.Of(e)}");
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return new NodeFinding(place, null, $"{place} does not respond");
+            return new NodeProbeResult(place, null, $"{place} does not respond");
         }
     }
 
-    private NodeFinding Refusal(string place) =>
+    private NodeProbeResult KeyRejected(string place) =>
         new(
             place,
             null,
@@ -80,13 +84,13 @@ internal sealed class NodeProbe(Config config)
     /// </summary>
     private static bool IsAlert(IOException e) => e.InnerException is not (null or SocketException);
 
-    private static async Task<string> NameAsync(Stream stream, CancellationToken cancel)
+    private static async Task<string> RequestNameAsync(Stream stream, CancellationToken cancel)
     {
-        await stream.WriteAsync(EarlierVersion.Question, cancel).ConfigureAwait(false);
+        await stream.WriteAsync(EarlierVersion.VersionProbe, cancel).ConfigureAwait(false);
         var head = new byte[5];
         await stream.ReadExactlyAsync(head, cancel).ConfigureAwait(false);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head) - 1;
-        if (head[4] != NameTag || length is < 1 or > LongestName)
+        if (head[4] != NameTag || length is < 1 or > MaxNameLength)
             throw new IOException("the response is not a node name");
         var name = new byte[length];
         await stream.ReadExactlyAsync(name, cancel).ConfigureAwait(false);
@@ -98,4 +102,4 @@ internal sealed class NodeProbe(Config config)
 /// <param name="Name">The node's canonical <c>host:port</c>, or null if no node responded.</param>
 /// <param name="Problem">The reason why the node can't be used, or not yet.</param>
 /// <param name="IsRefused">Whether the node rejected this caller.</param>
-internal sealed record NodeFinding(string Place, string? Name, string Problem, bool IsRefused = false);
+internal sealed record NodeProbeResult(string Address, string? Name, string Problem, bool IsRefused = false);

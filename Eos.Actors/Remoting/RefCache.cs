@@ -12,20 +12,20 @@ namespace Eos.Remoting;
 internal sealed class RefCache(ExtendedActorSystem system)
 {
     private const int Slots = 4096;
-    private readonly Known?[] _sent = new Known?[Slots];
-    private readonly Known?[] _received = new Known?[Slots];
+    private readonly CachedPath?[] _sent = new CachedPath?[Slots];
+    private readonly CachedPath?[] _received = new CachedPath?[Slots];
 
-    /// <param name="Who">The path of a local sender, or the actor that a received path resolves to.</param>
-    private sealed record Known(object Who, byte[] Path);
+    /// <param name="Target">The path of a local sender, or the actor that a received path resolves to.</param>
+    private sealed record CachedPath(object Target, byte[] Path);
 
     /// <summary>Returns the serialized path of a local actor, including the system's remote address.</summary>
     public byte[] Encode(ActorPath path, Address local)
     {
         ref var slot = ref _sent[RuntimeHelpers.GetHashCode(path) % Slots];
-        if (Volatile.Read(ref slot) is { } known && ReferenceEquals(known.Who, path))
+        if (Volatile.Read(ref slot) is { } known && ReferenceEquals(known.Target, path))
             return known.Path;
         var bytes = Encoding.UTF8.GetBytes(path.ToSerializationFormatWithAddress(local));
-        Volatile.Write(ref slot, new Known(path, bytes));
+        Volatile.Write(ref slot, new CachedPath(path, bytes));
         return bytes;
     }
 
@@ -33,11 +33,11 @@ internal sealed class RefCache(ExtendedActorSystem system)
     {
         ref var slot = ref _received[XxHash3.HashToUInt64(path) % Slots];
         if (Volatile.Read(ref slot) is { } known && path.SequenceEqual(known.Path))
-            return (IActorRef)known.Who;
+            return (IActorRef)known.Target;
         var actor = system.Provider.ResolveActorRef(Encoding.UTF8.GetString(path));
         // Cache only paths with a UID: without one, a path may later resolve to a different actor.
         if (path.Contains((byte)'#'))
-            Volatile.Write(ref slot, new Known(actor, path.ToArray()));
+            Volatile.Write(ref slot, new CachedPath(actor, path.ToArray()));
         return actor;
     }
 }

@@ -29,12 +29,12 @@ internal sealed class TlsLink : AssociationHandle
     /// <summary>How long to wait for the peer to close after this side has closed.</summary>
     private static readonly TimeSpan CloseWait = TimeSpan.FromSeconds(2);
 
-    private static long _made;
+    private static long _lastSequenceNumber;
 
     private readonly SslStream _stream;
     private readonly Socket _socket;
-    private readonly int _largestFrame;
-    private readonly TimeSpan _readerLimit;
+    private readonly int _maxFrameSize;
+    private readonly TimeSpan _readerTimeout;
     private readonly LinkMetrics _metrics;
     private readonly Action<TlsLink, byte[]> _direct;
     private readonly Channel<ByteString> _outbox = Channel.CreateUnbounded<ByteString>(
@@ -65,11 +65,11 @@ internal sealed class TlsLink : AssociationHandle
         _direct = direct;
         _stream = stream;
         Level = MessageLevels.Of(stream);
-        IsDialled = !stream.IsServer;
-        Shown = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
+        IsOutgoing = !stream.IsServer;
+        PeerCertificate = stream.RemoteCertificate is X509Certificate2 shown ? new X509Certificate2(shown) : null;
         _socket = socket;
-        _largestFrame = largestFrame;
-        _readerLimit = readerLimit;
+        _maxFrameSize = largestFrame;
+        _readerTimeout = readerLimit;
         _metrics = metrics;
         _metrics.Opened();
         _ = RunAsync();
@@ -81,19 +81,19 @@ internal sealed class TlsLink : AssociationHandle
     public bool IsBetweenNodes => Level > 0;
 
     /// <summary>A sequence number, which is higher for newer connections.</summary>
-    public long Number { get; } = Interlocked.Increment(ref _made);
+    public long SequenceNumber { get; } = Interlocked.Increment(ref _lastSequenceNumber);
 
     /// <summary>Whether this side opened the connection.</summary>
-    public bool IsDialled { get; }
+    public bool IsOutgoing { get; }
 
     /// <summary>Whether neither Akka nor the peer has closed the connection.</summary>
     public bool IsOpen => !_isEnding;
 
     /// <summary>The certificate with which the peer authenticated.</summary>
-    public X509Certificate2? Shown { get; }
+    public X509Certificate2? PeerCertificate { get; }
 
     /// <summary>The max frame size, in bytes.</summary>
-    public int LargestFrame => _largestFrame;
+    public int MaxFrameSize => _maxFrameSize;
 
     /// <summary>A task that completes when the connection is closed.</summary>
     public Task Closed => _closed.Task;
@@ -103,7 +103,7 @@ internal sealed class TlsLink : AssociationHandle
     /// </summary>
     public override bool Write(ByteString payload)
     {
-        if (Interlocked.Read(ref _waitingBytes) > MaxWaitingFrames * _largestFrame || !_outbox.Writer.TryWrite(payload))
+        if (Interlocked.Read(ref _waitingBytes) > MaxWaitingFrames * _maxFrameSize || !_outbox.Writer.TryWrite(payload))
             return false;
         Interlocked.Add(ref _waitingBytes, payload.Length);
         _metrics.Queued();
@@ -197,7 +197,7 @@ internal sealed class TlsLink : AssociationHandle
         IHandleEventListener? listener = null;
         try
         {
-            listener = await ReadHandlerSource.Task.WaitAsync(_readerLimit, _closing.Token).ConfigureAwait(false);
+            listener = await ReadHandlerSource.Task.WaitAsync(_readerTimeout, _closing.Token).ConfigureAwait(false);
             var reader = PipeReader.Create(
                 _stream,
                 new StreamPipeReaderOptions(bufferSize: BatchSize, leaveOpen: true)
@@ -209,14 +209,14 @@ internal sealed class TlsLink : AssociationHandle
                 var bytes = read.Buffer;
                 while (TakeFrame(ref bytes) is { } frame)
                 {
-                    if (EarlierVersion.IsQuestion(frame))
+                    if (EarlierVersion.IsVersionProbe(frame))
                     {
-                        Write(NodeProbe.Answer(LocalAddress));
+                        Write(NodeProbe.CreateResponse(LocalAddress));
                         return;
                     }
                     if (_isEnding)
                         continue;
-                    if (DirectFrame.IsOne(frame))
+                    if (DirectFrame.IsDirect(frame))
                         _direct(this, frame);
                     else
                         listener.Notify(new InboundPayload(UnsafeByteOperations.UnsafeWrap(frame)));
@@ -248,7 +248,7 @@ internal sealed class TlsLink : AssociationHandle
         Span<byte> head = stackalloc byte[LengthSize];
         bytes.Slice(0, LengthSize).CopyTo(head);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head);
-        if (length <= 0 || length > _largestFrame)
+        if (length <= 0 || length > _maxFrameSize)
             throw new InvalidDataException($"invalid frame length {length}");
 
         var end = (long)LengthSize + length;

@@ -34,19 +34,19 @@ public sealed class TlsTransport : Transport
     private const int MaxUnauthenticated = 256;
 
     /// <summary>Clients with a retired key are kept for one to two intervals, so <c>key retire</c> can reply.</summary>
-    private static readonly TimeSpan RetirementPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetiredKeyCheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly TransportSettings _settings;
     private readonly Credentials _credentials;
     private readonly ILoggingAdapter _log;
-    private readonly RefusalLog _refusals;
+    private readonly RejectedConnectionLog _rejections;
     private readonly DirectLanes _lanes;
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<TlsLink, bool> _links = new(ReferenceEqualityComparer.Instance);
     private Address _local = Address.AllSystems;
     private LinkMetrics? _metrics;
     private Socket? _listener;
-    private int _unproven;
+    private int _unauthenticated;
 
     /// <summary>Called by Akka, which finds this class through <c>transport-class</c>.</summary>
     /// <exception cref="ConfigurationException">A setting or the certificate file can't be used.</exception>
@@ -59,10 +59,10 @@ public sealed class TlsTransport : Transport
         _credentials = Credentials.From(system.Settings.Config, KeyRing.Find(system));
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _lanes = DirectLanes.Find(system);
-        _refusals = new RefusalLog(_log, BootClock.Instance);
+        _rejections = new RejectedConnectionLog(_log, BootClock.Instance);
     }
 
-    public override long MaximumPayloadBytes => _settings.LargestFrame;
+    public override long MaximumPayloadBytes => _settings.MaxFrameSize;
 
     public override bool IsResponsibleFor(Address remote) => true;
 
@@ -101,9 +101,9 @@ public sealed class TlsTransport : Transport
         try
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-            limit.CancelAfter(_settings.OpeningTimeout);
+            limit.CancelAfter(_settings.ConnectTimeout);
             await socket.ConnectAsync(remoteAddress.Host, remoteAddress.Port.Value, limit.Token).ConfigureAwait(false);
-            limit.CancelAfter(_settings.OpeningTimeout);
+            limit.CancelAfter(_settings.ConnectTimeout);
             var stream = await _credentials
                 .ConnectAsync(
                     new NetworkStream(socket, ownsSocket: true),
@@ -113,25 +113,25 @@ public sealed class TlsTransport : Transport
                 )
                 .ConfigureAwait(false);
             if (!_settings.IsClient)
-                await RefuseOtherLevelsAsync(stream, "").ConfigureAwait(false);
-            return Keep(
+                await RequireCommonLevelAsync(stream, "").ConfigureAwait(false);
+            return Track(
                 new TlsLink(
                     _local,
                     remoteAddress,
                     stream,
                     socket,
-                    _settings.LargestFrame,
-                    _settings.OpeningTimeout,
+                    _settings.MaxFrameSize,
+                    _settings.ConnectTimeout,
                     _metrics!,
-                    (from, frame) => _lanes.Hear(place, from, frame)
+                    (from, frame) => _lanes.Receive(place, from, frame)
                 ),
                 place
             );
         }
-        catch (RefusedException refused)
+        catch (ConnectionRejectedException refused)
         {
             _metrics?.Refused();
-            _refusals.Tell($"{place}, outgoing", refused.Message);
+            _rejections.Write($"{place}, outgoing", refused.Message);
             throw new InvalidAssociationException($"no connection with {place}: {refused.Message}", refused);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or IOException)
@@ -201,7 +201,7 @@ public sealed class TlsTransport : Transport
             try
             {
                 var socket = await listener.AcceptAsync(_stopping.Token).ConfigureAwait(false);
-                _ = WelcomeAsync(socket, engine);
+                _ = HandleIncomingAsync(socket, engine);
             }
             catch (Exception e)
                 when (e is ObjectDisposedException or OperationCanceledException
@@ -221,41 +221,41 @@ public sealed class TlsTransport : Transport
     }
 
     /// <summary>Authenticates an incoming connection for Akka. Any error closes only this connection.</summary>
-    private async Task WelcomeAsync(Socket socket, IAssociationEventListener engine)
+    private async Task HandleIncomingAsync(Socket socket, IAssociationEventListener engine)
     {
         var caller = "an unknown address";
         try
         {
-            if (Interlocked.Increment(ref _unproven) > MaxUnauthenticated)
-                throw new RefusedException("too many connections are being opened");
+            if (Interlocked.Increment(ref _unauthenticated) > MaxUnauthenticated)
+                throw new ConnectionRejectedException("too many connections are being opened");
             var remote = (IPEndPoint)socket.RemoteEndPoint!;
             if (remote.Address.IsIPv4MappedToIPv6)
                 remote.Address = remote.Address.MapToIPv4();
             caller = remote.Address.ToString();
             socket.NoDelay = true;
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-            limit.CancelAfter(_settings.OpeningTimeout);
-            if (!await IsOfThisVersionAsync(socket, limit.Token).ConfigureAwait(false))
+            limit.CancelAfter(_settings.ConnectTimeout);
+            if (!await IsCompatiblePeerAsync(socket, limit.Token).ConfigureAwait(false))
                 return;
 
             var stream = await _credentials
                 .AcceptAsync(new NetworkStream(socket, ownsSocket: true), limit.Token)
                 .ConfigureAwait(false);
             var place = CallerName.Read(stream.TargetHostName);
-            if (IsOfNode(place))
-                await RefuseOtherLevelsAsync(stream, place).ConfigureAwait(false);
+            if (IsNodeAddress(place))
+                await RequireCommonLevelAsync(stream, place).ConfigureAwait(false);
             var address = new Address(Scheme, System.Name, remote.Address.ToString(), remote.Port);
             var link = new TlsLink(
                 _local,
                 address,
                 stream,
                 socket,
-                _settings.LargestFrame,
-                _settings.OpeningTimeout,
+                _settings.MaxFrameSize,
+                _settings.ConnectTimeout,
                 _metrics!,
-                (from, frame) => _lanes.Hear(place, from, frame)
+                (from, frame) => _lanes.Receive(place, from, frame)
             );
-            engine.Notify(new InboundAssociation(Keep(link, place)));
+            engine.Notify(new InboundAssociation(Track(link, place)));
         }
         catch (Exception e)
         {
@@ -263,29 +263,29 @@ public sealed class TlsTransport : Transport
             if (_stopping.IsCancellationRequested)
                 return;
             _metrics?.Refused();
-            if (e is RefusedException { Caller.Length: > 0 } refused)
+            if (e is ConnectionRejectedException { Caller.Length: > 0 } refused)
                 caller = $"{refused.Caller} ({caller})";
-            _refusals.Tell(
+            _rejections.Write(
                 $"{caller}, incoming",
                 e is OperationCanceledException ? "it did not authenticate in time" : e.Message
             );
         }
         finally
         {
-            Interlocked.Decrement(ref _unproven);
+            Interlocked.Decrement(ref _unauthenticated);
         }
     }
 
-    private static async Task<bool> IsOfThisVersionAsync(Socket socket, CancellationToken cancel)
+    private static async Task<bool> IsCompatiblePeerAsync(Socket socket, CancellationToken cancel)
     {
-        switch (await EarlierVersion.LookAsync(socket, cancel).ConfigureAwait(false))
+        switch (await EarlierVersion.PeekAsync(socket, cancel).ConfigureAwait(false))
         {
-            case EarlierVersion.Beginning.Question:
+            case EarlierVersion.PreambleKind.Question:
                 socket.Dispose();
                 return false;
-            case EarlierVersion.Beginning.EarlierVersion:
-                await EarlierVersion.ExplainAsync(socket, cancel).ConfigureAwait(false);
-                throw new RefusedException(
+            case EarlierVersion.PreambleKind.EarlierVersion:
+                await EarlierVersion.SendRejectionAsync(socket, cancel).ConfigureAwait(false);
+                throw new ConnectionRejectedException(
                     "it runs an earlier version of Eos: stop all nodes, then start them with one version"
                 );
             default:
@@ -293,42 +293,45 @@ public sealed class TlsTransport : Transport
         }
     }
 
-    private static bool IsOfNode(string place) =>
+    private static bool IsNodeAddress(string place) =>
         place.Length > 0 && !place.StartsWith(ClientPrefix, StringComparison.Ordinal);
 
-    private static async Task RefuseOtherLevelsAsync(SslStream stream, string caller)
+    private static async Task RequireCommonLevelAsync(SslStream stream, string caller)
     {
         if (MessageLevels.AreAgreed(stream))
             return;
         await stream.DisposeAsync().ConfigureAwait(false);
-        throw new RefusedException(MessageLevels.Mismatch) { Caller = caller };
+        throw new ConnectionRejectedException(MessageLevels.Mismatch) { Caller = caller };
     }
 
     /// <summary>Disconnects clients with retired keys. Nodes stay connected, to keep their sessions.</summary>
     private async Task CloseRetiredAsync()
     {
-        using var timer = new PeriodicTimer(RetirementPause);
+        using var timer = new PeriodicTimer(RetiredKeyCheckInterval);
         await using var ending = _stopping.Token.Register(timer.Dispose);
         List<TlsLink> retired = [];
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
             // Akka must be notified of the close, or it would reply on the old connection when the client reconnects.
             retired.ForEach(link => link.Break());
-            retired = [.. _links.Keys.Where(link => !link.IsBetweenNodes && _credentials.IsRetired(link.Shown))];
+            retired =
+            [
+                .. _links.Keys.Where(link => !link.IsBetweenNodes && _credentials.IsRetired(link.PeerCertificate)),
+            ];
         }
     }
 
     /// <param name="place">The peer's <c>host:port</c>, or empty if it is unknown.</param>
-    private TlsLink Keep(TlsLink link, string place)
+    private TlsLink Track(TlsLink link, string place)
     {
         if (place.Length > 0)
-            _ = _lanes.KeepAsync(place, link);
+            _ = _lanes.TrackAsync(place, link);
         _links[link] = true;
-        _ = ForgetAsync(link);
+        _ = UntrackWhenClosedAsync(link);
         return link;
     }
 
-    private async Task ForgetAsync(TlsLink link)
+    private async Task UntrackWhenClosedAsync(TlsLink link)
     {
         await link.Closed.ConfigureAwait(false);
         _links.TryRemove(link, out _);

@@ -8,16 +8,16 @@ namespace Eos.Remoting;
 /// <param name="Port">The port to listen on, or 0 for any free port.</param>
 /// <param name="PublicPort">A different port to advertise, or 0.</param>
 /// <param name="IsClient">Whether the system does not listen; nodes reply on the connections it opens.</param>
-/// <param name="OpeningTimeout">The timeout for connecting and, separately, for the TLS handshake.</param>
-/// <param name="LargestFrame">The max message size, in bytes.</param>
+/// <param name="ConnectTimeout">The timeout for connecting and, separately, for the TLS handshake.</param>
+/// <param name="MaxFrameSize">The max message size, in bytes.</param>
 internal sealed record TransportSettings(
     string Hostname,
     string PublicHostname,
     int Port,
     int PublicPort,
     bool IsClient,
-    TimeSpan OpeningTimeout,
-    int LargestFrame,
+    TimeSpan ConnectTimeout,
+    int MaxFrameSize,
     int Backlog
 )
 {

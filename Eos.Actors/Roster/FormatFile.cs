@@ -20,13 +20,16 @@ internal sealed class FormatFile(string folder)
             return 0;
         return int.TryParse(File.ReadAllText(_path), CultureInfo.InvariantCulture, out var format) && format > 0
             ? format
-            : throw new EosException(Errno.BadMessage, $"{_path} does not contain a valid format number: copy it from another node");
+            : throw new EosException(
+                Errno.BadMessage,
+                $"{_path} does not contain a valid format number: copy it from another node"
+            );
     }
 
     /// <exception cref="EosException">ENOTSUP if this build does not support the folder's format.</exception>
     public void Check()
     {
-        if (Read() is > 0 and var format && Levels.OfThisBuild.Check(format, $"the data folder {folder}") is { } no)
+        if (Read() is > 0 and var format && Levels.Current.Check(format, $"the data folder {folder}") is { } no)
             throw new EosException(no.Why, no.Text);
     }
 

@@ -42,11 +42,11 @@ internal sealed class HomeAllocation(IShardAllocationStrategy balancer, NodeRost
     private Allocations AtHome(Allocations regions)
     {
         var nodes = Sites.Of(roster.Last).HomeNodes;
-        var home = regions.RemoveRange(regions.Keys.Where(region => !nodes.Contains(PlaceOf(region))));
+        var home = regions.RemoveRange(regions.Keys.Where(region => !nodes.Contains(HostPortOf(region))));
         return home.Count > 0 ? home : regions;
     }
 
-    private string PlaceOf(IActorRef region)
+    private string HostPortOf(IActorRef region)
     {
         var address = region.Path.Address.HasLocalScope ? _self : region.Path.Address;
         return $"{address.Host}:{address.Port}";

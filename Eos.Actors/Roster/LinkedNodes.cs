@@ -7,14 +7,14 @@ namespace Eos.Roster;
 /// <summary>Tracks the live incarnations of nodes that use uplinks and so hold no session. Thread-safe.</summary>
 internal sealed class LinkedNodes
 {
-    private readonly ConcurrentDictionary<Incarnation, Address> _runs = [];
+    private readonly ConcurrentDictionary<Incarnation, Address> _incarnations = [];
     private volatile bool _isComplete;
 
-    public IEnumerable<Address> Addresses => _runs.Values.Distinct();
+    public IEnumerable<Address> Addresses => _incarnations.Values.Distinct();
 
-    public void Add(Incarnation run, Address address) => _runs[run] = address;
+    public void Add(Incarnation run, Address address) => _incarnations[run] = address;
 
-    public void Remove(Incarnation run) => _runs.TryRemove(run, out _);
+    public void Remove(Incarnation run) => _incarnations.TryRemove(run, out _);
 
     /// <summary>Marks the list as complete, once the gateway has run long enough for all nodes to report.</summary>
     public void Complete() => _isComplete = true;
@@ -23,14 +23,14 @@ internal sealed class LinkedNodes
     public RosterState AddTo(RosterState roster)
     {
         var presumed = _isComplete ? [] : roster.NodeInfos.Where(info => info.HasUplink).Select(info => info.Node);
-        return roster with { Living = roster.Living.Union(_runs.Keys.Concat(presumed)) };
+        return roster with { LiveIncarnations = roster.LiveIncarnations.Union(_incarnations.Keys.Concat(presumed)) };
     }
 
     /// <summary>Checks whether every node with an uplink has reported.</summary>
     public bool HasAllOf(RosterState roster) =>
         !roster
             .NodeInfos.Where(info => info.HasUplink)
-            .Select(info => info.Place)
-            .Except(_runs.Keys.Select(run => run.Place))
+            .Select(info => info.Address)
+            .Except(_incarnations.Keys.Select(run => run.Place))
             .Any();
 }

@@ -11,7 +11,7 @@ namespace Eos.Roster;
 internal sealed record NodeInfo(Incarnation Node, string Name, string Version, Levels Levels)
 {
     /// <summary>The node's data endpoint and its name in <c>eos node ls</c>; empty without filesystems.</summary>
-    public string DataPlace { get; init; } = "";
+    public string DataAddress { get; init; } = "";
 
     /// <summary>The node's geotag, or empty if it has none.</summary>
     public string Geotag { get; init; } = "";
@@ -35,10 +35,10 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     public KeyPins ClusterKeys { get; init; } = new("");
 
     /// <summary>The id of the key that the node signs with.</summary>
-    public uint Signs { get; init; }
+    public uint SigningKeyId { get; init; }
 
     /// <summary>The id of a second signing key that the node accepts, or 0 if there is none.</summary>
-    public uint AlsoAccepts { get; init; }
+    public uint SecondKeyId { get; init; }
 
     /// <summary>The reason why the node could not store a key or a format, or empty if there was no error.</summary>
     public string Problem { get; init; } = "";
@@ -61,14 +61,14 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>The voters that the leader can't reach, or that need a snapshot first.</summary>
     public string UnreachedVoters { get; init; } = "";
 
-    public string Place => Node.Place;
+    public string Address => Node.Place;
 
     public string Site => Scheduling.Geotags.SiteOf(Geotag);
 
     /// <summary>Checks whether a text is the node's name, one of its addresses, or its host.</summary>
-    public bool IsMeantBy(string text) =>
+    public bool Matches(string text) =>
         text.Length > 0
-        && (text == Name || text == Place || text == DataPlace || text == Place[..Place.LastIndexOf(':')]);
+        && (text == Name || text == Address || text == DataAddress || text == Address[..Address.LastIndexOf(':')]);
 
     public NodeInfo WithMember(MemberStatus member)
     {
@@ -93,11 +93,11 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             ("name", Name),
             ("version", Version),
             ("levels", Levels),
-            ("data", DataPlace),
+            ("data", DataAddress),
             ("format", Format),
             ("keys", ClusterKeys.Text),
-            ("signs", Signs),
-            ("accepts", AlsoAccepts),
+            ("signs", SigningKeyId),
+            ("accepts", SecondKeyId),
             ("problem", Problem),
             ("redis", IsRedisOpen ? "open" : ""),
             ("folder", IsFolderOpen ? "open" : ""),
@@ -122,14 +122,14 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             return null;
         return new NodeInfo(node, Text("name"), Text("version"), levels)
         {
-            DataPlace = Text("data"),
+            DataAddress = Text("data"),
             Geotag = Text("geotag"),
             ConsoleUrl = Text("console"),
             RootAddresses = Text("root"),
             Format = (int)Number("format"),
             ClusterKeys = new KeyPins(Text("keys")),
-            Signs = Number("signs"),
-            AlsoAccepts = Number("accepts"),
+            SigningKeyId = Number("signs"),
+            SecondKeyId = Number("accepts"),
             Problem = Text("problem"),
             IsRedisOpen = Text("redis") == "open",
             IsFolderOpen = Text("folder") == "open",

@@ -18,7 +18,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    private readonly ClusterLook _look = new(client);
+    private readonly ClusterLook _reader = new(client);
     private volatile RosterState? _last;
     private SigningKeys? _signing;
     private int _format = file.Read();
@@ -27,7 +27,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     public NodeInfo Self => self;
 
     /// <summary>Supplies the roster from this node's uplink. If null, the metadata store is read instead.</summary>
-    public Func<RosterState>? Given { get; init; }
+    public Func<RosterState>? UplinkRoster { get; init; }
 
     /// <summary>Returns the latest status of this node's Raft member, or null if there is none.</summary>
     public Func<Raft.RaftNodeProtocol.MemberStatus?> Member { get; set; } = () => null;
@@ -46,18 +46,18 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>The format in which this node stores data. Check it before writing newer kinds of data.</summary>
     public int Format => Volatile.Read(ref _format);
 
-    public bool IsDrained => Last.Drains.ContainsKey(self.Place);
+    public bool IsDrained => Last.Drains.ContainsKey(self.Address);
 
     /// <summary>Waits until this node's info is stored. Call it before storing or signing anything.</summary>
     /// <exception cref="EosException">ENOTSUP if this build does not support the instance's format.</exception>
     public async Task JoinAsync(CancellationToken cancel)
     {
-        while (!await FollowAsync().ConfigureAwait(false))
+        while (!await SyncAsync().ConfigureAwait(false))
             cancel.ThrowIfCancellationRequested();
     }
 
     /// <summary>Polls the roster and applies its changes until cancelled.</summary>
-    public async Task KeepAsync(TimeSpan interval, CancellationToken cancel)
+    public async Task PollAsync(TimeSpan interval, CancellationToken cancel)
     {
         using var timer = new PollTimer(interval);
         await using var ending = cancel.Register(timer.Dispose);
@@ -65,7 +65,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         {
             try
             {
-                await FollowAsync().ConfigureAwait(false);
+                await SyncAsync().ConfigureAwait(false);
             }
             catch (EosException e)
             {
@@ -76,7 +76,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
 
     /// <summary>Reads the current roster. Returns null if the metadata store does not respond.</summary>
     public async Task<RosterState?> ReadAsync() =>
-        await _look.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
+        await _reader.TakeAsync(Timeout).ConfigureAwait(false) is { } picture
             ? Linked.AddTo(RosterState.From(picture))
             : null;
 
@@ -86,9 +86,9 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         is ConfigurationSet;
 
     /// <summary>Applies the roster and publishes the node info. Returns true if the stored info is current.</summary>
-    private async Task<bool> FollowAsync()
+    private async Task<bool> SyncAsync()
     {
-        if ((Given?.Invoke() ?? await ReadAsync().ConfigureAwait(false)) is not { } roster)
+        if ((UplinkRoster?.Invoke() ?? await ReadAsync().ConfigureAwait(false)) is not { } roster)
             return false;
         if (roster.Format == 0)
         {
@@ -115,8 +115,8 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
         {
             Format = Format,
             ClusterKeys = ring.Keys.Pins,
-            Signs = signing.Current.Id,
-            AlsoAccepts = signing.Previous?.Id ?? 0,
+            SigningKeyId = signing.Current.Id,
+            SecondKeyId = signing.Previous?.Id ?? 0,
             Problem = _problem,
             CertificateExpires = CertificateExpires(),
         };
@@ -131,7 +131,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             _last = roster with { NodeInfos = roster.NodeInfos.Replace(stored, info) };
 
         // An uplink's roster version may be stale, so skip the version check. Commands wait for a linked node's info.
-        var version = Given is null ? roster.Version : default(ulong?);
+        var version = UplinkRoster is null ? roster.Version : default(ulong?);
         return roster.NodeInfos.Contains(info)
             || await WriteAsync(version, RosterState.Write(info)).ConfigureAwait(false);
     }

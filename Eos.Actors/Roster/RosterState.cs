@@ -16,11 +16,11 @@ namespace Eos.Roster;
 /// The version of the group's configuration. A change applies only to the version it was based on.
 /// </param>
 /// <param name="NodeInfos">The nodes, sorted by name.</param>
-/// <param name="Living">The incarnations with a live session and, on a gateway, those with a live uplink.</param>
+/// <param name="LiveIncarnations">The incarnations with a live session and, on a gateway, those with a live uplink.</param>
 internal sealed record RosterState(
     ulong Version,
     ImmutableArray<NodeInfo> NodeInfos,
-    ImmutableHashSet<Incarnation> Living
+    ImmutableHashSet<Incarnation> LiveIncarnations
 )
 {
     /// <summary>The key prefix of the join token rows.</summary>
@@ -68,7 +68,7 @@ internal sealed record RosterState(
     public ImmutableArray<string> Members { get; init; } = [];
 
     /// <summary>The home site set by an administrator, <see cref="Sites.NoHome"/>, or empty for the default.</summary>
-    public string NamedHome { get; init; } = "";
+    public string ConfiguredHome { get; init; } = "";
 
     /// <summary>
     /// The addresses of the voters. Older leaders do not publish them; then all members count as voters.
@@ -80,16 +80,19 @@ internal sealed record RosterState(
 
     public IEnumerable<NodeInfo> Running => NodeInfos.Where(IsRunning);
 
-    public IEnumerable<NodeInfo> Away => NodeInfos.Except(Running);
+    public IEnumerable<NodeInfo> Offline => NodeInfos.Except(Running);
 
     /// <summary>The addresses of nodes that have a session but have not written their node info yet.</summary>
     public IEnumerable<string> Starting =>
-        Living.Except(NodeInfos.Select(info => info.Node)).Select(node => node.Place).Order(StringComparer.Ordinal);
+        LiveIncarnations
+            .Except(NodeInfos.Select(info => info.Node))
+            .Select(node => node.Place)
+            .Order(StringComparer.Ordinal);
 
     /// <summary>The highest message level that all nodes support, including offline nodes.</summary>
     public int MessageLevel => NodeInfos.Select(info => info.Levels.Messages.Highest).DefaultIfEmpty().Min();
 
-    public bool IsRunning(NodeInfo info) => Living.Contains(info.Node);
+    public bool IsRunning(NodeInfo info) => LiveIncarnations.Contains(info.Node);
 
     public static RosterState From(ClusterPicture picture)
     {
@@ -102,7 +105,7 @@ internal sealed record RosterState(
         {
             Format = int.Parse(rows.GetValueOrDefault(FormatRow, "0"), CultureInfo.InvariantCulture),
             Store = rows.GetValueOrDefault(StoreId.Row),
-            NamedHome = rows.GetValueOrDefault(Sites.HomeRow, ""),
+            ConfiguredHome = rows.GetValueOrDefault(Sites.HomeRow, ""),
             Rotation = KeyRotation.Parse(rows.GetValueOrDefault(RotationRow, "")),
             SigningKeys = CapabilityKeyText.Read(rows.GetValueOrDefault(CapabilityKeyBook.Key, "")),
             Drains = NodeDrain.ParseAll(drains),
@@ -114,9 +117,9 @@ internal sealed record RosterState(
 
     public static string InfoRowOf(string place) => InfoPrefix + place;
 
-    public static Rows Write(NodeInfo info) => NoRows.Add(InfoRowOf(info.Place), info.ToString());
+    public static Rows Write(NodeInfo info) => NoRows.Add(InfoRowOf(info.Address), info.ToString());
 
-    public static Rows Forget(NodeInfo info) => NoRows.Add(InfoRowOf(info.Place), null);
+    public static Rows Forget(NodeInfo info) => NoRows.Add(InfoRowOf(info.Address), null);
 
     public static Rows WriteFormat(int format) => NoRows.Add(FormatRow, format.ToString(CultureInfo.InvariantCulture));
 

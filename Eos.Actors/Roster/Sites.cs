@@ -13,7 +13,7 @@ internal sealed class Sites
         NoHome = "none";
 
     /// <summary>A cache per roster. Gateways need the sites for each request, and a roster lasts a second.</summary>
-    private static readonly ConditionalWeakTable<RosterState, Sites> Known = [];
+    private static readonly ConditionalWeakTable<RosterState, Sites> Cache = [];
 
     private readonly RosterState _roster;
 
@@ -29,10 +29,13 @@ internal sealed class Sites
                 .Order(StringComparer.Ordinal),
         ];
         Home =
-            Names.Length < 2 || roster.NamedHome == NoHome ? ""
-            : Names.Contains(roster.NamedHome) ? roster.NamedHome
+            Names.Length < 2 || roster.ConfiguredHome == NoHome ? ""
+            : Names.Contains(roster.ConfiguredHome) ? roster.ConfiguredHome
             : FindDefaultHome();
-        HomeNodes = [.. roster.Running.Where(info => Home.Length > 0 && info.Site == Home).Select(info => info.Place)];
+        HomeNodes =
+        [
+            .. roster.Running.Where(info => Home.Length > 0 && info.Site == Home).Select(info => info.Address),
+        ];
         HomeGateways = [.. HomeNodes.Intersect(roster.Gateways).Except(roster.Drains.Keys)];
     }
 
@@ -47,16 +50,16 @@ internal sealed class Sites
     /// <summary>The addresses of the home site's nodes that have a gateway and are not drained.</summary>
     public ImmutableArray<string> HomeGateways { get; }
 
-    public static Sites Of(RosterState roster) => Known.GetValue(roster, _ => new Sites(roster));
+    public static Sites Of(RosterState roster) => Cache.GetValue(roster, _ => new Sites(roster));
 
     /// <summary>Returns the site of the node at an address, or an empty string if it is unknown.</summary>
-    public string SiteOf(string place) => _roster.NodeInfos.FirstOrDefault(info => info.Place == place)?.Site ?? "";
+    public string SiteOf(string place) => _roster.NodeInfos.FirstOrDefault(info => info.Address == place)?.Site ?? "";
 
     public int CountVoters(string site) => _roster.Voters.Count(voter => SiteOf(voter) == site);
 
     /// <summary>Checks whether the other sites have a running majority of the voters, and a gateway.</summary>
     public bool KeepsMetadataWithout(string site) =>
-        _roster.Voters.Count(voter => SiteOf(voter) != site && _roster.Running.Any(info => info.Place == voter))
+        _roster.Voters.Count(voter => SiteOf(voter) != site && _roster.Running.Any(info => info.Address == voter))
             > _roster.Voters.Count / 2
         && _roster.Gateways.Any(gateway => SiteOf(gateway) != site);
 

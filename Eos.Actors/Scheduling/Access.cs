@@ -17,13 +17,13 @@ public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
 public static class Access
 {
     /// <summary>The number of streams on one filesystem that counts as much as a fully busy disk.</summary>
-    private const double StreamsOfFullLoad = 100;
+    private const double StreamsAtFullLoad = 100;
 
     /// <summary>
     /// The number of buckets that load is rounded to, so that readers do not all go to the disk that happened to be
     /// idle at the last report.
     /// </summary>
-    private const double LoadSteps = 5;
+    private const double LoadBuckets = 5;
 
     /// <summary>Orders the holders: undrained first, then nearest, then least loaded, then pseudo-randomly.</summary>
     public static ImmutableArray<FsId> Order(IEnumerable<Holder> holders, string geotag, ulong turn) =>
@@ -31,8 +31,8 @@ public static class Access
             .. holders
                 .OrderBy(h => h.IsAvoided)
                 .ThenByDescending(h => Geotags.Common(geotag, h.Geotag))
-                .ThenBy(h => (int)(LoadSteps * (h.Load + h.Streams / StreamsOfFullLoad)))
-                .ThenBy(h => Lots.Mix(turn * 31 + h.Fs.Value))
+                .ThenBy(h => (int)(LoadBuckets * (h.Load + h.Streams / StreamsAtFullLoad)))
+                .ThenBy(h => DeterministicRandom.Mix(turn * 31 + h.Fs.Value))
                 .Select(h => h.Fs),
         ];
 }

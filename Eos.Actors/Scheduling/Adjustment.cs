@@ -49,7 +49,7 @@ public static class Adjustment
         if (r.Serving.IsEmpty)
             return (nothing, new Refusal(Errno.NetworkUnreachable, "no replica is online to copy from"));
 
-        if (r.Layout.IsCoded && WhyNoStripes(r) is { } tooFew)
+        if (r.Layout.IsCoded && CheckStripeRebuild(r) is { } tooFew)
             return (nothing, tooFew);
 
         ImmutableArray<FsId> lost = r.KeepsAll ? [] : [.. r.Locations.Except(r.Serving)];
@@ -90,7 +90,7 @@ public static class Adjustment
     private static IEnumerable<FsId> Surplus(AdjustmentRequest r) => r.Layout.IsCoded ? [] : r.Serving.Skip(r.Replicas);
 
     /// <summary>Returns the reason why no stripe can be rebuilt now, or null if rebuilding is possible.</summary>
-    private static Refusal? WhyNoStripes(AdjustmentRequest r)
+    private static Refusal? CheckStripeRebuild(AdjustmentRequest r)
     {
         if (r.Serving.Length < r.Layout.Needed)
             return new Refusal(
@@ -98,7 +98,10 @@ public static class Adjustment
                 $"{r.Serving.Length} stripes are online, but {r.Layout.Needed} are needed to rebuild the others"
             );
         return r.KeepsAll && r.Serving.Length < r.Locations.Length
-            ? new Refusal(Errno.NetworkUnreachable, "a stripe is offline, and no stripe can be rebuilt without replacing it")
+            ? new Refusal(
+                Errno.NetworkUnreachable,
+                "a stripe is offline, and no stripe can be rebuilt without replacing it"
+            )
             : null;
     }
 }

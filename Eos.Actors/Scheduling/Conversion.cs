@@ -8,8 +8,8 @@ namespace Eos.Scheduling;
 /// The target layout and location of a file conversion. Its text form is that of EOS's conversion jobs:
 /// <c>FID:SPACE[.GROUP]#LAYOUT[~PLACEMENT]</c>, with 16 hexadecimal digits for FID and 8 for LAYOUT.
 /// </summary>
-/// <param name="Place">A space, a group such as <c>default.3</c>, or empty for the file's current space.</param>
-internal sealed record Conversion(LayoutId Layout, string Place)
+/// <param name="Destination">A space, a group such as <c>default.3</c>, or empty for the file's current space.</param>
+internal sealed record Conversion(LayoutId Layout, string Destination)
 {
     /// <summary>The prefix of attributes that map a name pattern to <c>LAYOUT[|PLACEMENT]</c>.</summary>
     public const string RulePrefix = "sys.conversion.";
@@ -17,12 +17,13 @@ internal sealed record Conversion(LayoutId Layout, string Place)
     /// <summary>The placement policy, or empty for scattered.</summary>
     public string Policy { get; init; } = "";
 
-    public string Space => Place.Split('.')[0];
+    public string Space => Destination.Split('.')[0];
 
     /// <summary>The target group, or empty for any group.</summary>
-    public string Group => Place.Contains('.', StringComparison.Ordinal) ? Place : "";
+    public string Group => Destination.Contains('.', StringComparison.Ordinal) ? Destination : "";
 
-    public string TextFor(FileId file) => $"{file.Value:x16}:{Place}#{Layout}{(Policy.Length > 0 ? "~" : "")}{Policy}";
+    public string TextFor(FileId file) =>
+        $"{file.Value:x16}:{Destination}#{Layout}{(Policy.Length > 0 ? "~" : "")}{Policy}";
 
     /// <summary>Checks whether a text is the output of <see cref="TextFor"/> for the file.</summary>
     internal static bool IsTextFor(FileId file, string text) =>
@@ -81,7 +82,10 @@ internal sealed record Conversion(LayoutId Layout, string Place)
                     id.Type <= LayoutType.Replica
                     && id.Stripes <= (id.Type == LayoutType.Plain ? 1 : LayoutPolicy.MaxStripes)
                 );
-            return (id, isKnown ? CodedLayout.Against(id) : new Refusal(Errno.Invalid, $"'{text}' is not a valid layout"));
+            return (
+                id,
+                isKnown ? CodedLayout.Against(id) : new Refusal(Errno.Invalid, $"'{text}' is not a valid layout")
+            );
         }
 
         var parts = text.StartsWith("rs:", StringComparison.Ordinal) ? [text] : text.Split(':', 2);

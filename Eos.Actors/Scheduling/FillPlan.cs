@@ -3,7 +3,7 @@ namespace Eos.Scheduling;
 /// <summary>The usage and capacity of a filesystem, group or geotag, in bytes.</summary>
 internal sealed record FillLevel(string Name, double Used, double Capacity)
 {
-    public bool Takes { get; init; } = true;
+    public bool AcceptsData { get; init; } = true;
 
     public double Filled => Used / Capacity;
 }
@@ -18,22 +18,22 @@ internal sealed class FillPlan
     private const double Margin = 0.98;
 
     private readonly Dictionary<string, FillLevel> _levels;
-    private readonly double _givesAbove;
-    private readonly double _takesBelow;
+    private readonly double _sourceAbove;
+    private readonly double _targetBelow;
 
     /// <summary>The bytes that underfull levels need beyond the excess of the overfull ones.</summary>
-    private double _wanted;
+    private double _deficit;
 
     /// <param name="middle">The fill that splits in-range levels into sources and targets; null for neither.</param>
     public FillPlan(IReadOnlyCollection<FillLevel> levels, double low, double high, double? middle)
     {
         _levels = levels.ToDictionary(level => level.Name);
-        _givesAbove = middle ?? high;
-        _takesBelow = middle ?? low;
+        _sourceAbove = middle ?? high;
+        _targetBelow = middle ?? low;
         Low = low;
         High = high;
-        _wanted =
-            Under.Where(level => level.Takes).Sum(level => (low - level.Filled) * level.Capacity)
+        _deficit =
+            Under.Where(level => level.AcceptsData).Sum(level => (low - level.Filled) * level.Capacity)
             - Over.Sum(level => (level.Filled - high) * level.Capacity);
     }
 
@@ -56,31 +56,31 @@ internal sealed class FillPlan
         return new FillPlan(levels, mean - (below * margin), mean + (above * margin), mean);
     }
 
-    public bool Gives(string name) =>
+    public bool IsSource(string name) =>
         _levels.TryGetValue(name, out var level)
-        && (level.Filled > High || (_wanted > 0 && level.Filled > _givesAbove));
+        && (level.Filled > High || (_deficit > 0 && level.Filled > _sourceAbove));
 
     /// <summary>Reserves a move to the emptiest level that can accept it.</summary>
     /// <returns>The name of that level, or null if there is none.</returns>
-    public string? Book(string from, double bytes, Func<string, bool> allows)
+    public string? Reserve(string from, double bytes, Func<string, bool> allows)
     {
-        if (bytes <= 0 || !Gives(from))
+        if (bytes <= 0 || !IsSource(from))
             return null;
 
         var source = _levels[from];
         if ((source.Used - bytes) / source.Capacity < Low)
             return null;
 
-        var below = source.Filled > High ? _takesBelow : Low;
+        var below = source.Filled > High ? _targetBelow : Low;
         var target = Levels
-            .Where(level => level.Takes && level.Filled < below && (level.Used + bytes) / level.Capacity <= High)
+            .Where(level => level.AcceptsData && level.Filled < below && (level.Used + bytes) / level.Capacity <= High)
             .OrderBy(level => level.Filled)
             .FirstOrDefault(level => allows(level.Name));
         if (target is null)
             return null;
 
         if (source.Filled <= High)
-            _wanted -= bytes;
+            _deficit -= bytes;
         Move(from, target.Name, bytes);
         return target.Name;
     }
@@ -90,7 +90,7 @@ internal sealed class FillPlan
     {
         Move(to, from, bytes);
         if (_levels[from].Filled <= High)
-            _wanted += bytes;
+            _deficit += bytes;
     }
 
     private void Move(string from, string to, double bytes)

@@ -9,8 +9,8 @@ public static class Geotags
     /// <summary>Returns the number of leading components that two geotags share, or 0 if either is empty.</summary>
     public static int Common(string one, string other)
     {
-        var left = Steps(one);
-        var right = Steps(other);
+        var left = Components(one);
+        var right = Components(other);
         var same = 0;
         while (same < Math.Min(left.Length, right.Length) && left[same] == right[same])
             same++;
@@ -18,17 +18,18 @@ public static class Geotags
     }
 
     /// <summary>Returns the common prefix of two geotags.</summary>
-    public static string Shared(string one, string other) => string.Join("::", Steps(one).Take(Common(one, other)));
+    public static string Shared(string one, string other) =>
+        string.Join("::", Components(one).Take(Common(one, other)));
 
     /// <summary>Returns the first component of a geotag, or an empty string if the geotag is empty.</summary>
-    internal static string SiteOf(string geotag) => Steps(geotag).FirstOrDefault("");
+    internal static string SiteOf(string geotag) => Components(geotag).FirstOrDefault("");
 
-    private static string[] Steps(string geotag) =>
+    private static string[] Components(string geotag) =>
         geotag.Split("::", StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }
 
 /// <summary>Derives pseudo-random values from a number, so that placement rules stay deterministic.</summary>
-internal static class Lots
+internal static class DeterministicRandom
 {
     /// <summary>Mixes the bits of a number with the SplitMix64 finalizer.</summary>
     public static ulong Mix(ulong x)

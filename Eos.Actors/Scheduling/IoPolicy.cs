@@ -69,7 +69,7 @@ public static class IoPolicy
         );
 
     /// <summary>Checks whether any of these space or directory keys can affect <see cref="Decide"/>.</summary>
-    internal static bool IsAmong(IEnumerable<string> keys) =>
+    internal static bool HasPolicyKey(IEnumerable<string> keys) =>
         keys.Any(key =>
             key.Contains("bandwidth", StringComparison.Ordinal) || key.Contains("iotype", StringComparison.Ordinal)
         );

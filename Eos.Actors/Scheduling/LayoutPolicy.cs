@@ -63,7 +63,7 @@ public static class LayoutPolicy
     /// <summary>The space whose policies apply when no other is chosen.</summary>
     public const string DefaultSpace = "default";
 
-    private const int ReplicasOfReplica = 2;
+    private const int DefaultReplicas = 2;
     private static readonly string[] BlockSizes = ["4k", "64k", "128k", "512k", "1M", "4M", "16M", "64M"];
 
     // The layout comes first, because it sets the number of replicas.
@@ -179,12 +179,12 @@ public static class LayoutPolicy
             ?? q.Usual.Space;
         if (space.Length == 0)
             return (choice, Invalid("the space name is empty"));
-        if (!Serves(q, space))
+        if (!IsUsable(q, space))
         {
             var others = FindSpace(q, space)?.Policies.GetValueOrDefault("altspaces") ?? "";
             space = others
                 .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-                .FirstOrDefault(other => Serves(q, other))
+                .FirstOrDefault(other => IsUsable(q, other))
                 ?? space;
         }
         var isRefused = FindSpace(q, space) is { IsFull: true } && !q.MayPass;
@@ -197,7 +197,7 @@ public static class LayoutPolicy
         );
     }
 
-    private static bool Serves(LayoutQuestion q, string space) =>
+    private static bool IsUsable(LayoutQuestion q, string space) =>
         FindSpace(q, space) is { Takes: true } facts && (!facts.IsFull || q.MayPass);
 
     private static SpaceFacts? FindSpace(LayoutQuestion q, string space) => q.Spaces.GetValueOrDefault(space);
@@ -219,7 +219,7 @@ public static class LayoutPolicy
                     {
                         Type = LayoutType.Replica,
                         Parities = 0,
-                        Stripes = choice.Type == LayoutType.Replica ? choice.Stripes : ReplicasOfReplica,
+                        Stripes = choice.Type == LayoutType.Replica ? choice.Stripes : DefaultReplicas,
                     },
                     null
                 );

@@ -13,7 +13,7 @@ public static class LayoutWarning
     {
         var (choice, refusal) = LayoutPolicy.FindSpace(question);
         if (refusal is not null)
-            return Say(refusal.Text);
+            return FormatWarning(refusal.Text);
         var request = PlacementRequest.For(choice.Space, choice.Layout, 0, 0) with { Group = choice.Group };
         return Explain(request, candidates);
     }
@@ -22,10 +22,10 @@ public static class LayoutWarning
     public static string Explain(PlacementRequest request, IReadOnlyCollection<Candidate> candidates)
     {
         if (request.Parities == 0)
-            return Placement.Shortage(request, candidates) is { } shortage ? Say(shortage) : "";
+            return Placement.Shortage(request, candidates) is { } shortage ? FormatWarning(shortage) : "";
         var (chosen, refusal) = Placement.Choose(request, candidates);
-        return refusal is not null ? Say(refusal.Text) : Placement.Weakness(request, chosen, candidates);
+        return refusal is not null ? FormatWarning(refusal.Text) : Placement.Weakness(request, chosen, candidates);
     }
 
-    private static string Say(string why) => $"no file can currently be stored with these settings: {why}";
+    private static string FormatWarning(string why) => $"no file can currently be stored with these settings: {why}";
 }

@@ -92,9 +92,9 @@ public static class Placement
     {
         var space = candidates.Where(c => c.Space == request.Space).ToList();
         if (space.Count == 0)
-            return Refuse(Errno.NoSpace, $"space '{request.Space}' has no filesystem");
+            return Fail(Errno.NoSpace, $"space '{request.Space}' has no filesystem");
         if (!space.Any(c => c.Writable))
-            return Refuse(Errno.NoNetwork, $"no filesystem of space '{request.Space}' is online and writable");
+            return Fail(Errno.NoNetwork, $"no filesystem of space '{request.Space}' is online and writable");
 
         var there = space.Where(c => request.Beside.Contains(c.Fs)).ToList();
         var groups = space
@@ -129,7 +129,7 @@ public static class Placement
             if (fitting.Select(c => c.Node).Distinct().Count() >= request.Replicas)
                 return ([.. Spread(fitting, there, request)], null);
         }
-        return Refuse(
+        return Fail(
             Errno.NoSpace,
             $"no group of space '{request.Space}' has {request.Replicas} filesystem(s) on different nodes with {request.Size} bytes free"
         );
@@ -176,9 +176,9 @@ public static class Placement
         for (var n = 0; n < request.Replicas; n++)
         {
             var fresh = fitting.Where(c => taken.All(t => t.Node != c.Node)).ToList();
-            var best = fresh.Max(c => Merit(c, taken, request, n));
+            var best = fresh.Max(c => Score(c, taken, request, n));
             var next = Strategies.Choose(
-                [.. fresh.Where(c => Merit(c, taken, request, n) == best)],
+                [.. fresh.Where(c => Score(c, taken, request, n) == best)],
                 request.Turn,
                 request.Round,
                 n
@@ -191,7 +191,7 @@ public static class Placement
     /// <summary>
     /// Scores a candidate for the n-th replica, by proximity to the policy's geotag or distance from the chosen ones.
     /// </summary>
-    internal static int Merit(Candidate c, List<Candidate> taken, PlacementRequest request, int n) =>
+    internal static int Score(Candidate c, List<Candidate> taken, PlacementRequest request, int n) =>
         request.Policy.Kind switch
         {
             PlacementKind.Gathered => Geotags.Common(request.Policy.Geotag, c.Geotag),
@@ -201,7 +201,7 @@ public static class Placement
             _ => -taken.Max(t => Geotags.Common(t.Geotag, c.Geotag)),
         };
 
-    internal static Candidate Draw(List<Candidate> from, ulong lot)
+    internal static Candidate PickWeighted(List<Candidate> from, ulong lot)
     {
         var total = from.Sum(c => (double)c.Usable);
         var mark = (lot >> 11) * (1.0 / (1UL << 53)) * total;
@@ -232,7 +232,7 @@ public static class Placement
             : "";
     }
 
-    private static (ImmutableArray<FsId>, Refusal?) Refuse(Errno why, string text) => ([], new Refusal(why, text));
+    private static (ImmutableArray<FsId>, Refusal?) Fail(Errno why, string text) => ([], new Refusal(why, text));
 }
 
 /// <summary>Orders group names numerically, so that <c>default.2</c> precedes <c>default.10</c>.</summary>

@@ -6,7 +6,7 @@ namespace Eos.Scheduling;
 
 /// <summary>The inputs for planning the repair of a file.</summary>
 /// <param name="Candidates">The filesystems of the file's groups, which may receive new copies.</param>
-internal sealed record RepairQuestion(
+internal sealed record RepairContext(
     FileHealth Health,
     ulong Size,
     IReadOnlyCollection<Candidate> Candidates,
@@ -14,7 +14,7 @@ internal sealed record RepairQuestion(
 )
 {
     /// <summary>The filesystem that the file must be moved off, if any.</summary>
-    public FsId? Leaves { get; init; }
+    public FsId? MoveOff { get; init; }
 
     /// <summary>The filesystems that must not get a copy now, because they failed or are still deleting one.</summary>
     public ImmutableArray<FsId> Excluded { get; init; } = [];
@@ -43,20 +43,20 @@ internal abstract record RepairStep
 /// </summary>
 internal static class RepairPlan
 {
-    public static RepairStep Next(RepairQuestion q)
+    public static RepairStep Next(RepairContext q)
     {
         var health = q.Health;
         if (health.IsEmpty)
             return new RepairStep.None();
         if (health.Spare < 0)
-            return Unreadable(q);
+            return PlanForUnreadable(q);
 
         // A duplicate stripe is dropped first, because it occupies the slot of a missing one.
         var isWhole = health.Good.Length >= health.Layout.Stripes;
         if ((isWhole ? health.All.Except(health.Good) : health.Surplus).FirstOrDefault() is { } surplus)
             return new RepairStep.Drop(surplus.Fs);
 
-        var steps = Wanted(q).ToList();
+        var steps = RequiredSteps(q).ToList();
         return steps.Find(step => step is not RepairStep.Stuck) ?? steps.FirstOrDefault() ?? Spread(q);
     }
 
@@ -64,11 +64,11 @@ internal static class RepairPlan
     /// Returns the missing stripes that one source computes in a single pass, with their targets. If the missing
     /// stripes are unknown or the only target shares a node with a source, returns none, so targets rebuild their own.
     /// </summary>
-    public static List<(int Stripe, RepairStep.Copy Copy)> Rebuilds(RepairQuestion q)
+    public static List<(int Stripe, RepairStep.Copy Copy)> Rebuilds(RepairContext q)
     {
         var health = q.Health;
         if (
-            health is not { Layout.IsCoded: true, Spare: >= 0, Bad: [], Away: [], Surplus: [] }
+            health is not { Layout.IsCoded: true, Spare: >= 0, Bad: [], Offline: [], Surplus: [] }
             || health.Good.Any(place => place.Stripe is null)
         )
             return [];
@@ -78,12 +78,12 @@ internal static class RepairPlan
         var excluded = q.Excluded.AddRange(health.Dead.Select(place => place.Fs));
         foreach (var stripe in Enumerable.Range(0, health.Layout.Stripes).Except(present))
         {
-            if (Wanted(q with { Health = health, Excluded = excluded }).First() is not RepairStep.Copy copy)
+            if (RequiredSteps(q with { Health = health, Excluded = excluded }).First() is not RepairStep.Copy copy)
                 break;
             copies.Add((stripe, copy));
             health = health with
             {
-                Good = health.Good.Add(new FilePlace(copy.Target, Presence.Online)),
+                Good = health.Good.Add(new CopyLocation(copy.Target, Presence.Online)),
                 Dead = health.Dead.RemoveAll(place => place.Fs == copy.Replaces),
             };
         }
@@ -95,7 +95,7 @@ internal static class RepairPlan
     }
 
     /// <summary>Checks whether moving a copy to a node preserves the file's tolerance of node loss.</summary>
-    public static bool KeepsSpread(FileHealth health, FilePlace from, string node)
+    public static bool KeepsSpread(FileHealth health, CopyLocation from, string node)
     {
         var there = health.All.Count(place => place.Node == node && place != from);
         var allowed = health.Layout.IsCoded ? health.Layout.Parities : 1;
@@ -103,29 +103,29 @@ internal static class RepairPlan
     }
 
     /// <summary>Returns EIO for a lost file, or ENETUNREACH if its filesystems may come back online.</summary>
-    public static Refusal WhyUnreadable(FileHealth health)
+    public static Refusal UnreadableError(FileHealth health)
     {
         var kind = health.Layout.IsCoded ? "stripes" : "replicas";
         var text = $"{health.Good.Length} good {kind} online, {health.Layout.Needed} needed to read it";
         return new Refusal(health.State == FileState.Lost ? Errno.InputOutput : Errno.NetworkUnreachable, text);
     }
 
-    private static IEnumerable<RepairStep> Wanted(RepairQuestion q)
+    private static IEnumerable<RepairStep> RequiredSteps(RepairContext q)
     {
         var health = q.Health;
-        if (health.Good.Length + health.Bad.Length + health.Away.Length < health.Layout.Stripes)
-            yield return CopyFor(q, health.Dead.OrderBy(place => place.Fs != q.Leaves).FirstOrDefault());
+        if (health.Good.Length + health.Bad.Length + health.Offline.Length < health.Layout.Stripes)
+            yield return CopyFor(q, health.Dead.OrderBy(place => place.Fs != q.MoveOff).FirstOrDefault());
         foreach (var bad in health.Bad)
             yield return CanRepair(q, bad) ? new RepairStep.Repair(bad.Fs) : CopyFor(q, bad);
-        if (health.All.FirstOrDefault(place => place.Fs == q.Leaves) is { } leaving)
+        if (health.All.FirstOrDefault(place => place.Fs == q.MoveOff) is { } leaving)
             yield return CopyFor(q, leaving);
     }
 
     /// <summary>Plans for an unreadable file. Copies damaged in different blocks can still be combined.</summary>
-    private static RepairStep Unreadable(RepairQuestion q)
+    private static RepairStep PlanForUnreadable(RepairContext q)
     {
         var health = q.Health;
-        var stuck = new RepairStep.Stuck(WhyUnreadable(health));
+        var stuck = new RepairStep.Stuck(UnreadableError(health));
         var damaged = health.Bad.Where(place => place.IsPartlyReadable).ToList();
         if (health.Layout.IsCoded ? health.Spare + damaged.Count < 0 : damaged.Count < 2)
             return stuck;
@@ -140,10 +140,10 @@ internal static class RepairPlan
         return needsNewReplica && CopyFor(q, null) is RepairStep.Copy elsewhere ? elsewhere : stuck;
     }
 
-    private static bool CanRepair(RepairQuestion q, FilePlace bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
+    private static bool CanRepair(RepairContext q, CopyLocation bad) => bad.IsWritable && !q.Excluded.Contains(bad.Fs);
 
     /// <summary>Plans the move of a misplaced copy, but only to a node that has fewer copies.</summary>
-    private static RepairStep Spread(RepairQuestion q)
+    private static RepairStep Spread(RepairContext q)
     {
         var health = q.Health;
         if (
@@ -157,7 +157,7 @@ internal static class RepairPlan
         return health.SpreadsBetter(misplaced.Node, node) ? copy : new RepairStep.None();
     }
 
-    private static RepairStep CopyFor(RepairQuestion q, FilePlace? replaced)
+    private static RepairStep CopyFor(RepairContext q, CopyLocation? replaced)
     {
         var health = q.Health;
         var staying = health.All.Except(health.Dead).Where(place => place != replaced).ToList();

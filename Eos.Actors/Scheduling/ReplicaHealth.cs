@@ -18,7 +18,7 @@ internal enum Presence
 }
 
 /// <summary>A location of a file as recorded in the namespace, and the known state of the copy there.</summary>
-internal sealed record FilePlace(FsId Fs, Presence Presence)
+internal sealed record CopyLocation(FsId Fs, Presence Presence)
 {
     public string Node { get; init; } = "";
 
@@ -68,20 +68,20 @@ internal enum FileState
 /// <param name="Surplus">The good copies beyond the layout's count, and duplicate stripes.</param>
 internal sealed record FileHealth(
     LayoutId Layout,
-    ImmutableArray<FilePlace> Good,
-    ImmutableArray<FilePlace> Surplus,
-    ImmutableArray<FilePlace> Bad,
-    ImmutableArray<FilePlace> Away,
-    ImmutableArray<FilePlace> Dead
+    ImmutableArray<CopyLocation> Good,
+    ImmutableArray<CopyLocation> Surplus,
+    ImmutableArray<CopyLocation> Bad,
+    ImmutableArray<CopyLocation> Offline,
+    ImmutableArray<CopyLocation> Dead
 )
 {
     /// <summary>Whether the file needs no location, because it is empty or stored on tape.</summary>
     public bool IsEmpty { get; init; }
 
     /// <summary>The filesystems, writable or not, that would be better for <see cref="Misplaced"/>.</summary>
-    public ImmutableArray<FsId> BetterPlaces { get; init; } = [];
+    public ImmutableArray<FsId> BetterLocations { get; init; } = [];
 
-    public IEnumerable<FilePlace> All => [.. Good, .. Surplus, .. Bad, .. Away, .. Dead];
+    public IEnumerable<CopyLocation> All => [.. Good, .. Surplus, .. Bad, .. Offline, .. Dead];
 
     /// <summary>The number of further copies that may be lost. Negative if the file is unreadable.</summary>
     public int Spare => Good.Length - Layout.Needed;
@@ -93,12 +93,12 @@ internal sealed record FileHealth(
             if (IsEmpty)
                 return FileState.Healthy;
             if (Spare < 0)
-                return Spare + Away.Length < 0 ? FileState.Lost : FileState.Offline;
+                return Spare + Offline.Length < 0 ? FileState.Lost : FileState.Offline;
             if (Good.Length < Layout.Stripes)
                 return FileState.Degraded;
             if (All.Count() > Good.Length)
                 return FileState.Surplus;
-            return BetterPlaces.IsEmpty ? FileState.Healthy : FileState.Crowded;
+            return BetterLocations.IsEmpty ? FileState.Healthy : FileState.Crowded;
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed record FileHealth(
     /// A good copy on a node that holds too many (several replicas, or more stripes than parities), or null if there is
     /// none.
     /// </summary>
-    public FilePlace? Misplaced =>
+    public CopyLocation? Misplaced =>
         Good.GroupBy(place => place.Node)
             .Where(node => node.Count() > (Layout.IsCoded ? Layout.Parities : 1))
             .MaxBy(node => node.Count())
@@ -120,14 +120,14 @@ internal sealed record FileHealth(
 /// <summary>Classifies the copies of a file. This is the only rule for which copies count as good.</summary>
 internal static class ReplicaHealth
 {
-    public static FileHealth Judge(Content content, IReadOnlyCollection<FilePlace> places)
+    public static FileHealth Classify(Content content, IReadOnlyCollection<CopyLocation> places)
     {
         var layout = content.Layout;
         var online = places
             .Where(place => place.Presence == Presence.Online)
             .ToLookup(place => place.Fault == CopyFault.None);
         var sound = BestFirst(online[true]);
-        ImmutableArray<FilePlace> good = layout.IsCoded
+        ImmutableArray<CopyLocation> good = layout.IsCoded
             ? [.. sound.DistinctBy(place => (place.Stripe, place.Stripe is null ? place.Fs : default))]
             : [.. sound.Take(layout.Stripes)];
         return new FileHealth(
@@ -144,7 +144,7 @@ internal static class ReplicaHealth
     }
 
     /// <summary>Orders copies best first: not draining, one per node, writable, on emptier disks.</summary>
-    private static List<FilePlace> BestFirst(IEnumerable<FilePlace> places) =>
+    private static List<CopyLocation> BestFirst(IEnumerable<CopyLocation> places) =>
         [
             .. places
                 .OrderBy(place => (place.IsDraining, !place.IsWritable, place.Filled))

@@ -20,7 +20,7 @@ public sealed record RequestOptions
     private const string Prefix = "eos.";
 
     /// <summary>The keys that describe uploaded content: those of EOS and their XRootD equivalents.</summary>
-    private static readonly HashSet<string> OfContent =
+    private static readonly HashSet<string> ContentKeys =
     [
         "eos.checksum",
         "eos.checksumtype",
@@ -90,12 +90,13 @@ public sealed record RequestOptions
     public bool ChecksumNoForce { get; init; }
 
     /// <summary>Checks whether a query key may be a request option.</summary>
-    public static bool IsKey(string key) => key.StartsWith(Prefix, StringComparison.Ordinal) || OfContent.Contains(key);
+    public static bool IsKey(string key) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal) || ContentKeys.Contains(key);
 
     /// <summary>Parses the options of a read, ignoring the keys that describe uploaded content.</summary>
     public static (RequestOptions Options, Refusal? Refusal) ParseToRead(
         IEnumerable<KeyValuePair<string, string>> query
-    ) => Parse(query.Where(pair => !OfContent.Contains(pair.Key)));
+    ) => Parse(query.Where(pair => !ContentKeys.Contains(pair.Key)));
 
     /// <summary>Parses the options in a query. Fails with EINVAL if a value is invalid.</summary>
     public static (RequestOptions Options, Refusal? Refusal) Parse(IEnumerable<KeyValuePair<string, string>> query)

@@ -9,28 +9,29 @@ namespace Eos.Scheduling;
 internal sealed class SmallUploadTurns
 {
     /// <summary>The number of uploads per period that counts as high load. Fewer would rarely share a sync.</summary>
-    private const int Many = 100;
+    private const int HighLoadCount = 100;
 
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock _lock = new();
-    private Instant _begun;
+    private Instant _periodStart;
     private int _count;
-    private ulong? _kept;
+    private ulong? _pinnedTurn;
 
     /// <param name="turn">The request's own placement counter.</param>
     public ulong Take(ulong turn, Instant now)
     {
         lock (_lock)
         {
-            if (now < _begun || now - _begun >= Period)
+            if (now < _periodStart || now - _periodStart >= Period)
             {
-                _kept = _count >= Many && now - _begun < 2 * Period ? (_kept + 1 ?? turn) : null;
-                _begun = now;
+                _pinnedTurn =
+                    _count >= HighLoadCount && now - _periodStart < 2 * Period ? (_pinnedTurn + 1 ?? turn) : null;
+                _periodStart = now;
                 _count = 0;
             }
             _count++;
-            return _kept ?? turn;
+            return _pinnedTurn ?? turn;
         }
     }
 }

@@ -43,13 +43,13 @@ internal static class Strategies
     /// <param name="round">A counter that increases each time the candidates' group is used.</param>
     public static Candidate Choose(List<Candidate> from, ulong turn, ulong round, int n)
     {
-        var lot = Lots.Mix(turn * 31 + (ulong)n);
+        var lot = DeterministicRandom.Mix(turn * 31 + (ulong)n);
         return from[0].Strategy switch
         {
             Strategy.RoundRobin => from[(int)(round % (ulong)from.Count)],
-            Strategy.WeightedRoundRobin when n == 0 => Placement.Draw(from, round * EvenStep),
+            Strategy.WeightedRoundRobin when n == 0 => Placement.PickWeighted(from, round * EvenStep),
             Strategy.Random => from[(int)(lot % (ulong)from.Count)],
-            _ => Placement.Draw(from, lot),
+            _ => Placement.PickWeighted(from, lot),
         };
     }
 }

@@ -65,6 +65,6 @@ internal static class StripePlacement
         int Merit(Candidate c, int n) =>
             request.Policy.Kind == PlacementKind.Scattered
                 ? -taken.Sum(t => Geotags.Common(t.Geotag, c.Geotag))
-                : Placement.Merit(c, taken, request, n);
+                : Placement.Score(c, taken, request, n);
     }
 }

@@ -63,15 +63,17 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
     ) =>
         [
             .. ViewRules
-                .Nodes(view, WitnessesOf(view), now, offlineAfter)
+                .Nodes(view, ClockSources(view), now, offlineAfter)
                 .Where(node => node.ClockProblem is not null)
                 .Select(node => KeyValuePair.Create($"clock of {node.Name}", node.ClockProblem!)),
         ];
 
     /// <summary>Returns the filesystems to check: one per node heartbeat, since its reports share a clock.</summary>
-    internal static IEnumerable<ViewState.Heard> WitnessesOf(ViewState view) =>
+    internal static IEnumerable<ViewState.Heard> ClockSources(ViewState view) =>
         view
-            .Unusual.Concat(view.Index.ByPulse.Values.Select(filesystems => view.Filesystems[filesystems.Min]))
+            .NeedingAttention.Concat(
+                view.Index.ByLiveness.Values.Select(filesystems => view.Filesystems[filesystems.Min])
+            )
             .OrderBy(fs => fs.Report.Identity.Id);
 
     private sealed record Compare;

@@ -24,10 +24,10 @@ internal sealed class CondenseWalk : ReceiveActor, IWithTimers
     private readonly UpkeepSettings _settings;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Queue<DirectoryId> _waiting = new();
-    private readonly HashSet<OpId> _asked = [];
+    private readonly HashSet<OpId> _pending = [];
     private string _next = "";
-    private ulong _told;
-    private ulong _lost;
+    private ulong _requested;
+    private ulong _timedOut;
 
     public CondenseWalk(Func<string, Task<LongJournals?>> find, IActorRef directories, UpkeepSettings settings)
     {
@@ -37,30 +37,31 @@ internal sealed class CondenseWalk : ReceiveActor, IWithTimers
         Receive<Found>(HandleFound);
         Receive<DirectoryProtocol.IReply>(reply =>
         {
-            if (_asked.Remove(reply.Op))
-                GoOn();
+            if (_pending.Remove(reply.Op))
+                Continue();
         });
-        Receive<NotInTime>(_ =>
+        Receive<RequestsTimedOut>(_ =>
         {
-            _lost += (ulong)_asked.Count;
-            _asked.Clear();
-            GoOn();
+            _timedOut += (ulong)_pending.Count;
+            _pending.Clear();
+            Continue();
         });
     }
 
-    /// <param name="Told">The number of directories that were sent a request.</param>
-    /// <param name="Lost">The number of requests that timed out.</param>
+    /// <param name="Requested">The number of directories that were sent a request.</param>
+    /// <param name="TimedOut">The number of requests that timed out.</param>
     /// <param name="Trouble">The error, or empty if all directories were found.</param>
-    internal sealed record Walked(ulong Told, ulong Lost, string Trouble);
+    internal sealed record Walked(ulong Requested, ulong TimedOut, string Trouble);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(Func<string, Task<LongJournals?>> find, IActorRef directories, UpkeepSettings settings) =>
         Akka.Actor.Props.Create(() => new CondenseWalk(find, directories, settings));
 
-    protected override void PreStart() => Look();
+    protected override void PreStart() => ReadPage();
 
-    private void Look() => _find(_next).PipeTo(Self, ActorRefs.NoSender, page => new Found(page), _ => new Found(null));
+    private void ReadPage() =>
+        _find(_next).PipeTo(Self, ActorRefs.NoSender, page => new Found(page), _ => new Found(null));
 
     private void HandleFound(Found found)
     {
@@ -72,33 +73,33 @@ internal sealed class CondenseWalk : ReceiveActor, IWithTimers
         _next = page.Next;
         foreach (var directory in page.Directories)
             _waiting.Enqueue(directory);
-        GoOn();
+        Continue();
     }
 
-    private void GoOn()
+    private void Continue()
     {
-        while (_asked.Count < _settings.MostAtOnce && _waiting.TryDequeue(out var directory))
+        while (_pending.Count < _settings.MostAtOnce && _waiting.TryDequeue(out var directory))
         {
             var op = _ops.Next();
-            _asked.Add(op);
-            _told++;
+            _pending.Add(op);
+            _requested++;
             _directories.Tell(new DirectoryProtocol.Condense(directory, op));
         }
-        if (_asked.Count > 0)
-            Timers.StartSingleTimer("patience", new NotInTime(), _settings.Patience);
+        if (_pending.Count > 0)
+            Timers.StartSingleTimer("patience", new RequestsTimedOut(), _settings.Patience);
         else if (_next.Length > 0)
-            Look();
+            ReadPage();
         else
             End("");
     }
 
     private void End(string trouble)
     {
-        Context.Parent.Tell(new Walked(_told, _lost, trouble));
+        Context.Parent.Tell(new Walked(_requested, _timedOut, trouble));
         Context.Stop(Self);
     }
 
     private sealed record Found(LongJournals? Page);
 
-    private sealed record NotInTime;
+    private sealed record RequestsTimedOut;
 }

@@ -23,7 +23,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     private readonly string _name;
     private readonly string _key;
     private ViewState _view = ViewState.Empty;
-    private bool _isAsking;
+    private bool _isRequestPending;
     private bool _wasPaused;
 
     public DeletionWatch(ServiceParts node)
@@ -39,10 +39,10 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         Receive<ViewProtocol.Published>(published => _view = published.View);
         Receive<InstanceProtocol.Published>(_ => ReadRows()); // Pick up a lifted pause without polling.
         Receive<Poll>(_ => ReadRows());
-        Receive<Status.Failure>(_ => _isAsking = false);
+        Receive<Status.Failure>(_ => _isRequestPending = false);
         Receive<InstanceProtocol.IReply>(reply =>
         {
-            _isAsking = false;
+            _isRequestPending = false;
             if (reply is InstanceProtocol.Rows rows && CountRestores() is { } restores)
                 Update(rows.Values, restores);
         });
@@ -55,7 +55,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     /// <summary>Returns an online node whose clock differs from this node's, or "" if there is none.</summary>
     internal static string FindDifferentClock(ViewState view, Instant now, TimeSpan offlineAfter, TimeSpan maxError) =>
         ClockWatch
-            .WitnessesOf(view)
+            .ClockSources(view)
             .FirstOrDefault(fs => !fs.IsLost && now - fs.At <= offlineAfter && fs.ClockOffset.Duration() > maxError)
             ?.Report.Identity.Node
         ?? "";
@@ -70,9 +70,9 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
     /// <summary>Requests the rows, one request at a time, so no response predates this node's last write.</summary>
     private void ReadRows()
     {
-        if (_isAsking)
+        if (_isRequestPending)
             return;
-        _isAsking = true;
+        _isRequestPending = true;
         _node.Instance.Tell(new InstanceProtocol.ReadRows(DeletionRows.Prefix));
     }
 
@@ -95,7 +95,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         if (own != clocks.GetValueOrDefault(_key))
         {
             rows = rows.SetItem(_key, DeletionRows.Encode(own));
-            _isAsking = true;
+            _isRequestPending = true;
             _node.Instance.Tell(new InstanceProtocol.WriteRows(_key, rows[_key]));
         }
 
@@ -105,7 +105,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
         var awaitsOthers =
             running.Count > 1
             && BootClock.Instance.Now < _learningEnds
-            && !ClockWatch.WitnessesOf(_view).Any(fs => fs is { IsHere: false, At: not null });
+            && !ClockWatch.ClockSources(_view).Any(fs => fs is { IsHere: false, At: not null });
         DeletionGate
             .Of(_node.System)
             .Set(pause with { AwaitsOtherClocks = awaitsOthers }, own, _settings.Clocks.MaxError);

@@ -41,23 +41,23 @@ public sealed class IndexWaker : ReceiveActor, IWithTimers
     )
     {
         _interval = interval;
-        Receive<Look>(_ =>
+        Receive<ScanNextPage>(_ =>
         {
             var self = Self;
             client.Look(new ScanIndex(index, default, _after, PageSize), _interval, answer =>
-                self.Tell(new Seen(answer))
+                self.Tell(new PageScanned(answer))
             );
         });
-        Receive<Seen>(seen =>
+        Receive<PageScanned>(seen =>
         {
-            if (seen.Answer is IndexRows { Rows: var rows } found)
+            if (seen.Response is IndexRows { Rows: var rows } found)
             {
                 foreach (var directory in rows.Select(directoryOf).Distinct())
                     directories().Tell(new TotalsProtocol.ReportDue(directory));
                 _after = found.More ? rows[^1].Key : default;
             }
-            var goesOn = seen.Answer is IndexRows { More: true } && PagePause < _interval;
-            Timers.StartSingleTimer("look", new Look(), goesOn ? PagePause : _interval);
+            var goesOn = seen.Response is IndexRows { More: true } && PagePause < _interval;
+            Timers.StartSingleTimer("look", new ScanNextPage(), goesOn ? PagePause : _interval);
         });
     }
 
@@ -71,13 +71,13 @@ public sealed class IndexWaker : ReceiveActor, IWithTimers
             new IndexWaker(client, directories, NamespaceIndex.Unlinked, ByValue, settings.Deletions)
         );
 
-    protected override void PreStart() => Timers.StartSingleTimer("look", new Look(), _interval);
+    protected override void PreStart() => Timers.StartSingleTimer("look", new ScanNextPage(), _interval);
 
     private static DirectoryId ByKey(KvRow row) => NamespaceIndex.DirectoryOf(row.Key.Span);
 
     private static DirectoryId ByValue(KvRow row) => NamespaceIndex.DirectoryOf(row.Value.Span);
 
-    private sealed record Look;
+    private sealed record ScanNextPage;
 
-    private sealed record Seen(IAnswer Answer);
+    private sealed record PageScanned(IAnswer Response);
 }

@@ -18,24 +18,24 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
 {
     public const string Name = "proc-maker";
 
-    private const uint Open = 0x1ed,
-        Closed = 0x1c0,
-        Shared = 0x1f8;
+    private const uint PublicMode = 0x1ed,
+        OwnerOnlyMode = 0x1c0,
+        GroupWritableMode = 0x1f8;
 
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Func<bool> _mayAct;
     private readonly TimeSpan _interval;
     private readonly ICanTell _gateway;
-    private readonly Queue<(string Path, uint Mode)> _toMake;
-    private OpId _asked;
+    private readonly Queue<(string Path, uint Mode)> _remaining;
+    private OpId _pendingOp;
 
     /// <param name="mayAct">Checks before each request that this node's session is still valid.</param>
     public ProcMaker(string instance, Func<bool> mayAct, TimeSpan interval)
     {
-        (_mayAct, _interval, _toMake, _asked) = (mayAct, interval, new(Directories(instance)), _ops.Next());
+        (_mayAct, _interval, _remaining, _pendingOp) = (mayAct, interval, new(Directories(instance)), _ops.Next());
         _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
-        Receive<Make>(_ => Go());
-        Receive<IFinal>(answer => answer.Op == _asked, HandleAnswer);
+        Receive<Make>(_ => CreateNext());
+        Receive<IFinal>(answer => answer.Op == _pendingOp, HandleAnswer);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -49,32 +49,32 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
         var proc = $"/eos/{instance}/proc";
         return
         [
-            (proc, Open),
-            ($"{proc}/archive", Shared),
-            ($"{proc}/clone", Closed),
-            ($"{proc}/conversion", Shared),
-            ($"{proc}/devices", Closed),
+            (proc, PublicMode),
+            ($"{proc}/archive", GroupWritableMode),
+            ($"{proc}/clone", OwnerOnlyMode),
+            ($"{proc}/conversion", GroupWritableMode),
+            ($"{proc}/devices", OwnerOnlyMode),
             ($"{proc}/recycle", RecycleBin.Mode),
-            ($"{proc}/tape-rest-api", Closed),
-            ($"{proc}/tape-rest-api/bulkrequests", Closed),
-            ($"{proc}/tape-rest-api/bulkrequests/stage", Closed),
-            ($"{proc}/tape-rest-api/bulkrequests/evict", Closed),
-            ($"{proc}/token", Closed),
-            ($"{proc}/tracker", Closed),
-            ($"{proc}/workflow", Shared),
+            ($"{proc}/tape-rest-api", OwnerOnlyMode),
+            ($"{proc}/tape-rest-api/bulkrequests", OwnerOnlyMode),
+            ($"{proc}/tape-rest-api/bulkrequests/stage", OwnerOnlyMode),
+            ($"{proc}/tape-rest-api/bulkrequests/evict", OwnerOnlyMode),
+            ($"{proc}/token", OwnerOnlyMode),
+            ($"{proc}/tracker", OwnerOnlyMode),
+            ($"{proc}/workflow", GroupWritableMode),
         ];
     }
 
     protected override void PreStart() => Timers.StartPeriodicTimer("make", new Make(), TimeSpan.Zero, _interval);
 
-    private void Go()
+    private void CreateNext()
     {
         if (!_mayAct())
             return;
-        var (path, mode) = _toMake.Peek();
+        var (path, mode) = _remaining.Peek();
         _gateway.Tell(
             new MakeDirectory(
-                new Head(_asked, 0, new Claim(0, 0, "root", "localhost", Name)),
+                new Head(_pendingOp, 0, new Claim(0, 0, "root", "localhost", Name)),
                 path,
                 Parents: true,
                 mode
@@ -85,14 +85,14 @@ public sealed class ProcMaker : ReceiveActor, IWithTimers
 
     private void HandleAnswer(IFinal answer)
     {
-        _asked = _ops.Next();
+        _pendingOp = _ops.Next();
         if (answer is not (Done or Refused))
             return; // Retried at the next tick.
         if (answer is Refused refused)
-            Context.GetLogger().Warning("can't create directory {0}: {1}", _toMake.Peek().Path, refused.Text);
-        _toMake.Dequeue();
-        if (_toMake.Count > 0)
-            Go();
+            Context.GetLogger().Warning("can't create directory {0}: {1}", _remaining.Peek().Path, refused.Text);
+        _remaining.Dequeue();
+        if (_remaining.Count > 0)
+            CreateNext();
         else
             Timers.CancelAll();
     }

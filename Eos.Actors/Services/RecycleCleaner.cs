@@ -27,7 +27,7 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
     private readonly ICanTell _gateway;
     private CleaningPlan _plan = CleaningPlan.Begin;
     private InstanceState? _instance;
-    private (OpId Op, CleaningStep Step)? _asked;
+    private (OpId Op, CleaningStep Step)? _pending;
 
     /// <param name="mayAct">Checks before each request that this node's session is still valid.</param>
     public RecycleCleaner(IActorRef instance, Func<bool> mayAct, IClock clock, TimeSpan interval)
@@ -37,8 +37,8 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
         _interval = interval;
         _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
         Receive<InstanceProtocol.Published>(p => _instance = p.State);
-        Receive<Look>(_ => Go());
-        Receive<IFinal>(answer => _asked?.Op == answer.Op, HandleAnswer);
+        Receive<RecycleTick>(_ => SendNextRequest());
+        Receive<IFinal>(answer => _pending?.Op == answer.Op, HandleAnswer);
         instance.Tell(new InstanceProtocol.Subscribe());
     }
 
@@ -47,18 +47,18 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
     public static Props Props(IActorRef instance, Func<bool> mayAct, IClock clock, TimeSpan interval) =>
         Akka.Actor.Props.Create(() => new RecycleCleaner(instance, mayAct, clock, interval));
 
-    protected override void PreStart() => Timers.StartPeriodicTimer("look", new Look(), _interval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("look", new RecycleTick(), _interval);
 
     /// <summary>Sends the next request, or resends an unanswered one with the same operation id.</summary>
-    private void Go()
+    private void SendNextRequest()
     {
         if (_instance is null || !_mayAct())
             return;
-        var step = _asked?.Step ?? _plan.Next(RecycleBin.PolicyOf(_instance), _clock.Now);
+        var step = _pending?.Step ?? _plan.Next(RecycleBin.PolicyOf(_instance), _clock.Now);
         if (step == CleaningStep.Nothing)
             return;
-        _asked ??= (_ops.Next(), step);
-        var head = new Head(_asked.Value.Op, 0, new Claim(0, 0, "root", "localhost", Name));
+        _pending ??= (_ops.Next(), step);
+        var head = new Head(_pending.Value.Op, 0, new Claim(0, 0, "root", "localhost", Name));
         _gateway.Tell(
             new Administer(
                 head,
@@ -89,10 +89,10 @@ public sealed class RecycleCleaner : ReceiveActor, IWithTimers
                         report.Lines.Length - 1,
                         report.Lines[1]
                     );
-            _plan = _plan.After(_asked!.Value.Step, found, _clock.Now);
+            _plan = _plan.After(_pending!.Value.Step, found, _clock.Now);
         }
-        _asked = null;
+        _pending = null;
     }
 
-    private sealed record Look;
+    private sealed record RecycleTick;
 }

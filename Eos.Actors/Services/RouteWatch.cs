@@ -19,9 +19,9 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
     private readonly RouteSettings _settings;
     private readonly EndpointProbe _probe;
     private readonly Queue<Endpoint> _waiting = new();
-    private readonly HashSet<Endpoint> _asked = [];
+    private readonly HashSet<Endpoint> _probing = [];
     private ImmutableHashSet<Endpoint> _routed = [];
-    private EndpointStandings _standings = EndpointStandings.None;
+    private EndpointStandings _statuses = EndpointStandings.None;
 
     public RouteWatch(IActorRef instance, RouteSettings settings)
     {
@@ -29,15 +29,15 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
         _settings = settings;
         _probe = new EndpointProbe(settings.ProbeTimeout);
         Receive<InstanceProtocol.Published>(p =>
-            Follow([.. p.State.Section(Endpoint.Section).Values.SelectMany(text => Endpoint.Parse(text))])
+            UpdateEndpoints([.. p.State.Section(Endpoint.Section).Values.SelectMany(text => Endpoint.Parse(text))])
         );
         Receive<Poll>(_ =>
         {
-            Tell(); // A restarted gateway does not have the status yet.
+            PublishStatus(); // A restarted gateway does not have the status yet.
             if (_waiting.Count == 0)
-                Ask(_routed.Where(e => !_asked.Contains(e)));
+                StartProbes(_routed.Where(e => !_probing.Contains(e)));
         });
-        Receive<Asked>(HandleProbe);
+        Receive<EndpointProbed>(HandleProbe);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -53,52 +53,52 @@ public sealed class RouteWatch : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _probe.Dispose();
 
-    private void Follow(ImmutableHashSet<Endpoint> routed)
+    private void UpdateEndpoints(ImmutableHashSet<Endpoint> routed)
     {
         var fresh = routed.Except(_routed);
         if (fresh.IsEmpty && routed.Count == _routed.Count)
             return;
         _routed = routed;
-        _standings = new EndpointStandings(
-            _standings.Known.RemoveRange(_standings.Known.Keys.Where(e => !routed.Contains(e)))
+        _statuses = new EndpointStandings(
+            _statuses.Known.RemoveRange(_statuses.Known.Keys.Where(e => !routed.Contains(e)))
         );
-        Tell();
-        Ask(fresh.Where(e => !_asked.Contains(e)));
+        PublishStatus();
+        StartProbes(fresh.Where(e => !_probing.Contains(e)));
     }
 
-    private void Ask(IEnumerable<Endpoint> endpoints)
+    private void StartProbes(IEnumerable<Endpoint> endpoints)
     {
         foreach (var endpoint in endpoints)
             _waiting.Enqueue(endpoint);
-        while (_asked.Count < _settings.MostProbes && _waiting.TryDequeue(out var next))
+        while (_probing.Count < _settings.MostProbes && _waiting.TryDequeue(out var next))
         {
-            if (!_routed.Contains(next) || !_asked.Add(next))
+            if (!_routed.Contains(next) || !_probing.Add(next))
                 continue;
             _probe
                 .AskAsync(next)
                 .PipeTo(
                     Self,
                     ActorRefs.NoSender,
-                    standing => new Asked(next, standing),
-                    _ => new Asked(next, EndpointStanding.Offline)
+                    standing => new EndpointProbed(next, standing),
+                    _ => new EndpointProbed(next, EndpointStanding.Offline)
                 );
         }
     }
 
-    private void HandleProbe(Asked answer)
+    private void HandleProbe(EndpointProbed answer)
     {
-        _asked.Remove(answer.Endpoint);
-        if (_routed.Contains(answer.Endpoint) && _standings[answer.Endpoint] != answer.Standing)
+        _probing.Remove(answer.Endpoint);
+        if (_routed.Contains(answer.Endpoint) && _statuses[answer.Endpoint] != answer.Standing)
         {
-            _standings = new EndpointStandings(_standings.Known.SetItem(answer.Endpoint, answer.Standing));
-            Tell();
+            _statuses = new EndpointStandings(_statuses.Known.SetItem(answer.Endpoint, answer.Standing));
+            PublishStatus();
         }
-        Ask([]);
+        StartProbes([]);
     }
 
-    private void Tell() => Context.System.EventStream.Publish(_standings);
+    private void PublishStatus() => Context.System.EventStream.Publish(_statuses);
 
     private sealed record Poll;
 
-    private sealed record Asked(Endpoint Endpoint, EndpointStanding Standing);
+    private sealed record EndpointProbed(Endpoint Endpoint, EndpointStanding Standing);
 }

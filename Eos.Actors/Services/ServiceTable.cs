@@ -85,11 +85,11 @@ public static class ServiceTable
                 ?
                 [
                     new(WorkflowEngine.Name, _ =>
-                        WorkflowEngine.Props(WorkflowParts.Of(parts, runner, settings.Instance))
+                        WorkflowEngine.Props(WorkflowDependencies.Of(parts, runner, settings.Instance))
                     ),
                 ]
                 : Array.Empty<MasterProtocol.Service>(),
-            .. parts.Rows is { } rows ? OnMasterWith(rows, parts) : [],
+            .. parts.Rows is { } rows ? IndexedMasterServices(rows, parts) : [],
         ];
 
     /// <summary>Returns the services that run on every node.</summary>
@@ -127,13 +127,15 @@ public static class ServiceTable
     {
         yield return new RecycleService(settings.RecycleInterval, parts.Clock);
         foreach (
-            var service in parts.Rows is null ? [] : OfFiles(WakeSettings.From(parts.Section("eos.namespace")).Stripes)
+            var service in parts.Rows is null
+                ? []
+                : IndexedFileServices(WakeSettings.From(parts.Section("eos.namespace")).Stripes)
         )
             yield return service;
     }
 
     /// <summary>Returns the file services that need the indexes.</summary>
-    internal static IService[] OfFiles(TimeSpan incompleteInterval) =>
+    internal static IService[] IndexedFileServices(TimeSpan incompleteInterval) =>
         [
             new RepairService(incompleteInterval),
             new HealthService(),
@@ -153,12 +155,12 @@ public static class ServiceTable
     private static MasterProtocol.Service Runner(ServiceParts parts, GatewaySettings settings)
     {
         var services = ServiceSettings.From(parts.Section("eos.services")) with { Instance = settings.Instance };
-        var runner = new RunnerParts(parts, settings, services, () => Jobs(parts, settings), parts.Clock.Now);
+        var runner = new JobRunnerDependencies(parts, settings, services, () => Jobs(parts, settings), parts.Clock.Now);
         return new(RunnerProtocol.Name, token => JobRunner.Props(runner, token));
     }
 
     /// <summary>Returns the master services that read indexes.</summary>
-    private static MasterProtocol.Service[] OnMasterWith(KvClient rows, ServiceParts parts)
+    private static MasterProtocol.Service[] IndexedMasterServices(KvClient rows, ServiceParts parts)
     {
         var wake = WakeSettings.From(parts.Section("eos.namespace"));
         return

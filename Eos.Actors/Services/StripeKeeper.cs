@@ -25,7 +25,7 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
 
     private const int PageSize = 100;
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromHours(1);
 
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly KvClient _client;
@@ -33,7 +33,7 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
     private readonly IClock _clock;
     private readonly TimeSpan _interval;
     private readonly ICanTell _gateway;
-    private readonly Dictionary<FileId, (Instant Next, TimeSpan Pause)> _asked = [];
+    private readonly Dictionary<FileId, (Instant Next, TimeSpan Pause)> _retries = [];
     private readonly HashSet<FileId> _seen = [];
     private ReadOnlyMemory<byte> _after;
 
@@ -45,8 +45,8 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
         _clock = clock;
         _interval = interval;
         _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
-        Receive<Look>(_ => Read());
-        Receive<Seen>(seen => HandleRows(seen.Answer as IndexRows));
+        Receive<StripePoll>(_ => Read());
+        Receive<StripeIndexPage>(seen => HandleRows(seen.Answer as IndexRows));
         Receive<GatewayProtocol.Refused>(refused =>
             Context.GetLogger().Info("can't rebuild the stripes of a file now: {0}", refused.Text)
         );
@@ -58,15 +58,15 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
     public static Props Props(KvClient client, Func<bool> mayAct, IClock clock, TimeSpan interval) =>
         Akka.Actor.Props.Create(() => new StripeKeeper(client, mayAct, clock, interval));
 
-    protected override void PreStart() => LookLater();
+    protected override void PreStart() => SchedulePoll();
 
-    private void LookLater() => Timers.StartSingleTimer("look", new Look(), _interval);
+    private void SchedulePoll() => Timers.StartSingleTimer("look", new StripePoll(), _interval);
 
     private void Read()
     {
         var self = Self;
         _client.Look(new ScanIndex(NamespaceIndex.Incomplete, default, _after, PageSize), _interval, answer =>
-            self.Tell(new Seen(answer))
+            self.Tell(new StripeIndexPage(answer))
         );
     }
 
@@ -75,35 +75,35 @@ public sealed class StripeKeeper : ReceiveActor, IWithTimers
         if (found is not null && _mayAct())
         {
             foreach (var row in found.Rows)
-                Ask(new FileId(BinaryPrimitives.ReadUInt64BigEndian(row.Key.Span)));
+                RequestRepair(new FileId(BinaryPrimitives.ReadUInt64BigEndian(row.Key.Span)));
             _after = found.More ? found.Rows[^1].Key : default;
             if (!found.More)
-                ForgetWhole();
+                ForgetCompleteFiles();
         }
-        LookLater();
+        SchedulePoll();
     }
 
-    private void Ask(FileId file)
+    private void RequestRepair(FileId file)
     {
         _seen.Add(file);
         var now = _clock.Now;
-        var (next, pause) = _asked.GetValueOrDefault(file, (now, _interval));
+        var (next, pause) = _retries.GetValueOrDefault(file, (now, _interval));
         if (now < next)
             return;
-        _asked[file] = (now + pause, pause * 2 < LongestPause ? pause * 2 : LongestPause);
+        _retries[file] = (now + pause, pause * 2 < MaxRetryDelay ? pause * 2 : MaxRetryDelay);
         var head = new Head(_ops.Next(), 0, new Claim(0, 0, "root", "localhost", Name));
         _gateway.Tell(new AdjustReplicas(head, $"fxid:{file}", KeepsAll: false), Self);
     }
 
     /// <summary>Forgets the files that were absent from a full index scan, since they have all their stripes.</summary>
-    private void ForgetWhole()
+    private void ForgetCompleteFiles()
     {
-        foreach (var file in _asked.Keys.Where(file => !_seen.Contains(file)).ToList())
-            _asked.Remove(file);
+        foreach (var file in _retries.Keys.Where(file => !_seen.Contains(file)).ToList())
+            _retries.Remove(file);
         _seen.Clear();
     }
 
-    private sealed record Look;
+    private sealed record StripePoll;
 
-    private sealed record Seen(IAnswer Answer);
+    private sealed record StripeIndexPage(IAnswer Answer);
 }

@@ -38,70 +38,71 @@ public sealed record UpkeepParts(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UpkeepActor : ReceiveActor, IWithTimers
 {
-    private readonly UpkeepParts _parts;
-    private readonly Queue<Address> _left = new();
+    private readonly UpkeepParts _dependencies;
+    private readonly Queue<Address> _remainingNodes = new();
     private CompactionState _state = CompactionState.Start;
     private IActorRef _walk = ActorRefs.Nobody;
     private (ulong Before, ulong After, ImmutableArray<string> Troubles) _run = (0, 0, []);
 
     public UpkeepActor(UpkeepParts parts)
     {
-        _parts = parts;
+        _dependencies = parts;
         _state = _state with { IsMaster = parts.LeadsAlone };
         Receive<MasterProtocol.Standing>(s =>
         {
             _state = _state with { IsMaster = s.IsMaster };
             if (!s.IsMaster)
-                BreakOff();
+                CancelCompaction();
         });
         Receive<Set>(wish =>
         {
             _state = CompactionRules.Set(_state, wish, Now);
             if (!wish.On)
-                BreakOff();
+                CancelCompaction();
             Begin();
-            Tell();
+            ReplyWithStatus();
         });
-        Receive<Ask>(_ => Tell());
+        Receive<Ask>(_ => ReplyWithStatus());
         Receive<Tick>(_ => Begin());
-        Receive<CondenseWalk.Walked>(Condensed);
-        Receive<Compact>(_ => CompactHere());
-        Receive<Settled>(_ => Next());
+        Receive<CondenseWalk.Walked>(HandleSnapshotsDone);
+        Receive<Compact>(_ => CompactLocally());
+        Receive<Settled>(_ => CompactNextNode());
         Receive<Compacted>(HandleCompacted);
-        Receive<NotInTime>(_ =>
+        Receive<CompactionTimedOut>(_ =>
             HandleCompacted(new Compacted("a node", 0, 0, "timed out while compacting its files"))
         );
         Receive<Forget>(m =>
         {
             Directories(m.Directory.Value == 0 ? "*" : m.Directory.ToString()).Tell(new DirectoryProtocol.Sleep());
-            Pass(m);
+            PublishLocally(m);
         });
-        Receive<Remember>(Pass);
-        Receive<ReadUsers>(Pass);
+        Receive<Remember>(PublishLocally);
+        Receive<ReadUsers>(PublishLocally);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private TimeSpan Now => _parts.Clock.Now - Instant.Epoch;
+    private TimeSpan Now => _dependencies.Clock.Now - Instant.Epoch;
 
     public static Props Props(UpkeepParts parts) => Akka.Actor.Props.Create(() => new UpkeepActor(parts));
 
     protected override void PreStart()
     {
         Timers.StartPeriodicTimer("tick", new Tick(), TimeSpan.FromSeconds(1));
-        _parts.Master.Tell(new MasterProtocol.Follow());
+        _dependencies.Master.Tell(new MasterProtocol.Follow());
     }
 
     private static ActorSelection Directories(string id) =>
         Context.ActorSelection($"/system/sharding/{Context.System.NameOf(DirectorySharding.TypeName)}/*/{id}");
 
-    private void Pass(IToGateway message)
+    private void PublishLocally(IToGateway message)
     {
         Context.System.EventStream.Publish(message);
-        Sender.Tell(new Done(_parts.Place));
+        Sender.Tell(new Done(_dependencies.Place));
     }
 
-    private void Tell() => Sender.Tell(new UpkeepProtocol.Status(_parts.Place, _state.IsMaster, _state.Text(Now)));
+    private void ReplyWithStatus() =>
+        Sender.Tell(new UpkeepProtocol.Status(_dependencies.Place, _state.IsMaster, _state.Text(Now)));
 
     /// <summary>
     /// Starts compaction if due. Directories snapshot first, as every member stores their events. The members then
@@ -114,10 +115,12 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
             return;
         Context.GetLogger().Info("compaction started");
         _run = (0, 0, []);
-        _walk = Context.ActorOf(CondenseWalk.Props(_parts.FindLong, _parts.Directories, _parts.Settings));
+        _walk = Context.ActorOf(
+            CondenseWalk.Props(_dependencies.FindLong, _dependencies.Directories, _dependencies.Settings)
+        );
     }
 
-    private void Condensed(CondenseWalk.Walked walked)
+    private void HandleSnapshotsDone(CondenseWalk.Walked walked)
     {
         if (!Sender.Equals(_walk))
             return;
@@ -126,35 +129,35 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
             .GetLogger()
             .Info(
                 "requested snapshots from {0} directories; {1} of them did not respond",
-                walked.Told,
-                walked.Lost
+                walked.Requested,
+                walked.TimedOut
             );
         if (walked.Trouble.Length > 0)
             _run = _run with { Troubles = _run.Troubles.Add(walked.Trouble) };
-        foreach (var node in _parts.Nodes())
-            _left.Enqueue(node);
-        Timers.StartSingleTimer("step", new Settled(), _parts.Settings.Settle);
+        foreach (var node in _dependencies.Nodes())
+            _remainingNodes.Enqueue(node);
+        Timers.StartSingleTimer("step", new Settled(), _dependencies.Settings.Settle);
     }
 
     /// <summary>Cancels compaction. A node that is already compacting is allowed to finish.</summary>
-    private void BreakOff()
+    private void CancelCompaction()
     {
         if (!_state.IsRunning)
             return;
-        _left.Clear();
+        _remainingNodes.Clear();
         if (_walk.IsNobody())
             return;
         Context.Stop(_walk);
         _walk = ActorRefs.Nobody;
-        Next();
+        CompactNextNode();
     }
 
-    private void Next()
+    private void CompactNextNode()
     {
-        if (_left.TryDequeue(out var node))
+        if (_remainingNodes.TryDequeue(out var node))
         {
-            At(node).Tell(new Compact());
-            Timers.StartSingleTimer("step", new NotInTime(), _parts.Settings.NodeTimeout);
+            UpkeepActorAt(node).Tell(new Compact());
+            Timers.StartSingleTimer("step", new CompactionTimedOut(), _dependencies.Settings.NodeTimeout);
             return;
         }
         Timers.Cancel("step");
@@ -174,25 +177,25 @@ public sealed class UpkeepActor : ReceiveActor, IWithTimers
             _run.After + done.After,
             done.Trouble.Length > 0 ? _run.Troubles.Add($"{done.Node}: {done.Trouble}") : _run.Troubles
         );
-        Next();
+        CompactNextNode();
     }
 
-    private void CompactHere()
+    private void CompactLocally()
     {
         var asker = Sender;
-        var place = _parts.Place;
-        if (_parts.Compact is { } compact)
+        var place = _dependencies.Place;
+        if (_dependencies.Compact is { } compact)
             compact((before, after, trouble) => asker.Tell(new Compacted(place, before, after, trouble)));
         else
             asker.Tell(new Compacted(place, 0, 0, ""));
     }
 
-    private static ActorSelection At(Address node) =>
+    private static ActorSelection UpkeepActorAt(Address node) =>
         Context.ActorSelection(new RootActorPath(node) / "user" / Context.System.NameOf(Name));
 
     private sealed record Tick;
 
     private sealed record Settled;
 
-    private sealed record NotInTime;
+    private sealed record CompactionTimedOut;
 }

@@ -17,17 +17,17 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
         Shaping = "shaping",
         Limits = "shaping.limits",
         Reservations = "shaping.reservations",
-        LeastRate = "shaping.controller-min-limit",
-        LeastPressure = "shaping.io-pressure-threshold",
+        MinRate = "shaping.controller-min-limit",
+        MinPressure = "shaping.io-pressure-threshold",
         Target = "udp.",
         Policy = "policy.";
 
     public static IoConfiguration Of(InstanceState instance) => new(instance.Section(Section));
 
-    public IEnumerable<string> Targets => After(Target).Select(pair => pair.Key);
+    public IEnumerable<string> Targets => WithPrefix(Target).Select(pair => pair.Key);
 
     public ImmutableDictionary<TrafficKey, ShapingPolicy> Policies =>
-        After(Policy)
+        WithPrefix(Policy)
             .Where(pair => pair.Key.Contains('.'))
             .ToImmutableDictionary(
                 pair => new TrafficKey(pair.Key.Split('.', 2)[0], pair.Key.Split('.', 2)[1]),
@@ -35,17 +35,17 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
             );
 
     /// <summary>The effective policies, without disabled limits and reservations.</summary>
-    public ImmutableDictionary<TrafficKey, ShapingPolicy> InForce =>
-        IsOn(Shaping) ? Policies.ToImmutableDictionary(pair => pair.Key, pair => InForceOf(pair.Value)) : [];
+    public ImmutableDictionary<TrafficKey, ShapingPolicy> EffectivePolicies =>
+        IsOn(Shaping) ? Policies.ToImmutableDictionary(pair => pair.Key, pair => EffectivePolicyOf(pair.Value)) : [];
 
-    public Yielding Yielding => new(Number(LeastRate) ?? 1 << 20, Number(LeastPressure) ?? 0.5);
+    public ThrottleThresholds Thresholds => new(Number(MinRate) ?? 1 << 20, Number(MinPressure) ?? 0.5);
 
     public static string KeyOf(TrafficKey policy) => $"{Policy}{policy.Kind}.{policy.Name}";
 
     public bool IsOn(string key) =>
         keys.TryGetValue(key, out var value) ? value == "on" : key is Statistics or Popular or Limits or Reservations;
 
-    private ShapingPolicy InForceOf(ShapingPolicy policy)
+    private ShapingPolicy EffectivePolicyOf(ShapingPolicy policy)
     {
         if (!IsOn(Limits))
             policy = policy with { ReadLimit = 0, WriteLimit = 0 };
@@ -55,15 +55,15 @@ internal sealed class IoConfiguration(ImmutableSortedDictionary<string, string> 
     private double? Number(string key) =>
         double.TryParse(keys.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private IEnumerable<KeyValuePair<string, string>> After(string prefix) =>
+    private IEnumerable<KeyValuePair<string, string>> WithPrefix(string prefix) =>
         keys.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
             .Select(pair => KeyValuePair.Create(pair.Key[prefix.Length..], pair.Value));
 }
 
 /// <summary>The thresholds for throttling unreserved applications in favor of one with a reservation.</summary>
-/// <param name="LeastRate">The min rate left to unreserved applications per node, in bytes per second.</param>
-/// <param name="LeastPressure">The I/O pressure below which a reserved application is assumed to need no more.</param>
-internal readonly record struct Yielding(double LeastRate, double LeastPressure);
+/// <param name="MinRate">The min rate left to unreserved applications per node, in bytes per second.</param>
+/// <param name="MinPressure">The I/O pressure below which a reserved application is assumed to need no more.</param>
+internal readonly record struct ThrottleThresholds(double MinRate, double MinPressure);
 
 /// <summary>Instance-wide rates for one user, group or application, in bytes per second. 0 means not set.</summary>
 internal sealed record ShapingPolicy(

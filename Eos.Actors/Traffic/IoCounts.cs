@@ -61,7 +61,7 @@ internal struct IoCounts
 }
 
 /// <summary>The count and size statistics of I/O calls.</summary>
-internal record struct CallSizes(long Count, long Sum, long Least, long Max, double Squares)
+internal record struct CallSizes(long Count, long Sum, long Min, long Max, double Squares)
 {
     public readonly double Sigma =>
         Count == 0 ? 0 : Math.Sqrt(Math.Max(0, (Squares / Count) - Math.Pow((double)Sum / Count, 2)));
@@ -70,7 +70,7 @@ internal record struct CallSizes(long Count, long Sum, long Least, long Max, dou
         this = new(
             Count + 1,
             Sum + size,
-            Count == 0 ? size : Math.Min(Least, size),
+            Count == 0 ? size : Math.Min(Min, size),
             Math.Max(Max, size),
             Squares + ((double)size * size)
         );

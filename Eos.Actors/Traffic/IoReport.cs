@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Traffic;
 
 /// <summary>A client's I/O statistics for one file, from open to close.</summary>
-internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Closed, IoCounts Counts)
+internal sealed record IoReport(TransferContext Context, Instant Opened, Instant Closed, IoCounts Counts)
 {
     public CallSizes Reads { get; init; }
     public CallSizes Writes { get; init; }
@@ -25,11 +25,11 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
     /// <param name="node">The data server's address.</param>
     public string Line(string node)
     {
-        var (client, open, busy) = (Facts.Client, Closed - Opened, ReadTime + WriteTime);
+        var (client, open, busy) = (Context.Client, Closed - Opened, ReadTime + WriteTime);
         var line = new ReportLine();
-        line.Add("path", Facts.Path).Add("ruid", Facts.Uid).Add("rgid", Facts.Gid);
-        line.Add("td", $"{client.Name}@{client.Host}").Add("host", node).Add("lid", Facts.Layout.Value);
-        line.Add("fid", (Stored?.File ?? Facts.File).Value).Add("fsid", Facts.Fs.Value);
+        line.Add("path", Context.Path).Add("ruid", Context.Uid).Add("rgid", Context.Gid);
+        line.Add("td", $"{client.Name}@{client.Host}").Add("host", node).Add("lid", Context.Layout.Value);
+        line.Add("fid", (Stored?.File ?? Context.File).Value).Add("fsid", Context.Fs.Value);
         line.Add("ots", Opened.Seconds).Add("otms", Opened.NanosecondOfSecond / 1_000_000);
         line.Add("cts", Closed.Seconds).Add("ctms", Closed.NanosecondOfSecond / 1_000_000);
         line.Add("nrc", Reads.Count).Add("nwc", Writes.Count);
@@ -44,8 +44,8 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
         line.Add("iot", open.TotalMilliseconds, "F3");
         line.Add("idt", open > busy ? 100 * (1 - (busy / open)) : 0, "F3");
         line.Add("rt", ReadTime.TotalMilliseconds, "F3").Add("wt", WriteTime.TotalMilliseconds, "F3");
-        line.Add("osize", Facts.Size).Add("csize", Stored?.Size ?? Facts.Size);
-        line.Add("delete_on_close", Facts.Writes && Stored is null ? 1 : 0);
+        line.Add("osize", Context.Size).Add("csize", Stored?.Size ?? Context.Size);
+        line.Add("delete_on_close", Context.Writes && Stored is null ? 1 : 0);
         line.Add("sec.prot", client.Protocol).Add("sec.name", client.Name).Add("sec.host", client.Host);
         return line.Add("sec.app", client.App).ToString();
     }
@@ -81,7 +81,7 @@ internal sealed record IoReport(TransferFacts Facts, Instant Opened, Instant Clo
             where T : IFormattable => Add(key, number.ToString(format, CultureInfo.InvariantCulture));
 
         public ReportLine AddSpread(string key, CallSizes calls) =>
-            Add($"{key}_min", calls.Least).Add($"{key}_max", calls.Max).Add($"{key}_sigma", calls.Sigma, "F2");
+            Add($"{key}_min", calls.Min).Add($"{key}_max", calls.Max).Add($"{key}_sigma", calls.Sigma, "F2");
 
         public override string ToString() => _text.ToString();
     }

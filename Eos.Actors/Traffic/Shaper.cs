@@ -9,14 +9,14 @@ internal sealed class Shaper(TimeProvider clock)
     private static readonly TimeSpan Burst = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The max delay for one chunk, so that its connection doesn't time out. The rest stays owed.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(20);
 
     private readonly long _start = clock.GetTimestamp();
     private readonly Dictionary<Flow, TokenBucket> _buckets = [];
     private volatile ShapingPlan _plan = ShapingPlan.None;
 
     /// <summary>Applies a new plan. Token bucket deficits carry over.</summary>
-    public void Follow(ShapingPlan plan)
+    public void ApplyPlan(ShapingPlan plan)
     {
         var now = clock.GetElapsedTime(_start);
         lock (_buckets)
@@ -38,7 +38,7 @@ internal sealed class Shaper(TimeProvider clock)
     }
 
     /// <summary>Charges transferred bytes, and returns how long the transfer must wait.</summary>
-    public TimeSpan Take(TransferFacts transfer, bool isWrite, long bytes)
+    public TimeSpan Take(TransferContext transfer, bool isWrite, long bytes)
     {
         var plan = _plan;
         if (plan.Rates.IsEmpty)
@@ -52,7 +52,7 @@ internal sealed class Shaper(TimeProvider clock)
                     (_buckets[flow], var wait) = bucket.Take(bytes, now);
                     longest = wait > longest ? wait : longest;
                 }
-        return longest < LongestWait ? longest : LongestWait;
+        return longest < MaxWait ? longest : MaxWait;
     }
 }
 
@@ -69,7 +69,7 @@ internal sealed record ShapingPlan(ImmutableDictionary<Flow, double> Rates, Immu
 {
     public static readonly ShapingPlan None = new([], []);
 
-    public IEnumerable<Flow> FlowsOf(TransferFacts transfer, bool isWrite)
+    public IEnumerable<Flow> FlowsOf(TransferContext transfer, bool isWrite)
     {
         var own = transfer.Keys.Select(key => new Flow(key, isWrite)).ToList();
         return own.Any(Reserved.Contains) ? own : own.Append(Flow.Unreserved(isWrite));

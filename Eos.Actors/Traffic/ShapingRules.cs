@@ -19,8 +19,8 @@ internal readonly record struct FlowLoad(int Transfers, double Rate, double Busy
 /// </summary>
 internal static class ShapingRules
 {
-    private const double Down = 0.7;
-    private const double Up = 1.2;
+    private const double DecreaseFactor = 0.7;
+    private const double IncreaseFactor = 1.2;
 
     /// <param name="elsewhere">Returns a flow's number of transfers on other nodes.</param>
     public static ShapingPlan Plan(
@@ -28,7 +28,7 @@ internal static class ShapingRules
         IReadOnlyDictionary<Flow, FlowLoad> here,
         Func<Flow, int> elsewhere,
         ShapingPlan before,
-        Yielding yielding
+        ThrottleThresholds yielding
     )
     {
         var rates = ImmutableDictionary.CreateBuilder<Flow, double>();
@@ -47,11 +47,14 @@ internal static class ShapingRules
                     continue;
                 reserved.Add(flow);
                 isAnyActive |= load.Transfers > 0;
-                isAnyShort |= load.Pressure >= yielding.LeastPressure && load.Rate < policy.Reserve(isWrite) * share;
+                isAnyShort |= load.Pressure >= yielding.MinPressure && load.Rate < policy.Reserve(isWrite) * share;
             }
             var others = Flow.Unreserved(isWrite);
             var limit = before.Rates.GetValueOrDefault(others, double.PositiveInfinity);
-            if (isAnyActive && Yield(limit, here.GetValueOrDefault(others).Rate, isAnyShort, yielding) is { } rate)
+            if (
+                isAnyActive
+                && NextUnreservedLimit(limit, here.GetValueOrDefault(others).Rate, isAnyShort, yielding) is { } rate
+            )
                 rates[others] = rate;
         }
         return new ShapingPlan(rates.ToImmutable(), reserved.ToImmutable());
@@ -62,8 +65,13 @@ internal static class ShapingRules
         Math.Max(1, here.Transfers) / (double)(Math.Max(1, here.Transfers) + elsewhere);
 
     /// <summary>Returns the next limit for unreserved traffic, or null if it is far below the limit.</summary>
-    private static double? Yield(double limit, double rate, bool isAnyShort, Yielding yielding) =>
-        isAnyShort && rate > 0 ? Math.Max(yielding.LeastRate, Math.Min(limit, rate) * Down)
-        : limit < 2 * rate ? limit * Up
+    private static double? NextUnreservedLimit(
+        double limit,
+        double rate,
+        bool isAnyShort,
+        ThrottleThresholds yielding
+    ) =>
+        isAnyShort && rate > 0 ? Math.Max(yielding.MinRate, Math.Min(limit, rate) * DecreaseFactor)
+        : limit < 2 * rate ? limit * IncreaseFactor
         : null;
 }

@@ -21,45 +21,45 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan SaveInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
 
-    private readonly TrafficParts _parts;
-    private readonly TrafficBook _book;
+    private readonly TrafficDependencies _dependencies;
+    private readonly TrafficStatistics _statistics;
     private readonly LoadMeter _loadMeter;
     private readonly ReportFiles? _files;
-    private readonly Dictionary<string, (Instant At, Dictionary<Flow, int> Transfers)> _others = [];
+    private readonly Dictionary<string, (Instant At, Dictionary<Flow, int> Transfers)> _remoteDemand = [];
     private readonly Lazy<UdpClient> _udp = new(() => new UdpClient());
     private IoConfiguration _configuration = IoConfiguration.Of(InstanceState.Empty);
     private ImmutableDictionary<TrafficKey, ShapingPolicy> _policies = [];
     private ShapingPlan _plan = ShapingPlan.None;
     private Dictionary<Flow, FlowLoad> _loads = [];
     private bool _isUnsaved;
-    private string _trouble = "";
+    private string _lastError = "";
 
-    public TrafficActor(TrafficParts parts)
+    public TrafficActor(TrafficDependencies parts)
     {
-        _parts = parts;
-        _book = new TrafficBook(parts.Meter);
+        _dependencies = parts;
+        _statistics = new TrafficStatistics(parts.Meter);
         _loadMeter = new LoadMeter(parts.Meter.History);
         _files = parts.Settings.Folder.Length > 0 ? new ReportFiles(parts.Settings) : null;
         Receive<InstanceProtocol.Published>(p => Configure(IoConfiguration.Of(p.State)));
-        Receive<Tick>(_ => Turn());
+        Receive<Tick>(_ => HandleTick());
         Receive<Save>(_ => SaveTotals());
         var deletion = DeletionGate.Of(Context.System);
         Receive<Prune>(_ => WithFiles(files => files.Prune(deletion.ExpiryTime(Now))));
-        Receive<Demand>(demand => demand.Node != parts.Node, Hear);
+        Receive<Demand>(demand => demand.Node != parts.Node, HandleDemand);
         Receive<Demand>(_ => { });
         Receive<SubscribeAck>(_ => { });
-        Receive<Ask>(ask => Sender.Tell(new Answer(parts.Node, TrafficBook.Fit(RowsFor(ask)))));
+        Receive<Ask>(ask => Sender.Tell(new Answer(parts.Node, TrafficStatistics.Fit(RowsFor(ask)))));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private Instant Now => _parts.Clock.Now;
+    private Instant Now => _dependencies.Clock.Now;
 
     protected override void PreStart()
     {
-        WithFiles(files => files.ReadTotals(_book.Ledger));
-        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        _parts.Mediator.Tell(new Subscribe(Name, Self));
+        WithFiles(files => files.ReadTotals(_statistics.Ledger));
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Mediator.Tell(new Subscribe(Name, Self));
         Timers.StartPeriodicTimer(nameof(Tick), new Tick(), Step);
         Timers.StartPeriodicTimer(nameof(Save), new Save(), SaveInterval);
         Timers.StartPeriodicTimer(nameof(Prune), new Prune(), SaveInterval, PruneInterval);
@@ -78,14 +78,14 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     {
         Sample(); // Count earlier activity under the old settings.
         _configuration = configuration;
-        _policies = configuration.InForce;
+        _policies = configuration.EffectivePolicies;
         ApplyShaping();
     }
 
-    private void Turn()
+    private void HandleTick()
     {
         Sample();
-        _loads = _book.TakeLoads(_plan, Step);
+        _loads = _statistics.TakeLoads(_plan, Step);
         ApplyShaping();
         ImmutableArray<Row> demand =
         [
@@ -94,11 +94,11 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
                 .Select(load => new Row(KeysOf(load.Key), [(ulong)load.Value.Transfers])),
         ];
         if (!demand.IsEmpty)
-            _parts.Mediator.Tell(new Publish(Name, new Demand(_parts.Node, demand)));
+            _dependencies.Mediator.Tell(new Publish(Name, new Demand(_dependencies.Node, demand)));
     }
 
-    private void Hear(Demand demand) =>
-        _others[demand.Node] = (
+    private void HandleDemand(Demand demand) =>
+        _remoteDemand[demand.Node] = (
             Now,
             demand.Rows.ToDictionary(
                 row => new Flow(new TrafficKey(row.Keys[0], row.Keys[1]), row.Keys[2] == DirectionName(isWrite: true)),
@@ -108,27 +108,30 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
 
     private void ApplyShaping()
     {
-        foreach (var silent in _others.Where(other => Now - other.Value.At > DemandLife).ToList())
-            _others.Remove(silent.Key);
-        _plan = ShapingRules.Plan(_policies, _loads, Elsewhere, _plan, _configuration.Yielding);
-        _parts.Meter.Shaper.Follow(_plan);
+        foreach (var silent in _remoteDemand.Where(other => Now - other.Value.At > DemandLifetime).ToList())
+            _remoteDemand.Remove(silent.Key);
+        _plan = ShapingRules.Plan(_policies, _loads, Elsewhere, _plan, _configuration.Thresholds);
+        _dependencies.Meter.Shaper.ApplyPlan(_plan);
 
-        int Elsewhere(Flow flow) => _others.Values.Sum(other => other.Transfers.GetValueOrDefault(flow));
+        int Elsewhere(Flow flow) => _remoteDemand.Values.Sum(other => other.Transfers.GetValueOrDefault(flow));
     }
 
     private void Sample()
     {
-        var reports = _book.Sample(_configuration, Now);
-        var deletions = _parts.Meter.TakeDeleted().ToList();
+        var reports = _statistics.Sample(_configuration, Now);
+        var deletions = _dependencies.Meter.TakeDeleted().ToList();
         if (reports.Count + deletions.Count == 0)
             return;
         _isUnsaved = true;
         if (_configuration.IsOn(IoConfiguration.Statistics))
-            deletions.ForEach(deletion => _book.Count(deletion, Now));
-        var lines = new Lazy<List<string>>(() => [.. reports.Select(report => report.Line(_parts.Node))]);
+            deletions.ForEach(deletion => _statistics.Count(deletion, Now));
+        var lines = new Lazy<List<string>>(() => [.. reports.Select(report => report.Line(_dependencies.Node))]);
         if (_configuration.IsOn(IoConfiguration.Reports))
             WithFiles(files =>
-                files.AppendToDay([.. lines.Value, .. deletions.Select(d => IoReport.LineOf(d, _parts.Node))], Now)
+                files.AppendToDay(
+                    [.. lines.Value, .. deletions.Select(d => IoReport.LineOf(d, _dependencies.Node))],
+                    Now
+                )
             );
         if (_configuration.IsOn(IoConfiguration.ByPath))
             foreach (var ofPath in reports.Zip(lines.Value).GroupBy(pair => pair.First.Facts.Path, pair => pair.Second))
@@ -162,7 +165,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
                     ]
                 ));
             default:
-                return _book.RowsFor(ask, Now);
+                return _statistics.RowsFor(ask, Now);
         }
     }
 
@@ -172,7 +175,7 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
     private void SaveTotals()
     {
         if (_isUnsaved)
-            WithFiles(files => files.WriteTotals(_book.Ledger));
+            WithFiles(files => files.WriteTotals(_statistics.Ledger));
         _isUnsaved = false;
     }
 
@@ -191,8 +194,10 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or SocketException)
         {
-            if (_trouble != failure.Message)
-                Context.GetLogger().Warning("can't write transfer reports, so they are lost: {0}", _trouble = failure.Message);
+            if (_lastError != failure.Message)
+                Context
+                    .GetLogger()
+                    .Warning("can't write transfer reports, so they are lost: {0}", _lastError = failure.Message);
         }
     }
 

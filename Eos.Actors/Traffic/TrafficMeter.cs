@@ -22,10 +22,10 @@ internal sealed class TrafficMeter(IClock clock)
 
     public IEnumerable<TransferAccount> Open => _open.Select(pair => pair.Key);
 
-    /// <param name="hearsCalls">See <see cref="TransferAccount.HearsCalls"/>.</param>
-    public TransferAccount Begin(TransferFacts facts, bool hearsCalls)
+    /// <param name="hearsCalls">See <see cref="TransferAccount.ReportsCalls"/>.</param>
+    public TransferAccount Begin(TransferContext facts, bool hearsCalls)
     {
-        var account = new TransferAccount(this, facts, clock.Now) { HearsCalls = hearsCalls };
+        var account = new TransferAccount(this, facts, clock.Now) { ReportsCalls = hearsCalls };
         _open[account] = true;
         return account;
     }

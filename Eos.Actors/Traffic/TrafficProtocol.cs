@@ -13,7 +13,7 @@ internal static class TrafficProtocol
     public const string Name = "traffic";
 
     /// <summary>The lifetime of a <see cref="Demand"/>, which is sent every second.</summary>
-    public static readonly TimeSpan DemandLife = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan DemandLifetime = TimeSpan.FromSeconds(3);
 
     /// <summary>The time windows that <c>io stat</c> shows before the total, in seconds.</summary>
     public static readonly ImmutableArray<int> Windows = [60, 300, 3600, 86_400];

@@ -7,7 +7,7 @@ namespace Eos.Traffic;
 /// Counts a client's I/O on one open file, and enforces the limits of its user, group and application. Disposing it
 /// ends the transfer. Thread-safe.
 /// </summary>
-internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, Instant opened) : IDisposable
+internal sealed class TransferAccount(TrafficMeter meter, TransferContext context, Instant opened) : IDisposable
 {
     private const long FarSeek = 128 << 10;
 
@@ -16,15 +16,15 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
     private IoCounts _counts;
     private IoCounts _sampled;
     private (CallSizes Reads, CallSizes Writes, CallSizes Vectors, CallSizes Ranges, CallSizes RangesOfVector) _calls;
-    private (TimeSpan Read, TimeSpan Write) _took;
+    private (TimeSpan Read, TimeSpan Write) _elapsed;
     private long _position;
     private int _waiting;
-    private int _ends;
+    private int _disposeCount;
 
-    public TransferFacts Facts => facts;
+    public TransferContext Context => context;
 
     /// <summary>Whether the endpoint reports its client's calls. If not, each chunk counts as one call.</summary>
-    public bool HearsCalls { get; init; }
+    public bool ReportsCalls { get; init; }
 
     /// <summary>The stored file and its size, or null if nothing was stored.</summary>
     public (FileId File, ulong Size)? Stored { get; set; }
@@ -42,14 +42,14 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
         lock (_lock)
         {
             _counts.Add(isWrite ? IoCounter.BytesWritten : IoCounter.BytesRead, bytes);
-            (isWrite ? ref _took.Write : ref _took.Read) += took;
+            (isWrite ? ref _elapsed.Write : ref _elapsed.Read) += took;
         }
-        if (!HearsCalls)
-            Called(isWrite, at, bytes);
-        return meter.Shaper.Take(facts, isWrite, bytes) is { Ticks: > 0 } wait ? WaitAsync(wait, cancel) : default;
+        if (!ReportsCalls)
+            RecordCall(isWrite, at, bytes);
+        return meter.Shaper.Take(context, isWrite, bytes) is { Ticks: > 0 } wait ? WaitAsync(wait, cancel) : default;
     }
 
-    public void Called(bool isWrite, long at, long bytes)
+    public void RecordCall(bool isWrite, long at, long bytes)
     {
         lock (_lock)
         {
@@ -61,7 +61,7 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
     }
 
     /// <summary>Records one vector read with ranges of the given lengths.</summary>
-    public void CalledVector(IReadOnlyCollection<int> lengths)
+    public void RecordVectorRead(IReadOnlyCollection<int> lengths)
     {
         lock (_lock)
         {
@@ -78,8 +78,8 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
     {
         lock (_lock)
         {
-            _counts[(int)IoCounter.ReadTime] = (long)_took.Read.TotalMilliseconds;
-            _counts[(int)IoCounter.WriteTime] = (long)_took.Write.TotalMilliseconds;
+            _counts[(int)IoCounter.ReadTime] = (long)_elapsed.Read.TotalMilliseconds;
+            _counts[(int)IoCounter.WriteTime] = (long)_elapsed.Write.TotalMilliseconds;
             var fresh = _counts;
             fresh.Add(_sampled, -1);
             _sampled = _counts;
@@ -90,7 +90,7 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
     public IoReport ReportAt(Instant closed)
     {
         lock (_lock)
-            return new IoReport(facts, opened, closed, _counts)
+            return new IoReport(context, opened, closed, _counts)
             {
                 Reads = _calls.Reads,
                 Writes = _calls.Writes,
@@ -98,15 +98,15 @@ internal sealed class TransferAccount(TrafficMeter meter, TransferFacts facts, I
                 Ranges = _calls.Ranges,
                 RangesOfVector = _calls.RangesOfVector,
                 Seeks = [.. _seeks],
-                ReadTime = _took.Read,
-                WriteTime = _took.Write,
+                ReadTime = _elapsed.Read,
+                WriteTime = _elapsed.Write,
                 Stored = Stored,
             };
     }
 
     public void Dispose()
     {
-        if (Interlocked.Increment(ref _ends) == 1)
+        if (Interlocked.Increment(ref _disposeCount) == 1)
             meter.End(this);
     }
 

@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>A repair source that reads local data whose replica record is lost. The repair verifies it.</summary>
-internal sealed class BareBytes(IBareBytes file, Instant modified) : IPeerBytes
+internal sealed class BareBytes(IByteSource file, Instant modified) : IPeerBytes
 {
     private long _at;
 

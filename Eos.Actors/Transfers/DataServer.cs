@@ -16,7 +16,7 @@ namespace Eos.Transfers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataServer(DataServerParts parts, TransferSettings settings)
 {
-    private readonly DataServerParts _parts = parts with
+    private readonly DataServerParts _dependencies = parts with
     {
         Peers = new RenewingPeers(parts.Peers, parts.Keys, parts.Clock),
     };
@@ -26,17 +26,17 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     /// <param name="place">The location index. Null means the head for a write, any local one for a read.</param>
     public TransferOutcome<Admission> Admit(string text, CapabilityOperation operation, int? place)
     {
-        var opened = SignedCapability.Open(text, _parts.Keys(), _parts.Clock.Now);
+        var opened = SignedCapability.Open(text, _dependencies.Keys(), _dependencies.Clock.Now);
         if ((opened.Refusal ?? SignedCapability.Compare(opened.Capability!, operation)) is { } refusal)
             return Refused(refusal);
         var capability = opened.Capability!;
-        var position = place ?? DefaultPlace(capability, operation);
+        var position = place ?? DefaultLocationIndex(capability, operation);
         if (position < 0 || position >= capability.Places.Length)
-            return Elsewhere;
+            return WrongNode;
         var grant = new ChainGrant(capability, text, position);
-        return _parts.Find(grant.Place.Fs) is { } gate
+        return _dependencies.Find(grant.Place.Fs) is { } gate
             ? new TransferOutcome<Admission>(new(grant, gate), null)
-            : Elsewhere;
+            : WrongNode;
     }
 
     /// <summary>Starts an upload to the local disk and to all later locations in the chain.</summary>
@@ -46,7 +46,7 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         UploadChecks checks,
         Instant? modified,
         CancellationToken cancel
-    ) => TransferStep.Run(FileWriter.OpenAsync(_parts, settings, to, checks, modified, cancel));
+    ) => TransferStep.Run(FileWriter.OpenAsync(_dependencies, settings, to, checks, modified, cancel));
 
     /// <summary>
     /// Resumes an upload on the head, for a client that reconnects after a server restart. The writer starts with the
@@ -56,35 +56,35 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         Admission to,
         UploadChecks checks,
         CancellationToken cancel
-    ) => TransferStep.Run(FileWriter.ResumeAsync(_parts, settings, to, checks, cancel));
+    ) => TransferStep.Run(FileWriter.ResumeAsync(_dependencies, settings, to, checks, cancel));
 
     /// <summary>Opens a file for an in-place update, which the capability must allow.</summary>
     /// <param name="modified">See <see cref="OpenWriteAsync"/>.</param>
     public Task<TransferOutcome<FileUpdater>> OpenUpdateAsync(Admission to, Instant? modified, CancellationToken cancel)
     {
-        var admission = to with { Gate = new UpdateGate(to.Gate, _parts) };
-        return TransferStep.Run(FileUpdater.OpenAsync(_parts, settings, admission, modified, cancel));
+        var admission = to with { Gate = new UpdateGate(to.Gate, _dependencies) };
+        return TransferStep.Run(FileUpdater.OpenAsync(_dependencies, settings, admission, modified, cancel));
     }
 
     /// <summary>Opens the local replica, or another one if that fails.</summary>
     /// <param name="alone">Whether the caller requested this exact location, which disables failover.</param>
     public Task<TransferOutcome<FileReader>> OpenReadAsync(Admission from, bool alone, CancellationToken cancel) =>
-        TransferStep.Run(FileReader.OpenAsync(_parts.Peers, settings, from, alone, cancel));
+        TransferStep.Run(FileReader.OpenAsync(_dependencies.Peers, settings, from, alone, cancel));
 
     /// <summary>Applies the head's decision to keep or drop the upload held at this location.</summary>
     public static void Settle(Admission at, Settlement settlement) =>
         at.Gate.Settle(at.Grant.Capability.File, at.Grant.Capability.Open, settlement);
 
-    private static TransferOutcome<Admission> Elsewhere { get; } =
+    private static TransferOutcome<Admission> WrongNode { get; } =
         new(null, new TransferRefusal(Errno.AccessDenied, "the capability is for filesystems of another node"));
 
     private static TransferOutcome<Admission> Refused(Refusal refusal) =>
         new(null, new TransferRefusal(refusal.Why, refusal.Text));
 
-    private int DefaultPlace(Capability capability, CapabilityOperation operation) =>
+    private int DefaultLocationIndex(Capability capability, CapabilityOperation operation) =>
         operation == CapabilityOperation.Write
             ? 0
-            : Math.Max(0, capability.Places.ToList().FindIndex(place => _parts.Find(place.Fs) is not null));
+            : Math.Max(0, capability.Places.ToList().FindIndex(place => _dependencies.Find(place.Fs) is not null));
 }
 
 /// <summary>The dependencies of a data server.</summary>
@@ -110,13 +110,13 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
     internal Admission WithPin(Guid pin) => this with { Grant = Grant with { Pin = pin } };
 
     /// <summary>Returns a copy that counts traffic, if a client opened the file and counting is on.</summary>
-    /// <param name="hearsCalls">See <see cref="TransferAccount.HearsCalls"/>.</param>
-    internal Admission Counted(bool hearsCalls)
+    /// <param name="hearsCalls">See <see cref="TransferAccount.ReportsCalls"/>.</param>
+    internal Admission WithAccounting(bool hearsCalls)
     {
         if (Grant.Capability is not { Client: { } client } capability || Gate.Traffic is not { } traffic)
             return this;
         var writes = capability.Operation == CapabilityOperation.Write;
-        var facts = new TransferFacts(
+        var facts = new TransferContext(
             client,
             capability.Grant.Uid,
             capability.Grant.Gid,

@@ -20,7 +20,7 @@ public sealed class FileReader : IAsyncDisposable
 {
     private readonly TransferSettings _settings;
     private readonly IFilesystemGate _gate;
-    private readonly Admission _from;
+    private readonly Admission _admission;
     private readonly TransferId? _transfer;
     private readonly IFileBytes _replica;
     private readonly Pacer _pacer;
@@ -30,7 +30,7 @@ public sealed class FileReader : IAsyncDisposable
     {
         _settings = settings;
         _gate = from.Gate;
-        _from = from;
+        _admission = from;
         _transfer = transfer;
         _replica = replica;
         _pacer = new Pacer(from.Grant.Capability.Pace.Bandwidth, settings.Burst);
@@ -88,7 +88,7 @@ public sealed class FileReader : IAsyncDisposable
         EosException? refusal,
         CancellationToken cancel
     ) =>
-        NoBytes.AreMeantBy(from.Grant.Capability) ? new NoBytes(from.Grant.Capability)
+        EmptyFileBytes.AppliesTo(from.Grant.Capability) ? new EmptyFileBytes(from.Grant.Capability)
         : from.Grant.Capability.Content.Layout.IsCoded && !alone
             ? await StripeReader.OpenAsync(peers, settings, from, refusal, cancel)
         : await ReplicaReader.OpenAsync(peers, from.Gate, from.Grant, alone, refusal, cancel);
@@ -121,7 +121,7 @@ public sealed class FileReader : IAsyncDisposable
         var began = Stopwatch.GetTimestamp();
         var read = await TransferStep.Run(_replica.ReadAsync(into[..max], at, cancel).AsTask());
         _gate.Meter.Read(read.Value);
-        await _from.MovedAsync(isWrite: false, at, read.Value, began, cancel);
+        await _admission.MovedAsync(isWrite: false, at, read.Value, began, cancel);
         await _pacer.WentAsync(read.Value, cancel);
         return read;
     }
@@ -149,7 +149,7 @@ public sealed class FileReader : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        if (!_replica.IsOwn || Length > _settings.VerifyFirst)
+        if (!_replica.IsLocal || Length > _settings.VerifyFirst)
             return null;
         // The reader of a stripe falls back to another stripe if a block is bad.
         if (Record.Stripe is not null && _replica.ChecksBlocks)
@@ -159,11 +159,11 @@ public sealed class FileReader : IAsyncDisposable
         if (_replica.ChecksBlocks && types.Length == 1 && Length <= BlockTable.UsualBlockSize)
             return [Record.Checksum];
         var values = await SumOfAsync(new ByteSpan(0, Length), types, cancel);
-        if (!_replica.IsOwn)
+        if (!_replica.IsLocal)
             return null;
         if (values[0] != Record.Checksum)
         {
-            await _replica.SwitchFromWrongAsync(Mismatch(values[0]), cancel);
+            await _replica.SwitchAfterMismatchAsync(Mismatch(values[0]), cancel);
             return null;
         }
         _isVerified = true;
@@ -214,14 +214,14 @@ public sealed class FileReader : IAsyncDisposable
             var memory = to.GetMemory((int)Math.Min(left, _settings.BlockSize));
             var began = Stopwatch.GetTimestamp();
             var read = await _replica.ReadAsync(memory[..(int)Math.Min(left, memory.Length)], at, cancel);
-            await _from.MovedAsync(isWrite: false, at, read, began, cancel);
+            await _admission.MovedAsync(isWrite: false, at, read, began, cancel);
             sum?.Append(memory.Span[..read]);
             at += read;
             left -= read;
             if (left == 0 && sum is not null && sum.FinishValue() is var value && value != Record.Checksum)
             {
                 var failure = Mismatch(value);
-                _replica.IsWrong(failure);
+                _replica.ReportMismatch(failure);
                 throw failure;
             }
 

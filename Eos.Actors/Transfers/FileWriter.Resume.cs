@@ -29,9 +29,9 @@ public sealed partial class FileWriter
     /// <summary>Stops the writer at shutdown, keeping the saved bytes and the open for the next run.</summary>
     public async ValueTask SuspendAsync()
     {
-        if (_isOver || _upload?.Suspend() != true)
+        if (_isFinished || _upload?.Suspend() != true)
             return;
-        _isOver = true;
+        _isFinished = true;
         await ReleaseAsync();
     }
 
@@ -50,7 +50,7 @@ public sealed partial class FileWriter
 
     private async Task BeginAgainAsync(CancellationToken cancel)
     {
-        using var before = _gate.Disk.TakeInterrupted(_here.Capability.File, _here.Capability.Open);
+        using var before = _gate.Disk.TakeInterrupted(_grant.Capability.File, _grant.Capability.Open);
         if (before is null)
         {
             await BeginAsync();
@@ -69,7 +69,7 @@ public sealed partial class FileWriter
     /// <summary>Retries the start, since other servers may also be starting or still hold the earlier data.</summary>
     private async Task BeginWhenPeersAreReadyAsync(CancellationToken cancel)
     {
-        var deadline = _parts.Clock.Now + _settings.PeerTimeout;
+        var deadline = _dependencies.Clock.Now + _settings.PeerTimeout;
         using var retry = new PeriodicTimer(PeerRetryInterval);
         while (true)
         {
@@ -80,7 +80,7 @@ public sealed partial class FileWriter
                 await BeginAsync();
                 return;
             }
-            catch (PeerFault) when (_parts.Clock.Now < deadline)
+            catch (PeerFault) when (_dependencies.Clock.Now < deadline)
             {
                 await retry.WaitForNextTickAsync(cancel);
             }

@@ -16,10 +16,10 @@ namespace Eos.Transfers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class FileWriter : IAsyncDisposable
 {
-    private readonly DataServerParts _parts;
+    private readonly DataServerParts _dependencies;
     private readonly TransferSettings _settings;
-    private readonly Admission _to;
-    private readonly ChainGrant _here;
+    private readonly Admission _admission;
+    private readonly ChainGrant _grant;
     private readonly IFilesystemGate _gate;
     private readonly HeadCommit _commit;
     private readonly UploadChecks _checks;
@@ -27,13 +27,13 @@ public sealed partial class FileWriter : IAsyncDisposable
     private readonly ulong _limit;
     private readonly Pacer _pacer;
     private TransferId _transfer;
-    private FurtherReplicas? _next;
+    private DownstreamReplicas? _next;
     private StripeSender? _stripes;
     private ChecksumStream[] _sums = [];
     private IResumableUpload? _upload;
     private long _size;
     private bool _hasBegun;
-    private bool _isOver;
+    private bool _isFinished;
 
     private FileWriter(
         DataServerParts parts,
@@ -43,26 +43,27 @@ public sealed partial class FileWriter : IAsyncDisposable
         Instant? modified
     )
     {
-        _parts = parts;
+        _dependencies = parts;
         _settings = settings;
-        _to = to;
-        _here = to.Grant;
+        _admission = to;
+        _grant = to.Grant;
         _gate = to.Gate;
         _commit = new HeadCommit(parts, settings, to.Grant, to.Gate);
         _checks = checks;
-        var capability = _here.Capability;
+        var capability = _grant.Capability;
         _began = capability.Modified ?? modified ?? parts.Clock.Now;
         _limit = capability.Content.MaxSize == 0 ? ulong.MaxValue : capability.Content.MaxSize;
         // Only the head throttles; the other servers follow its pace.
         _pacer = new Pacer(IsHead ? capability.Pace.Bandwidth : 0, settings.Burst);
     }
 
-    private bool IsHead => _here.Position == 0;
+    private bool IsHead => _grant.Position == 0;
 
-    private bool TakesList => _here.Capability.IsJoin || (_here.Capability.IsPull && IsHead);
+    private bool ExpectsPartList => _grant.Capability.IsJoin || (_grant.Capability.IsPull && IsHead);
 
     /// <summary>The checksum type for the data that this server receives: the whole file or a stripe.</summary>
-    private ChecksumType SumType => _here.TakesStripe ? StripeMark.Checksum : _here.Capability.Content.Checksum.Type;
+    private ChecksumType LocalChecksumType =>
+        _grant.TakesStripe ? StripeMark.Checksum : _grant.Capability.Content.Checksum.Type;
 
     /// <summary>How long the sender may be idle. Only the head times out the client.</summary>
     private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
@@ -87,16 +88,21 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>Writes the next bytes. Returns null on success.</summary>
     /// <param name="at">The offset, which must equal the current length.</param>
     public Task<TransferRefusal?> WriteAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel) =>
-        at == _size && !TakesList
+        at == _size && !ExpectsPartList
             ? TransferStep.Run(StoreAsync(bytes, cancel))
             : Task.FromResult<TransferRefusal?>(
-                new TransferRefusal(Errno.NotSupported, $"writes must be sequential: expected offset {_size}, but got {at}")
+                new TransferRefusal(
+                    Errno.NotSupported,
+                    $"writes must be sequential: expected offset {_size}, but got {at}"
+                )
             );
 
     /// <summary>Writes all data from the source. Returns null on success.</summary>
     public Task<TransferRefusal?> ReceiveAsync(PipeReader source, CancellationToken cancel) =>
         TransferStep.Run(
-            TakesList ? JoinAsync(source, cancel) : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
+            ExpectsPartList
+                ? JoinAsync(source, cancel)
+                : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
         );
 
     /// <summary>
@@ -109,9 +115,9 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// <summary>Discards the upload unless it was closed successfully.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_isOver)
+        if (_isFinished)
             return;
-        _isOver = true;
+        _isFinished = true;
         await ReleaseAsync();
         _gate.End(_transfer);
         // If this upload never began, the other servers' data is from an earlier attempt that may be committed.
@@ -123,7 +129,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     {
         if (_checks.Size > _limit)
             throw TooLarge();
-        _transfer = await _gate.BeginAsync(_here.Capability, cancel);
+        _transfer = await _gate.BeginAsync(_grant.Capability, cancel);
         try
         {
             await begin();
@@ -138,21 +144,28 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private async Task BeginAsync()
     {
-        var capability = _here.Capability;
+        var capability = _grant.Capability;
         // Finalize the earlier data now; if a sweep did so later, it would replace this upload.
         if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
             _gate.Disk.Keep(capability.File, earlier);
         OverwriteGuard.Check(_gate, capability);
-        if (IsHead && _here.Stripe is not null)
-            _stripes = await StripeSender.OpenAsync(_parts.Peers, _gate, _here, _checks.Size, _began, _settings);
-        _next = await FurtherReplicas.OpenAsync(
-            _parts.Peers,
-            _here,
+        if (IsHead && _grant.Stripe is not null)
+            _stripes = await StripeSender.OpenAsync(
+                _dependencies.Peers,
+                _gate,
+                _grant,
+                _checks.Size,
+                _began,
+                _settings
+            );
+        _next = await DownstreamReplicas.OpenAsync(
+            _dependencies.Peers,
+            _grant,
             capability.IsJoin ? null : _checks.Size,
             _began,
             _settings
         );
-        var type = SumType;
+        var type = LocalChecksumType;
         if (!ChecksumStream.Knows(type))
             throw new EosException(Errno.NotSupported, $"checksum type {type.Name()} is not supported by this server");
         // The disk checksums what it stores, but the head of an erasure-coded upload does not store the whole file.
@@ -162,7 +175,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             _upload = _gate.Disk.Begin(
                 capability.File,
                 capability.Open,
-                capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _here.Booking),
+                capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _grant.Booking),
                 type
             );
     }
@@ -172,13 +185,13 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// </summary>
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
-        var join = new PartJoin(_parts, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
+        var join = new PartJoin(_dependencies, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
         await ReceiveAllAsync(source, join.AddToListAsync, cancel);
-        if (_next is not null && _here.Capability.IsJoin)
+        if (_next is not null && _grant.Capability.IsJoin)
             await _next.SendAllAsync(join.List, cancel);
         foreach (var part in join.Parse())
             await (
-                _here.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
+                _grant.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
             );
     }
 
@@ -213,14 +226,14 @@ public sealed partial class FileWriter : IAsyncDisposable
     {
         var (at, began) = (_size, Stopwatch.GetTimestamp());
         await DistributeAsync(bytes, cancel);
-        await _to.MovedAsync(isWrite: true, at, bytes.Length, began, cancel);
+        await _admission.MovedAsync(isWrite: true, at, bytes.Length, began, cancel);
         await _pacer.WentAsync(bytes.Length, cancel);
     }
 
     private async Task DistributeAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var next = _here.Capability.IsJoin ? null : _next;
+        var next = _grant.Capability.IsJoin ? null : _next;
         foreach (var piece in bytes)
         {
             if ((ulong)_size + (ulong)piece.Length > _limit)
@@ -240,7 +253,7 @@ public sealed partial class FileWriter : IAsyncDisposable
 
         if (next is not null)
             await next.FlushAsync(cancel);
-        if (_here.Capability.Pace.SyncsEach)
+        if (_grant.Capability.Pace.SyncsEach)
         {
             _stripes?.Sync();
             _upload?.Sync();
@@ -250,7 +263,7 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task<ReplicaRecord> FinishAsync(CancellationToken cancel)
     {
         var record = await CompleteAsync(cancel);
-        _isOver = true;
+        _isFinished = true;
         await ReleaseAsync();
         if (IsHead)
             await _commit.CommitAsync(new FilesystemProtocol.Finish(_transfer, record));
@@ -259,10 +272,10 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
     {
-        var capability = _here.Capability;
+        var capability = _grant.Capability;
         var values = _sums.Select(other => other.FinishValue()).ToDictionary(value => value.Type);
         if (_upload is not null)
-            values[SumType] = _upload.Sum();
+            values[LocalChecksumType] = _upload.Sum();
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
         var answers = _next?.FinishAsync(cancel); // The other servers sync in parallel with this one.
         var isAlone = _next is null && _stripes is null && IsHead;
@@ -271,14 +284,14 @@ public sealed partial class FileWriter : IAsyncDisposable
             capability.Directory,
             capability.Open,
             (ulong)_size,
-            values[SumType],
+            values[LocalChecksumType],
             capability.Content.Layout,
-            isAlone && capability.Modified is null ? _parts.Clock.Now : _began,
+            isAlone && capability.Modified is null ? _dependencies.Clock.Now : _began,
             capability.Grant.Uid
         )
         {
             Generation = capability.Generation,
-            Stripe = _here.TakesStripe ? _here.Stripe : null,
+            Stripe = _grant.TakesStripe ? _grant.Stripe : null,
             IsConversion = capability.IsConversion,
         };
         if (_stripes is not null)
@@ -288,7 +301,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             return record;
         }
         await _upload!.CompleteAsync(record);
-        await AgreeAsync(record, answers, cancel);
+        await VerifyReplicasAsync(record, answers, cancel);
         return record;
     }
 
@@ -296,7 +309,11 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// Checks that the downstream copies match the local one. Discards the local copy if they don't, or if the upstream
     /// server has disconnected.
     /// </summary>
-    private async Task AgreeAsync(ReplicaRecord record, Task<(FsId, PeerReplica)[]>? answers, CancellationToken cancel)
+    private async Task VerifyReplicasAsync(
+        ReplicaRecord record,
+        Task<(FsId, PeerReplica)[]>? answers,
+        CancellationToken cancel
+    )
     {
         try
         {

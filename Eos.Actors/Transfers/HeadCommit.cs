@@ -8,9 +8,9 @@ namespace Eos.Transfers;
 /// Ends an upload on the head: commits it to the directory, and sends the outcome to the other locations.
 /// </summary>
 internal sealed class HeadCommit(
-    DataServerParts parts,
+    DataServerParts dependencies,
     TransferSettings settings,
-    ChainGrant here,
+    ChainGrant grant,
     IFilesystemGate gate
 )
 {
@@ -38,7 +38,9 @@ internal sealed class HeadCommit(
     /// <summary>Completes when all other servers have been notified or are unreachable.</summary>
     public Task SettleAsync(Settlement settlement) =>
         Task.WhenAll(
-            here.Others.Select(other => TellAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement))
+            grant.Others.Select(other =>
+                NotifyAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement)
+            )
         );
 
     /// <summary>Throws EIO unless another location stored the same size and checksum as this one.</summary>
@@ -55,17 +57,17 @@ internal sealed class HeadCommit(
             );
     }
 
-    private async Task TellAsync(ChainGrant other, Settlement settlement)
+    private async Task NotifyAsync(ChainGrant other, Settlement settlement)
     {
         try
         {
             using var limit = new CancellationTokenSource(settings.PeerTimeout);
-            await parts.Peers.SettleAsync(other, settlement, limit.Token);
+            await dependencies.Peers.SettleAsync(other, settlement, limit.Token);
         }
         catch (Exception lost) when (lost is PeerFault or OperationCanceledException)
         {
-            parts.Notice(
-                $"can't notify filesystem {other.Place.Fs} of the outcome of open {here.Capability.Open}; it will query the outcome itself: "
+            dependencies.Notice(
+                $"can't notify filesystem {other.Place.Fs} of the outcome of open {grant.Capability.Open}; it will query the outcome itself: "
                     + lost.Message
             );
         }

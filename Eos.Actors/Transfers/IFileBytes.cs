@@ -12,7 +12,7 @@ internal interface IFileBytes : IAsyncDisposable
     long Length { get; }
 
     /// <summary>Whether all data comes from this server's own disk.</summary>
-    bool IsOwn { get; }
+    bool IsLocal { get; }
 
     /// <summary>Whether each block is verified on read, making the file checksum check unnecessary.</summary>
     bool ChecksBlocks { get; }
@@ -23,10 +23,10 @@ internal interface IFileBytes : IAsyncDisposable
     ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
     /// <summary>Switches to another copy after a file checksum mismatch, or throws the failure.</summary>
-    Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel);
+    Task SwitchAfterMismatchAsync(EosException failure, CancellationToken cancel);
 
     /// <summary>Reports a file checksum mismatch found too late to switch copies.</summary>
-    void IsWrong(EosException failure);
+    void ReportMismatch(EosException failure);
 
     EosException Broken(string why);
 }

@@ -23,7 +23,7 @@ internal sealed class LocalTransfers(DataServer files, HandleServer handles)
             return default;
 
         using var share = takeShare(admission.Grant);
-        admission = admission.Counted(hearsCalls: false);
+        admission = admission.WithAccounting(hearsCalls: false);
         try
         {
             await using var file = (await files.OpenReadAsync(admission, alone: false, cancel)).Value;

@@ -78,7 +78,10 @@ internal sealed class PartJoin(
             || head.Checksum != part.Content.Checksum
             || (ulong)bytes.Length != part.Content.Size
         )
-            throw new EosException(Errno.CrossDevice, $"{part.Path}: this filesystem has no complete replica of the file");
+            throw new EosException(
+                Errno.CrossDevice,
+                $"{part.Path}: this filesystem has no complete replica of the file"
+            );
         if (bytes.Length > 0)
             upload.Share(bytes);
         using var buffer = MemoryPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);

@@ -11,16 +11,16 @@ internal static class StoredBytesRules
     /// Returns why a replica or stripe is broken, or null if no mismatch is found. Compares its length on disk with its
     /// record, and its record with the capability, which also determines the stripe length.
     /// </summary>
-    public static string? WhyBroken(IStoredBytes stored, CapabilityContent content) =>
+    public static string? FindMismatch(IStoredBytes stored, CapabilityContent content) =>
         (ulong)stored.Length != stored.Head.Size
             ? $"{stored.Length} bytes are on disk, but {stored.Head.Size} were stored"
-            : WhyBroken(stored.Head, content);
+            : FindMismatch(stored.Head, content);
 
     /// <summary>Returns how the record differs from the capability, or null. Does not check the data on disk.</summary>
-    public static string? WhyBroken(ReplicaRecord record, CapabilityContent content)
+    public static string? FindMismatch(ReplicaRecord record, CapabilityContent content)
     {
         if (content.Layout.IsCoded)
-            return WhyNoStripe(record, content);
+            return FindStripeMismatch(record, content);
         if (record.Stripe is not null)
             return "it is a stripe, but the file is not erasure-coded";
         if (content.Size is { } size && size != record.Size)
@@ -30,7 +30,7 @@ internal static class StoredBytesRules
             : null;
     }
 
-    private static string? WhyNoStripe(ReplicaRecord record, CapabilityContent content)
+    private static string? FindStripeMismatch(ReplicaRecord record, CapabilityContent content)
     {
         if (record.Stripe is not { } stripe || stripe.Index >= content.Layout.Stripes)
             return "the stored data is not a stripe of the file";

@@ -16,8 +16,8 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
         failure switch
         {
             EosException refused => new TransferRefusal(refused.Why, refused.Message),
-            DiskFault fault => new TransferRefusal(OfStorage(fault.Why), fault.Message),
-            PeerFault peer => new TransferRefusal(OfStorage(peer.Why), peer.Message, peer.Fs),
+            DiskFault fault => new TransferRefusal(MapStorageErrno(fault.Why), fault.Message),
+            PeerFault peer => new TransferRefusal(MapStorageErrno(peer.Why), peer.Message, peer.Fs),
             _ => null,
         };
 
@@ -25,7 +25,7 @@ public sealed record TransferRefusal(Errno Why, string Text, FsId? Failed = null
     /// Maps the errno of a failed disk or peer to a server error for the client. Only the namespace may return "no such
     /// file" or "permission denied", because a sync tool would then delete its own copy.
     /// </summary>
-    internal static Errno OfStorage(Errno why) =>
+    internal static Errno MapStorageErrno(Errno why) =>
         why switch
         {
             Errno.NoSpace or Errno.QuotaExceeded or Errno.FileTooLarge or Errno.Busy => why,

@@ -47,7 +47,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
             all.Add(eos);
         if (SumOf(option("cks.value"), option("cks.type"), layout) is { } xrootd)
             all.Add(xrootd);
-        if (Promised(capability.Content.Checksum) is { } promised)
+        if (ExpectedChecksum(capability.Content.Checksum) is { } promised)
             all.Add(promised);
 
         var size = capability.Content.Size;
@@ -104,7 +104,7 @@ public sealed record UploadChecks(ulong? Size, IReadOnlyList<Checksum> Sums)
         return Sum(type, value);
     }
 
-    private static Checksum? Promised(Checksum sum) => sum.Hex.Length == 0 ? null : Sum(sum.Type, sum.Hex);
+    private static Checksum? ExpectedChecksum(Checksum sum) => sum.Hex.Length == 0 ? null : Sum(sum.Type, sum.Hex);
 
     private static Checksum Sum(ChecksumType type, string value) =>
         new(type, DigestHeader.Value(type, value) ?? throw Invalid($"malformed {type.Name()} checksum '{value}'"));

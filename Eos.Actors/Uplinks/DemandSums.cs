@@ -10,17 +10,17 @@ internal sealed class DemandSums
     private readonly Dictionary<string, (Instant At, ImmutableArray<Row> Rows)> _nodes = [];
     private readonly Dictionary<(string Kind, string Name, string Direction), long> _sums = [];
 
-    public void Hear(Demand demand, Instant now)
+    public void Update(Demand demand, Instant now)
     {
-        Forget(demand.Node);
+        Remove(demand.Node);
         _nodes[demand.Node] = (now, demand.Rows);
         Add(demand.Rows, 1);
     }
 
-    public void ForgetSilent(Instant now)
+    public void RemoveExpired(Instant now)
     {
-        foreach (var silent in _nodes.Where(node => now - node.Value.At > DemandLife).ToList())
-            Forget(silent.Key);
+        foreach (var silent in _nodes.Where(node => now - node.Value.At > DemandLifetime).ToList())
+            Remove(silent.Key);
     }
 
     public ImmutableArray<Row> Without(string node)
@@ -37,7 +37,7 @@ internal sealed class DemandSums
         return others;
     }
 
-    private void Forget(string node)
+    private void Remove(string node)
     {
         if (_nodes.Remove(node, out var known))
             Add(known.Rows, -1);

@@ -13,13 +13,13 @@ internal sealed class DiskLedger(Incarnation node)
 {
     /// <summary>The latest entry of each filesystem. A null report means that it stopped reporting.</summary>
     private readonly Dictionary<FsId, (ulong Number, FsReport? Report)> _disks = [];
-    private ulong _lastOfDisks;
-    private ulong _lastOfSystem;
+    private ulong _lastDiskChange;
+    private ulong _lastSystemChange;
 
     public Incarnation Node => node;
 
     /// <summary>The sequence number of the latest change.</summary>
-    public ulong Last { get; private set; }
+    public ulong LastChange { get; private set; }
 
     public FsSystem System { get; private set; } = FsSystem.None;
 
@@ -30,15 +30,18 @@ internal sealed class DiskLedger(Incarnation node)
     public FsReport? Find(FsId fs) => _disks.GetValueOrDefault(fs).Report;
 
     /// <param name="report">Null if the filesystem stopped reporting.</param>
-    public void Set(FsId fs, FsReport? report) => Put(fs, report, ++Last);
+    public void Set(FsId fs, FsReport? report) => Put(fs, report, ++LastChange);
 
-    public void Set(FsSystem system) => Put(system, ++Last);
+    public void Set(FsSystem system) => Put(system, ++LastChange);
 
     /// <summary>Returns a report with all changes after the given change number.</summary>
     public NodeReport Since(ulong number, Instant clock)
     {
-        var report = new NodeReport(node, number, Last, clock) { System = _lastOfSystem > number ? System : null };
-        if (_lastOfDisks <= number)
+        var report = new NodeReport(node, number, LastChange, clock)
+        {
+            System = _lastSystemChange > number ? System : null,
+        };
+        if (_lastDiskChange <= number)
             return report;
         var newer = _disks.Where(disk => disk.Value.Number > number).ToList();
         return report with
@@ -51,28 +54,28 @@ internal sealed class DiskLedger(Incarnation node)
     /// <summary>Applies a report. Returns false if it has nothing new or depends on changes that are missing.</summary>
     public bool Apply(NodeReport report)
     {
-        if (report.From > Last || report.To <= Last)
+        if (report.From > LastChange || report.To <= LastChange)
             return false;
-        Last = report.To;
+        LastChange = report.To;
         foreach (var changed in report.Changed)
-            Put(changed.Identity.Id, changed, Last);
+            Put(changed.Identity.Id, changed, LastChange);
         foreach (var fs in report.Silent)
-            Put(fs, null, Last);
+            Put(fs, null, LastChange);
         if (report.System is { } system)
-            Put(system, Last);
+            Put(system, LastChange);
         return true;
     }
 
     /// <summary>Returns an equal report that reuses stored objects where possible, to reduce GC work.</summary>
-    public NodeReport Share(NodeReport report) =>
-        report.Changed.IsEmpty || report.To <= Last
+    public NodeReport ReuseUnchanged(NodeReport report) =>
+        report.Changed.IsEmpty || report.To <= LastChange
             ? report
             : report with
             {
-                Changed = [.. report.Changed.Select(Share)],
+                Changed = [.. report.Changed.Select(ReuseUnchanged)],
             };
 
-    private FsReport Share(FsReport report) =>
+    private FsReport ReuseUnchanged(FsReport report) =>
         Find(report.Identity.Id) is { } last
             ? report with
             {
@@ -84,12 +87,12 @@ internal sealed class DiskLedger(Incarnation node)
     private void Put(FsId fs, FsReport? report, ulong number)
     {
         _disks[fs] = (number, report);
-        _lastOfDisks = number;
+        _lastDiskChange = number;
     }
 
     private void Put(FsSystem system, ulong number)
     {
         System = system;
-        _lastOfSystem = number;
+        _lastSystemChange = number;
     }
 }

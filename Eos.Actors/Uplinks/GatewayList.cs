@@ -14,9 +14,9 @@ internal sealed record GatewayList(ImmutableArray<string> Places, bool HasOld)
     /// <summary>Lists the gateways whose current incarnation has written its node info.</summary>
     public static GatewayList From(RosterState roster)
     {
-        var infos = roster.Running.Where(info => roster.Gateways.Contains(info.Place)).ToList();
+        var infos = roster.Running.Where(info => roster.Gateways.Contains(info.Address)).ToList();
         return new GatewayList(
-            [.. infos.Select(info => info.Place)],
+            [.. infos.Select(info => info.Address)],
             infos.Exists(info => info.Levels.Messages.Highest < UplinkProtocol.Level)
         );
     }

@@ -17,17 +17,17 @@ using PubSub = Akka.Cluster.Tools.PublishSubscribe;
 namespace Eos.Uplinks;
 
 /// <summary>The dependencies of a gateway's hub.</summary>
-/// <param name="Others">Returns the addresses of the other gateways.</param>
-/// <param name="Look">Reads the cluster state from the metadata store, or returns null on timeout.</param>
+/// <param name="OtherGateways">Returns the addresses of the other gateways.</param>
+/// <param name="ReadClusterState">Reads the cluster state from the metadata store, or returns null on timeout.</param>
 /// <param name="ReadIndex">Reads an index for a node that cannot reach the leader.</param>
-/// <param name="Holds">Checks whether this node's session is valid.</param>
+/// <param name="HasSession">Checks whether this node's session is valid.</param>
 /// <param name="Linked">The set of running nodes, which the hub updates.</param>
-internal sealed record HubParts(
+internal sealed record HubDependencies(
     UplinkSettings Settings,
-    Func<IEnumerable<Address>> Others,
-    Func<TimeSpan, Task<ClusterPicture?>> Look,
+    Func<IEnumerable<Address>> OtherGateways,
+    Func<TimeSpan, Task<ClusterPicture?>> ReadClusterState,
     Func<SystemProtocol.ScanIndex, Task<SystemProtocol.IAnswer>> ReadIndex,
-    Func<bool> Holds,
+    Func<bool> HasSession,
     LinkedNodes Linked,
     IClock Clock
 )
@@ -51,40 +51,44 @@ internal sealed record HubParts(
 internal sealed class HubActor : ReceiveActor, IWithTimers
 {
     /// <summary>The max number of nodes and filesystems per relay, to stay well below the frame limit.</summary>
-    private const int MaxInRelay = 2_000;
+    private const int MaxRelayItems = 2_000;
 
-    private readonly HubParts _parts;
+    private readonly HubDependencies _dependencies;
     private readonly Dictionary<Incarnation, HubNode> _nodes = [];
 
     /// <summary>The nodes whose missing changes were requested since the last tick.</summary>
-    private readonly HashSet<Incarnation> _asked = [];
+    private readonly HashSet<Incarnation> _gapsRequested = [];
     private readonly DemandSums _demands = new();
-    private readonly ReturnWays _returns;
-    private RowShares? _shares;
-    private bool _isLooking;
-    private bool _isWoken;
-    private long _turns;
+    private readonly ReplyRoutes _replyRoutes;
+    private NodeRowPartitioner? _shares;
+    private bool _isRefreshing;
+    private bool _isRefreshPending;
+    private long _ticks;
 
-    public HubActor(HubParts parts)
+    public HubActor(HubDependencies parts)
     {
-        _parts = parts;
-        _returns = new ReturnWays(Context, parts.Clock);
+        _dependencies = parts;
+        _replyRoutes = new ReplyRoutes(Context, parts.Clock);
         Receive<Heartbeat>(_ => IsFromNode, HandleHeartbeat);
         Receive<Relay>(_ => IsFromNode, HandleRelay);
-        Receive<Gaps>(_ => IsFromNode, Fill);
-        Receive<IForDirectory>(_ => IsFromNode, message => parts.Directories.Tell(message, _returns.To(Sender)));
+        Receive<Gaps>(_ => IsFromNode, FillGaps);
+        Receive<IForDirectory>(
+            _ => IsFromNode,
+            message => parts.Directories.Tell(message, _replyRoutes.ProxyFor(Sender))
+        );
         Receive<FstProtocol.IOrder>(
             _ => IsFromNode,
-            order => parts.Views.Tell(new ViewProtocol.Deliver(order, _returns.To(Sender)) { IsPassedOn = true })
+            order =>
+                parts.Views.Tell(new ViewProtocol.Deliver(order, _replyRoutes.ProxyFor(Sender)) { IsForwarded = true })
         );
         Receive<KvDoorProtocol.Requests>(
             _ => IsFromNode,
             read => IndexReader.RelayAsync(read, parts.ReadIndex).PipeTo(Sender)
         );
-        Receive<TrafficProtocol.Demand>(demand => _demands.Hear(demand, parts.Clock.Now));
-        Receive<Tick>(_ => Turn());
-        Receive<InstanceProtocol.Published>(_ => Look());
-        Receive<Seen>(seen => HandlePicture(seen.Picture));
+        Receive<TrafficProtocol.Demand>(demand => _demands.Update(demand, parts.Clock.Now));
+        Receive<Tick>(_ => HandleTick());
+        Receive<InstanceProtocol.Published>(_ => RefreshClusterState());
+        Receive<ClusterStateLoaded>(seen => HandleClusterState(seen.Picture));
         Receive<PubSub.SubscribeAck>(_ => { });
     }
 
@@ -93,26 +97,26 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     /// <summary>Whether the sender is a node. Client messages come from <c>/system</c> or have no sender.</summary>
     private bool IsFromNode => Sender.Path.Elements is ["user" or "temp", ..];
 
-    public static Props Props(HubParts parts) => Akka.Actor.Props.Create(() => new HubActor(parts));
+    public static Props Props(HubDependencies parts) => Akka.Actor.Props.Create(() => new HubActor(parts));
 
     protected override void PreStart()
     {
-        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        _parts.Mediator.Tell(new PubSub.Subscribe(TrafficProtocol.Name, Self));
-        Timers.StartSingleTimer(nameof(Tick), new Tick(), _parts.Settings.Interval);
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        _dependencies.Mediator.Tell(new PubSub.Subscribe(TrafficProtocol.Name, Self));
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), _dependencies.Settings.Interval);
     }
 
     private void HandleHeartbeat(Heartbeat heartbeat)
     {
         var report = heartbeat.Report;
         var node = _nodes.GetValueOrDefault(report.Node) ?? Add(report.Node, relayed: report.From);
-        var isNew = node.Caller is null;
-        node.Caller = Sender;
-        node.CallerSilence = 0;
+        var isNew = node.HeartbeatSender is null;
+        node.HeartbeatSender = Sender;
+        node.MissedHeartbeats = 0;
         node.Digest = heartbeat.Digest;
         Apply(node, report);
         if (report.IsUrgent || isNew)
-            TellOthers([NextOf(node) with { IsLast = report.IsLast }]);
+            RelayToOthers([TakeUnrelayed(node) with { IsLast = report.IsLast }]);
         if (report.IsLast)
         {
             Remove(node, "has stopped");
@@ -122,19 +126,23 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         if (!heartbeat.Demand.IsEmpty)
         {
             var demand = new TrafficProtocol.Demand(report.Node.Place, heartbeat.Demand);
-            _parts.Mediator.Tell(new PubSub.Publish(TrafficProtocol.Name, demand));
+            _dependencies.Mediator.Tell(new PubSub.Publish(TrafficProtocol.Name, demand));
         }
-        if (_shares is null && !_isLooking)
-            Look();
-        Answer(node, node.Lacks(_shares), gapAt: node.Ledger.Last < report.To ? heartbeat.Number : 0);
+        if (_shares is null && !_isRefreshing)
+            RefreshClusterState();
+        SendReceipt(
+            node,
+            node.GetRowsIfOutdated(_shares),
+            gapAt: node.Ledger.LastChange < report.To ? heartbeat.Number : 0
+        );
     }
 
     /// <summary>Sends a receipt only with a valid session, so that nodes otherwise switch gateways.</summary>
-    private void Answer(HubNode node, NodeRows? rows, ulong gapAt)
+    private void SendReceipt(HubNode node, NodeRows? rows, ulong gapAt)
     {
-        if (_parts.Holds())
-            node.Caller?.Tell(
-                new Receipt(node.Ledger.Last, rows, _demands.Without(node.Ledger.Node.Place)) { GapAt = gapAt }
+        if (_dependencies.HasSession())
+            node.HeartbeatSender?.Tell(
+                new Receipt(node.Ledger.LastChange, rows, _demands.Without(node.Ledger.Node.Place)) { GapAt = gapAt }
             );
     }
 
@@ -155,8 +163,8 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             if (node is not null)
                 ApplyRelayed(node, report);
             node?.NoteRelay(Sender);
-            if ((node is null || node.Ledger.Last < report.To) && _asked.Add(report.Node))
-                gaps.Add(new Gap(report.Node, node?.Ledger.Last ?? 0));
+            if ((node is null || node.Ledger.LastChange < report.To) && _gapsRequested.Add(report.Node))
+                gaps.Add(new Gap(report.Node, node?.Ledger.LastChange ?? 0));
         }
         if (gaps.Count > 0)
             Sender.Tell(new Gaps(gaps.ToImmutable()));
@@ -170,9 +178,9 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
             node.Relayed = Math.Max(node.Relayed, report.To);
     }
 
-    private void Fill(Gaps gaps)
+    private void FillGaps(Gaps gaps)
     {
-        var now = _parts.Clock.Now;
+        var now = _dependencies.Clock.Now;
         var reports = gaps.Nodes.Select(gap => _nodes.GetValueOrDefault(gap.Node)?.Since(gap.Has, now));
         foreach (var relay in RelaysOf(reports.OfType<NodeReport>()))
             Sender.Tell(relay);
@@ -180,57 +188,57 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
 
     private void Apply(HubNode node, NodeReport report)
     {
-        node.Silence = 0;
-        node.Ahead = report.Clock - _parts.Clock.Now;
-        report = node.Ledger.Share(report);
+        node.MissedIntervals = 0;
+        node.ClockAhead = report.Clock - _dependencies.Clock.Now;
+        report = node.Ledger.ReuseUnchanged(report);
         if (!node.Ledger.Apply(report))
             return;
-        _parts.Views.Tell(
+        _dependencies.Views.Tell(
             new ViewProtocol.LinkReported(node.Name, node.Uplink, report.Changed, report.Silent)
             {
                 System = node.Ledger.System,
-                Ahead = node.Ahead,
+                Ahead = node.ClockAhead,
             }
         );
     }
 
-    private void Turn()
+    private void HandleTick()
     {
-        Timers.StartSingleTimer(nameof(Tick), new Tick(), _parts.Settings.Interval);
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), _dependencies.Settings.Interval);
         List<NodeReport> heard = [];
         foreach (var node in _nodes.Values.ToList())
         {
-            if (node.Caller is not null && node.CallerSilence == 0)
-                heard.Add(NextOf(node));
-            if (node.Caller is not null && ++node.CallerSilence > _parts.Settings.Silence)
-                node.Caller = null;
-            if (++node.Silence > _parts.Settings.Silence)
+            if (node.HeartbeatSender is not null && node.MissedHeartbeats == 0)
+                heard.Add(TakeUnrelayed(node));
+            if (node.HeartbeatSender is not null && ++node.MissedHeartbeats > _dependencies.Settings.SilenceIntervals)
+                node.HeartbeatSender = null;
+            if (++node.MissedIntervals > _dependencies.Settings.SilenceIntervals)
                 Remove(node, "has stopped sending heartbeats");
-            else if (node.ChooseWay())
-                _parts.Views.Tell(new ViewProtocol.LinkRouted(node.Name, node.Via));
+            else if (node.ChooseRoute())
+                _dependencies.Views.Tell(new ViewProtocol.LinkRouted(node.Name, node.Via));
         }
-        _returns.EndUnused();
-        TellOthers(heard);
-        _asked.Clear();
-        _demands.ForgetSilent(_parts.Clock.Now);
-        if (++_turns > _parts.Settings.Silence)
-            _parts.Linked.Complete();
-        Look();
+        _replyRoutes.StopUnused();
+        RelayToOthers(heard);
+        _gapsRequested.Clear();
+        _demands.RemoveExpired(_dependencies.Clock.Now);
+        if (++_ticks > _dependencies.Settings.SilenceIntervals)
+            _dependencies.Linked.Complete();
+        RefreshClusterState();
     }
 
     /// <summary>Returns the changes not yet relayed to the other gateways, and marks them as relayed.</summary>
-    private NodeReport NextOf(HubNode node)
+    private NodeReport TakeUnrelayed(HubNode node)
     {
-        var report = node.Since(node.Relayed, _parts.Clock.Now);
+        var report = node.Since(node.Relayed, _dependencies.Clock.Now);
         node.Relayed = Math.Max(node.Relayed, report.To);
         return report;
     }
 
-    private void TellOthers(List<NodeReport> reports)
+    private void RelayToOthers(List<NodeReport> reports)
     {
         foreach (var relay in RelaysOf(reports))
-        foreach (var other in _parts.Others())
-            ActorAt(Context.System, DirectLanes.PlaceOf(other), HubName).Tell(relay);
+        foreach (var other in _dependencies.OtherGateways())
+            ActorAt(Context.System, DirectLanes.HostPortOf(other), HubName).Tell(relay);
     }
 
     private static IEnumerable<Relay> RelaysOf(IEnumerable<NodeReport> reports)
@@ -241,7 +249,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
         {
             some.Add(report);
             size += 1 + report.Changed.Length;
-            if (size < MaxInRelay)
+            if (size < MaxRelayItems)
                 continue;
             yield return new Relay(some.DrainToImmutable());
             size = 0;
@@ -254,7 +262,7 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     private HubNode Add(Incarnation run, ulong relayed)
     {
         var node = _nodes[run] = new HubNode(run, ActorAt(Context.System, run.Place, UplinkName)) { Relayed = relayed };
-        _parts.Linked.Add(run, node.Uplink.Path.Address);
+        _dependencies.Linked.Add(run, node.Uplink.Path.Address);
         Context.GetLogger().Info("node {0} is linked", run);
         return node;
     }
@@ -262,46 +270,46 @@ internal sealed class HubActor : ReceiveActor, IWithTimers
     private void Remove(HubNode node, string why)
     {
         _nodes.Remove(node.Ledger.Node);
-        _parts.Linked.Remove(node.Ledger.Node);
-        _parts.Views.Tell(new ViewProtocol.LinkLost(node.Name));
+        _dependencies.Linked.Remove(node.Ledger.Node);
+        _dependencies.Views.Tell(new ViewProtocol.LinkLost(node.Name));
         Context.GetLogger().Info("node {0} {1}", node.Name, why);
     }
 
     /// <summary>Reads the cluster state, but only while some node sends heartbeats to this hub.</summary>
-    private void Look()
+    private void RefreshClusterState()
     {
-        _isWoken = _isLooking;
-        if (!_nodes.Values.Any(node => node.Caller is not null))
+        _isRefreshPending = _isRefreshing;
+        if (!_nodes.Values.Any(node => node.HeartbeatSender is not null))
         {
             _shares = null;
             return;
         }
-        if (_isLooking)
+        if (_isRefreshing)
             return;
-        _isLooking = true;
-        _parts
-            .Look(_parts.Settings.Silence * _parts.Settings.Interval)
-            .PipeTo(Self, success: picture => new Seen(picture));
+        _isRefreshing = true;
+        _dependencies
+            .ReadClusterState(_dependencies.Settings.SilenceIntervals * _dependencies.Settings.Interval)
+            .PipeTo(Self, success: picture => new ClusterStateLoaded(picture));
     }
 
-    private void HandlePicture(ClusterPicture? picture)
+    private void HandleClusterState(ClusterPicture? picture)
     {
-        _isLooking = false;
-        if (_isWoken)
-            Look();
+        _isRefreshing = false;
+        if (_isRefreshPending)
+            RefreshClusterState();
         if (picture is null)
             return;
         var gateways = GatewayList.From(RosterState.From(picture));
-        if (_shares?.IsOf(picture, gateways) == true)
+        if (_shares?.IsBuiltFrom(picture, gateways) == true)
             return;
 
-        _shares = new RowShares(picture, gateways);
+        _shares = new NodeRowPartitioner(picture, gateways);
         foreach (var node in _nodes.Values)
-            if (node.Caller is not null && node.Lacks(_shares) is { } rows)
-                Answer(node, rows, gapAt: 0);
+            if (node.HeartbeatSender is not null && node.GetRowsIfOutdated(_shares) is { } rows)
+                SendReceipt(node, rows, gapAt: 0);
     }
 
     private sealed record Tick;
 
-    private sealed record Seen(ClusterPicture? Picture);
+    private sealed record ClusterStateLoaded(ClusterPicture? Picture);
 }

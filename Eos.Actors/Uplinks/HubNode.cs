@@ -8,7 +8,7 @@ namespace Eos.Uplinks;
 /// <summary>A gateway's state for one incarnation of a disk-only node, from direct or relayed reports.</summary>
 internal sealed class HubNode(Incarnation node, IActorRef uplink)
 {
-    private (RowShares? Shares, int Filesystems, ulong Digest) _due;
+    private (NodeRowPartitioner? Shares, int Filesystems, ulong Digest) _expectedDigest;
 
     /// <summary>The hubs that relayed reports of the node in the current interval.</summary>
     private readonly List<IActorRef> _relays = [];
@@ -21,19 +21,19 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
     public IActorRef Uplink => uplink;
 
     /// <summary>The number of intervals since the last direct or relayed report.</summary>
-    public int Silence { get; set; }
+    public int MissedIntervals { get; set; }
 
     /// <summary>How far the node's clock is ahead of the local clock.</summary>
-    public TimeSpan Ahead { get; set; }
+    public TimeSpan ClockAhead { get; set; }
 
     /// <summary>The number of the last change relayed to the other gateways.</summary>
     public ulong Relayed { get; set; }
 
     /// <summary>The sender of the last heartbeat, or null if none has arrived for several intervals.</summary>
-    public IActorRef? Caller { get; set; }
+    public IActorRef? HeartbeatSender { get; set; }
 
     /// <summary>The number of intervals since the last direct heartbeat.</summary>
-    public int CallerSilence { get; set; }
+    public int MissedHeartbeats { get; set; }
 
     /// <summary>The digest of the node's configuration rows, from its last heartbeat.</summary>
     public ulong Digest { get; set; }
@@ -44,10 +44,10 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
     public void NoteRelay(IActorRef hub) => _relays.Add(hub);
 
     /// <summary>Chooses the route once per interval, keeping one that works. Returns whether it changed.</summary>
-    public bool ChooseWay()
+    public bool ChooseRoute()
     {
         var before = Via;
-        if (Caller is not null && CallerSilence <= 2)
+        if (HeartbeatSender is not null && MissedHeartbeats <= 2)
             Via = null;
         else if (_relays.Count > 0 && (Via is null || !_relays.Contains(Via)))
             Via = _relays[^1];
@@ -55,15 +55,15 @@ internal sealed class HubNode(Incarnation node, IActorRef uplink)
         return !Equals(before, Via);
     }
 
-    public NodeReport Since(ulong number, Instant now) => Ledger.Since(number, now + Ahead);
+    public NodeReport Since(ulong number, Instant now) => Ledger.Since(number, now + ClockAhead);
 
     /// <summary>Returns the node's configuration rows, or null if it is up to date or they are not loaded.</summary>
-    public NodeRows? Lacks(RowShares? shares)
+    public NodeRows? GetRowsIfOutdated(NodeRowPartitioner? shares)
     {
         if (shares is null)
             return null;
-        if (_due.Shares != shares || _due.Filesystems != Ledger.Filesystems.Count)
-            _due = (shares, Ledger.Filesystems.Count, shares.DigestFor(Ledger));
-        return _due.Digest == Digest ? null : shares.For(Ledger);
+        if (_expectedDigest.Shares != shares || _expectedDigest.Filesystems != Ledger.Filesystems.Count)
+            _expectedDigest = (shares, Ledger.Filesystems.Count, shares.DigestFor(Ledger));
+        return _expectedDigest.Digest == Digest ? null : shares.For(Ledger);
     }
 }

@@ -10,7 +10,7 @@ namespace Eos.Uplinks;
 /// <param name="ReportInterval">The time between two reports of a filesystem.</param>
 /// <param name="FindGateways">Queries the metadata store when no known gateway responds.</param>
 /// <param name="Restart">Ends the current incarnation of the node.</param>
-internal sealed record UplinkParts(
+internal sealed record UplinkDependencies(
     Incarnation Self,
     UplinkSettings Settings,
     TimeSpan ReportInterval,
@@ -29,7 +29,7 @@ internal sealed class Uplink
     private volatile Links _links = new(null, [], false);
 
     /// <param name="gateways">The initial list of gateways.</param>
-    public Uplink(ActorSystem system, UplinkParts parts, GatewayList gateways)
+    public Uplink(ActorSystem system, UplinkDependencies parts, GatewayList gateways)
     {
         Actor = system.ActorOf(Props.Create(() => new UplinkActor(parts, gateways, this)), UplinkProtocol.UplinkName);
         CoordinatedShutdown
@@ -56,7 +56,7 @@ internal sealed class Uplink
         }
     }
 
-    public Links Now
+    public Links CurrentLinks
     {
         get => _links;
         set => _links = value;
@@ -64,6 +64,6 @@ internal sealed class Uplink
 
     /// <param name="Best">The gateway that receives requests, or null if none is known.</param>
     /// <param name="Answering">The addresses of the selected gateways that respond.</param>
-    /// <param name="Holds">Whether a gateway has responded within <c>eos.uplink.silence</c>.</param>
-    internal sealed record Links(Address? Best, ImmutableArray<string> Answering, bool Holds);
+    /// <param name="IsConnected">Whether a gateway has responded within <c>eos.uplink.silence</c>.</param>
+    internal sealed record Links(Address? Best, ImmutableArray<string> Answering, bool IsConnected);
 }

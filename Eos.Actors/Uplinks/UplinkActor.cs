@@ -21,13 +21,13 @@ namespace Eos.Uplinks;
 internal sealed class UplinkActor : ReceiveActor, IWithTimers
 {
     /// <summary>The delay that batches urgent reports, since filesystems start and stop together.</summary>
-    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan UrgentBatchDelay = TimeSpan.FromMilliseconds(10);
 
-    private readonly UplinkParts _parts;
+    private readonly UplinkDependencies _dependencies;
     private readonly Uplink _uplink;
-    private readonly GatewayChoice _gateways;
-    private readonly OwnDisks _disks;
-    private readonly HashSet<IActorRef> _readers = [];
+    private readonly GatewaySelector _gateways;
+    private readonly LocalDiskTracker _disks;
+    private readonly HashSet<IActorRef> _subscribers = [];
     private readonly Dictionary<string, IActorRef> _hubs = [];
     private IActorRef _traffic = ActorRefs.Nobody;
     private ImmutableArray<TrafficProtocol.Row> _demand = [];
@@ -36,33 +36,33 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     private ulong _heartbeats;
     private bool _isDrained;
     private bool _isSearching;
-    private bool _isEnding;
+    private bool _isRestarting;
 
     /// <summary>The number of heartbeats since any gateway last responded.</summary>
     private int _unanswered;
 
-    public UplinkActor(UplinkParts parts, GatewayList first, Uplink uplink)
+    public UplinkActor(UplinkDependencies parts, GatewayList first, Uplink uplink)
     {
-        _parts = parts;
+        _dependencies = parts;
         _uplink = uplink;
-        _disks = new OwnDisks(parts.Self, parts.ReportInterval);
-        _gateways = new GatewayChoice(parts.Self.Place);
-        _gateways.Know(first.Places);
+        _disks = new LocalDiskTracker(parts.Self, parts.ReportInterval);
+        _gateways = new GatewaySelector(parts.Self.Place);
+        _gateways.SetKnownGateways(first.Places);
 
-        Receive<Tick>(_ => Turn());
+        Receive<Tick>(_ => HandleTick());
         Receive<Urgent>(_ => SendAll(report => report with { IsUrgent = true }));
         Receive<Receipt>(HandleReceipt);
         Receive<GatewayList>(found =>
         {
             _isSearching = false;
-            Follow(found);
+            UpdateGateways(found);
         });
         Receive<FsReport>(HandleReport);
         Receive<IOrder>(order => _disks.ActorOf(order.Fs)?.Forward(order));
         Receive<IForDirectory>(message => BestHub?.Forward(message));
         Receive<KvDoorProtocol.Requests>(read => BestHub?.Forward(read));
-        Receive<InstanceProtocol.Subscribe>(_ => AddReader());
-        Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
+        Receive<InstanceProtocol.Subscribe>(_ => AddSubscriber());
+        Receive<Terminated>(gone => _subscribers.Remove(gone.ActorRef));
         Receive<PubSub.Subscribe>(subscription => _traffic = subscription.Ref);
         Receive<PubSub.Publish>(published => _demand = ((TrafficProtocol.Demand)published.Message).Rows);
         Receive<Leave>(_ =>
@@ -76,38 +76,41 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private static Instant SteadyNow => BootClock.Instance.Now;
+    private static Instant MonotonicNow => BootClock.Instance.Now;
 
-    private IActorRef? BestHub => _gateways.Best is { } best ? HubAt(best.Place) : null;
+    private IActorRef? BestHub => _gateways.Best is { } best ? HubAt(best.Address) : null;
 
     protected override void PreStart() => Self.Tell(new Tick());
 
     /// <summary>Restarts the node, since a new actor cannot continue this incarnation's change numbers.</summary>
     protected override void PostRestart(Exception reason) => Restart($"the uplink failed: {reason.Message}");
 
-    private void Turn()
+    private void HandleTick()
     {
-        Timers.StartSingleTimer(nameof(Tick), new Tick(), _parts.Settings.Interval);
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), _dependencies.Settings.Interval);
         _gateways.Tick();
-        _disks.NoteSilent(SteadyNow);
+        _disks.MarkUnresponsive(MonotonicNow);
         if (_unanswered > 1 && !_isSearching)
         {
             _isSearching = true;
-            _parts.FindGateways().PipeTo(Self);
+            _dependencies.FindGateways().PipeTo(Self);
         }
-        if (_unanswered++ >= _parts.Settings.Isolation)
+        if (_unanswered++ >= _dependencies.Settings.IsolationIntervals)
             Restart("no gateway has responded within eos.formation.isolation");
 
         SendAll(report => report);
         _demand = [];
-        Show();
+        PublishLinks();
     }
 
     /// <summary>Records a report. A drained node sends all, since <c>node drain</c> awaits a newer one.</summary>
     private void HandleReport(FsReport report)
     {
-        if (_disks.Hear(report, Sender, SteadyNow, isWanted: _isDrained) && !Timers.IsTimerActive(nameof(Urgent)))
-            Timers.StartSingleTimer(nameof(Urgent), new Urgent(), Gathering);
+        if (
+            _disks.RecordReport(report, Sender, MonotonicNow, isWanted: _isDrained)
+            && !Timers.IsTimerActive(nameof(Urgent))
+        )
+            Timers.StartSingleTimer(nameof(Urgent), new Urgent(), UrgentBatchDelay);
     }
 
     private void SendAll(Func<NodeReport, NodeReport> mark)
@@ -117,16 +120,16 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Sends only new changes. A new gateway gets older ones from its peers or reports a gap.</summary>
-    private void Send(GatewayChoice.Gateway gateway, Func<NodeReport, NodeReport> mark)
+    private void Send(GatewaySelector.Gateway gateway, Func<NodeReport, NodeReport> mark)
     {
-        var report = mark(_disks.Ledger.Since(gateway.Sent ?? _disks.Ledger.Last, _parts.Clock.Now));
+        var report = mark(_disks.Ledger.Since(gateway.Sent ?? _disks.Ledger.LastChange, _dependencies.Clock.Now));
         gateway.Sent = report.To;
-        HubAt(gateway.Place).Tell(new Heartbeat(++_heartbeats, report, _rows?.Digest ?? 0, _demand));
+        HubAt(gateway.Address).Tell(new Heartbeat(++_heartbeats, report, _rows?.Digest ?? 0, _demand));
     }
 
     private void HandleReceipt(Receipt receipt)
     {
-        if (_gateways.Answered(DirectLanes.PlaceOf(Sender.Path.Address)) is not { } gateway)
+        if (_gateways.RecordReceipt(DirectLanes.HostPortOf(Sender.Path.Address)) is not { } gateway)
             return;
         _unanswered = 0;
         if (receipt.GapAt > gateway.FilledAt)
@@ -140,12 +143,12 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
         // A gateway omits the rows of filesystems whose reports it has not received yet.
         if (receipt.Rows is { } rows && receipt.Has >= _disks.CompleteSince)
-            Learn(rows);
-        Show();
+            ApplyRows(rows);
+        PublishLinks();
     }
 
     /// <summary>Applies rows. A new cluster forces a restart, as restored metadata may not match the disks.</summary>
-    private void Learn(NodeRows rows)
+    private void ApplyRows(NodeRows rows)
     {
         if (_rows is not null && ClusterOf(rows) != ClusterOf(_rows))
         {
@@ -157,37 +160,41 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
         _rows = rows;
         var roster = RosterState.From(new ClusterPicture(rows.Version, rows.Values, [], null));
-        _isDrained = roster.Drains.ContainsKey(_parts.Self.Place);
+        _isDrained = roster.Drains.ContainsKey(_dependencies.Self.Place);
         _instance = InstanceRows.Read(rows.Version, rows.Values);
-        foreach (var reader in _readers)
+        foreach (var reader in _subscribers)
             reader.Tell(new InstanceProtocol.Published(_instance));
-        Follow(rows.Gateways);
-        Show();
+        UpdateGateways(rows.Gateways);
+        PublishLinks();
         _uplink.Roster = roster;
 
         static string? ClusterOf(NodeRows rows) => rows.Values.GetValueOrDefault(ClusterRoll.FoundedKey);
     }
 
-    private void Follow(GatewayList gateways)
+    private void UpdateGateways(GatewayList gateways)
     {
         if (gateways.HasOld)
             Restart("a gateway of an earlier version has started, which supports only nodes that are cluster members");
         else if (!gateways.Places.IsEmpty)
-            _gateways.Know(gateways.Places);
+            _gateways.SetKnownGateways(gateways.Places);
     }
 
-    private void AddReader()
+    private void AddSubscriber()
     {
-        if (_readers.Add(Sender))
+        if (_subscribers.Add(Sender))
             Context.Watch(Sender);
         if (_instance is not null)
             Sender.Tell(new InstanceProtocol.Published(_instance));
     }
 
-    private void Show()
+    private void PublishLinks()
     {
-        var answering = _gateways.Chosen.Where(gateway => gateway.Answers).Select(gateway => gateway.Place);
-        _uplink.Now = new Uplink.Links(BestHub?.Path.Address, [.. answering], _unanswered <= _parts.Settings.Silence);
+        var answering = _gateways.Chosen.Where(gateway => gateway.IsResponding).Select(gateway => gateway.Address);
+        _uplink.CurrentLinks = new Uplink.Links(
+            BestHub?.Path.Address,
+            [.. answering],
+            _unanswered <= _dependencies.Settings.SilenceIntervals
+        );
     }
 
     private IActorRef HubAt(string place) =>
@@ -195,11 +202,11 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
 
     private void Restart(string why)
     {
-        if (_isEnding)
+        if (_isRestarting)
             return;
-        _isEnding = true;
+        _isRestarting = true;
         Context.GetLogger().Warning("this node is restarting: {0}", why);
-        _parts.Restart();
+        _dependencies.Restart();
     }
 
     /// <summary>Notifies the gateways that the node is stopping. The reply is <see cref="Akka.Done"/>.</summary>

@@ -5,9 +5,9 @@ namespace Eos.Uplinks;
 
 /// <summary>The <c>eos.uplink</c> settings. Timeouts count heartbeats, so a paused process times out no peer.</summary>
 /// <param name="Interval">The time between two heartbeats.</param>
-/// <param name="Silence">The number of intervals after which a peer is considered lost.</param>
-/// <param name="Isolation">The intervals without a gateway before a node restarts its actor system.</param>
-internal sealed record UplinkSettings(TimeSpan Interval, int Silence, int Isolation)
+/// <param name="SilenceIntervals">The number of intervals after which a peer is considered lost.</param>
+/// <param name="IsolationIntervals">The intervals without a gateway before a node restarts its actor system.</param>
+internal sealed record UplinkSettings(TimeSpan Interval, int SilenceIntervals, int IsolationIntervals)
 {
     /// <param name="formation">The <c>eos.formation</c> section.</param>
     /// <exception cref="ConfigurationException">A value is out of range.</exception>

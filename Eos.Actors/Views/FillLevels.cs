@@ -8,7 +8,7 @@ namespace Eos.Views;
 internal static class FillLevels
 {
     /// <summary>Returns the filesystems that are online, at least <c>ro</c>, and in an enabled group.</summary>
-    public static List<ViewState.Heard> Members(Places places, string space) =>
+    public static List<ViewState.Heard> Members(LocationEvaluator places, string space) =>
         [
             .. from fs in places.View.Filesystems.Values
             where fs.Report.Identity.Space == space && !fs.IsGroupDraining
@@ -32,17 +32,18 @@ internal static class FillLevels
                         all.Sum(fs => (double)fs.Usage.Capacity)
                     )
                     {
-                        Takes = all.Any(fs => fs.Status >= FstProtocol.ConfigStatus.WriteOnce),
+                        AcceptsData = all.Any(fs => fs.Status >= FstProtocol.ConfigStatus.WriteOnce),
                     }
             ),
         ];
 
-    public static List<FillLevel> OfGroups(Places places, string space) => Of(Members(places, space), fs => fs.Group);
+    public static List<FillLevel> OfGroups(LocationEvaluator places, string space) =>
+        Of(Members(places, space), fs => fs.Group);
 
     /// <summary>
     /// Returns the plan of the configured group balancer engine. <c>minmax</c> needs both thresholds to move data.
     /// </summary>
-    public static FillPlan PlanGroups(Places places, string space)
+    public static FillPlan PlanGroups(LocationEvaluator places, string space)
     {
         var blocked = Text("blocklist").Split(',', StringSplitOptions.TrimEntries);
         var groups = OfGroups(places, space).FindAll(group => !blocked.Contains(group.Name));

@@ -11,7 +11,7 @@ namespace Eos.Views;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FsKeys
 {
-    private static readonly HashSet<string> Numbers =
+    private static readonly HashSet<string> NumericKeys =
     [
         "scaninterval",
         "scan_rain_interval",
@@ -48,7 +48,7 @@ public static class FsKeys
             return CheckStatus(value, fs);
         if (key == FsConfiguration.HeadroomKey)
             return ByteCount.Parse(value) is null ? Invalid($"headroom must be a size, not '{value}'") : null;
-        if (Numbers.Contains(key))
+        if (NumericKeys.Contains(key))
             return ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _)
                 ? null
                 : Invalid($"{key} must be a number, not '{value}'");
@@ -60,7 +60,7 @@ public static class FsKeys
     /// <summary>Checks whether the key is a configuration key of filesystems.</summary>
     public static bool IsKey(string key) =>
         key is FsConfiguration.StatusKey or FsConfiguration.HeadroomKey
-        || Numbers.Contains(key)
+        || NumericKeys.Contains(key)
         || TextKeys.Contains(key);
 
     /// <summary>

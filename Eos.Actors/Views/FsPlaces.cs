@@ -35,13 +35,13 @@ public static class FsPlaces
         if (!IsSpace(s, space))
             return ("", new Refusal(Errno.NoEntry, $"there is no space '{space}'"));
         if (isGroup)
-            return Why(s, target, node, self) is { } why && !force ? ("", why) : (target, null);
+            return CheckGroup(s, target, node, self) is { } why && !force ? ("", why) : (target, null);
 
-        var groups = Math.Max(1, Number(s, space, ViewConfiguration.GroupModKey));
+        var groups = Math.Max(1, ReadSpaceInt(s, space, ViewConfiguration.GroupModKey));
         for (var i = 0; i < groups; i++)
         {
             var group = $"{space}.{i.ToString(CultureInfo.InvariantCulture)}";
-            if (Why(s, group, node, self) is null)
+            if (CheckGroup(s, group, node, self) is null)
                 return (group, null);
         }
         return force
@@ -55,12 +55,12 @@ public static class FsPlaces
             );
     }
 
-    private static Refusal? Why(ViewState s, string group, string node, FsId? self)
+    private static Refusal? CheckGroup(ViewState s, string group, string node, FsId? self)
     {
         var members = s
             .Filesystems.Values.Where(h => h.Report.Identity.Group == group && h.Report.Identity.Id != self)
             .ToList();
-        var size = Number(s, ViewConfiguration.SpaceOf(group), ViewConfiguration.GroupSizeKey);
+        var size = ReadSpaceInt(s, ViewConfiguration.SpaceOf(group), ViewConfiguration.GroupSizeKey);
         if (size > 0 && members.Count >= size)
             return new Refusal(Errno.Invalid, $"group '{group}' is full: it already has {size} filesystems");
         return members.Any(h => h.Report.Identity.Node == node)
@@ -73,7 +73,7 @@ public static class FsPlaces
         || s.Configuration.Spaces.ContainsKey(space)
         || s.Filesystems.Values.Any(h => h.Report.Identity.Space == space);
 
-    private static int Number(ViewState s, string space, string key) =>
+    private static int ReadSpaceInt(ViewState s, string space, string key) =>
         int.TryParse(
             s.Configuration.SpaceKeys(space).GetValueOrDefault(key),
             NumberStyles.None,

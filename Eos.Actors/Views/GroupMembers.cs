@@ -7,45 +7,45 @@ namespace Eos.Views;
 /// The placement data of a group's filesystems, sorted by fsid, and their totals. It is stored in short arrays, so that
 /// an upload reads contiguous memory and a report copies only one array.
 /// </summary>
-internal sealed record GroupMembers(ImmutableList<ImmutableArray<Seat>> Rows, ulong Used, ulong Capacity)
+internal sealed record GroupMembers(ImmutableList<ImmutableArray<PlacementEntry>> Rows, ulong Used, ulong Capacity)
 {
     public static readonly GroupMembers None = new([], 0, 0);
 
-    private const int LongestRow = 16;
+    private const int MaxRowLength = 16;
 
-    public IEnumerable<Seat> Seats => Rows.SelectMany(row => row);
+    public IEnumerable<PlacementEntry> Entries => Rows.SelectMany(row => row);
 
     /// <summary>Returns the group after a filesystem changed. A null state means that it is not in the group.</summary>
     public GroupMembers Change(ViewState.Heard? before, ViewState.Heard? after)
     {
         var (was, now) = (before?.Report.Usage, after?.Report.Usage);
         return new GroupMembers(
-            after is null ? Without(before!.Report.Identity.Id) : With(Seat.Of(after)),
+            after is null ? Without(before!.Report.Identity.Id) : With(PlacementEntry.Of(after)),
             Used - (was?.Used ?? 0) + (now?.Used ?? 0),
             Capacity - (was?.Capacity ?? 0) + (now?.Capacity ?? 0)
         );
     }
 
-    private ImmutableList<ImmutableArray<Seat>> With(Seat seat)
+    private ImmutableList<ImmutableArray<PlacementEntry>> With(PlacementEntry seat)
     {
         if (Rows.IsEmpty)
             return
             [
-                [seat.Shared(default)],
+                [seat.WithInternedStrings(default)],
             ];
 
         var (number, at) = Find(seat.Fs);
         var row = Rows[number];
         if (at < row.Length && row[at].Fs == seat.Fs)
-            return row[at] == seat ? Rows : Rows.SetItem(number, row.SetItem(at, seat.Shared(row[at])));
+            return row[at] == seat ? Rows : Rows.SetItem(number, row.SetItem(at, seat.WithInternedStrings(row[at])));
 
-        row = row.Insert(at, seat.Shared(default));
-        return row.Length <= LongestRow
+        row = row.Insert(at, seat.WithInternedStrings(default));
+        return row.Length <= MaxRowLength
             ? Rows.SetItem(number, row)
-            : Rows.SetItem(number, row[..(LongestRow / 2)]).Insert(number + 1, row[(LongestRow / 2)..]);
+            : Rows.SetItem(number, row[..(MaxRowLength / 2)]).Insert(number + 1, row[(MaxRowLength / 2)..]);
     }
 
-    private ImmutableList<ImmutableArray<Seat>> Without(FsId fs)
+    private ImmutableList<ImmutableArray<PlacementEntry>> Without(FsId fs)
     {
         var (number, at) = Find(fs);
         return Rows[number].Length == 1 ? Rows.RemoveAt(number) : Rows.SetItem(number, Rows[number].RemoveAt(at));

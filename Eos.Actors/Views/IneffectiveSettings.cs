@@ -9,7 +9,7 @@ namespace Eos.Views;
 /// </summary>
 internal static class IneffectiveSettings
 {
-    private static readonly string[] Attributes =
+    private static readonly string[] IneffectiveAttributes =
     [
         "sys.allow.oc.sync",
         "sys.altxs*",
@@ -29,7 +29,7 @@ internal static class IneffectiveSettings
     ];
 
     /// <summary>The supported <c>sys.forced.</c> and <c>user.forced.</c> keys. Uploads are always atomic.</summary>
-    private static readonly string[] Forced =
+    private static readonly string[] SupportedForcedKeys =
     [
         "atomic",
         "blockchecksum",
@@ -45,10 +45,17 @@ internal static class IneffectiveSettings
         "space",
     ];
 
-    private static readonly string[] ForcedBySystem = ["minsize", "maxsize", "recycleid", "bandwidth*", "iotype*"];
+    private static readonly string[] SupportedSysForcedKeys =
+    [
+        "minsize",
+        "maxsize",
+        "recycleid",
+        "bandwidth*",
+        "iotype*",
+    ];
 
     /// <summary>The supported keys under <c>sys.lru.</c>.</summary>
-    private static readonly string[] Lru =
+    private static readonly string[] SupportedLruKeys =
     [
         "expire.empty",
         "expire.match",
@@ -58,7 +65,7 @@ internal static class IneffectiveSettings
         "highwatermark",
     ];
 
-    private static readonly string[] OfFilesystem =
+    private static readonly string[] IneffectiveFilesystemKeys =
     [
         "altxs*",
         "filestickyproxydepth",
@@ -81,7 +88,7 @@ internal static class IneffectiveSettings
     ];
 
     /// <summary>The supported space keys that have no default.</summary>
-    private static readonly string[] OfSpace =
+    private static readonly string[] SupportedSpaceKeys =
     [
         "atime",
         "bandwidth:*",
@@ -107,43 +114,50 @@ internal static class IneffectiveSettings
         "wfe.keeptime",
     ];
 
-    private static readonly string[] OfServices = ["converter.max-queue-size", "fsck.max-queued-jobs", "fsck.show-*"];
+    private static readonly string[] IneffectiveServiceKeys =
+    [
+        "converter.max-queue-size",
+        "fsck.max-queued-jobs",
+        "fsck.show-*",
+    ];
 
     /// <summary>Returns the warning for attributes that have no effect, or an empty string.</summary>
     public static string WarnOfAttributes(IEnumerable<KeyValuePair<string, string>> set) =>
-        Warn(set.Where(one => IsAttribute(one.Key, one.Value)).Select(one => one.Key));
+        Warn(set.Where(one => IsIneffectiveAttribute(one.Key, one.Value)).Select(one => one.Key));
 
     /// <summary>Returns the warning for ineffective keys in a configuration change, or an empty string.</summary>
     public static string WarnOf(Revision revision) =>
         Warn(
             revision
-                .Values.Where(one => one.Value is not null && IsConfigured(one.Key, one.Value))
+                .Values.Where(one => one.Value is not null && IsIneffectiveSetting(one.Key, one.Value))
                 .Select(one => KeyIn(one.Key))
         );
 
     private static string Warn(IEnumerable<string> keys) =>
         string.Join("; ", keys.Distinct().Select(key => $"'{key}' is stored, but has no effect"));
 
-    private static bool IsAttribute(string key, string value) =>
+    private static bool IsIneffectiveAttribute(string key, string value) =>
         key.Split('.', 3) switch
         {
-            ["sys", "forced", var name] => !(Has(Forced, name) || Has(ForcedBySystem, name)) || IsValue(name, value),
-            ["user", "forced", var name] => !Has(Forced, name) || IsValue(name, value),
-            ["sys", "lru", var name] => !Has(Lru, name),
-            _ => Has(Attributes, key),
+            ["sys", "forced", var name] => !(
+                MatchesAny(SupportedForcedKeys, name) || MatchesAny(SupportedSysForcedKeys, name)
+            ) || IsIneffectiveValue(name, value),
+            ["user", "forced", var name] => !MatchesAny(SupportedForcedKeys, name) || IsIneffectiveValue(name, value),
+            ["sys", "lru", var name] => !MatchesAny(SupportedLruKeys, name),
+            _ => MatchesAny(IneffectiveAttributes, key),
         };
 
     /// <param name="row"><c>SECTION:OBJECT#KEY</c> or <c>service:KEY</c>.</param>
-    private static bool IsConfigured(string row, string value)
+    private static bool IsIneffectiveSetting(string row, string value)
     {
         var key = KeyIn(row);
         return row.Split('#')[0].Split(':', 2) switch
         {
-            [ServiceKeys.Section, _] => Has(OfServices, key),
-            [FsConfiguration.Section, _] => Has(OfFilesystem, key),
+            [ServiceKeys.Section, _] => MatchesAny(IneffectiveServiceKeys, key),
+            [FsConfiguration.Section, _] => MatchesAny(IneffectiveFilesystemKeys, key),
             [ViewConfiguration.Section, var thing] => thing.Split('/') switch
             {
-                [_, _, _, ViewConfiguration.Space, ..] => IsOfSpace(key, value),
+                [_, _, _, ViewConfiguration.Space, ..] => IsIneffectiveSpaceKey(key, value),
                 [_, _, _, ViewConfiguration.Node, ..] => key != ViewConfiguration.StatusKey,
                 _ => false,
             },
@@ -151,22 +165,24 @@ internal static class IneffectiveSettings
         };
     }
 
-    private static bool IsOfSpace(string key, string value)
+    private static bool IsIneffectiveSpaceKey(string key, string value)
     {
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
-            return IsAttribute(key[ViewConfiguration.AttributePrefix.Length..], value.TrimStart('|'));
-        var works = SpaceDefaults.All.ContainsKey(key) ? !Has(UnusedDefaults, key) : Has(OfSpace, key);
-        return !works || IsValue(key, value);
+            return IsIneffectiveAttribute(key[ViewConfiguration.AttributePrefix.Length..], value.TrimStart('|'));
+        var works = SpaceDefaults.All.ContainsKey(key)
+            ? !MatchesAny(UnusedDefaults, key)
+            : MatchesAny(SupportedSpaceKeys, key);
+        return !works || IsIneffectiveValue(key, value);
     }
 
     /// <summary>Detects ineffective values: direct I/O is not supported, and blocks always use CRC32C.</summary>
-    private static bool IsValue(string key, string value) =>
+    private static bool IsIneffectiveValue(string key, string value) =>
         key.Contains("iotype", StringComparison.Ordinal)
             ? value == "direct"
             : key.EndsWith("blockchecksum", StringComparison.Ordinal) && value != "crc32c";
 
     private static string KeyIn(string row) => row.Split(row.Contains('#') ? '#' : ':', 2)[^1];
 
-    private static bool Has(string[] patterns, string key) =>
+    private static bool MatchesAny(string[] patterns, string key) =>
         Array.Exists(patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, key, ignoreCase: false));
 }

@@ -13,18 +13,18 @@ namespace Eos.Views;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PlacementFacts(TimeSpan offlineAfter)
 {
-    private Known<ImmutableDictionary<string, SpaceFacts>>? _spaces;
-    private Known<ImmutableArray<Candidate>>? _candidates;
+    private CacheEntry<ImmutableDictionary<string, SpaceFacts>>? _spaces;
+    private CacheEntry<ImmutableArray<Candidate>>? _candidates;
 
-    private sealed record Known<T>(ViewState View, Instant Until, T Value);
+    private sealed record CacheEntry<T>(ViewState View, Instant Until, T Value);
 
     /// <summary>Returns the state of each space for evaluating policies.</summary>
     public ImmutableDictionary<string, SpaceFacts> Spaces(ViewState view, Instant now) =>
-        Read(ref _spaces, view, now, ViewRules.SpaceFacts);
+        GetOrCompute(ref _spaces, view, now, ViewRules.SpaceFacts);
 
     /// <summary>Returns the filesystems that placement chooses from.</summary>
     public ImmutableArray<Candidate> Candidates(ViewState view, Instant now) =>
-        Read(ref _candidates, view, now, ViewRules.Candidates);
+        GetOrCompute(ref _candidates, view, now, ViewRules.Candidates);
 
     /// <inheritdoc cref="UploadPlacement.Choose"/>
     internal (ImmutableArray<FsId> Chosen, Refusal? Refusal) ChooseForUpload(
@@ -52,15 +52,20 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
         return whole.Refusal is null ? whole : UploadPlacement.Choose(request, Candidates(view, now), unreachable);
 
         IEnumerable<Candidate> CandidatesOf(string group) =>
-            space.ByGroup[group].Seats.Select(seat => rules.Of(seat, request.Space, group)).Where(c => !c.IsAvoided);
+            space.ByGroup[group].Entries.Select(seat => rules.Of(seat, request.Space, group)).Where(c => !c.IsAvoided);
     }
 
     /// <summary>Caches a value for one second only, since a filesystem can time out without a new view.</summary>
-    private T Read<T>(ref Known<T>? kept, ViewState view, Instant now, Func<ViewState, Instant, TimeSpan, T> compute)
+    private T GetOrCompute<T>(
+        ref CacheEntry<T>? kept,
+        ViewState view,
+        Instant now,
+        Func<ViewState, Instant, TimeSpan, T> compute
+    )
     {
         if (Volatile.Read(ref kept) is { } last && ReferenceEquals(last.View, view) && now < last.Until)
             return last.Value;
-        var known = new Known<T>(view, now + TimeSpan.FromSeconds(1), compute(view, now, offlineAfter));
+        var known = new CacheEntry<T>(view, now + TimeSpan.FromSeconds(1), compute(view, now, offlineAfter));
         Volatile.Write(ref kept, known);
         return known.Value;
     }

@@ -5,15 +5,15 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>Defines the allowed values of a configuration key.</summary>
-/// <param name="Wanted">A description of the allowed values, for error messages.</param>
-internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
+/// <param name="Description">A description of the allowed values, for error messages.</param>
+internal sealed record ValueRule(string Description, Func<string, bool> Allows)
 {
     public static readonly ValueRule Switch = OneOf("on", "off");
 
     public static ValueRule OneOf(params string[] parts) =>
         new($"{string.Join(", ", parts[..^1])} or {parts[^1]}", parts.Contains);
 
-    public static ValueRule Whole(int least, int max = int.MaxValue) =>
+    public static ValueRule Integer(int least, int max = int.MaxValue) =>
         new(max == int.MaxValue ? $"a number of at least {least}" : $"a number from {least} to {max}", text =>
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= least && n <= max
         );
@@ -28,7 +28,7 @@ internal sealed record ValueRule(string Wanted, Func<string, bool> Allows)
             : null;
 
     public Refusal? Check(string key, string value) =>
-        Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' must be {Wanted}, not '{value}'");
+        Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' must be {Description}, not '{value}'");
 }
 
 /// <summary>
@@ -43,37 +43,37 @@ internal static class ServiceKeys
     private static readonly Dictionary<string, (string Default, ValueRule Rule)> All = new()
     {
         ["repair.status"] = ("on", ValueRule.Switch),
-        ["repair.grace"] = ("", ValueRule.Whole(0)),
-        ["repair.ntx"] = ("64", ValueRule.Whole(1, 5000)),
-        ["repair.rate"] = ("0", ValueRule.Whole(0)),
-        ["drain.max-fs-per-node"] = ("5", ValueRule.Whole(1)),
-        ["drain.max-thread-pool-size"] = ("100", ValueRule.Whole(1, 5000)),
-        ["drain.rate"] = ("0", ValueRule.Whole(0)),
-        ["groupdrain.rate"] = ("0", ValueRule.Whole(0)),
+        ["repair.grace"] = ("", ValueRule.Integer(0)),
+        ["repair.ntx"] = ("64", ValueRule.Integer(1, 5000)),
+        ["repair.rate"] = ("0", ValueRule.Integer(0)),
+        ["drain.max-fs-per-node"] = ("5", ValueRule.Integer(1)),
+        ["drain.max-thread-pool-size"] = ("100", ValueRule.Integer(1, 5000)),
+        ["drain.rate"] = ("0", ValueRule.Integer(0)),
+        ["groupdrain.rate"] = ("0", ValueRule.Integer(0)),
         ["converter.status"] = ("off", ValueRule.Switch),
-        ["converter.max-thread-pool-size"] = ("100", ValueRule.Whole(1, 5000)),
-        ["converter.max-queue-size"] = ("1000", ValueRule.Whole(1)),
-        ["converter.rate"] = ("0", ValueRule.Whole(0)),
+        ["converter.max-thread-pool-size"] = ("100", ValueRule.Integer(1, 5000)),
+        ["converter.max-queue-size"] = ("1000", ValueRule.Integer(1)),
+        ["converter.rate"] = ("0", ValueRule.Integer(0)),
         ["fsck.collect"] = ("off", ValueRule.Switch),
         ["fsck.collect-interval-min"] = ("30", ValueRule.Decimal(1_000_000)),
         ["fsck.repair"] = ("off", ValueRule.Switch),
         ["fsck.repair-category"] = ("all", ValueRule.OneOf(["all", .. Finding.Tags])),
         ["fsck.best-effort"] = ("off", ValueRule.Switch),
-        ["fsck.max-thread-pool-size"] = ("20", ValueRule.Whole(1, 5000)),
-        ["fsck.max-queued-jobs"] = ("1000", ValueRule.Whole(1)),
+        ["fsck.max-thread-pool-size"] = ("20", ValueRule.Integer(1, 5000)),
+        ["fsck.max-queued-jobs"] = ("1000", ValueRule.Integer(1)),
         ["fsck.show-dark-files"] = ("off", ValueRule.Switch),
         ["fsck.show-offline"] = ("off", ValueRule.Switch),
         ["fsck.show-no-replica"] = ("off", ValueRule.Switch),
-        ["balancer.rate"] = ("0", ValueRule.Whole(0)),
-        ["groupbalancer.rate"] = ("0", ValueRule.Whole(0)),
-        ["geobalancer.rate"] = ("0", ValueRule.Whole(0)),
-        ["lru.ntx"] = ("16", ValueRule.Whole(1, 5000)),
-        ["lru.rate"] = ("0", ValueRule.Whole(0)),
+        ["balancer.rate"] = ("0", ValueRule.Integer(0)),
+        ["groupbalancer.rate"] = ("0", ValueRule.Integer(0)),
+        ["geobalancer.rate"] = ("0", ValueRule.Integer(0)),
+        ["lru.ntx"] = ("16", ValueRule.Integer(1, 5000)),
+        ["lru.rate"] = ("0", ValueRule.Integer(0)),
         ["tracker.status"] = ("on", ValueRule.Switch),
-        ["tracker.interval"] = ("3600", ValueRule.Whole(1)),
-        ["tracker.age"] = ("172800", ValueRule.Whole(0)),
-        ["clone.ntx"] = ("32", ValueRule.Whole(1, 5000)),
-        ["clone.rate"] = ("0", ValueRule.Whole(0)),
+        ["tracker.interval"] = ("3600", ValueRule.Integer(1)),
+        ["tracker.age"] = ("172800", ValueRule.Integer(0)),
+        ["clone.ntx"] = ("32", ValueRule.Integer(1, 5000)),
+        ["clone.rate"] = ("0", ValueRule.Integer(0)),
     };
 
     public static IEnumerable<string> KeysOf(string service) =>

@@ -59,38 +59,38 @@ public static class SpaceKeys
     ];
 
     /// <summary>The rules for the keys that per-space services read.</summary>
-    private static readonly Dictionary<string, ValueRule> OfServices = new()
+    private static readonly Dictionary<string, ValueRule> ServiceRules = new()
     {
         ["wfe"] = ValueRule.OneOf("on", "off", "paused"),
-        ["wfe.interval"] = ValueRule.Whole(1, 86_400),
-        ["wfe.ntx"] = ValueRule.Whole(1, 9999),
-        ["wfe.keeptime"] = ValueRule.Whole(1, int.MaxValue),
+        ["wfe.interval"] = ValueRule.Integer(1, 86_400),
+        ["wfe.ntx"] = ValueRule.Integer(1, 9999),
+        ["wfe.keeptime"] = ValueRule.Integer(1, int.MaxValue),
         ["balancer.threshold"] = ValueRule.Decimal(100),
-        ["balancer.node.ntx"] = ValueRule.Whole(1),
-        ["balancer.max-thread-pool-size"] = ValueRule.Whole(1, 9999),
-        ["balancer.update.interval"] = ValueRule.Whole(1, 300),
+        ["balancer.node.ntx"] = ValueRule.Integer(1),
+        ["balancer.max-thread-pool-size"] = ValueRule.Integer(1, 9999),
+        ["balancer.update.interval"] = ValueRule.Integer(1, 300),
         ["groupbalancer.engine"] = ValueRule.OneOf("std", "minmax", "freespace"),
-        ["groupbalancer.ntx"] = ValueRule.Whole(1, 9999),
+        ["groupbalancer.ntx"] = ValueRule.Integer(1, 9999),
         ["groupbalancer.threshold"] = ValueRule.Decimal(100),
         ["groupbalancer.min_threshold"] = ValueRule.Decimal(100),
         ["groupbalancer.max_threshold"] = ValueRule.Decimal(100),
-        ["geobalancer.ntx"] = ValueRule.Whole(1, 9999),
+        ["geobalancer.ntx"] = ValueRule.Integer(1, 9999),
         ["geobalancer.threshold"] = ValueRule.Decimal(100),
-        ["drainer.fs.ntx"] = ValueRule.Whole(1, 9999),
-        ["groupdrainer.ntx"] = ValueRule.Whole(1, 9999),
+        ["drainer.fs.ntx"] = ValueRule.Integer(1, 9999),
+        ["groupdrainer.ntx"] = ValueRule.Integer(1, 9999),
         ["groupdrainer.threshold"] = ValueRule.Decimal(100),
-        ["groupdrainer.group_refresh_interval"] = ValueRule.Whole(1),
-        ["groupdrainer.retry_interval"] = ValueRule.Whole(1),
-        ["groupdrainer.retry_count"] = ValueRule.Whole(0),
-        ["lru.interval"] = ValueRule.Whole(1),
-        ["inspector.interval"] = ValueRule.Whole(1),
+        ["groupdrainer.group_refresh_interval"] = ValueRule.Integer(1),
+        ["groupdrainer.retry_interval"] = ValueRule.Integer(1),
+        ["groupdrainer.retry_count"] = ValueRule.Integer(0),
+        ["lru.interval"] = ValueRule.Integer(1),
+        ["inspector.interval"] = ValueRule.Integer(1),
         ["inspector.price.disk.tbyear"] = ValueRule.Decimal(1e9),
         ["inspector.price.tape.tbyear"] = ValueRule.Decimal(1e9),
-        ["inspector.price.currency"] = ValueRule.Whole(0, 5),
+        ["inspector.price.currency"] = ValueRule.Integer(0, 5),
         ["scheduler.type"] = ValueRule.OneOf([.. Strategies.Names]),
     };
 
-    private static readonly string[] Families =
+    private static readonly string[] KeyPrefixes =
     [
         "policy.",
         "attr.",
@@ -155,7 +155,9 @@ public static class SpaceKeys
     public static Refusal? Check(string key, string value)
     {
         if (value.Length is 0 or > 4096 || value.Any(char.IsControl))
-            return Invalid($"the value of '{key}' is empty, is longer than 4096 characters or contains control characters");
+            return Invalid(
+                $"the value of '{key}' is empty, is longer than 4096 characters or contains control characters"
+            );
         if (key.StartsWith(ViewConfiguration.PolicyPrefix, StringComparison.Ordinal))
             return CheckPolicy(key[ViewConfiguration.PolicyPrefix.Length..], value);
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
@@ -166,7 +168,7 @@ public static class SpaceKeys
                 : Invalid(
                     $"'{key}' is not a valid policy; use NAME:r or NAME:w, optionally followed by .group:, .user: or .app: and a name"
                 );
-        if (OfServices.TryGetValue(key, out var rule))
+        if (ServiceRules.TryGetValue(key, out var rule))
             return rule.Check(key, value);
         if (Switches.Contains(key))
             return value is "on" or "off" ? null : Invalid($"'{key}' must be on or off, not '{value}'");
@@ -178,8 +180,8 @@ public static class SpaceKeys
                 : Invalid($"'{key}' must be a number, not '{value}'");
         return
             TextKeys.Contains(key)
-            || Families.Any(f => key.StartsWith(f, StringComparison.Ordinal) && key.Length > f.Length)
-                && key.All(IsOfKey)
+            || KeyPrefixes.Any(f => key.StartsWith(f, StringComparison.Ordinal) && key.Length > f.Length)
+                && key.All(IsKeyCharacter)
             ? null
             : Invalid($"'{key}' is not a configuration key of a space");
     }
@@ -231,11 +233,11 @@ public static class SpaceKeys
 
     private static Refusal? CheckAttribute(string key) =>
         (key.StartsWith("sys.", StringComparison.Ordinal) || key.StartsWith("user.", StringComparison.Ordinal))
-        && key.All(IsOfKey)
+        && key.All(IsKeyCharacter)
             ? null
             : Invalid($"'{key}' is not a valid attribute name; use sys.NAME or user.NAME");
 
-    private static bool IsOfKey(char c) =>
+    private static bool IsKeyCharacter(char c) =>
         !char.IsWhiteSpace(c) && !char.IsControl(c) && c is not ('=' or '"' or '#' or '/');
 
     private static Refusal Invalid(string text) => new(Errno.Invalid, text);

@@ -7,12 +7,12 @@ namespace Eos.Views;
 /// <summary>The filesystems of a space by group, updated with each report so that opens need no scan.</summary>
 /// <param name="Groups">The non-empty groups, in round-robin order.</param>
 /// <param name="Used">The bytes used on all filesystems of the space.</param>
-/// <param name="Willing">The number of filesystems that accept new files as long as they keep reporting.</param>
+/// <param name="WritableCount">The number of filesystems that accept new files as long as they keep reporting.</param>
 internal sealed record SpaceMembers(
     ImmutableSortedSet<string> Groups,
     ImmutableDictionary<string, GroupMembers> ByGroup,
     ulong Used,
-    int Willing
+    int WritableCount
 )
 {
     public static readonly SpaceMembers None = new(
@@ -22,7 +22,7 @@ internal sealed record SpaceMembers(
         0
     );
 
-    public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group.Seats).Select(seat => seat.Fs);
+    public IEnumerable<FsId> All => ByGroup.Values.SelectMany(group => group.Entries).Select(seat => seat.Fs);
 
     /// <summary>Returns the spaces after a filesystem changed. A null state means that it is not registered.</summary>
     public static ImmutableDictionary<string, SpaceMembers> Change(
@@ -44,7 +44,7 @@ internal sealed record SpaceMembers(
     private static int CompareGroups(string x, string y) =>
         GroupOrder.Instance.Compare(x, y) is not 0 and var order ? order : string.CompareOrdinal(x, y);
 
-    private static int CountWilling(ViewState.Heard? fs) =>
+    private static int CountWritable(ViewState.Heard? fs) =>
         fs?.At is { } at && ViewRules.IsWritable(fs, at, TimeSpan.Zero) ? 1 : 0;
 
     private SpaceMembers Change(string name, ViewState.Heard? before, ViewState.Heard? after)
@@ -56,7 +56,7 @@ internal sealed record SpaceMembers(
             group.Rows.IsEmpty ? groups.Remove(name) : groups,
             group.Rows.IsEmpty ? ByGroup.Remove(name) : ByGroup.SetItem(name, group),
             Used - was.Used + group.Used,
-            Willing - CountWilling(before) + CountWilling(after)
+            WritableCount - CountWritable(before) + CountWritable(after)
         );
     }
 }

@@ -15,17 +15,17 @@ namespace Eos.Views;
 public sealed class ViewActor : ReceiveActor, IWithTimers
 {
     private readonly Dictionary<FsId, IActorRef> _servers = [];
-    private readonly Dictionary<string, (NodePulse Pulse, HashSet<FsId> Filesystems)> _linked = [];
-    private readonly Dictionary<string, IActorRef?> _vias = [];
+    private readonly Dictionary<string, (NodeLiveness Pulse, HashSet<FsId> Filesystems)> _linked = [];
+    private readonly Dictionary<string, IActorRef?> _forwardingHubs = [];
 
     /// <summary>The filesystems marked as lost. Any report from their disk-only node restores them.</summary>
-    private readonly HashSet<FsId> _marked = [];
-    private readonly HashSet<IActorRef> _readers = [];
+    private readonly HashSet<FsId> _markedLost = [];
+    private readonly HashSet<IActorRef> _subscribers = [];
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly TimeSpan _publishInterval;
     private readonly IActorRef _instance;
     private ViewState _state = ViewState.Empty;
-    private ulong _published;
+    private ulong _publishedVersion;
 
     /// <param name="instance">The actor that publishes the configuration, or <c>Nobody</c> if there is none.</param>
     public ViewActor(ViewSettings settings, IClock clock, IActorRef instance)
@@ -33,7 +33,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
         _publishInterval = settings.PublishInterval;
         _instance = instance;
         Receive<FstProtocol.FsReport>(
-            _ => !IsOfCluster(Sender),
+            _ => !IsTrustedSender(Sender),
             _ => Context.GetLogger().Warning("ignoring a filesystem report from untrusted sender {0}", Sender)
         );
         Receive<FstProtocol.FsReport>(report =>
@@ -50,20 +50,24 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
                 PublishNow();
         });
         Receive<ViewProtocol.LinkReported>(reported => HandleLink(reported, clock.Now));
-        Receive<ViewProtocol.LinkRouted>(routed => _vias[routed.Node] = routed.Via);
+        Receive<ViewProtocol.LinkRouted>(routed => _forwardingHubs[routed.Node] = routed.Via);
         Receive<ViewProtocol.LinkLost>(lost =>
         {
-            _vias.Remove(lost.Node);
+            _forwardingHubs.Remove(lost.Node);
             if (_linked.Remove(lost.Node, out var node))
-                Mark(
-                    node.Filesystems.Where(fs => _state.Reported[fs].Pulse?.Node == lost.Node),
+                SetLost(
+                    node.Filesystems.Where(fs => _state.Reported[fs].Liveness?.Node == lost.Node),
                     clock.Now,
                     "its node is unreachable or has stopped"
                 );
         });
-        Receive<ViewProtocol.NodeLost>(lost => Mark(FilesystemsOf(lost.Node), clock.Now, "its node is unreachable or has stopped"));
-        Receive<ViewProtocol.NodeReached>(back => Mark(FilesystemsOf(back.Node), null, "its node is reachable again"));
-        Receive<ViewProtocol.PortsRefuse>(x => Mark(x.Filesystems, clock.Now, "its data port refuses connections"));
+        Receive<ViewProtocol.NodeLost>(lost =>
+            SetLost(FilesystemsOf(lost.Node), clock.Now, "its node is unreachable or has stopped")
+        );
+        Receive<ViewProtocol.NodeReached>(back =>
+            SetLost(FilesystemsOf(back.Node), null, "its node is reachable again")
+        );
+        Receive<ViewProtocol.PortsRefuse>(x => SetLost(x.Filesystems, clock.Now, "its data port refuses connections"));
         Receive<InstanceProtocol.Published>(p =>
         {
             _state = _state.Apply(ViewConfiguration.Parse(p.State));
@@ -71,17 +75,17 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
         });
         Receive<ViewProtocol.Subscribe>(_ =>
         {
-            if (_readers.Add(Sender))
+            if (_subscribers.Add(Sender))
                 Context.Watch(Sender);
             Sender.Tell(new ViewProtocol.Published(_state));
         });
-        Receive<Terminated>(gone => _readers.Remove(gone.ActorRef));
+        Receive<Terminated>(gone => _subscribers.Remove(gone.ActorRef));
         Receive<ViewProtocol.Deliver>(Deliver);
         Receive<FstProtocol.Noted>(_ => { });
         Receive<Akka.Cluster.Tools.PublishSubscribe.SubscribeAck>(_ => { });
         Receive<ViewProtocol.Publish>(_ =>
         {
-            if (_published != _state.Version)
+            if (_publishedVersion != _state.Version)
                 PublishNow();
         });
     }
@@ -101,19 +105,19 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     /// Checks whether the sender is below <c>/user</c>, as filesystems are. Clients can publish to any topic, but their
     /// messages come from a tunnel below <c>/system</c> or have no sender.
     /// </summary>
-    private static bool IsOfCluster(IActorRef sender) => sender.Path.Elements is ["user", ..];
+    private static bool IsTrustedSender(IActorRef sender) => sender.Path.Elements is ["user", ..];
 
     private void Deliver(ViewProtocol.Deliver x)
     {
-        var link = _state.Reported.GetValueOrDefault(x.Order.Fs)?.Pulse?.Node;
+        var link = _state.Reported.GetValueOrDefault(x.Order.Fs)?.Liveness?.Node;
         // A hub accepts only senders below `/user`, which orders that expect a response already have.
-        if (!x.IsPassedOn && link is not null && _vias.GetValueOrDefault(link) is { } hub)
+        if (!x.IsForwarded && link is not null && _forwardingHubs.GetValueOrDefault(link) is { } hub)
             hub.Tell(x.Order, x.Order is ReplicaOrder ? x.Sender : Self);
         else if (_servers.TryGetValue(x.Order.Fs, out var server))
             server.Tell(x.Order, x.Sender);
 
         // An unregistered filesystem will never confirm the drop, so confirm it on its behalf.
-        if (!x.IsPassedOn && x.Order is FstProtocol.DropReplicas drop && IsOut(drop.Fs))
+        if (!x.IsForwarded && x.Order is FstProtocol.DropReplicas drop && IsUnregistered(drop.Fs))
             x.Sender.Tell(new FstProtocol.ReplicaDropped(drop.Directory, _ops.Next(), drop.Fs, drop.Files));
     }
 
@@ -121,8 +125,8 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
     {
         if (!_linked.TryGetValue(reported.Node, out var node))
         {
-            var first = new NodePulse.Reading(now, reported.Ahead, reported.Ahead, reported.System);
-            node = _linked[reported.Node] = (new NodePulse(reported.Node, first), []);
+            var first = new NodeLiveness.Reading(now, reported.Ahead, reported.Ahead, reported.System);
+            node = _linked[reported.Node] = (new NodeLiveness(reported.Node, first), []);
         }
         node.Pulse.Renew(now, reported.Ahead, reported.System);
 
@@ -133,7 +137,7 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
             var known = _state.Reported.GetValueOrDefault(id);
             _state = _state.Apply(report, node.Pulse);
             var heard = _state.Reported[id];
-            if (heard.Pulse != node.Pulse)
+            if (heard.Liveness != node.Pulse)
                 continue;
             _servers[id] = reported.Uplink;
             node.Filesystems.Add(id);
@@ -143,29 +147,30 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
             _state = _state.WithSilent(id, node.Pulse);
         if (isUrgent)
             Self.Tell(new ViewProtocol.Publish()); // Publishes after the queued reports of other nodes.
-        if (_marked.Count > 0)
-            Mark(
-                node.Filesystems.Where(fs => _marked.Remove(fs) && Runs(_state.Reported[fs])),
+        if (_markedLost.Count > 0)
+            SetLost(
+                node.Filesystems.Where(fs => _markedLost.Remove(fs) && Runs(_state.Reported[fs])),
                 null,
                 "its node has reported"
             );
 
-        bool Runs(ViewState.Heard fs) => fs.Pulse == node.Pulse && fs.Report.Health.Boot != FstProtocol.BootStatus.Down;
+        bool Runs(ViewState.Heard fs) =>
+            fs.Liveness == node.Pulse && fs.Report.Health.Boot != FstProtocol.BootStatus.Down;
     }
 
     /// <summary>Checks whether the filesystem was removed with <c>fs rm</c>.</summary>
-    private bool IsOut(FsId fs) =>
+    private bool IsUnregistered(FsId fs) =>
         _state.Configuration.Filesystems.TryGetValue(fs, out var configured) && configured.IsUnregistered;
 
     private IEnumerable<FsId> FilesystemsOf(Address node) =>
         _servers.Where(server => server.Value.Path.Address == node).Select(server => server.Key);
 
     /// <summary>Marks filesystems offline, or online if <c>lostAt</c> is null, and publishes at once.</summary>
-    private void Mark(IEnumerable<FsId> filesystems, Instant? lostAt, string why)
+    private void SetLost(IEnumerable<FsId> filesystems, Instant? lostAt, string why)
     {
         FsId[] marked = [.. filesystems];
         if (lostAt is not null)
-            _marked.UnionWith(marked);
+            _markedLost.UnionWith(marked);
         var next = _state.WithLost(marked, lostAt);
         if (ReferenceEquals(next, _state))
             return;
@@ -177,8 +182,8 @@ public sealed class ViewActor : ReceiveActor, IWithTimers
 
     private void PublishNow()
     {
-        _published = _state.Version;
-        foreach (var reader in _readers)
+        _publishedVersion = _state.Version;
+        foreach (var reader in _subscribers)
             reader.Tell(new ViewProtocol.Published(_state));
     }
 }

@@ -46,13 +46,13 @@ public sealed record ViewConfiguration(
         string,
         string
     >(StringComparer.Ordinal);
-    private static readonly ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> NoThings =
+    private static readonly ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>> NoObjects =
         ImmutableSortedDictionary.Create<string, ImmutableSortedDictionary<string, string>>(StringComparer.Ordinal);
 
     public static readonly ViewConfiguration None = new(
-        NoThings,
-        NoThings,
-        NoThings,
+        NoObjects,
+        NoObjects,
+        NoObjects,
         ImmutableSortedDictionary<FsId, FsConfiguration>.Empty,
         0
     );
@@ -90,14 +90,14 @@ public sealed record ViewConfiguration(
                         )
             );
         return new(
-            things.GetValueOrDefault(Space, NoThings),
-            things.GetValueOrDefault(Group, NoThings),
-            things.GetValueOrDefault(Node, NoThings),
+            things.GetValueOrDefault(Space, NoObjects),
+            things.GetValueOrDefault(Group, NoObjects),
+            things.GetValueOrDefault(Node, NoObjects),
             ConfiguredFilesystems.All(instance),
             instance.Version
         )
         {
-            Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataPlace)],
+            Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataAddress)],
             Trees = instance
                 .Section(TreeSettings.Section)
                 .ToImmutableDictionary(tree => TreeSettings.IdOf(tree.Key), tree => TreeSettings.Parse(tree.Value)),

@@ -29,7 +29,7 @@ public static class ViewProtocol
     public sealed record Deliver(FstProtocol.IOrder Order, IActorRef Sender)
     {
         /// <summary>Whether the order came from another gateway and must not be forwarded to a third.</summary>
-        internal bool IsPassedOn { get; init; }
+        internal bool IsForwarded { get; init; }
     }
 
     /// <summary>Marks the filesystems of a departed or unreachable node as offline until they report.</summary>

@@ -13,7 +13,7 @@ namespace Eos.Views;
 public static class ViewRules
 {
     /// <summary>The age shown for a node that has never reported.</summary>
-    private static readonly TimeSpan NeverHeard = TimeSpan.FromDays(365 * 50);
+    private static readonly TimeSpan NeverReportedAge = TimeSpan.FromDays(365 * 50);
 
     public static ImmutableArray<FsView> Filesystems(ViewState s, Instant now, TimeSpan offlineAfter) =>
         [.. s.Filesystems.Values.Select(h => ViewOf(h, now, offlineAfter))];
@@ -92,7 +92,7 @@ public static class ViewRules
     public static ImmutableArray<FsId> Unswept(ViewState s) =>
         [
             .. s
-                .Unusual.Select(h => h.Report)
+                .NeedingAttention.Select(h => h.Report)
                 .Where(r => r.Health is { Boot: FstProtocol.BootStatus.Booted, Swept: false })
                 .Select(r => r.Identity.Id),
         ];
@@ -112,7 +112,7 @@ public static class ViewRules
             new(
                 s.Configuration.Policies(name),
                 IsFull(s.Configuration.SpaceKeys(name), members.Used),
-                members.Willing > 0 && Find(s, members.All).Any(h => IsWritable(h, now, offlineAfter))
+                members.WritableCount > 0 && Find(s, members.All).Any(h => IsWritable(h, now, offlineAfter))
             );
     }
 
@@ -129,7 +129,8 @@ public static class ViewRules
     )
     {
         var rules = new CandidateRules(s.Configuration, now, offlineAfter);
-        return Find(s, wanted).Select(h => rules.Of(Seat.Of(h), h.Report.Identity.Space, h.Report.Identity.Group));
+        return Find(s, wanted)
+            .Select(h => rules.Of(PlacementEntry.Of(h), h.Report.Identity.Space, h.Report.Identity.Group));
     }
 
     /// <summary>Returns the given locations that can currently serve their replicas.</summary>
@@ -186,7 +187,7 @@ public static class ViewRules
             [
                 .. filesystems.OrderByDescending(fs =>
                     s.Filesystems.GetValueOrDefault(fs) is { } known
-                        ? (Geotags.Common(geotag, Seat.Of(known).Geotag), prefersOwn && known.IsHere)
+                        ? (Geotags.Common(geotag, PlacementEntry.Of(known).Geotag), prefersOwn && known.IsHere)
                         : default
                 ),
             ];
@@ -194,7 +195,7 @@ public static class ViewRules
     /// <summary>Returns recently lost filesystems that may still return, or that are booting again.</summary>
     public static IEnumerable<FsId> JustLost(ViewState s, Instant now, TimeSpan patience) =>
         s
-            .Unusual.Where(h => (h.LostAt ?? h.WasLostAt) is { } at && now - at < patience)
+            .NeedingAttention.Where(h => (h.LostAt ?? h.WasLostAt) is { } at && now - at < patience)
             .Select(h => h.Report.Identity.Id);
 
     /// <summary>Returns the filesystems, online or not, of nodes that are drained for a restart.</summary>
@@ -223,13 +224,13 @@ public static class ViewRules
         var isPlace =
             colon > 0 && int.TryParse(name.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
         var last = members.MaxBy(h => h.At);
-        var age = last?.At is { } at ? now - at : NeverHeard;
+        var age = last?.At is { } at ? now - at : NeverReportedAge;
         return new NodeView(
             name,
             isPlace ? name[..colon] : name,
             isPlace ? int.Parse(name.AsSpan(colon + 1), CultureInfo.InvariantCulture) : 0,
             members.Count > 0 ? members[0].Report.Identity.Geotag : "",
-            members.Any(h => IsHeard(h, now, offlineAfter)) ? Activity.Online : Activity.Offline,
+            members.Any(h => IsReporting(h, now, offlineAfter)) ? Activity.Online : Activity.Offline,
             age,
             SumRules.Sum(members, h => IsWritable(h, now, offlineAfter)),
             s.Configuration.NodeKeys(name)
@@ -250,20 +251,20 @@ public static class ViewRules
         ByteCount.Parse(keys.GetValueOrDefault("nominalsize", "")) is { } nominal and > 0 && used > nominal;
 
     internal static bool IsWritable(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
-        Active(h, now, offlineAfter) == Activity.Online && TakesWrites(h);
+        Active(h, now, offlineAfter) == Activity.Online && AcceptsWrites(h);
 
     /// <inheritdoc cref="IsReadable(FsView)"/>
     internal static bool Serves(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         IsReadable(new FsView(h.Report, Active(h, now, offlineAfter)));
 
-    internal static bool TakesWrites(ViewState.Heard h) =>
+    internal static bool AcceptsWrites(ViewState.Heard h) =>
         !h.IsGroupDraining && h.Report.Status >= FstProtocol.ConfigStatus.WriteOnce;
 
     private static Activity Active(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
-        IsHeard(h, now, offlineAfter) && h.Report.Health.Boot == FstProtocol.BootStatus.Booted && h.IsOn
+        IsReporting(h, now, offlineAfter) && h.Report.Health.Boot == FstProtocol.BootStatus.Booted && h.IsOn
             ? Activity.Online
             : Activity.Offline;
 
-    private static bool IsHeard(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
+    private static bool IsReporting(ViewState.Heard h, Instant now, TimeSpan offlineAfter) =>
         h.At is { } at && !h.IsLost && now - at <= offlineAfter;
 }

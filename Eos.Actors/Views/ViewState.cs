@@ -34,16 +34,18 @@ public sealed record ViewState(
     internal ImmutableDictionary<string, SpaceMembers> Spaces => Index.Spaces;
 
     internal ViewIndex Index =>
-        Kept is { } kept && ReferenceEquals(kept.Of, Filesystems) ? kept.Index : ViewIndex.Of(Filesystems.Values);
+        CachedIndex is { } kept && ReferenceEquals(kept.Of, Filesystems)
+            ? kept.Index
+            : ViewIndex.Of(Filesystems.Values);
 
     /// <summary>A token that changes whenever a filesystem is added or removed.</summary>
-    internal (ViewConfiguration Configuration, int Count) Roll => (Configuration, Filesystems.Count);
+    internal (ViewConfiguration Configuration, int Count) MembershipToken => (Configuration, Filesystems.Count);
 
-    /// <summary>The filesystems in <see cref="ViewIndex.Unusual"/>, sorted by fsid.</summary>
-    internal IEnumerable<Heard> Unusual => Index.Unusual.Select(fs => Filesystems[fs]);
+    /// <summary>The filesystems in <see cref="ViewIndex.NeedingAttention"/>, sorted by fsid.</summary>
+    internal IEnumerable<Heard> NeedingAttention => Index.NeedingAttention.Select(fs => Filesystems[fs]);
 
     /// <summary>The cached index and its source. It is stale if other code replaced the filesystems.</summary>
-    private (object Of, ViewIndex Index)? Kept { get; init; }
+    private (object Of, ViewIndex Index)? CachedIndex { get; init; }
 
     /// <summary>A filesystem's last report, timed by the local clock so that clock skew does not matter.</summary>
     /// <param name="At">The time of receipt, or null if the filesystem has not reported.</param>
@@ -51,7 +53,7 @@ public sealed record ViewState(
     {
         public Instant? At
         {
-            get => Pulse?.Last.At ?? field;
+            get => Liveness?.Last.At ?? field;
             init;
         } = At;
 
@@ -71,7 +73,7 @@ public sealed record ViewState(
         /// <summary>The larger of the last two clock offsets, since one report may have been delayed.</summary>
         public TimeSpan ClockOffset
         {
-            get => Pulse?.Last.ClockOffset ?? field;
+            get => Liveness?.Last.ClockOffset ?? field;
             init;
         }
 
@@ -87,9 +89,9 @@ public sealed record ViewState(
         public bool IsHere { get; init; }
 
         /// <summary>The node's heartbeat state, or null if it has no uplink and sends every report.</summary>
-        internal NodePulse? Pulse { get; init; }
+        internal NodeLiveness? Liveness { get; init; }
 
-        internal FstProtocol.FsSystem System => Pulse?.Last.System ?? Report.System;
+        internal FstProtocol.FsSystem System => Liveness?.Last.System ?? Report.System;
     }
 
     /// <summary>Applies a report, unless the view already has it or a newer one of that filesystem.</summary>
@@ -113,7 +115,7 @@ public sealed record ViewState(
     }
 
     /// <summary>Applies a report from a disk-only node, which resends its last reports after an outage.</summary>
-    internal ViewState Apply(FstProtocol.FsReport report, NodePulse pulse)
+    internal ViewState Apply(FstProtocol.FsReport report, NodeLiveness pulse)
     {
         var id = report.Identity.Id;
         var last = Reported.GetValueOrDefault(id);
@@ -125,7 +127,7 @@ public sealed record ViewState(
             id,
             new Heard(report, now)
             {
-                Pulse = pulse,
+                Liveness = pulse,
                 LostAt = lostAt,
                 WasLostAt = WasLostAt(last, report),
             }
@@ -133,9 +135,9 @@ public sealed record ViewState(
     }
 
     /// <summary>Stops the node's heartbeats from renewing the filesystem, so that it times out.</summary>
-    internal ViewState WithSilent(FsId id, NodePulse pulse) =>
-        Reported.TryGetValue(id, out var heard) && heard.Pulse == pulse
-            ? With(id, heard with { Pulse = pulse.Stopped() })
+    internal ViewState WithSilent(FsId id, NodeLiveness pulse) =>
+        Reported.TryGetValue(id, out var heard) && heard.Liveness == pulse
+            ? With(id, heard with { Liveness = pulse.Stopped() })
             : this;
 
     /// <summary>Marks filesystems as offline since a time, or clears the mark if that is null.</summary>
@@ -157,10 +159,10 @@ public sealed record ViewState(
         var all = Reported
             .Keys.Union(configuration.Filesystems.Keys)
             .Aggregate(ImmutableSortedDictionary<FsId, Heard>.Empty, (some, id) =>
-                With(some, id, As(configuration, id, Reported.GetValueOrDefault(id)))
+                With(some, id, ApplyConfiguration(configuration, id, Reported.GetValueOrDefault(id)))
             );
         var next = this with { Configuration = configuration, Filesystems = all, Version = Version + 1 };
-        return next with { Kept = (all, next.Index) };
+        return next with { CachedIndex = (all, next.Index) };
     }
 
     /// <summary>Applies the configuration only if it is newer than the current one.</summary>
@@ -178,13 +180,13 @@ public sealed record ViewState(
 
     private ViewState With(FsId id, Heard heard)
     {
-        var configured = As(Configuration, id, heard);
+        var configured = ApplyConfiguration(Configuration, id, heard);
         var all = With(Filesystems, id, configured);
         return this with
         {
             Reported = Reported.SetItem(id, heard),
             Filesystems = all,
-            Kept = (all, Index.Change(id, Filesystems.GetValueOrDefault(id), configured)),
+            CachedIndex = (all, Index.Change(id, Filesystems.GetValueOrDefault(id), configured)),
             Version = Version + 1,
         };
     }
@@ -199,7 +201,7 @@ public sealed record ViewState(
     /// Applies the configuration to a filesystem, or returns null if it is not registered. A report whose uuid differs
     /// from the one configured for its fsid is ignored.
     /// </summary>
-    private static Heard? As(ViewConfiguration configuration, FsId id, Heard? heard)
+    private static Heard? ApplyConfiguration(ViewConfiguration configuration, FsId id, Heard? heard)
     {
         var keys = configuration.Filesystems.GetValueOrDefault(id, FsConfiguration.None);
         if (keys.IsUnregistered)
@@ -209,7 +211,7 @@ public sealed record ViewState(
         {
             if (uuid.Length == 0)
                 return null;
-            heard = new Heard(Unheard(id, keys), null);
+            heard = new Heard(CreatePlaceholderReport(id, keys), null);
         }
         var identity = heard.Report.Identity;
         var group = keys[FsConfiguration.GroupKey];
@@ -236,7 +238,7 @@ public sealed record ViewState(
     }
 
     /// <summary>Creates a placeholder report for a configured filesystem that has not reported.</summary>
-    private static FstProtocol.FsReport Unheard(FsId id, FsConfiguration keys)
+    private static FstProtocol.FsReport CreatePlaceholderReport(FsId id, FsConfiguration keys)
     {
         var place = keys[FsConfiguration.HostKey];
         var colon = place.LastIndexOf(':');

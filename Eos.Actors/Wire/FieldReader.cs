@@ -15,9 +15,9 @@ namespace Eos.Wire;
 public sealed class FieldReader
 {
     /// <summary>The max capacity of the field array that a reader keeps between messages.</summary>
-    private const int MaxKept = 4096;
+    private const int MaxRetainedFields = 4096;
 
-    private static readonly FieldReader Nothing = new(ReadOnlyMemory<byte>.Empty);
+    private static readonly FieldReader EmptyMessage = new(ReadOnlyMemory<byte>.Empty);
 
     /// <summary>The field count of a closed reader, which makes any further read throw.</summary>
     private const int Closed = -1;
@@ -28,7 +28,7 @@ public sealed class FieldReader
 
     private readonly WireContract? _contract;
     private ReadOnlyMemory<byte> _body;
-    private Field[] _found = [];
+    private Field[] _fields = [];
     private int _count;
 
     /// <summary>The reader that is reused for nested messages.</summary>
@@ -60,13 +60,13 @@ public sealed class FieldReader
         return value;
     }
 
-    private ReadOnlySpan<Field> Fields => _found.AsSpan(0, _count);
+    private ReadOnlySpan<Field> Fields => _fields.AsSpan(0, _count);
 
     private void Open(ReadOnlyMemory<byte> body)
     {
         _body = body;
         var span = body.Span;
-        var found = _found;
+        var found = _fields;
         var count = 0;
         for (var at = 0; at < span.Length; count++)
         {
@@ -107,7 +107,7 @@ public sealed class FieldReader
                     throw new InvalidDataException($"unsupported wire type {(int)kind}");
             }
         }
-        _found = found;
+        _fields = found;
         _count = count;
     }
 
@@ -115,8 +115,8 @@ public sealed class FieldReader
     {
         _body = default;
         _count = Closed;
-        if (_found.Length > MaxKept)
-            _found = [];
+        if (_fields.Length > MaxRetainedFields)
+            _fields = [];
     }
 
     /// <param name="Value">The number or, for bytes, the offset (high 32 bits) and length (low 32).</param>
@@ -141,7 +141,7 @@ public sealed class FieldReader
 
     public double Real(int field)
     {
-        Note(field, "real");
+        RecordField(field, "real");
         return Last(field, WireKind.Fixed64) is { } found ? BitConverter.UInt64BitsToDouble(found.Value) : 0;
     }
 
@@ -150,35 +150,35 @@ public sealed class FieldReader
 
     public string Text(int field)
     {
-        Note(field, "text");
+        RecordField(field, "text");
         return Last(field, WireKind.Bytes) is { } found ? Encoding.UTF8.GetString(Slice(found).Span) : "";
     }
 
     /// <summary>Reads a string like <see cref="Text"/>, but reuses one instance for long, frequent values.</summary>
     public string SharedText(int field)
     {
-        Note(field, "text");
+        RecordField(field, "text");
         return Last(field, WireKind.Bytes) is { } found ? SharedTexts.Read(Slice(found).Span) : "";
     }
 
     public ReadOnlyMemory<byte> Bytes(int field)
     {
-        Note(field, "bytes");
+        RecordField(field, "bytes");
         return Last(field, WireKind.Bytes) is { } found ? Slice(found) : default;
     }
 
     /// <summary>Reads a nested message. If it is absent, all its fields are read as absent.</summary>
     public T Part<T>(int field, Shape<T> shape)
     {
-        Note(field, shape);
-        return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : shape.Read(Nothing);
+        RecordField(field, shape);
+        return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : shape.Read(EmptyMessage);
     }
 
     /// <summary>Reads a nested message, or returns null if it is absent.</summary>
     public T? OptionalPart<T>(int field, Shape<T> shape)
         where T : class
     {
-        Note(field, shape, "?");
+        RecordField(field, shape, "?");
         return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : null;
     }
 
@@ -186,13 +186,13 @@ public sealed class FieldReader
     public T? OptionalValue<T>(int field, Shape<T> shape)
         where T : struct
     {
-        Note(field, shape, "?");
+        RecordField(field, shape, "?");
         return Last(field, WireKind.Bytes) is { } found ? ReadPart(found, shape) : null;
     }
 
     public ImmutableArray<T> Parts<T>(int field, Shape<T> shape)
     {
-        Note(field, shape, "*");
+        RecordField(field, shape, "*");
         var count = 0;
         foreach (var f in Fields)
             if (f.Number == field && f.Kind == WireKind.Bytes)
@@ -209,7 +209,7 @@ public sealed class FieldReader
 
     public ImmutableArray<ulong> UInts(int field)
     {
-        Note(field, "uint*");
+        RecordField(field, "uint*");
         if (Last(field, WireKind.Bytes) is not { } found)
             return [];
         var span = Slice(found).Span;
@@ -227,7 +227,7 @@ public sealed class FieldReader
 
     public ImmutableArray<ReadOnlyMemory<byte>> ByteStrings(int field)
     {
-        Note(field, "bytes*");
+        RecordField(field, "bytes*");
         if (Last(field, WireKind.Bytes) is not { } found)
             return [];
         var body = Slice(found);
@@ -267,7 +267,7 @@ public sealed class FieldReader
 
     private ulong? Optional(int field, string kind)
     {
-        Note(field, kind);
+        RecordField(field, kind);
         return Last(field, WireKind.Varint)?.Value;
     }
 
@@ -283,9 +283,9 @@ public sealed class FieldReader
         return null;
     }
 
-    private void Note(int field, string kind) => _contract?.Field(field, kind);
+    private void RecordField(int field, string kind) => _contract?.Field(field, kind);
 
-    private void Note<T>(int field, Shape<T> codec, string suffix = "")
+    private void RecordField<T>(int field, Shape<T> codec, string suffix = "")
     {
         if (_contract is not null)
             Describe(_contract, field, codec, suffix);

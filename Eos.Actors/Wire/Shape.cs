@@ -8,10 +8,10 @@ public sealed record Shape<T>(string Name, Action<T, FieldWriter> Write, Func<Fi
 {
     public byte[] Encode(T value)
     {
-        var writer = Writers.Rent();
+        var writer = FieldWriterCache.Rent();
         Write(value, writer);
         var bytes = writer.ToArray();
-        Writers.Return(writer);
+        FieldWriterCache.Return(writer);
         return bytes;
     }
 

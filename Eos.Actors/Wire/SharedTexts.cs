@@ -12,26 +12,26 @@ namespace Eos.Wire;
 public static class SharedTexts
 {
     /// <summary>The cached lengths in bytes. Shorter strings are cheaper to decode, longer ones too large.</summary>
-    private const int Shortest = 1 << 10;
-    private const int Longest = 64 << 10;
+    private const int MinLength = 1 << 10;
+    private const int MaxLength = 64 << 10;
 
     /// <summary>The number of bytes hashed at the start, middle and end of a string to choose its slot.</summary>
-    private const int Sample = 64;
+    private const int SampleSize = 64;
 
-    private static readonly Known?[] Slots = new Known?[64];
+    private static readonly CacheEntry?[] Slots = new CacheEntry?[64];
 
-    private sealed record Known(byte[] Bytes, string Text);
+    private sealed record CacheEntry(byte[] Bytes, string Text);
 
     public static string Read(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length is < Shortest or > Longest)
+        if (bytes.Length is < MinLength or > MaxLength)
             return Encoding.UTF8.GetString(bytes);
         ref var slot = ref Slots[SlotOf(bytes)];
         if (Volatile.Read(ref slot) is { } known && bytes.SequenceEqual(known.Bytes))
             return known.Text;
 
         var text = Encoding.UTF8.GetString(bytes);
-        Volatile.Write(ref slot, new Known(bytes.ToArray(), text));
+        Volatile.Write(ref slot, new CacheEntry(bytes.ToArray(), text));
         return text;
     }
 
@@ -39,9 +39,9 @@ public static class SharedTexts
     {
         var hash = new HashCode();
         hash.Add(bytes.Length);
-        hash.AddBytes(bytes[..Sample]);
-        hash.AddBytes(bytes.Slice(bytes.Length / 2, Sample));
-        hash.AddBytes(bytes[^Sample..]);
+        hash.AddBytes(bytes[..SampleSize]);
+        hash.AddBytes(bytes.Slice(bytes.Length / 2, SampleSize));
+        hash.AddBytes(bytes[^SampleSize..]);
         return (hash.ToHashCode() & int.MaxValue) % Slots.Length;
     }
 }

@@ -9,10 +9,10 @@ namespace Eos.Workflows;
 internal static class ProgramRun
 {
     /// <summary>The min number of characters kept from the end of each output stream.</summary>
-    private const int MaxKept = 128 << 10;
+    private const int MaxOutputLength = 128 << 10;
 
     /// <summary>The timeout for output after the exit, since a child process may keep the pipes open.</summary>
-    private static readonly TimeSpan AfterExit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan OutputDrainTimeout = TimeSpan.FromSeconds(1);
 
     /// <exception cref="OperationCanceledException">The program and its child processes were killed.</exception>
     public static async Task<WorkflowOutcome> RunAsync(
@@ -51,7 +51,7 @@ internal static class ProgramRun
         {
             if (!process.HasExited)
                 process.Kill(entireProcessTree: true);
-            pipes.CancelAfter(AfterExit);
+            pipes.CancelAfter(OutputDrainTimeout);
             await Task.WhenAll(output, error, input);
         }
         return WorkflowOutcome.OfProgram(process.ExitCode, await output, await error, job.Event);
@@ -77,8 +77,8 @@ internal static class ProgramRun
         try
         {
             while (await from.ReadAsync(buffer, cancel) is var read and > 0)
-                if (text.Append(buffer, 0, read).Length > 2 * MaxKept)
-                    text.Remove(0, MaxKept);
+                if (text.Append(buffer, 0, read).Length > 2 * MaxOutputLength)
+                    text.Remove(0, MaxOutputLength);
         }
         catch (OperationCanceledException)
         {

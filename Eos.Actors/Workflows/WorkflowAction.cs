@@ -90,7 +90,7 @@ internal abstract record WorkflowAction
     public sealed record Mail(string To, string Text) : WorkflowAction;
 
     /// <param name="Port">The port, or 0 for the protocol's default.</param>
-    public sealed record Notice(string Protocol, string Place, int Port, string Channel) : WorkflowAction
+    public sealed record Notice(string Protocol, string Address, int Port, string Channel) : WorkflowAction
     {
         public TimeSpan Timeout { get; init; }
     }

@@ -80,7 +80,7 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
     public string Entry { get; init; } = "";
 
     /// <summary>Replaces each <c>&lt;eos::wfe::NAME&gt;</c> placeholder, without recursive expansion.</summary>
-    public string Fill(string text) =>
+    public string ExpandPlaceholders(string text) =>
         Placeholder().Replace(text, found => ValueOf(found.Groups[1].Value) ?? found.Value);
 
     /// <summary>Returns the event as JSON, for notifications and the tape system.</summary>
@@ -126,10 +126,10 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
             ["base64", var plain] => ValueOf(plain) is { } value ? Encode(value) : null,
             ["fxattr", var key] => Attribute(Event.Record?.Attributes, key),
             ["cxattr", var key] => Attribute(Event.Attributes, key),
-            _ => OfEvent(name) ?? OfFile(name, Event.Record),
+            _ => EventValue(name) ?? FileValue(name, Event.Record),
         };
 
-    private string? OfEvent(string name) =>
+    private string? EventValue(string name) =>
         name switch
         {
             "path" => Event.Path,
@@ -158,7 +158,7 @@ internal sealed partial record WorkflowJob(string Id, string Action, WorkflowEve
             _ => null,
         };
 
-    private string? OfFile(string name, FileRecord? file)
+    private string? FileValue(string name, FileRecord? file)
     {
         Func<FileRecord, string>? read = name.Split('.') switch
         {

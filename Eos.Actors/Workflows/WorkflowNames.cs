@@ -46,7 +46,7 @@ internal static class WorkflowNames
         Code = "sys.wfe.retc",
         Log = "sys.wfe.log";
 
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
 
     public static string Root(string instance) => $"/eos/{instance}/proc/workflow";
 
@@ -60,7 +60,7 @@ internal static class WorkflowNames
 
     /// <summary>Validates an event or workflow name, which becomes part of paths and keys.</summary>
     public static bool IsName(string text) =>
-        text.Length is > 0 and <= LongestName && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
+        text.Length is > 0 and <= MaxNameLength && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
     /// <summary>Returns the error for an invalid workflow attribute, or null for a valid or unrelated one.</summary>
     public static Refusal? Validate(string key, string value)
@@ -92,17 +92,17 @@ internal sealed record WorkflowSwitches(ImmutableSortedDictionary<string, string
     public const string Space = "default";
 
     /// <summary>Whether events are recorded, which is the case if <c>wfe</c> is <c>on</c> or <c>paused</c>.</summary>
-    public bool Records => Keys.GetValueOrDefault("wfe") is "on" or "paused";
+    public bool RecordsEvents => Keys.GetValueOrDefault("wfe") is "on" or "paused";
 
-    public bool Runs => Keys.GetValueOrDefault("wfe") == "on";
+    public bool RunsActions => Keys.GetValueOrDefault("wfe") == "on";
 
     public TimeSpan Interval => TimeSpan.FromSeconds(Number("wfe.interval", 10));
 
     /// <summary>The max number of queued actions that run concurrently.</summary>
-    public int AtOnce => Number("wfe.ntx", 1);
+    public int MaxConcurrent => Number("wfe.ntx", 1);
 
     /// <summary>How long finished entries are kept.</summary>
-    public TimeSpan Keep => TimeSpan.FromSeconds(Number("wfe.keeptime", 604_800));
+    public TimeSpan Retention => TimeSpan.FromSeconds(Number("wfe.keeptime", 604_800));
 
     private int Number(string key, int defaultValue) =>
         int.TryParse(Keys.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var n) && n > 0 ? n : defaultValue;

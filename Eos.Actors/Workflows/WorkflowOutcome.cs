@@ -10,7 +10,7 @@ namespace Eos.Workflows;
 /// <param name="Text">The end of the program's output, or the error message.</param>
 internal sealed partial record WorkflowOutcome(int Code, string Text)
 {
-    private const int LongestText = 2000;
+    private const int MaxTextLength = 2000;
     private const string Base64 = "base64:";
 
     public static readonly WorkflowOutcome Done = new(0, "");
@@ -25,10 +25,10 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
     );
 
     /// <summary>The attributes that the program requested to set.</summary>
-    public ImmutableSortedDictionary<string, string> OfFile { get; init; } = Gateway.GatewayProtocol.NoOptions;
+    public ImmutableSortedDictionary<string, string> FileAttributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
-    /// <inheritdoc cref="OfFile"/>
-    public ImmutableSortedDictionary<string, string> OfEntry { get; init; } = Gateway.GatewayProtocol.NoOptions;
+    /// <inheritdoc cref="FileAttributes"/>
+    public ImmutableSortedDictionary<string, string> EntryAttributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
     /// <summary>Returns the error for the client, or null on success. A non-errno code becomes EIO.</summary>
     public Refusal? ForClient(string name) =>
@@ -55,10 +55,10 @@ internal sealed partial record WorkflowOutcome(int Code, string Text)
             );
 
         var text = (output + SetsAttribute().Replace(error, "")).Trim();
-        return new WorkflowOutcome(code, text[Math.Max(0, text.Length - LongestText)..].TrimStart(Surrogates))
+        return new WorkflowOutcome(code, text[Math.Max(0, text.Length - MaxTextLength)..].TrimStart(Surrogates))
         {
-            OfFile = AttributesOf(said["path"]),
-            OfEntry = AttributesOf(said["vpath"]),
+            FileAttributes = AttributesOf(said["path"]),
+            EntryAttributes = AttributesOf(said["vpath"]),
         };
     }
 

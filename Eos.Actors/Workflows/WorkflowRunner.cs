@@ -9,10 +9,10 @@ namespace Eos.Workflows;
 internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : IDisposable
 {
     /// <summary>The max number of results of synchronous actions that are kept for retried requests.</summary>
-    private const int MaxRemembered = 10_000;
+    private const int MaxCachedResults = 10_000;
 
-    private readonly CancellationTokenSource _end = new();
-    private readonly SemaphoreSlim _places = new(settings.MaxConcurrent);
+    private readonly CancellationTokenSource _shutdown = new();
+    private readonly SemaphoreSlim _slots = new(settings.MaxConcurrent);
     private readonly Dictionary<string, Task<WorkflowOutcome>> _runs = [];
     private readonly Queue<string> _order = new();
 
@@ -34,10 +34,10 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         {
             if (_runs.TryGetValue(job.Id, out var run))
                 return run;
-            while (_order.Count >= MaxRemembered && _runs[_order.Peek()].IsCompleted)
+            while (_order.Count >= MaxCachedResults && _runs[_order.Peek()].IsCompleted)
                 _runs.Remove(_order.Dequeue());
             _order.Enqueue(job.Id);
-            return _runs[job.Id] = RunInTurnAsync(job);
+            return _runs[job.Id] = RunThrottledAsync(job);
         }
     }
 
@@ -69,18 +69,18 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
     }
 
     /// <summary>Kills the programs that are still running.</summary>
-    public void Dispose() => _end.Cancel();
+    public void Dispose() => _shutdown.Cancel();
 
-    private async Task<WorkflowOutcome> RunInTurnAsync(WorkflowJob job)
+    private async Task<WorkflowOutcome> RunThrottledAsync(WorkflowJob job)
     {
-        await _places.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await _slots.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
-            return await RunAsync(job, _end.Token);
+            return await RunAsync(job, _shutdown.Token);
         }
         finally
         {
-            _places.Release();
+            _slots.Release();
         }
     }
 
@@ -90,12 +90,12 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
         {
             case WorkflowAction.Program program:
                 var file = Path.Combine(settings.Programs, program.Name);
-                return await ProgramRun.RunAsync(file, program.Arguments.Select(job.Fill), job, cancel);
+                return await ProgramRun.RunAsync(file, program.Arguments.Select(job.ExpandPlaceholders), job, cancel);
             case WorkflowAction.Mail mail:
-                await Notices.MailAsync(mail, job, settings, cancel);
+                await WorkflowNotifier.MailAsync(mail, job, settings, cancel);
                 return WorkflowOutcome.Done;
             case WorkflowAction.Notice notice:
-                await Notices.SendAsync(notice, job.Json(), cancel);
+                await WorkflowNotifier.SendAsync(notice, job.Json(), cancel);
                 return WorkflowOutcome.Done;
             default:
                 if (settings.TapeProgram.Length == 0)
@@ -104,7 +104,7 @@ internal sealed class WorkflowRunner(WorkflowSettings settings, string host) : I
                 [
                     job.Event.Name.Replace(WorkflowNames.Sync, ""),
                     job.Event.Path,
-                    job.Fill("<eos::wfe::version>"),
+                    job.ExpandPlaceholders("<eos::wfe::version>"),
                 ];
                 return await ProgramRun.RunAsync(settings.TapeProgram, args, job, cancel);
         }

@@ -103,5 +103,8 @@ public sealed class GrowBench : IBenchmark
     private static string[] ParseSteps(string text) =>
         text.Split(',') is var names && names.All(Steps.ContainsKey)
             ? names
-            : throw new EosException(Errno.Invalid, $"'{text}': unknown step; the steps are {string.Join(", ", Steps.Keys)}");
+            : throw new EosException(
+                Errno.Invalid,
+                $"'{text}': unknown step; the steps are {string.Join(", ", Steps.Keys)}"
+            );
 }

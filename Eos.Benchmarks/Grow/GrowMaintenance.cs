@@ -20,7 +20,10 @@ internal sealed class GrowMaintenance(GrowNode node)
         {
             var sample = CheckSample.Choose(percent: 1, (uint)Guid.NewGuid().GetHashCode());
             var done = await node.Client.ResumeNamespaceCheckAsync($"{sample}@", _ => { });
-            files = done.Faults == 0 ? done.Files : throw new InvalidOperationException($"the namespace check found faults: {done}");
+            files =
+                done.Faults == 0
+                    ? done.Files
+                    : throw new InvalidOperationException($"the namespace check found faults: {done}");
         });
         Console.WriteLine($"    {files:N0} files checked, no differences");
     }
@@ -59,7 +62,7 @@ internal sealed class GrowMaintenance(GrowNode node)
                 await node.Client.AdministerAsync("qdb", "add", [$"127.0.0.1:{port}"], [new("observer", "")]);
                 await PollAsync(HasCaughtUpAsync);
             });
-            Console.WriteLine($"    the new member used {member.Spent.TotalSeconds:N1} s of CPU time");
+            Console.WriteLine($"    the new member used {member.CpuTime.TotalSeconds:N1} s of CPU time");
         }
         await RemoveMemberAsync(data);
     }

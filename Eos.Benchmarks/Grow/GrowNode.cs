@@ -33,7 +33,7 @@ internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : 
 
     public EosClient Client { get; private set; } = nodes.Connect();
 
-    public TimeSpan CpuTime => nodes.All[0].Spent;
+    public TimeSpan CpuTime => nodes.All[0].CpuTime;
 
     public static async Task<GrowNode> StartAsync(string folder)
     {
@@ -76,7 +76,7 @@ internal sealed class GrowNode(string folder, HostNodes nodes, int redisPort) : 
         File.Copy(nodes.Keytab, Path.Combine(data, "keytab"));
         string[] settings = [.. CommonSettings, "eos.resp.port=0", $"akka.remote.dot-netty.tcp.port={port}"];
         List<string> arguments = [HostNodes.OwnProgram, "--data", data, "--name", $"member{port}", "--roles", "qdb"];
-        arguments.AddRange(["--member", nodes.Places.Single()]);
+        arguments.AddRange(["--member", nodes.Addresses.Single()]);
         arguments.AddRange(settings.SelectMany(setting => new[] { "--set", setting }));
         return ServerProcess.Start("dotnet", data, "host.log", [.. arguments]);
     }

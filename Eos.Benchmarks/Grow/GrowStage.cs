@@ -19,14 +19,14 @@ internal sealed class GrowStage
     );
 
     private readonly GrowStore _store;
-    private readonly Rows _rows;
+    private readonly DigestTrackingStore _rows;
     private readonly SystemSpace _system;
     private readonly Fence _fence;
 
     public GrowStage(GrowStore store)
     {
         _store = store;
-        _rows = new Rows(store);
+        _rows = new DigestTrackingStore(store);
         _system = new SystemSpace(new KeySpace(_rows, KeySpace.System));
         _fence = new Fence(Lease, Apply<LeaseGranted>(new AcquireLease(Lease, Lease, TimeSpan.FromSeconds(10))).Token);
     }

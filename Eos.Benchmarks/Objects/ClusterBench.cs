@@ -23,7 +23,8 @@ public sealed class ClusterBench : IBenchmark
 
     public string Name => "cluster";
 
-    public string Purpose => "three nodes over S3, compared with three of MinIO and of Garage: [seconds per round, default 2]";
+    public string Purpose =>
+        "three nodes over S3, compared with three of MinIO and of Garage: [seconds per round, default 2]";
 
     public async Task Run(string[] args)
     {
@@ -88,7 +89,7 @@ public sealed class ClusterBench : IBenchmark
             .ToList();
         return [Summarize("new key", created), Summarize("overwrite", replaced), Summarize("GET", read)];
 
-        Result Summarize(string request, List<LoadFigures> rounds) =>
+        Result Summarize(string request, List<HttpLoadResult> rounds) =>
             new(
                 system,
                 $"{size}, {request} by {clients}",

@@ -38,28 +38,28 @@ public sealed class S3Bench : IBenchmark
     {
         var large = new byte[mebibytes << 20];
         new Random(1).NextBytes(large);
-        await LineAsync(servers, $"PUT of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
+        await MeasureAndPrintAsync(servers, $"PUT of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.PutAsync("/bench/large", large)
         );
-        await LineAsync(servers, $"GET of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
+        await MeasureAndPrintAsync(servers, $"GET of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.GetAsync("/bench/large", large.Length)
         );
-        await LineAsync(servers, $"copy of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
+        await MeasureAndPrintAsync(servers, $"copy of {mebibytes} MiB, MB/s", large.Length / 1e6, s3 =>
             s3.CopyAsync("/bench/large", "/bench/copy")
         );
-        await LineAsync(servers, $"metadata update of {mebibytes} MiB, requests/s", Repeats, s3 =>
+        await MeasureAndPrintAsync(servers, $"metadata update of {mebibytes} MiB, requests/s", Repeats, s3 =>
             RepeatAsync(() => s3.CopyAsync("/bench/large", "/bench/large"))
         );
 
         await FillAsync(servers, "folders", Folders, i => $"{i:d4}/key");
         await FillAsync(servers, "listed", keys, i => $"{i / 1000:d3}/{i:d8}");
-        await LineAsync(servers, $"listing of {keys} keys, keys/s", keys, s3 =>
+        await MeasureAndPrintAsync(servers, $"listing of {keys} keys, keys/s", keys, s3 =>
             ListAsync(s3, "listed", keys, hasDelimiter: false)
         );
-        await LineAsync(servers, $"listing of {Folders} folders, rows/s", Folders * Repeats, s3 =>
+        await MeasureAndPrintAsync(servers, $"listing of {Folders} folders, rows/s", Folders * Repeats, s3 =>
             RepeatAsync(() => ListAsync(s3, "folders", Folders, hasDelimiter: false))
         );
-        await LineAsync(servers, "the same with a delimiter", Folders * Repeats, s3 =>
+        await MeasureAndPrintAsync(servers, "the same with a delimiter", Folders * Repeats, s3 =>
             RepeatAsync(() => ListAsync(s3, "folders", Folders, hasDelimiter: true))
         );
     }
@@ -91,7 +91,12 @@ public sealed class S3Bench : IBenchmark
         );
 
     /// <summary>Prints the median rate of each server. The first round is a warm-up and is not counted.</summary>
-    private static async Task LineAsync(ObjectServer[] servers, string line, double amount, Func<S3Client, Task> run)
+    private static async Task MeasureAndPrintAsync(
+        ObjectServer[] servers,
+        string line,
+        double amount,
+        Func<S3Client, Task> run
+    )
     {
         var rates = servers.Select(_ => new List<double>()).ToList();
         for (var round = 0; round <= Report.Rounds; round++)

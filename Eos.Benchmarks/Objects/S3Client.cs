@@ -13,7 +13,7 @@ internal sealed class S3Client(int port) : IDisposable
     public const string KeyId = "GK0123456789abcdef01234567",
         Secret = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
 
-    private static readonly ConcurrentDictionary<string, byte[]> KeysOfDays = new();
+    private static readonly ConcurrentDictionary<string, byte[]> SigningKeysByScope = new();
 
     private readonly HttpClient _http = DirectHttp.Client(TimeSpan.FromSeconds(60));
 
@@ -40,7 +40,7 @@ internal sealed class S3Client(int port) : IDisposable
         var headers = $"host:127.0.0.1:{port}\n{string.Concat(signed.Select(one => $"{one.Name}:{one.Value}\n"))}";
         var canonical = $"{method}\n{path}\n{query}\n{headers}\n{covered}\n{unsigned}";
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(canonical)));
-        var key = KeysOfDays.GetOrAdd(scope, day =>
+        var key = SigningKeysByScope.GetOrAdd(scope, day =>
             day.Split('/').Aggregate(Encoding.UTF8.GetBytes($"AWS4{Secret}"), Mac)
         );
         var signature = Convert.ToHexStringLower(Mac(key, $"AWS4-HMAC-SHA256\n{time}\n{scope}\n{hash}"));
@@ -87,7 +87,9 @@ internal sealed class S3Client(int port) : IDisposable
         await using var body = await answer.Content.ReadAsStreamAsync();
         await body.CopyToAsync(Stream.Null, 1 << 20);
         if (answer.Content.Headers.ContentLength != size)
-            throw new InvalidOperationException($"{path} has {answer.Content.Headers.ContentLength} bytes instead of {size}");
+            throw new InvalidOperationException(
+                $"{path} has {answer.Content.Headers.ContentLength} bytes instead of {size}"
+            );
     }
 
     /// <summary>Copies an object and replaces its metadata, so the target may be the source itself.</summary>

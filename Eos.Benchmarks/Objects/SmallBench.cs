@@ -68,16 +68,20 @@ public sealed class SmallBench : IBenchmark
             SmallLoad.Get(target, $"{prefix}-", stored[target], 16, warmUp / 3);
         }
         foreach (var clients in Clients)
-            Line($"PUT by {clients}", systems, (target, round) =>
+            MeasureAndPrint($"PUT by {clients}", systems, (target, round) =>
                 SmallLoad.Put(target, $"{prefix}{clients}-{round}-", clients, time).Rate
             );
         foreach (var clients in Clients)
-            Line($"GET by {clients}", systems, (target, _) =>
+            MeasureAndPrint($"GET by {clients}", systems, (target, _) =>
                 SmallLoad.Get(target, $"{prefix}-", stored[target], clients, time).Rate
             );
     }
 
-    private static void Line(string line, (string Name, HttpTarget Target)[] systems, Func<HttpTarget, int, double> run)
+    private static void MeasureAndPrint(
+        string line,
+        (string Name, HttpTarget Target)[] systems,
+        Func<HttpTarget, int, double> run
+    )
     {
         var turns = Enumerable.Range(0, Report.Rounds).SelectMany(round => systems.Select(system => (system, round)));
         Print(line, turns.ToLookup(turn => turn.system.Name, turn => run(turn.system.Target, turn.round)));

@@ -25,7 +25,7 @@ internal sealed record HttpTarget(int Port, string Folder)
 
 /// <param name="Rate">The number of requests per second.</param>
 /// <param name="P99">The 99th percentile latency, in milliseconds.</param>
-internal sealed record LoadFigures(int Count, double Rate, double P99);
+internal sealed record HttpLoadResult(int Count, double Rate, double P99);
 
 /// <summary>
 /// Generates PUT and GET load with one thread and connection per client, and verifies every byte read. The clients
@@ -34,24 +34,24 @@ internal sealed record LoadFigures(int Count, double Rate, double P99);
 internal static class SmallLoad
 {
     private const int MaxBlock = 1 << 20,
-        MaxHead = 8192;
+        MaxHeaderBytes = 8192;
 
-    private static readonly byte[] Noise = RandomNumberGenerator.GetBytes(MaxBlock);
+    private static readonly byte[] RandomBytes = RandomNumberGenerator.GetBytes(MaxBlock);
 
     /// <summary>Uploads objects named <c>prefix</c> plus 0, 1, 2 and so on for the given time.</summary>
     /// <param name="keys">The number of distinct names, after which the numbering restarts at 0.</param>
     /// <exception cref="IOException">A request failed.</exception>
-    public static LoadFigures Put(HttpTarget to, string prefix, int clients, TimeSpan time, int keys = int.MaxValue)
+    public static HttpLoadResult Put(HttpTarget to, string prefix, int clients, TimeSpan time, int keys = int.MaxValue)
     {
         var next = -1;
         return Run(to, clients, time, client => client.Put(prefix, Interlocked.Increment(ref next) % keys));
     }
 
     /// <summary>Reads random objects among the first <c>stored</c> objects for the given time.</summary>
-    public static LoadFigures Get(HttpTarget from, string prefix, int stored, int clients, TimeSpan time) =>
+    public static HttpLoadResult Get(HttpTarget from, string prefix, int stored, int clients, TimeSpan time) =>
         Run(from, clients, time, client => client.Get(prefix, client.Random.Next(stored)));
 
-    private static LoadFigures Run(HttpTarget target, int clients, TimeSpan time, Action<Client> request)
+    private static HttpLoadResult Run(HttpTarget target, int clients, TimeSpan time, Action<Client> request)
     {
         var latencies = new ConcurrentQueue<double>();
         Exception? failure = null;
@@ -96,8 +96,8 @@ internal static class SmallLoad
         {
             _target = target;
             Random = new Random(seed);
-            _block = Noise[..Math.Min(target.Size, MaxBlock)];
-            _buffer = new byte[MaxHead + _block.Length];
+            _block = RandomBytes[..Math.Min(target.Size, MaxBlock)];
+            _buffer = new byte[MaxHeaderBytes + _block.Length];
             _socket.ReceiveTimeout = 120_000;
             _socket.Connect(IPAddress.Loopback, target.Port);
         }
@@ -107,22 +107,22 @@ internal static class SmallLoad
         public void Put(string prefix, int number)
         {
             var path = $"{_target.Folder}/{prefix}{number}";
-            var head = WriteHead("PUT", path);
+            var head = WriteHeaders("PUT", path);
             for (var at = 0; at < _target.Size; at += _block.Length, head = 0)
             {
                 Stamp(number, at, Stopwatch.GetTimestamp());
                 _block.CopyTo(_buffer, head);
                 _socket.Send(_buffer.AsSpan(0, head + _block.Length));
             }
-            var (length, filled) = ReceiveHead($"PUT {path}");
+            var (length, filled) = ReceiveHeaders($"PUT {path}");
             Fill(filled, length);
         }
 
         public void Get(string prefix, int number)
         {
             var path = $"{_target.Folder}/{prefix}{number}";
-            _socket.Send(_buffer.AsSpan(0, WriteHead("GET", path)));
-            var (length, filled) = ReceiveHead($"GET {path}");
+            _socket.Send(_buffer.AsSpan(0, WriteHeaders("GET", path)));
+            var (length, filled) = ReceiveHeaders($"GET {path}");
             if (length != _target.Size)
                 throw new IOException($"{path} has {length} bytes instead of {_target.Size}");
             for (var at = 0; at < length; at += _block.Length, filled = 0)
@@ -142,7 +142,7 @@ internal static class SmallLoad
             BinaryPrimitives.WriteInt64LittleEndian(_block.AsSpan(8), time ^ (((long)number << 32) + offset));
         }
 
-        private int WriteHead(string method, string path)
+        private int WriteHeaders(string method, string path)
         {
             var writes = method == "PUT";
             var signature = _target.IsSigned ? S3Client.HeadersOf(_target.Port, method, path, "") : [];
@@ -154,13 +154,13 @@ internal static class SmallLoad
         }
 
         /// <returns>The body length, and the number of body bytes already at the start of the buffer.</returns>
-        private (int Length, int Filled) ReceiveHead(string request)
+        private (int Length, int Filled) ReceiveHeaders(string request)
         {
             const string lengthHeader = "\r\ncontent-length: ";
             var filled = 0;
             int end;
             while ((end = _buffer.AsSpan(0, filled).IndexOf("\r\n\r\n"u8)) < 0)
-                filled += Receive(filled..MaxHead);
+                filled += Receive(filled..MaxHeaderBytes);
             var head = Encoding.ASCII.GetString(_buffer, 0, end + 2);
             var at = head.IndexOf(lengthHeader, StringComparison.OrdinalIgnoreCase);
             if (!head.StartsWith("HTTP/1.1 20", StringComparison.Ordinal) || at < 0)
@@ -178,6 +178,8 @@ internal static class SmallLoad
         }
 
         private int Receive(Range into) =>
-            _socket.Receive(_buffer.AsSpan(into)) is > 0 and var read ? read : throw new IOException("the server closed the connection");
+            _socket.Receive(_buffer.AsSpan(into)) is > 0 and var read
+                ? read
+                : throw new IOException("the server closed the connection");
     }
 }

@@ -110,7 +110,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
         try
         {
             await prepare();
-            await ServerProcess.UntilAsync(() => Task.FromResult(Stores(server.Plain)), server.Name);
+            await ServerProcess.UntilAsync(() => Task.FromResult(AcceptsUploads(server.Plain)), server.Name);
             return server;
         }
         catch
@@ -120,7 +120,7 @@ internal sealed record SmallServer(string Name, HttpTarget Plain, HttpTarget? Si
         }
     }
 
-    private static bool Stores(HttpTarget target)
+    private static bool AcceptsUploads(HttpTarget target)
     {
         try
         {

@@ -73,12 +73,12 @@ internal static class ArgumentTexts
 
     /// <summary>Fills in the missing argument descriptions of a command and its subcommands.</summary>
     /// <param name="name">The full name of the command, such as <c>fs clone</c>.</param>
-    public static void Complete(Command command, string name = "")
+    public static void AddMissingDescriptions(Command command, string name = "")
     {
         foreach (var argument in command.Arguments.Where(a => string.IsNullOrEmpty(a.Description)))
             argument.Description = Texts.GetValueOrDefault($"{name} {argument.Name}")
                 ?? Texts.GetValueOrDefault(argument.Name);
         foreach (var below in command.Subcommands)
-            Complete(below, $"{name} {below.Name}".TrimStart());
+            AddMissingDescriptions(below, $"{name} {below.Name}".TrimStart());
     }
 }

@@ -42,13 +42,13 @@ internal static class Reports
     )
     {
         var command = new Command(verb, description);
-        Fill(session, command, noun, verb, arguments ?? [], flags ?? []);
+        Configure(session, command, noun, verb, arguments ?? [], flags ?? []);
         return command;
     }
 
     /// <summary>Makes an existing command send <c>noun verb</c> and print the report.</summary>
     /// <param name="isProvisional">Returns true if a report should be requested again, for up to three seconds.</param>
-    public static void Fill(
+    public static void Configure(
         Session session,
         Command command,
         string noun,
@@ -77,7 +77,7 @@ internal static class Reports
                     report = await session.Client.AdministerAsync(noun, verb, arguments, options, cancel);
                 }
                 Print(session, form, report with { Lines = report.Lines.RemoveAll(IsFailure) });
-                return Complain(session, report) == 0 ? 0 : (int)Errno.InputOutput;
+                return PrintErrors(session, report) == 0 ? 0 : (int)Errno.InputOutput;
             }
         );
     }
@@ -94,7 +94,7 @@ internal static class Reports
             );
 
     /// <summary>Prints the error lines of a report to standard error and returns their number.</summary>
-    public static int Complain(Session session, Report report)
+    public static int PrintErrors(Session session, Report report)
     {
         var failures = report.Lines.Where(IsFailure).ToList();
         WriteLines(session.Terminal.Error, failures);

@@ -4,7 +4,7 @@ namespace Eos.Cli.Copying;
 
 /// <summary>A file to copy. <paramref name="Size"/> is null if it is unknown until the file is read.</summary>
 /// <param name="Expected">The checksum of a remote source, used to verify the data that is read.</param>
-internal sealed record FileCopy(Place From, Place To, long? Size, Checksum? Expected, Instant? Modified)
+internal sealed record FileCopy(TransferPath From, TransferPath To, long? Size, Checksum? Expected, Instant? Modified)
 {
     /// <summary>The mode of a source file in Eos, or null if it is unknown.</summary>
     public uint? Mode { get; init; }
@@ -12,12 +12,12 @@ internal sealed record FileCopy(Place From, Place To, long? Size, Checksum? Expe
 
 /// <summary>A target directory whose source is not readable by other users.</summary>
 /// <param name="Gid">The group of the source, or null if the source is local.</param>
-internal sealed record PrivateDirectory(Place To, uint Mode, uint? Gid);
+internal sealed record PrivateDirectory(TransferPath To, uint Mode, uint? Gid);
 
 /// <summary>The work of a <c>cp</c> command: the directories to create, parents first, and the files to copy.</summary>
 /// <param name="Skipped">An error for each source entry that cannot be copied.</param>
 internal sealed record CopyPlan(
-    IReadOnlyList<Place> Directories,
+    IReadOnlyList<TransferPath> Directories,
     IReadOnlyList<FileCopy> Files,
     IReadOnlyList<EosException> Skipped
 )

@@ -7,10 +7,15 @@ namespace Eos.Cli.Copying;
 
 /// <summary>Builds a copy plan by inspecting the sources and the target, without changing anything.</summary>
 /// <param name="depth">The max number of levels to copy below a source, or null for no limit.</param>
-/// <param name="heard">Receives the progress of the scan of a remote tree.</param>
-internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth = null, Action<TreePart>? heard = null)
+/// <param name="onProgress">Receives the progress of the scan of a remote tree.</param>
+internal sealed class CopyPlanner(
+    EosClient client,
+    bool recursive,
+    uint? depth = null,
+    Action<TreePart>? onProgress = null
+)
 {
-    private readonly List<Place> _directories = [];
+    private readonly List<TransferPath> _directories = [];
     private readonly List<PrivateDirectory> _private = [];
     private readonly List<FileCopy> _files = [];
     private readonly List<EosException> _skipped = [];
@@ -19,15 +24,26 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     /// Plans to copy each source into the target if the target is a directory, and onto the target otherwise. As in
     /// rsync, a source directory with a trailing slash means the contents of the directory.
     /// </summary>
-    public async Task<CopyPlan> PlanAsync(IReadOnlyList<Place> sources, Place target, CancellationToken cancel)
+    public async Task<CopyPlan> PlanAsync(
+        IReadOnlyList<TransferPath> sources,
+        TransferPath target,
+        CancellationToken cancel
+    )
     {
         var intoDirectory =
-            target.Kind != PlaceKind.Stream && (await IsDirectoryAsync(target, cancel) || target.InTheLarge);
-        if (sources.Count > 1 && !intoDirectory && target.Kind != PlaceKind.Stream)
-            throw new EosException(Errno.NotADirectory, $"the target must be a directory when there are several sources: {target}");
-        if (target.InTheLarge && recursive)
+            target.Kind != TransferPathKind.Stream
+            && (await IsDirectoryAsync(target, cancel) || target.HasTrailingSlash);
+        if (sources.Count > 1 && !intoDirectory && target.Kind != TransferPathKind.Stream)
+            throw new EosException(
+                Errno.NotADirectory,
+                $"the target must be a directory when there are several sources: {target}"
+            );
+        if (target.HasTrailingSlash && recursive)
             _directories.Add(target.Below(""));
-        if (target.Kind == PlaceKind.Local && sources.FirstOrDefault(s => s.Kind == PlaceKind.Local) is { } local)
+        if (
+            target.Kind == TransferPathKind.Local
+            && sources.FirstOrDefault(s => s.Kind == TransferPathKind.Local) is { } local
+        )
             throw new EosException(Errno.Invalid, $"neither {local} nor {target} is in the namespace (/eos/…)");
         foreach (var source in sources)
         {
@@ -36,8 +52,8 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
                 await (
                     source.Kind switch
                     {
-                        PlaceKind.Stream => Stream(source, target, intoDirectory),
-                        PlaceKind.Local => LocalAsync(source, target, intoDirectory),
+                        TransferPathKind.Stream => Stream(source, target, intoDirectory),
+                        TransferPathKind.Local => LocalAsync(source, target, intoDirectory),
                         _ => RemoteAsync(source, target, intoDirectory, cancel),
                     }
                 );
@@ -50,29 +66,32 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         return new(_directories, _files, _skipped) { Private = _private };
     }
 
-    private Task Stream(Place source, Place target, bool intoDirectory)
+    private Task Stream(TransferPath source, TransferPath target, bool intoDirectory)
     {
         if (intoDirectory)
-            throw new EosException(Errno.IsADirectory, $"copying from standard input requires a target file name, but {target} is a directory");
+            throw new EosException(
+                Errno.IsADirectory,
+                $"copying from standard input requires a target file name, but {target} is a directory"
+            );
         _files.Add(new(source, target, null, null, null));
         return Task.CompletedTask;
     }
 
-    private Task LocalAsync(Place source, Place target, bool intoDirectory)
+    private Task LocalAsync(TransferPath source, TransferPath target, bool intoDirectory)
     {
         if (!System.IO.Path.Exists(source.Path) && new FileInfo(source.Path).LinkTarget is null)
             throw new EosException(Errno.NoEntry, $"cannot read {source}");
         var kind = LocalKinds.Detect(source.Path);
         if (kind == LocalKind.Directory)
-            Walk(new DirectoryInfo(source.Path), Root(source, target, intoDirectory), 0);
+            Walk(new DirectoryInfo(source.Path), TargetRoot(source, target, intoDirectory), 0);
         else if (kind == LocalKind.Socket)
-            throw NotCopied(source.Path, kind);
+            throw UnsupportedKindError(source.Path, kind);
         else
             Add(new FileInfo(source.Path), kind, intoDirectory ? target.Below(source.Name) : target);
         return Task.CompletedTask;
     }
 
-    private void Walk(DirectoryInfo folder, Place to, uint level)
+    private void Walk(DirectoryInfo folder, TransferPath to, uint level)
     {
         AddDirectory(to, OperatingSystem.IsWindows() ? null : (uint)folder.UnixFileMode, null);
         if (level == depth)
@@ -84,17 +103,20 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     }
 
     /// <summary>Plans one entry of a local tree. Pipes and devices are read only if named explicitly.</summary>
-    private void Visit(DirectoryInfo folder, FileSystemInfo entry, Place to, uint level)
+    private void Visit(DirectoryInfo folder, FileSystemInfo entry, TransferPath to, uint level)
     {
-        if (LocalKinds.WhyNameless(folder, entry) is { } nameless)
+        if (LocalKinds.ValidateName(folder, entry) is { } nameless)
             throw nameless;
         var kind = LocalKinds.Detect(entry.FullName);
         if (kind == LocalKind.File)
             Add(new FileInfo(entry.FullName), kind, to);
         else if (kind != LocalKind.Directory)
-            throw NotCopied(entry.FullName, kind);
+            throw UnsupportedKindError(entry.FullName, kind);
         else if (entry.LinkTarget is not null)
-            throw new EosException(Errno.IsADirectory, $"{entry.FullName}: symbolic links to directories are not followed");
+            throw new EosException(
+                Errno.IsADirectory,
+                $"{entry.FullName}: symbolic links to directories are not followed"
+            );
         else
             Walk(new DirectoryInfo(entry.FullName), to, level);
     }
@@ -112,17 +134,17 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            _skipped.Add(Failure.OfLocal(entry.FullName, problem));
+            _skipped.Add(Failure.FromLocal(entry.FullName, problem));
         }
     }
 
     /// <summary>Adds a local file to the plan. The size is recorded only for regular files.</summary>
-    private void Add(FileInfo file, LocalKind kind, Place to)
+    private void Add(FileInfo file, LocalKind kind, TransferPath to)
     {
         var real = file.LinkTarget is null ? file : (FileInfo)file.ResolveLinkTarget(returnFinalTarget: true)!;
         _files.Add(
             new(
-                new Place(PlaceKind.Local, file.FullName, false),
+                new TransferPath(TransferPathKind.Local, file.FullName, false),
                 to,
                 kind == LocalKind.File ? real.Length : null,
                 null,
@@ -131,10 +153,15 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
         );
     }
 
-    private static EosException NotCopied(string path, LocalKind kind) =>
+    private static EosException UnsupportedKindError(string path, LocalKind kind) =>
         new(Errno.NotSupported, $"{path}: skipped because it is {kind.Text()}");
 
-    private async Task RemoteAsync(Place source, Place target, bool intoDirectory, CancellationToken cancel)
+    private async Task RemoteAsync(
+        TransferPath source,
+        TransferPath target,
+        bool intoDirectory,
+        CancellationToken cancel
+    )
     {
         var entry = await client.StatAsync(source.Path, cancel);
         if (entry.Kind != EntryKind.Directory)
@@ -150,11 +177,11 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             );
             return;
         }
-        await WalkAsync(source.Below(""), Root(source, target, intoDirectory), cancel);
+        await WalkAsync(source.Below(""), TargetRoot(source, target, intoDirectory), cancel);
     }
 
     /// <summary>Plans a remote tree with a single find query, regardless of the depth of the tree.</summary>
-    private async Task WalkAsync(Place from, Place to, CancellationToken cancel)
+    private async Task WalkAsync(TransferPath from, TransferPath to, CancellationToken cancel)
     {
         var query = new FindQuery { Detail = FindDetail.Records, MaxDepth = depth };
         await client.FindAsync(
@@ -163,11 +190,11 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             part =>
             {
                 _skipped.AddRange(part.Faults.Select(fault => new EosException(fault.Why, fault.Text)));
-                heard?.Invoke(part);
+                onProgress?.Invoke(part);
                 foreach (var row in part.Rows)
                 {
                     var relative = row.Path[from.Path.Length..].TrimStart('/');
-                    if (to.Kind == PlaceKind.Remote && relative.Split('/').Any(HiddenNames.IsInternal))
+                    if (to.Kind == TransferPathKind.Remote && relative.Split('/').Any(HiddenNames.IsInternal))
                         continue;
                     if (row.File is not { } file)
                         AddDirectory(to.Below(relative), row.Directory?.Mode, row.Directory?.Owner.Gid);
@@ -189,7 +216,15 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
     }
 
     /// <summary>Adds a remote file. Symbolic links are followed, so their size and checksum are unknown.</summary>
-    private void Add(Place from, bool isLink, long size, Checksum checksum, Instant modified, uint mode, Place to) =>
+    private void Add(
+        TransferPath from,
+        bool isLink,
+        long size,
+        Checksum checksum,
+        Instant modified,
+        uint mode,
+        TransferPath to
+    ) =>
         _files.Add(
             new(from, to, isLink ? null : size, isLink ? Checksum.None : checksum, modified)
             {
@@ -197,25 +232,28 @@ internal sealed class CopyPlanner(EosClient client, bool recursive, uint? depth 
             }
         );
 
-    private void AddDirectory(Place to, uint? mode, uint? gid)
+    private void AddDirectory(TransferPath to, uint? mode, uint? gid)
     {
         _directories.Add(to);
         if (mode is { } known && DirectoryCopies.IsPrivate(known))
             _private.Add(new(to, known, gid));
     }
 
-    private Place Root(Place source, Place target, bool intoDirectory)
+    private TransferPath TargetRoot(TransferPath source, TransferPath target, bool intoDirectory)
     {
         if (!recursive)
             throw new EosException(Errno.IsADirectory, $"{source} is a directory (use -r)");
-        if (target.Kind == PlaceKind.Stream)
-            throw new EosException(Errno.IsADirectory, $"{source} is a directory and cannot be written to standard output");
-        return intoDirectory && !source.InTheLarge ? target.Below(source.Name) : target.Below("");
+        if (target.Kind == TransferPathKind.Stream)
+            throw new EosException(
+                Errno.IsADirectory,
+                $"{source} is a directory and cannot be written to standard output"
+            );
+        return intoDirectory && !source.HasTrailingSlash ? target.Below(source.Name) : target.Below("");
     }
 
-    private async Task<bool> IsDirectoryAsync(Place place, CancellationToken cancel)
+    private async Task<bool> IsDirectoryAsync(TransferPath place, CancellationToken cancel)
     {
-        if (place.Kind == PlaceKind.Local)
+        if (place.Kind == TransferPathKind.Local)
             return Directory.Exists(place.Path);
         try
         {

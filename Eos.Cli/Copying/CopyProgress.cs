@@ -6,10 +6,10 @@ namespace Eos.Cli.Copying;
 /// <summary>The progress bar of a copy, which shows files, percentage, rate and remaining time.</summary>
 internal static class CopyProgress
 {
-    private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Shows the progress until <paramref name="work"/> completes or fails.</summary>
-    public static Task ShowAsync(Task work, CopyTally tally, long? bytes) =>
+    public static Task ShowAsync(Task work, CopyCounters tally, long? bytes) =>
         AnsiConsole
             .Progress()
             .Columns(
@@ -29,7 +29,7 @@ internal static class CopyProgress
                 task.IsIndeterminate = bytes is null && tally.Files == 1;
                 while (true)
                 {
-                    var finished = await Task.WhenAny(work, Task.Delay(Beat)) == work;
+                    var finished = await Task.WhenAny(work, Task.Delay(RefreshInterval)) == work;
                     task.Value =
                         bytes is null ? tally.Copied
                         : bytes == 0 ? (finished ? 1 : 0)
@@ -41,7 +41,7 @@ internal static class CopyProgress
                 await work;
             });
 
-    private static string Description(CopyTally tally, TimeSpan elapsed) =>
+    private static string Description(CopyCounters tally, TimeSpan elapsed) =>
         $"[[eos-cp]] {tally.Copied}/{tally.Files} files {HumanSize.Format(tally.Bytes)} "
         + $"{HumanSize.Rate(tally.Bytes, elapsed)}";
 }

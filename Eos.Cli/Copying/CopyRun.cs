@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Cli.Copying;
 
 /// <summary>The progress counters of a copy command, shared by concurrent file copies.</summary>
-internal sealed class CopyTally(int files)
+internal sealed class CopyCounters(int files)
 {
     private int _copied;
     private long _bytes;
@@ -18,7 +18,7 @@ internal sealed class CopyTally(int files)
     /// <summary>The errno of the first failure, or 0 if nothing has failed.</summary>
     public int Errno => _errno;
 
-    public void Moved(long bytes) => Interlocked.Add(ref _bytes, bytes);
+    public void AddBytes(long bytes) => Interlocked.Add(ref _bytes, bytes);
 
     public void Finished() => Interlocked.Increment(ref _copied);
 
@@ -37,7 +37,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
     /// <summary>Whether the start and end of each file copy are logged to standard error.</summary>
     public bool Traces { get; init; }
 
-    public async Task RunAsync(CopyPlan plan, CopyTally tally, bool printsChecksums, CancellationToken cancel)
+    public async Task RunAsync(CopyPlan plan, CopyCounters tally, bool printsChecksums, CancellationToken cancel)
     {
         foreach (var skipped in plan.Skipped)
             Fail(tally, skipped);
@@ -50,7 +50,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
                 Fail(tally, lost);
             var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
             await Parallel.ForEachAsync(
-                plan.Files.Where(file => !directories.IsLost(file.To.Path)),
+                plan.Files.Where(file => !directories.HasFailed(file.To.Path)),
                 options,
                 async (file, token) => await CopyAsync(file, tally, printsChecksums, token)
             );
@@ -63,9 +63,9 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         }
     }
 
-    private async Task CopyAsync(FileCopy file, CopyTally tally, bool printsChecksum, CancellationToken cancel)
+    private async Task CopyAsync(FileCopy file, CopyCounters tally, bool printsChecksum, CancellationToken cancel)
     {
-        var progress = new Delta(tally);
+        var progress = new FileProgress(tally);
         var started = TimeProvider.System.GetTimestamp();
         if (Traces)
             Trace(
@@ -84,18 +84,21 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
         {
-            progress.TakeBack();
+            progress.Undo();
             Fail(tally, failure);
         }
         catch (Exception local)
-            when (local is IOException or UnauthorizedAccessException && file.To.Kind != PlaceKind.Stream)
+            when (local is IOException or UnauthorizedAccessException && file.To.Kind != TransferPathKind.Stream)
         {
-            progress.TakeBack();
-            Fail(tally, Failure.OfLocal((file.From.Kind == PlaceKind.Local ? file.From : file.To).Path, local));
+            progress.Undo();
+            Fail(
+                tally,
+                Failure.FromLocal((file.From.Kind == TransferPathKind.Local ? file.From : file.To).Path, local)
+            );
         }
     }
 
-    private void FlushFolders(CopyTally tally)
+    private void FlushFolders(CopyCounters tally)
     {
         try
         {
@@ -107,7 +110,7 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
         }
     }
 
-    private void Fail(CopyTally tally, EosException failure)
+    private void Fail(CopyCounters tally, EosException failure)
     {
         tally.Failed(failure.Why);
         _failures.Enqueue(failure);
@@ -126,16 +129,16 @@ internal sealed class CopyRun(Session session, FileCopier copier, int jobs)
     }
 
     /// <summary>Converts the cumulative byte count of one file into increments of the shared counters.</summary>
-    private sealed class Delta(CopyTally tally) : IProgress<long>
+    private sealed class FileProgress(CopyCounters tally) : IProgress<long>
     {
         private long _last;
 
         public void Report(long value)
         {
-            tally.Moved(value - _last);
+            tally.AddBytes(value - _last);
             _last = value;
         }
 
-        public void TakeBack() => Report(0);
+        public void Undo() => Report(0);
     }
 }

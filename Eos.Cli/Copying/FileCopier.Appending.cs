@@ -8,14 +8,14 @@ namespace Eos.Cli.Copying;
 internal sealed partial class FileCopier
 {
     /// <summary>Appends to a local file in place, and restores the original length on failure.</summary>
-    private async Task<Copied> AppendLocallyAsync(
+    private async Task<CopyResult> AppendLocallyAsync(
         FileCopy copy,
         string path,
         IProgress<long> progress,
         CancellationToken cancel
     )
     {
-        await using var target = await LocalAsync(path, () =>
+        await using var target = await OpenLocalAsync(path, () =>
             new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, 1, FileOptions.Asynchronous)
         );
         var before = target.Length;
@@ -29,7 +29,7 @@ internal sealed partial class FileCopier
         catch (IOException lost) when (lost is not HttpIOException)
         {
             target.SetLength(before);
-            throw Failure.OfLocal(copy.To.Path, lost);
+            throw Failure.FromLocal(copy.To.Path, lost);
         }
         catch
         {
@@ -42,7 +42,7 @@ internal sealed partial class FileCopier
     /// Appends to a remote file by uploading the old contents followed by the new data. Readers see either the old file
     /// or the complete new file.
     /// </summary>
-    private async Task<Copied> AppendAsync(
+    private async Task<CopyResult> AppendAsync(
         Entry there,
         FileCopy copy,
         IProgress<long> progress,
@@ -68,17 +68,17 @@ internal sealed partial class FileCopier
             async (target, token) =>
             {
                 await GetAsync(old, target, new Progress<long>(), token);
-                if (copy.From.Kind == PlaceKind.Remote)
+                if (copy.From.Kind == TransferPathKind.Remote)
                 {
                     await GetAsync(copy, target, new Progress<long>(), token);
                     return;
                 }
-                if (copy.From.Kind == PlaceKind.Stream)
+                if (copy.From.Kind == TransferPathKind.Stream)
                 {
                     await terminal.RawInput.CopyToAsync(target, token);
                     return;
                 }
-                await using var source = await LocalAsync(copy.From.Path, () =>
+                await using var source = await OpenLocalAsync(copy.From.Path, () =>
                     new FileStream(copy.From.Path, FileMode.Open, FileAccess.Read, FileShare.Read)
                 );
                 await source.CopyToAsync(target, token);
@@ -90,7 +90,7 @@ internal sealed partial class FileCopier
     /// <summary>
     /// Uploads the data that <paramref name="feed"/> writes, streaming it through a bounded buffer in this process.
     /// </summary>
-    private async Task<Copied> PipedAsync(
+    private async Task<CopyResult> PipedAsync(
         FileCopy copy,
         IProgress<long> progress,
         Func<Stream, CancellationToken, Task> feed,

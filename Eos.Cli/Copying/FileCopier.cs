@@ -7,7 +7,7 @@ using Entry = Eos.Gateway.GatewayProtocol.Entry;
 namespace Eos.Cli.Copying;
 
 /// <summary>The options for copying files.</summary>
-internal sealed record CopyRules(bool Overwrite, bool PreserveTimes)
+internal sealed record FileCopyOptions(bool Overwrite, bool PreserveTimes)
 {
     /// <summary>The max number of parts of a file that are downloaded in parallel.</summary>
     public int Streams { get; init; } = 1;
@@ -20,18 +20,18 @@ internal sealed record CopyRules(bool Overwrite, bool PreserveTimes)
 }
 
 /// <summary>The size and checksum of a copied file.</summary>
-internal sealed record Copied(long Size, Checksum Checksum);
+internal sealed record CopyResult(long Size, Checksum Checksum);
 
 /// <summary>
 /// Copies single files and verifies their checksums. A target appears only when it is complete; local files are written
 /// under a temporary name and then renamed.
 /// </summary>
-internal sealed partial class FileCopier(EosClient client, Terminal terminal, CopyRules rules)
+internal sealed partial class FileCopier(EosClient client, Terminal terminal, FileCopyOptions rules)
 {
     private const int BufferSize = 1 << 20;
     private const uint GroupAndOthers = 0x3f;
 
-    private int _parts;
+    private int _temporaryFileCount;
 
     /// <summary>The local directories that have new entries and must be flushed.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
@@ -59,24 +59,38 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
             }
             catch (IOException lost)
             {
-                throw Failure.OfLocal(folder, lost);
+                throw Failure.FromLocal(folder, lost);
             }
         }
     }
 
-    public async Task<Copied> CopyAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
+    public async Task<CopyResult> CopyAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
     {
-        if (rules.Appends && copy.To.Kind == PlaceKind.Remote && await ThereAsync(copy.To.Path, cancel) is { } there)
+        if (
+            rules.Appends
+            && copy.To.Kind == TransferPathKind.Remote
+            && await StatOrNullAsync(copy.To.Path, cancel) is { } there
+        )
             return await AppendAsync(there, copy, progress, cancel);
         return await (
             (copy.From.Kind, copy.To.Kind) switch
             {
-                (PlaceKind.Local, PlaceKind.Remote) => UploadAsync(copy, progress, cancel),
-                (PlaceKind.Stream, PlaceKind.Remote) => PutAsync(terminal.RawInput, copy, progress, cancel),
-                (PlaceKind.Remote, PlaceKind.Local) => DownloadAsync(copy, progress, cancel),
-                (PlaceKind.Remote, PlaceKind.Stream) => GetAsync(copy, terminal.RawOutput, progress, cancel),
-                (PlaceKind.Remote, PlaceKind.Remote) => PipedAsync(
-                    With(copy, "eos.copyof", copy.From.Path),
+                (TransferPathKind.Local, TransferPathKind.Remote) => UploadAsync(copy, progress, cancel),
+                (TransferPathKind.Stream, TransferPathKind.Remote) => PutAsync(
+                    terminal.RawInput,
+                    copy,
+                    progress,
+                    cancel
+                ),
+                (TransferPathKind.Remote, TransferPathKind.Local) => DownloadAsync(copy, progress, cancel),
+                (TransferPathKind.Remote, TransferPathKind.Stream) => GetAsync(
+                    copy,
+                    terminal.RawOutput,
+                    progress,
+                    cancel
+                ),
+                (TransferPathKind.Remote, TransferPathKind.Remote) => PipedAsync(
+                    WithOption(copy, "eos.copyof", copy.From.Path),
                     progress,
                     (target, token) => GetAsync(copy, target, new Progress<long>(), token),
                     cancel
@@ -89,12 +103,12 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         );
     }
 
-    private async Task<Copied> UploadAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
+    private async Task<CopyResult> UploadAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
     {
         var path = copy.From.Path;
         if (copy.Size is not null && LocalKinds.Detect(path) is not LocalKind.File and var other)
             throw new EosException(Errno.TryAgain, $"{path}: is now {other.Text()} instead of a regular file");
-        await using var file = await LocalAsync(path, () =>
+        await using var file = await OpenLocalAsync(path, () =>
             new FileStream(
                 path,
                 FileMode.Open,
@@ -104,7 +118,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
                 FileOptions.Asynchronous | FileOptions.SequentialScan
             )
         );
-        await using var source = new SteadyStream(file);
+        await using var source = new FixedLengthFileStream(file);
         var modified = rules.PreserveTimes
             ? Instant.From(File.GetLastWriteTimeUtc(file.SafeFileHandle))
             : copy.Modified;
@@ -114,12 +128,12 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
             && File.GetUnixFileMode(file.SafeFileHandle) is var mode
             && !mode.HasFlag(UnixFileMode.OtherRead)
         )
-            copy = With(copy, "eos.source-mode", Convert.ToString((int)mode, 8));
-        return await PutAsync(source, copy with { Size = source.Known, Modified = modified }, progress, cancel);
+            copy = WithOption(copy, "eos.source-mode", Convert.ToString((int)mode, 8));
+        return await PutAsync(source, copy with { Size = source.KnownLength, Modified = modified }, progress, cancel);
     }
 
     /// <summary>Adds an option that describes the source, so that the instance keeps private files private.</summary>
-    private static FileCopy With(FileCopy copy, string option, string value) =>
+    private static FileCopy WithOption(FileCopy copy, string option, string value) =>
         copy with
         {
             To = copy.To with { Query = copy.To.Query.SetItem(option, value) },
@@ -144,14 +158,14 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         }
     }
 
-    private async Task<Copied> PutAsync(
+    private async Task<CopyResult> PutAsync(
         Stream source,
         FileCopy copy,
         IProgress<long> progress,
         CancellationToken cancel
     )
     {
-        await using var summing = new SummingStream(Paced(source), ChecksumType.Adler32);
+        await using var summing = new ChecksummingStream(Paced(source), ChecksumType.Adler32);
         var query =
             rules.PreserveTimes && copy.Modified is { } modified
                 ? copy.To.Query.SetItem(GatewayProtocol.ModifiedOption, modified.ToString())
@@ -172,12 +186,12 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         return new(summing.Count, stored.Checksum);
     }
 
-    private async Task<Copied> DownloadAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
+    private async Task<CopyResult> DownloadAsync(FileCopy copy, IProgress<long> progress, CancellationToken cancel)
     {
         var path = Path.GetFullPath(copy.To.Path);
         if (path.StartsWith("/dev/", StringComparison.Ordinal))
         {
-            await using var device = await LocalAsync(path, () =>
+            await using var device = await OpenLocalAsync(path, () =>
                 new FileStream(path, FileMode.Open, FileAccess.Write)
             );
             return await GetAsync(copy, device, progress, cancel);
@@ -195,14 +209,14 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
             throw new EosException(Errno.IsADirectory, $"{copy.To} is a directory");
         var part = Path.Combine(
             Path.GetDirectoryName(path)!,
-            $".{Environment.ProcessId}-{Interlocked.Increment(ref _parts)}.part"
+            $".{Environment.ProcessId}-{Interlocked.Increment(ref _temporaryFileCount)}.part"
         ); // The target name is not reused because it may already have the max length.
         try
         {
-            Copied copied;
-            var parts = ParallelDownload.Parts(copy, rules.Streams);
+            CopyResult copied;
+            var parts = ParallelDownload.PartCount(copy, rules.Streams);
             await using (
-                var target = await LocalAsync(part, () =>
+                var target = await OpenLocalAsync(part, () =>
                     new FileStream(
                         part,
                         FileMode.Create,
@@ -223,7 +237,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
                 StableStorage.FlushFile(target.SafeFileHandle, path);
             }
             if (copied.Checksum.Type == copy.Expected!.Type && copied.Checksum != copy.Expected)
-                await ExplainAsync(copy, copied.Checksum, cancel);
+                await ThrowMismatchAsync(copy, copied.Checksum, cancel);
             if (rules.PreserveTimes && copy.Modified is { } modified)
                 File.SetLastWriteTimeUtc(part, modified.ToDateTimeOffset().UtcDateTime);
             File.Move(part, path, rules.Overwrite);
@@ -232,7 +246,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         }
         catch (IOException full) when (full is not HttpIOException)
         {
-            throw Failure.OfLocal(copy.To.Path, full);
+            throw Failure.FromLocal(copy.To.Path, full);
         }
         finally
         {
@@ -240,7 +254,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         }
     }
 
-    private async Task<Copied> GetAsync(
+    private async Task<CopyResult> GetAsync(
         FileCopy copy,
         Stream target,
         IProgress<long> progress,
@@ -248,7 +262,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
     )
     {
         var expected = copy.Expected!;
-        await using var summing = new SummingStream(
+        await using var summing = new ChecksummingStream(
             Paced(target),
             ChecksumStream.Knows(expected.Type) ? expected.Type : ChecksumType.None
         );
@@ -256,12 +270,12 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         await summing.FlushAsync(cancel);
         var read = summing.Finish();
         if (read.Type == expected.Type && read != expected)
-            await ExplainAsync(copy, read, cancel);
+            await ThrowMismatchAsync(copy, read, cancel);
         return new(summing.Count, read);
     }
 
     /// <summary>Throws for a checksum mismatch: EAGAIN if the file was replaced meanwhile, otherwise EIO.</summary>
-    private async Task ExplainAsync(FileCopy copy, Checksum read, CancellationToken cancel)
+    private async Task ThrowMismatchAsync(FileCopy copy, Checksum read, CancellationToken cancel)
     {
         Entry now = await client.StatAsync(copy.From.Path, cancel);
         throw now.Checksum == copy.Expected
@@ -275,7 +289,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
     private Stream Paced(Stream stream) => rules.Pacer is { } pacer ? new PacedStream(stream, pacer) : stream;
 
     /// <summary>Returns the remote entry at a path, or null if it does not exist.</summary>
-    private async Task<Entry?> ThereAsync(string path, CancellationToken cancel)
+    private async Task<Entry?> StatOrNullAsync(string path, CancellationToken cancel)
     {
         try
         {
@@ -287,7 +301,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         }
     }
 
-    private static ValueTask<FileStream> LocalAsync(string path, Func<FileStream> open)
+    private static ValueTask<FileStream> OpenLocalAsync(string path, Func<FileStream> open)
     {
         try
         {
@@ -295,7 +309,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Co
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw Failure.OfLocal(path, problem);
+            throw Failure.FromLocal(path, problem);
         }
     }
 }

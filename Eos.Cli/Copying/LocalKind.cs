@@ -25,9 +25,9 @@ internal enum LocalKind
 internal static partial class LocalKinds
 {
     /// <summary><c>AT_FDCWD</c>, <c>STATX_TYPE</c> and the architecture-independent <c>statx</c> layout.</summary>
-    private const int Here = -100;
-    private const uint TypeOnly = 1;
-    private const int Size = 256,
+    private const int AtFdCwd = -100;
+    private const uint StatxType = 1;
+    private const int StatxSize = 256,
         ModeOffset = 28;
 
     /// <summary>Returns the file type. Throws ENOENT for a missing file or dangling link, ELOOP for a loop.</summary>
@@ -35,18 +35,21 @@ internal static partial class LocalKinds
     {
         if (!OperatingSystem.IsLinux())
             return Directory.Exists(path) ? LocalKind.Directory : LocalKind.File;
-        Span<byte> result = stackalloc byte[Size];
-        if (statx(Here, path, 0, TypeOnly, ref MemoryMarshal.GetReference(result)) == 0)
+        Span<byte> result = stackalloc byte[StatxSize];
+        if (statx(AtFdCwd, path, 0, StatxType, ref MemoryMarshal.GetReference(result)) == 0)
             return (LocalKind)(MemoryMarshal.Read<ushort>(result[ModeOffset..]) >> 12);
         var why = (Errno)Marshal.GetLastPInvokeError();
         throw new EosException(why, $"{path}: {why.Text()}");
     }
 
     /// <summary>Returns an error if an entry cannot be opened by the path that .NET reports, or else null.</summary>
-    public static EosException? WhyNameless(DirectoryInfo folder, FileSystemInfo entry)
+    public static EosException? ValidateName(DirectoryInfo folder, FileSystemInfo entry)
     {
         if (entry.FullName.Length == 0)
-            return new EosException(Errno.NameTooLong, $"{folder.FullName}: the paths of the entries in this directory are too long");
+            return new EosException(
+                Errno.NameTooLong,
+                $"{folder.FullName}: the paths of the entries in this directory are too long"
+            );
 
         // The runtime replaces invalid UTF-8 with U+FFFD.
         var isGuess = entry.Name.Contains('\uFFFD') && !Path.Exists(entry.FullName) && entry.LinkTarget is null;

@@ -10,7 +10,7 @@ namespace Eos.Cli.Copying;
 internal static class ParallelDownload
 {
     /// <summary>The min size of a part, in bytes. Smaller parts do not speed up the download.</summary>
-    private const long Least = 4 << 20;
+    private const long MinPartSize = 4 << 20;
 
     private const int BufferSize = 1 << 20;
 
@@ -18,16 +18,16 @@ internal static class ParallelDownload
     /// Returns the number of parts, limited by <c>wanted</c> and the min part size. Returns 1 if the size is unknown or
     /// there is no checksum to verify the result.
     /// </summary>
-    public static int Parts(FileCopy copy, int wanted) =>
+    public static int PartCount(FileCopy copy, int wanted) =>
         copy.Size is { } size
         && copy.Expected is { } sum
         && sum.Type != ChecksumType.None
         && ChecksumStream.Knows(sum.Type)
-            ? (int)Math.Clamp(size / Least, 1, wanted)
+            ? (int)Math.Clamp(size / MinPartSize, 1, wanted)
             : 1;
 
     /// <param name="path">The local target file, which must exist and be empty.</param>
-    public static async Task<Copied> RunAsync(
+    public static async Task<CopyResult> RunAsync(
         EosClient client,
         FileCopy copy,
         string path,
@@ -38,7 +38,7 @@ internal static class ParallelDownload
     )
     {
         var size = copy.Size!.Value;
-        var tally = new Tally(progress, parts);
+        var tally = new CombinedProgress(progress, parts);
         await Parallel.ForAsync(
             0,
             parts,
@@ -70,10 +70,10 @@ internal static class ParallelDownload
                     throw new EosException(Errno.TryAgain, $"{copy.From} was replaced while it was read");
             }
         );
-        return new(size, await SumAsync(path, copy.Expected!.Type, cancel));
+        return new(size, await ComputeChecksumAsync(path, copy.Expected!.Type, cancel));
     }
 
-    private static async Task<Checksum> SumAsync(string path, ChecksumType type, CancellationToken cancel)
+    private static async Task<Checksum> ComputeChecksumAsync(string path, ChecksumType type, CancellationToken cancel)
     {
         await using var file = new FileStream(
             path,
@@ -91,7 +91,7 @@ internal static class ParallelDownload
     }
 
     /// <summary>Combines the progress of all parts into one total.</summary>
-    private sealed class Tally(IProgress<long> progress, int parts)
+    private sealed class CombinedProgress(IProgress<long> progress, int parts)
     {
         private readonly long[] _done = new long[parts];
 
@@ -106,7 +106,7 @@ internal static class ParallelDownload
             }
         }
 
-        private sealed class Part(Tally tally, int part) : IProgress<long>
+        private sealed class Part(CombinedProgress tally, int part) : IProgress<long>
         {
             public void Report(long value) => tally.Report(part, value);
         }

@@ -12,14 +12,17 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
 
     /// <summary>The errors of the topmost directories that could not be created.</summary>
     public IEnumerable<EosException> Failures =>
-        _failed.Where(f => !IsLost(Above(f.Key))).OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => f.Value);
+        _failed
+            .Where(f => !HasFailed(ParentOf(f.Key)))
+            .OrderBy(f => f.Key, StringComparer.Ordinal)
+            .Select(f => f.Value);
 
     /// <summary>Checks whether a path is in, or is itself, a directory that could not be created.</summary>
-    public bool IsLost(string path)
+    public bool HasFailed(string path)
     {
         if (_failed.IsEmpty)
             return false;
-        for (var at = path; at.Length > 0; at = Above(at))
+        for (var at = path; at.Length > 0; at = ParentOf(at))
             if (_failed.ContainsKey(at))
                 return true;
         return false;
@@ -33,16 +36,16 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
     {
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
         foreach (var level in directories.GroupBy(d => d.To.Path.Count('/')).OrderBy(level => level.Key))
-            await Parallel.ForEachAsync(level.Where(d => !IsLost(d.To.Path)), options, MakePrivateAsync);
+            await Parallel.ForEachAsync(level.Where(d => !HasFailed(d.To.Path)), options, MakePrivateAsync);
     }
 
-    public async Task MakeAsync(IReadOnlyList<Place> directories, CancellationToken cancel)
+    public async Task MakeAsync(IReadOnlyList<TransferPath> directories, CancellationToken cancel)
     {
-        foreach (var local in directories.Where(d => d.Kind == PlaceKind.Local && !IsLost(d.Path)))
+        foreach (var local in directories.Where(d => d.Kind == TransferPathKind.Local && !HasFailed(d.Path)))
             MakeLocal(local.Path);
 
         var remote = directories
-            .Where(d => d.Kind == PlaceKind.Remote && !IsLost(d.Path))
+            .Where(d => d.Kind == TransferPathKind.Remote && !HasFailed(d.Path))
             .Select(d => d.Path)
             .ToHashSet(StringComparer.Ordinal);
         var options = new ParallelOptions { MaxDegreeOfParallelism = jobs, CancellationToken = cancel };
@@ -59,13 +62,13 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
                 try
                 {
                     await session.Client.MakeDirectoryAsync(path, parents: true, cancel: token);
-                    for (var at = path; at.Length > 0 && made.TryAdd(at, true); at = Above(at)) { }
+                    for (var at = path; at.Length > 0 && made.TryAdd(at, true); at = ParentOf(at)) { }
                 }
                 catch (EosException failure) when (failure.Why != Errno.NoNetwork)
                 {
                     _failed[path] = failure;
-                    if (remote.Contains(Above(path)))
-                        above[Above(path)] = true;
+                    if (remote.Contains(ParentOf(path)))
+                        above[ParentOf(path)] = true;
                 }
             });
             wanted = [.. above.Keys.Where(path => !made.ContainsKey(path))];
@@ -75,7 +78,7 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
     private async ValueTask MakePrivateAsync(PrivateDirectory directory, CancellationToken cancel)
     {
         var path = directory.To.Path;
-        if (directory.To.Kind == PlaceKind.Local)
+        if (directory.To.Kind == TransferPathKind.Local)
         {
             MakeLocal(path, isPrivate: true);
             return;
@@ -103,15 +106,15 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            _failed[path] = Failure.OfLocal(path, problem);
+            _failed[path] = Failure.FromLocal(path, problem);
         }
     }
 
     private static List<string> Leaves(HashSet<string> directories)
     {
-        var above = directories.Select(Above).ToHashSet(StringComparer.Ordinal);
+        var above = directories.Select(ParentOf).ToHashSet(StringComparer.Ordinal);
         return [.. directories.Where(path => !above.Contains(path))];
     }
 
-    private static string Above(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
+    private static string ParentOf(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
 }

@@ -29,7 +29,7 @@ internal static class CommandReference
         var name = $"{above} {command.Name}";
         text.Append(new string('#', level)).Append(' ').Append(name).Append("\n\n");
         if (command.Description is { Length: > 0 } description)
-            text.Append(Safe(description)).Append("\n\n");
+            text.Append(Escape(description)).Append("\n\n");
         if (command.Aliases.Count > 0)
             text.Append("Aliases: ")
                 .AppendJoin(", ", command.Aliases.Order(StringComparer.Ordinal).Select(a => $"`{a}`"))
@@ -37,7 +37,7 @@ internal static class CommandReference
         if (command.Action is not null)
             text.Append("    ").Append(Usage(command, name)).Append("\n\n");
         foreach (var argument in command.Arguments.Where(a => !a.Hidden && a.Description is { Length: > 0 }))
-            text.Append($"- `{argument.Name}`: {Safe(argument.Description!)}\n");
+            text.Append($"- `{argument.Name}`: {Escape(argument.Description!)}\n");
         if (command.Arguments.Any(a => !a.Hidden && a.Description is { Length: > 0 }))
             text.Append('\n');
         Options(text, command);
@@ -60,7 +60,7 @@ internal static class CommandReference
                         .Order(StringComparer.Ordinal)
                         .Select(n => $"`{n}{value}`")
                 );
-            text.Append(option.Description is { Length: > 0 } description ? $": {Safe(description)}\n" : "\n");
+            text.Append(option.Description is { Length: > 0 } description ? $": {Escape(description)}\n" : "\n");
         }
         if (options.Count > 0)
             text.Append('\n');
@@ -95,6 +95,6 @@ internal static class CommandReference
     }
 
     /// <summary>Escapes angle brackets and asterisks for Markdown.</summary>
-    private static string Safe(string text) =>
+    private static string Escape(string text) =>
         text.Replace("<", "\\<", StringComparison.Ordinal).Replace("*", "\\*", StringComparison.Ordinal);
 }

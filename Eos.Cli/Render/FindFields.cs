@@ -20,7 +20,7 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
         var path = PathOf(row);
         if (style.OutputFormat == FindFormat.Du)
             return $"{Number(Size(row)), 16}  {PlainText.Name(path)}";
-        var keys = string.Concat(Values(row).Select(v => $" {Shown(v.Key)}={Text(v.Key, v.Value)}"));
+        var keys = string.Concat(Values(row).Select(v => $" {DisplayName(v.Key)}={Text(v.Key, v.Value)}"));
         if (style.OutputFormat != FindFormat.Path)
             return $"path={PlainText.Quoted(path)}{keys}";
         return PlainText.Name(path)
@@ -38,13 +38,13 @@ internal sealed class FindFields(FindStyle style, ImmutableArray<FsView> views, 
             if (key == EntityTag)
                 pairs.AddToken(key, value);
             else
-                pairs.Add(Shown(key), value);
+                pairs.Add(DisplayName(key), value);
         }
         return pairs;
     }
 
     /// <summary>Returns the printed name of a key. The <c>-p</c> attribute is shown without its prefix.</summary>
-    private string Shown(string key) =>
+    private string DisplayName(string key) =>
         style.OutputFormat == FindFormat.Path && IsAttribute(key) ? key[AttributePrefix.Length..] : key;
 
     /// <summary>Quotes attribute values, except that of <c>-p</c>, which ends the line. ETags have quotes.</summary>

@@ -19,14 +19,14 @@ internal enum FindFormat
 /// <summary>The output options of <c>find</c>.</summary>
 internal sealed record FindStyle
 {
-    private static readonly string[] OfFilesystems = ["online", "partition", "hosts"];
+    private static readonly string[] FilesystemKeys = ["online", "partition", "hosts"];
 
     public FindFormat OutputFormat { get; init; }
     public ImmutableArray<string> Keys { get; init; } = [];
     public bool Url { get; init; }
 
     public bool DirectoriesOnly => OutputFormat is FindFormat.ChildCount or FindFormat.TreeCount;
-    public bool NeedsViews => OutputFormat == FindFormat.FileInfo || Keys.Any(OfFilesystems.Contains);
+    public bool NeedsViews => OutputFormat == FindFormat.FileInfo || Keys.Any(FilesystemKeys.Contains);
 
     /// <summary>Checks whether the output needs the metadata of each entry rather than only its path.</summary>
     public bool NeedsRecords(Form form) => OutputFormat != FindFormat.Path || !Keys.IsEmpty || form != Form.Human;
@@ -46,10 +46,10 @@ internal abstract class FindPrinter(TextWriter output)
     ) =>
         (style.OutputFormat, form) switch
         {
-            (FindFormat.FileInfo, Form.Json) => new JsonInfos(output, views),
-            (FindFormat.FileInfo, _) => new Infos(output, views),
-            (_, Form.Json) => new Envelope(output, new FindFields(style, views, endpoint)),
-            _ => new Lines(output, form, new FindFields(style, views, endpoint)),
+            (FindFormat.FileInfo, Form.Json) => new JsonFileInfoPrinter(output, views),
+            (FindFormat.FileInfo, _) => new FileInfoPrinter(output, views),
+            (_, Form.Json) => new EnvelopePrinter(output, new FindFields(style, views, endpoint)),
+            _ => new LinePrinter(output, form, new FindFields(style, views, endpoint)),
         };
 
     public abstract void Print(TreeRow row);
@@ -83,30 +83,30 @@ internal abstract class FindPrinter(TextWriter output)
                 Tree = row.Tree,
             };
 
-    private sealed class Lines(TextWriter output, Form form, FindFields fields) : FindPrinter(output)
+    private sealed class LinePrinter(TextWriter output, Form form, FindFields fields) : FindPrinter(output)
     {
         public override void Print(TreeRow row) =>
             Output.WriteLine(form == Form.Monitoring ? fields.Pairs(row).Line() : fields.Line(row));
     }
 
     /// <summary>Streams EOS's JSON envelope row by row, because the results may not fit in memory.</summary>
-    private sealed class Envelope(TextWriter output, FindFields fields) : FindPrinter(output)
+    private sealed class EnvelopePrinter(TextWriter output, FindFields fields) : FindPrinter(output)
     {
-        private string _before = "{\n\"result\": [\n";
+        private string _separator = "{\n\"result\": [\n";
 
         public override void Print(TreeRow row)
         {
-            Output.Write(_before + Pairs.JsonText(fields.Pairs(row).WriteTo));
-            _before = ",\n";
+            Output.Write(_separator + Pairs.JsonText(fields.Pairs(row).WriteTo));
+            _separator = ",\n";
         }
 
         public override void End(int code) =>
             Output.WriteLine(
-                $"{(_before[0] == ',' ? "" : _before)}\n],\n\"errormsg\": \"\",\n\"retc\": \"{code.ToString(CultureInfo.InvariantCulture)}\"\n}}"
+                $"{(_separator[0] == ',' ? "" : _separator)}\n],\n\"errormsg\": \"\",\n\"retc\": \"{code.ToString(CultureInfo.InvariantCulture)}\"\n}}"
             );
     }
 
-    private sealed class Infos(TextWriter output, ImmutableArray<FsView> views) : FindPrinter(output)
+    private sealed class FileInfoPrinter(TextWriter output, ImmutableArray<FsView> views) : FindPrinter(output)
     {
         public override void Print(TreeRow row) =>
             Output.WriteLine(
@@ -118,14 +118,14 @@ internal abstract class FindPrinter(TextWriter output)
             );
     }
 
-    private sealed class JsonInfos(TextWriter output, ImmutableArray<FsView> views) : FindPrinter(output)
+    private sealed class JsonFileInfoPrinter(TextWriter output, ImmutableArray<FsView> views) : FindPrinter(output)
     {
-        private string _before = "[\n";
+        private string _separator = "[\n";
 
         public override void Print(TreeRow row)
         {
             Output.Write(
-                _before
+                _separator
                     + (
                         InfoOf(row, views) switch
                         {
@@ -134,9 +134,9 @@ internal abstract class FindPrinter(TextWriter output)
                         }
                     )
             );
-            _before = ",\n";
+            _separator = ",\n";
         }
 
-        public override void End(int code) => Output.WriteLine(_before[0] == ',' ? "\n]" : "[]");
+        public override void End(int code) => Output.WriteLine(_separator[0] == ',' ? "\n]" : "[]");
     }
 }

@@ -171,11 +171,11 @@ internal static class FsTables
             .Add("local.drain.bytesleft", BytesLeft(fs))
             .Add("local.drain.failed", drain.Failed)
             .Add("local.drain.timeleft", SecondsLeft(fs))
-            .Add("graceperiod", Key(keys, "graceperiod"))
-            .Add("drainperiod", Key(keys, "drainperiod"))
+            .Add("graceperiod", ValueOrDefault(keys, "graceperiod"))
+            .Add("drainperiod", ValueOrDefault(keys, "drainperiod"))
             .Add("stat.active", FsStatusNames.NameOf(fs.Active))
-            .Add("scaninterval", Key(keys, "scaninterval"))
-            .Add("scan_rain_interval", Key(keys, "scan_rain_interval"))
+            .Add("scaninterval", ValueOrDefault(keys, "scaninterval"))
+            .Add("scan_rain_interval", ValueOrDefault(keys, "scan_rain_interval"))
             .Add("scanreruninterval", keys["scanreruninterval"])
             .Add("local.balancer.running", 0L)
             .Add("stat.disk.iops", 0L)
@@ -193,7 +193,7 @@ internal static class FsTables
     }
 
     /// <summary>Returns the configured value of a key, or the default if the key is not set.</summary>
-    private static string Key(FsConfiguration keys, string key) =>
+    private static string ValueOrDefault(FsConfiguration keys, string key) =>
         keys[key] is { Length: > 0 } set ? set : SpaceDefaults.All[key];
 
     internal static string[] Cells(FsView fs)
@@ -249,8 +249,8 @@ internal static class FsTables
             "",
             fs.Report.Identity.Uuid,
             HumanSize.Format((long)fs.Report.Usage.Headroom),
-            Key(fs.Configured, "scaninterval"),
-            Key(fs.Configured, "scan_rain_interval"),
+            ValueOrDefault(fs.Configured, "scaninterval"),
+            ValueOrDefault(fs.Configured, "scan_rain_interval"),
             fs.Configured["statuscomment"],
         ];
 

@@ -5,7 +5,7 @@ namespace Eos.Cli.Render;
 /// <summary>
 /// Shows the progress of a recursive operation on one line, in interactive use only. Errors are printed as they occur.
 /// </summary>
-internal sealed class TreeProgress(Session session, string done)
+internal sealed class TreeProgress(Session session, string label)
 {
     private readonly ProgressLine _line = new(session);
 
@@ -15,7 +15,7 @@ internal sealed class TreeProgress(Session session, string done)
         var progress = new TreeProgress(session, done);
         try
         {
-            return (int)(await work(progress.Take)).First;
+            return (int)(await work(progress.Report)).First;
         }
         finally
         {
@@ -23,13 +23,13 @@ internal sealed class TreeProgress(Session session, string done)
         }
     }
 
-    public void Take(TreePart part)
+    public void Report(TreePart part)
     {
         if (part.Faults.Length > 0)
             Clear();
         foreach (var fault in part.Faults)
             session.Terminal.WriteFailure(fault.Why, fault.Text);
-        _line.Show($"{done} {part.Files} files, {part.Directories} directories");
+        _line.Show($"{label} {part.Files} files, {part.Directories} directories");
     }
 
     /// <summary>Erases the progress line.</summary>

@@ -45,7 +45,7 @@ internal static class ViewFields
             .Add("sig.stat.statfs.filled", s.FilledSigma);
 
     /// <summary>Removes the domain from a host name and keeps the port.</summary>
-    public static string Brief(string place)
+    public static string WithoutDomain(string place)
     {
         var colon = place.LastIndexOf(':');
         var (host, port) = colon < 0 ? (place, "") : (place[..colon], place[colon..]);
@@ -53,7 +53,7 @@ internal static class ViewFields
     }
 
     /// <summary>Checks whether any name contains one of the filters. An empty filter list matches all.</summary>
-    public static bool IsMeant(IReadOnlyCollection<string> parts, params IEnumerable<string> names) =>
+    public static bool MatchesFilter(IReadOnlyCollection<string> parts, params IEnumerable<string> names) =>
         parts.Count == 0 || names.Any(name => parts.Any(text => name.Contains(text, StringComparison.Ordinal)));
 
     public static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);

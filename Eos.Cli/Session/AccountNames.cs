@@ -23,11 +23,11 @@ internal sealed class AccountNames(Session session)
 
     public string? Group(uint gid) => gid > LastReserved ? Find("gid", $"{gid}")?.ValueOf("group") : null;
 
-    public uint? Uid(string name) => NumberOf(Find("name", name), "uid");
+    public uint? Uid(string name) => ParseId(Find("name", name), "uid");
 
-    public uint? Gid(string name) => NumberOf(Find("group", name), "gid");
+    public uint? Gid(string name) => ParseId(Find("group", name), "gid");
 
-    private static uint? NumberOf(AdminRecord? record, string key) =>
+    private static uint? ParseId(AdminRecord? record, string key) =>
         uint.TryParse(record?.ValueOf(key), CultureInfo.InvariantCulture, out var id) ? id : null;
 
     private static IReadOnlyList<AdminRecord> Request(Session session)

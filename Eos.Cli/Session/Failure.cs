@@ -19,7 +19,7 @@ internal static class Failure
     }
 
     /// <summary>Converts a local file system exception to an exception with the matching errno.</summary>
-    public static EosException OfLocal(string path, Exception problem) =>
+    public static EosException FromLocal(string path, Exception problem) =>
         new(
             problem switch
             {

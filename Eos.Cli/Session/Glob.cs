@@ -8,7 +8,7 @@ internal static class Glob
     public static bool IsPattern(string name) => name.AsSpan().IndexOfAny('*', '?', '[') >= 0;
 
     /// <summary>Checks whether a whole name matches a pattern. Only a literal dot matches a leading dot.</summary>
-    public static bool Fits(string pattern, string name) =>
+    public static bool IsMatch(string pattern, string name) =>
         (!name.StartsWith('.') || pattern.StartsWith('.')) && Match(pattern, name);
 
     private static bool Match(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name)
@@ -29,7 +29,7 @@ internal static class Glob
             var fits = pattern[0] switch
             {
                 '?' => true,
-                '[' when Class(pattern, name[0], out taken) is { } inClass => inClass,
+                '[' when MatchClass(pattern, name[0], out taken) is { } inClass => inClass,
                 '\\' when pattern.Length > 1 => pattern[(taken = 2) - 1] == name[0],
                 var c => c == name[0],
             };
@@ -42,7 +42,7 @@ internal static class Glob
     }
 
     /// <summary>Checks whether a leading character class matches a character. Returns null if it is unclosed.</summary>
-    private static bool? Class(ReadOnlySpan<char> pattern, char c, out int taken)
+    private static bool? MatchClass(ReadOnlySpan<char> pattern, char c, out int taken)
     {
         taken = 1;
         var negated = pattern.Length > 1 && pattern[1] is '!' or '^';

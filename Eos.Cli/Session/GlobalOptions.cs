@@ -57,14 +57,14 @@ internal sealed record GlobalOptions
     /// Whether to fall back to the network, given a key, when no socket responds. False if <c>--socket</c> was
     /// specified.
     /// </summary>
-    public bool MayLeaveSockets { get; init; }
+    public bool AllowsNetworkFallback { get; init; }
 
     /// <summary>Selects the sockets to use. Returns an empty list if the network should be used.</summary>
     /// <param name="option">The value of <c>--socket</c>.</param>
     /// <param name="variable">The value of EOS_SOCKET, a comma-separated list of paths.</param>
     /// <param name="choosesNetwork">Whether <c>--mgm</c> or <c>--key</c> is on the command line.</param>
     /// <param name="knowsNetwork">Whether a key or gateway is configured in any way.</param>
-    public static IReadOnlyList<string> SocketsOf(
+    public static IReadOnlyList<string> SelectSockets(
         string? option,
         string? variable,
         bool choosesNetwork,

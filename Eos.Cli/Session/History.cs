@@ -5,7 +5,7 @@ internal sealed class History
 {
     private readonly List<string> _lines;
     private readonly string? _file;
-    private int _at;
+    private int _position;
     private string _draft = "";
 
     public const int Limit = 1000;
@@ -14,13 +14,13 @@ internal sealed class History
     {
         _lines = lines;
         _file = file;
-        _at = lines.Count;
+        _position = lines.Count;
     }
 
     public IReadOnlyList<string> Lines => _lines;
 
     /// <summary>Loads the history from EOS_HISTORY_FILE, or from the user's home directory.</summary>
-    public static History OfThisUser() =>
+    public static History LoadForCurrentUser() =>
         Load(
             Environment.GetEnvironmentVariable("EOS_HISTORY_FILE") is { Length: > 0 } file
                 ? file
@@ -53,26 +53,26 @@ internal sealed class History
             if (_lines.Count > Limit)
                 _lines.RemoveAt(0);
         }
-        _at = _lines.Count;
+        _position = _lines.Count;
         _draft = "";
     }
 
     /// <summary>Returns the previous line, or null. Saves the unfinished input for <see cref="Newer"/>.</summary>
     public string? Older(string shown)
     {
-        if (_at == 0)
+        if (_position == 0)
             return null;
-        if (_at == _lines.Count)
+        if (_position == _lines.Count)
             _draft = shown;
-        return _lines[--_at];
+        return _lines[--_position];
     }
 
     /// <summary>Returns the next line, then the unfinished input, and null after that.</summary>
     public string? Newer()
     {
-        if (_at == _lines.Count)
+        if (_position == _lines.Count)
             return null;
-        return ++_at == _lines.Count ? _draft : _lines[_at];
+        return ++_position == _lines.Count ? _draft : _lines[_position];
     }
 
     /// <summary>

@@ -5,11 +5,11 @@ namespace Eos.Cli;
 /// <summary>Warns about environment variables of CERN's EOS that Eos ignores.</summary>
 internal static class IneffectiveVariables
 {
-    private static readonly string[] OfClient = ["EOS_CONSOLE_DEBUG"];
+    private static readonly string[] ClientVariables = ["EOS_CONSOLE_DEBUG"];
 
-    private static readonly string[] OfMount = ["EOS_FUSE_*"];
+    private static readonly string[] MountVariables = ["EOS_FUSE_*"];
 
-    private static readonly string[] OfNode =
+    private static readonly string[] NodeVariables =
     [
         "EOS_AUDIT_*",
         "EOS_FST_*",
@@ -25,9 +25,9 @@ internal static class IneffectiveVariables
     {
         var patterns = command switch
         {
-            "server" or "up" => OfNode,
-            "mount" => OfMount,
-            _ => OfClient,
+            "server" or "up" => NodeVariables,
+            "mount" => MountVariables,
+            _ => ClientVariables,
         };
         return names
             .Where(name => name is not ("EOS_MGM_URL" or "EOS_FUSE_SECRET"))

@@ -14,11 +14,11 @@ namespace Eos.Cli;
 /// <summary>Sends the requests of <c>eos login</c> to a node.</summary>
 internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisposable
 {
-    private const int MaxAnswer = 64 << 10;
+    private const int MaxResponseSize = 64 << 10;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    private readonly HttpClient _http = ClientOf(DirectHttp.Handler(Timeout).Trusting(authority));
+    private readonly HttpClient _http = CreateClient(DirectHttp.Handler(Timeout).Trusting(authority));
 
     /// <summary>Downloads the instance's CA certificate and verifies its SHA-256 fingerprint.</summary>
     [SuppressMessage(
@@ -30,7 +30,7 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
     {
         var handler = DirectHttp.Handler(Timeout);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
-        using var http = ClientOf(handler);
+        using var http = CreateClient(handler);
         var pem = await SendAsync(http, new Uri(node, "/ca.pem"), null, cancel);
         try
         {
@@ -71,8 +71,8 @@ internal sealed class LoginClient(Uri node, X509Certificate2? authority) : IDisp
 
     public void Dispose() => _http.Dispose();
 
-    private static HttpClient ClientOf(SocketsHttpHandler handler) =>
-        new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxAnswer };
+    private static HttpClient CreateClient(SocketsHttpHandler handler) =>
+        new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseSize };
 
     private static async Task<string> SendAsync(HttpClient http, Uri url, JsonObject? body, CancellationToken cancel)
     {

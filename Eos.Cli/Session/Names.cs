@@ -6,17 +6,17 @@ using Eos.Kernel;
 namespace Eos.Cli;
 
 /// <summary>Maps user and group ids to names and back. An id without a name is shown as a number.</summary>
-/// <param name="asksSystem">Whether to query libc for users and groups that are not in the files.</param>
+/// <param name="usesLibc">Whether to query libc for users and groups that are not in the files.</param>
 /// <param name="accounts">The instance's own accounts, or null to ignore them.</param>
-internal sealed class Names(string passwd, string group, bool asksSystem = false, AccountNames? accounts = null)
+internal sealed class Names(string passwd, string group, bool usesLibc = false, AccountNames? accounts = null)
 {
     private readonly Lazy<ConcurrentDictionary<uint, string>> _users = new(() => Read(passwd));
     private readonly Lazy<ConcurrentDictionary<uint, string>> _groups = new(() => Read(group));
 
     /// <summary>The local names: /etc/passwd and /etc/group, read on first use, with libc as the fallback.</summary>
-    public static Names OfThisMachine { get; } = new("/etc/passwd", "/etc/group", asksSystem: true);
+    public static Names Local { get; } = new("/etc/passwd", "/etc/group", usesLibc: true);
 
-    public Names With(AccountNames others) => new(passwd, group, asksSystem, others);
+    public Names With(AccountNames others) => new(passwd, group, usesLibc, others);
 
     public string User(uint uid) => Name(_users.Value, uid, SystemUsers.User, id => accounts?.User(id));
 
@@ -29,11 +29,11 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
             : $" Owner: {User(owner.Uid)} Group: {Group(owner.Gid)}\n";
 
     /// <summary>Returns the id for a name or a numeric string, or null if the name is unknown.</summary>
-    public uint? Uid(string nameOrNumber) => Number(_users, nameOrNumber, SystemUsers.Uid, name => accounts?.Uid(name));
+    public uint? Uid(string nameOrNumber) => FindId(_users, nameOrNumber, SystemUsers.Uid, name => accounts?.Uid(name));
 
     /// <inheritdoc cref="Uid"/>
     public uint? Gid(string nameOrNumber) =>
-        Number(_groups, nameOrNumber, SystemUsers.Gid, name => accounts?.Gid(name));
+        FindId(_groups, nameOrNumber, SystemUsers.Gid, name => accounts?.Gid(name));
 
     /// <summary>Resolves an id and caches the name, because listings request the same few ids repeatedly.</summary>
     private string Name(
@@ -44,10 +44,10 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
     ) =>
         (accounts is { TakePrecedence: true } ? askInstance(id) : null)
         ?? names.GetOrAdd(id, number =>
-            (asksSystem ? ask(number) : null) ?? askInstance(number) ?? number.ToString(CultureInfo.InvariantCulture)
+            (usesLibc ? ask(number) : null) ?? askInstance(number) ?? number.ToString(CultureInfo.InvariantCulture)
         );
 
-    private uint? Number(
+    private uint? FindId(
         Lazy<ConcurrentDictionary<uint, string>> names,
         string nameOrNumber,
         Func<string, uint?> ask,
@@ -61,7 +61,7 @@ internal sealed class Names(string passwd, string group, bool asksSystem = false
         foreach (var (number, name) in names.Value)
             if (name == nameOrNumber)
                 return number;
-        return (asksSystem ? ask(nameOrNumber) : null) ?? askInstance(nameOrNumber);
+        return (usesLibc ? ask(nameOrNumber) : null) ?? askInstance(nameOrNumber);
     }
 
     private static ConcurrentDictionary<uint, string> Read(string file)

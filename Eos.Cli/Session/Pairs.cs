@@ -11,7 +11,7 @@ namespace Eos.Cli;
 /// </summary>
 internal sealed class Pairs
 {
-    private const string LengthOf = "keylength.";
+    private const string KeyLengthPrefix = "keylength.";
     private static readonly JsonWriterOptions Json = new()
     {
         Indented = true,
@@ -67,7 +67,7 @@ internal sealed class Pairs
             var (key, text, kind) = _pairs[i];
             if (line.Length > 0)
                 line.Append(' ');
-            if (i + 1 < _pairs.Count && key == LengthOf + _pairs[i + 1].Key)
+            if (i + 1 < _pairs.Count && key == KeyLengthPrefix + _pairs[i + 1].Key)
             {
                 var name = PlainText.Name(_pairs[++i].Text);
                 line.Append(

@@ -16,7 +16,7 @@ internal static partial class Posix
     /// Returns an error if an argument is not valid UTF-8, otherwise null. The runtime replaces invalid bytes with
     /// U+FFFD, which would make different names equal.
     /// </summary>
-    public static EosException? ArgumentsAreUnicode(IReadOnlyList<string> args) =>
+    public static EosException? ValidateUtf8(IReadOnlyList<string> args) =>
         args.Any(w => w.Contains('\uFFFD'))
         && File.Exists(CommandLineFile)
         && !Utf8.IsValid(File.ReadAllBytes(CommandLineFile))

@@ -29,7 +29,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     public GlobalOptions Options { get; set; } = new();
 
     /// <summary>The shell's startup options, as changed by the json, silent and role commands.</summary>
-    public GlobalOptions Standing { get; set; } = new();
+    public GlobalOptions ShellOptions { get; set; } = new();
 
     /// <summary>The working directory in the namespace.</summary>
     public string Directory { get; set; } = "/";
@@ -47,7 +47,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     public History? History { get; set; }
 
     /// <summary>The source that Ctrl-C cancels to stop the running command. If null, Ctrl-C exits.</summary>
-    public CancellationTokenSource? Line { get; set; }
+    public CancellationTokenSource? LineCancellation { get; set; }
 
     /// <summary>The client, acting with the identity of the current command line. Connects on first use.</summary>
     public EosClient Client
@@ -81,7 +81,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     {
         if (typed.Length == 0)
             throw new EosException(Errno.NoEntry, "a path is empty");
-        Schemes.RefuseRootUrl(typed);
+        Schemes.RejectRootUrl(typed);
         if (EntryNumber.IsOne(typed))
             return typed;
         var path = RemotePath.Resolve(Directory, typed);
@@ -91,7 +91,7 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
     /// <summary>Handles Ctrl-C. Returns true if a command was cancelled and the program should continue.</summary>
     public bool Interrupt()
     {
-        if (Line is not { IsCancellationRequested: false } line)
+        if (LineCancellation is not { IsCancellationRequested: false } line)
             return false;
         line.Cancel();
         return true;

@@ -24,7 +24,7 @@ internal sealed class Terminal(
     /// Whether the command runs on a node for a client of CERN's EOS, which prints the meaning of exit codes and its
     /// version itself.
     /// </summary>
-    public bool IsForProgram { get; init; }
+    public bool IsServerSide { get; init; }
 
     /// <summary>The binary output stream. Pending text is flushed before the stream is returned.</summary>
     public Stream RawOutput
@@ -42,16 +42,19 @@ internal sealed class Terminal(
     /// <exception cref="EosException">ENOTSUP if the command runs on a node.</exception>
     public void RequireLocalFiles()
     {
-        if (IsForProgram)
-            throw new EosException(Errno.NotSupported, "local files are not available to a command that runs on the server");
+        if (IsServerSide)
+            throw new EosException(
+                Errno.NotSupported,
+                "local files are not available to a command that runs on the server"
+            );
     }
 
     /// <summary>Writes an error as exactly one line, even if the text contains line breaks.</summary>
     public void WriteFailure(Errno why, string text) =>
-        error.WriteLine(PlainText.OneLine(IsForProgram ? $"error: {text}" : Failure.Line(why, text)));
+        error.WriteLine(PlainText.OneLine(IsServerSide ? $"error: {text}" : Failure.Line(why, text)));
 
     /// <summary>Creates a terminal for the standard streams of this process.</summary>
-    public static Terminal OfThisProcess()
+    public static Terminal ForCurrentProcess()
     {
         var stdout = Console.OpenStandardOutput();
         return new Terminal(

@@ -16,7 +16,7 @@ internal sealed class CommandLine
     public const int Terminated = 143;
 
     /// <summary>Disables response files, so that an argument that starts with @ is an ordinary name.</summary>
-    private static readonly ParserConfiguration Plain = new() { ResponseFileTokenReplacer = null };
+    private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };
 
     private readonly Session _session;
     private readonly GlobalArguments _globals = new();
@@ -39,16 +39,16 @@ internal sealed class CommandLine
         var only = Nouns.Named(firstArgument, session);
         foreach (var command in only is null ? Nouns.All(session) : [only])
             _root.Add(command);
-        if (only is null && !session.Terminal.IsForProgram) // These commands change an interactive session.
+        if (only is null && !session.Terminal.IsServerSide) // These commands change an interactive session.
             foreach (var arg in ShellBuiltins.All(session, this))
                 _root.Add(arg);
-        ArgumentTexts.Complete(_root);
+        ArgumentTexts.AddMissingDescriptions(_root);
         _names = [.. CommandNames];
         _root.SetAction((_, cancel) => new InteractiveShell(session, this).RunAsync(cancel));
     }
 
     /// <summary>Whether arguments are used verbatim, without translating EOS syntax or tokens in paths.</summary>
-    public bool IsExact { get; init; }
+    public bool IsVerbatim { get; init; }
 
     /// <summary>The root of the command tree.</summary>
     public Command Root => _root;
@@ -68,13 +68,16 @@ internal sealed class CommandLine
     /// <summary>Parses arguments and returns the result with an error, which is null if they are valid.</summary>
     public (ParseResult Parsed, Refusal? Problem) Parse(IReadOnlyList<string> args, bool inShell)
     {
-        var spelled = IsExact
+        var spelled = IsVerbatim
             ? args
-            : EosSpelling.Translate(args, inShell ? null : arg => !_names.Contains(arg) && File.Exists(arg));
-        var parsed = _root.Parse(spelled, Plain);
-        if (NotThereYet.Find(spelled) is { } missing)
+            : EosSyntax.Translate(args, inShell ? null : arg => !_names.Contains(arg) && File.Exists(arg));
+        var parsed = _root.Parse(spelled, NoResponseFiles);
+        if (UnsupportedCommands.Find(spelled) is { } missing)
             return (parsed, missing);
-        return (parsed, LineProblem.Find(parsed, spelled) is { } problem ? new Refusal(Errno.Invalid, problem) : null);
+        return (
+            parsed,
+            CommandSyntaxErrors.Find(parsed, spelled) is { } problem ? new Refusal(Errno.Invalid, problem) : null
+        );
     }
 
     /// <summary>
@@ -87,19 +90,19 @@ internal sealed class CommandLine
         try
         {
             var typed = args;
-            (args, var token) = IsExact ? (args, null) : PathToken.Take(args);
+            (args, var token) = IsVerbatim ? (args, null) : PathToken.Extract(args);
             var (parsed, problem) = Parse(args, inShell);
-            _session.Options = _session.Standing with { Form = _globals.FormOf(parsed, _session.Standing) };
+            _session.Options = _session.ShellOptions with { Form = _globals.FormOf(parsed, _session.ShellOptions) };
             if (problem is not null)
                 throw new EosException(problem.Why, problem.Text);
-            _session.Options = _globals.Read(parsed, _session.Standing, inShell);
+            _session.Options = _globals.Read(parsed, _session.ShellOptions, inShell);
             _session.Options = _globals.WithRole(parsed, _session.Options, inShell, _session.Names);
             if (!inShell)
-                _session.Standing = _session.Options;
+                _session.ShellOptions = _session.Options;
             if (token is not null)
             {
                 _session.Options = _session.Options with { Claim = _session.Options.Claim with { Token = token } };
-                await RootUrl.RequireOwnAsync(_session, typed.Where(PathToken.StandsForPath), cancel);
+                await RootUrl.RequireOwnAsync(_session, typed.Where(PathToken.IsUsedAsPath), cancel);
             }
             if (inShell)
                 await _globals.RequireSameInstanceAsync(parsed, _session, cancel);
@@ -117,7 +120,7 @@ internal sealed class CommandLine
                 cancel
             );
         }
-        catch (RoutedException) when (_session.Terminal.IsForProgram)
+        catch (RoutedException) when (_session.Terminal.IsServerSide)
         {
             throw; // The caller contacts the other instance itself.
         }
@@ -138,7 +141,7 @@ internal sealed class CommandLine
             return Failure.Report(
                 _session.Terminal,
                 _session.Options.Form,
-                Failure.OfLocal(args.FirstOrDefault() ?? "eos", local)
+                Failure.FromLocal(args.FirstOrDefault() ?? "eos", local)
             );
         }
         finally
@@ -150,7 +153,7 @@ internal sealed class CommandLine
                     )
                 );
             if (inShell)
-                _session.Options = _session.Standing;
+                _session.Options = _session.ShellOptions;
         }
     }
 
@@ -158,7 +161,7 @@ internal sealed class CommandLine
     {
         var options = parsed
             .CommandResult.Command.Options.Where(option => option.Description == ArgumentTexts.NoEffect)
-            .Concat(inShell ? _globals.OfConnection : []);
+            .Concat(inShell ? _globals.ConnectionOptions : []);
         foreach (var option in options.Where(option => parsed.GetResult(option) is { Implicit: false }))
             _session.Terminal.Error.WriteLine($"warning: {option.Name} has no effect here");
     }

@@ -29,20 +29,21 @@ internal sealed class Completer(
         if (before.Count == 0)
             return (start, [.. commands.Where(c => c.StartsWith(arg, StringComparison.Ordinal)).Select(c => c + " ")]);
         if (before[0] == "help")
-            return (start, Fitting(commands, arg));
+            return (start, WithPrefix(commands, arg));
         if (arg.StartsWith('-'))
-            return (start, Fitting(candidatesAfter(before[0]).Where(w => w.StartsWith('-')), arg));
+            return (start, WithPrefix(candidatesAfter(before[0]).Where(w => w.StartsWith('-')), arg));
         if (
             before.Count == 1
-            && Fitting(candidatesAfter(before[0]).Where(w => !w.StartsWith('-')), arg) is { Count: > 0 } subcommands
+            && WithPrefix(candidatesAfter(before[0]).Where(w => !w.StartsWith('-')), arg) is { Count: > 0 } subcommands
         )
             return (start, subcommands);
-        var isLocal = before[0] is "cp" or "sync" && Copying.Place.Parse(arg).Kind == Copying.PlaceKind.Local;
+        var isLocal =
+            before[0] is "cp" or "sync" && Copying.TransferPath.Parse(arg).Kind == Copying.TransferPathKind.Local;
         return (start, isLocal ? Local(arg) : await RemoteAsync(arg, cancel));
     }
 
     /// <summary>Returns the longest common prefix of the choices.</summary>
-    public static string CommonStart(IReadOnlyList<string> choices)
+    public static string CommonPrefix(IReadOnlyList<string> choices)
     {
         if (choices.Count == 0)
             return "";
@@ -134,7 +135,7 @@ internal sealed class Completer(
         }
     }
 
-    private static List<string> Fitting(IEnumerable<string> args, string start) =>
+    private static List<string> WithPrefix(IEnumerable<string> args, string start) =>
         [
             .. args.Where(w => w.StartsWith(start, StringComparison.Ordinal))
                 .Distinct()

@@ -61,7 +61,7 @@ internal sealed class ConsoleLines(Terminal terminal, History history, Completer
     {
         var (start, choices) = await completer.CompleteAsync(_line.Text[.._line.Cursor], cancel);
         var typed = _line.Text[start.._line.Cursor];
-        var common = Completer.CommonStart(choices);
+        var common = Completer.CommonPrefix(choices);
         if (common.Length > typed.Length || choices.Count == 1)
             _line.ReplaceBeforeCursor(start, common);
         else if (choices.Count > 1)
@@ -80,7 +80,7 @@ internal sealed class ConsoleLines(Terminal terminal, History history, Completer
         while (true)
         {
             var found = at < history.Lines.Count ? history.Lines[at] : "";
-            Write(LineFrame.Draw($"(search) '{sought}': ", found, 0, Width, ref _row));
+            Write(LineRenderer.Draw($"(search) '{sought}': ", found, 0, Width, ref _row));
             var key = Console.ReadKey(intercept: true);
             var control = key.Modifiers.HasFlag(ConsoleModifiers.Control);
             var older = -1;
@@ -118,7 +118,7 @@ internal sealed class ConsoleLines(Terminal terminal, History history, Completer
         return line;
     }
 
-    private void Draw() => Write(LineFrame.Draw(_prompt, _line.Text, _line.Cursor, Width, ref _row));
+    private void Draw() => Write(LineRenderer.Draw(_prompt, _line.Text, _line.Cursor, Width, ref _row));
 
     private void Write(string text)
     {

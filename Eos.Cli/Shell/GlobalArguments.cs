@@ -70,7 +70,7 @@ internal sealed class GlobalArguments
     };
 
     /// <summary>The connection options, which have no effect inside a shell.</summary>
-    public IEnumerable<Option> OfConnection => [_timeout, _key];
+    public IEnumerable<Option> ConnectionOptions => [_timeout, _key];
 
     public void AddTo(Command root)
     {
@@ -124,14 +124,14 @@ internal sealed class GlobalArguments
                 ? GlobalOptions.ParseTimeout(limit)
                 : null,
             KeyFile = key,
-            Sockets = GlobalOptions.SocketsOf(
+            Sockets = GlobalOptions.SelectSockets(
                 socket,
                 Variable("EOS_SOCKET"),
                 choosesNetwork || urls.Count > 0,
                 key is not null || mgm is not null,
                 Directory.Exists
             ),
-            MayLeaveSockets = socket is null,
+            AllowsNetworkFallback = socket is null,
         };
 
         // Send the saved credentials only to the nodes that they were issued for.
@@ -165,7 +165,10 @@ internal sealed class GlobalArguments
     public async Task RequireSameInstanceAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
         if (parsed.GetValue(_socket) is { } socket && !session.Options.Sockets.Contains(socket))
-            throw new EosException(Errno.CrossDevice, "a shell cannot change its connection; specify --socket when you start the shell");
+            throw new EosException(
+                Errno.CrossDevice,
+                "a shell cannot change its connection; specify --socket when you start the shell"
+            );
         if (parsed.GetValue(_mgm) is { } mgm)
             await RootUrl.RequireOwnAddressesAsync(session, GlobalOptions.ParseEndpoints(mgm), cancel);
     }
@@ -185,7 +188,7 @@ internal sealed class GlobalArguments
             {
                 App = app,
             }
-            : GlobalOptions.ClaimOf(null, null, app, Names.OfThisMachine) with
+            : GlobalOptions.ClaimOf(null, null, app, Names.Local) with
             {
                 Token = Variable("EOSAUTHZ") ?? "",
             };

@@ -15,13 +15,13 @@ internal sealed class InteractiveShell(Session session, CommandLine commands)
                 () => Prompt,
                 cancel
             );
-        session.History ??= History.OfThisUser();
+        session.History ??= History.LoadForCurrentUser();
         var lines = new ConsoleLines(
             session.Terminal,
             session.History,
             new Completer(session, [.. commands.CommandNames], commands.CandidatesAfter)
         );
-        var code = await new LineRunner(session, commands) { Heard = session.History.Add }.RunAsync(
+        var code = await new LineRunner(session, commands) { OnLine = session.History.Add }.RunAsync(
             lines,
             () => Prompt,
             cancel
@@ -32,5 +32,5 @@ internal sealed class InteractiveShell(Session session, CommandLine commands)
 
     private string Prompt =>
         $"EOS Console [root://{session.Options.Endpoints[0].Split(':')[0]}] "
-        + $"|{ShellBuiltins.Shown(session.Directory)}> ";
+        + $"|{ShellBuiltins.WithTrailingSlash(session.Directory)}> ";
 }

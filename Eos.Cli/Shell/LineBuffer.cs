@@ -18,7 +18,7 @@ internal enum KeyOutcome
 /// <summary>The text, cursor and cut buffer of the line being edited, independent of any terminal.</summary>
 internal sealed class LineBuffer
 {
-    private string _cut = "";
+    private string _cutText = "";
 
     public string Text { get; private set; } = "";
     public int Cursor { get; private set; }
@@ -113,7 +113,7 @@ internal sealed class LineBuffer
 
     private KeyOutcome Paste()
     {
-        ReplaceBeforeCursor(Cursor, _cut);
+        ReplaceBeforeCursor(Cursor, _cutText);
         return KeyOutcome.Edited;
     }
 
@@ -128,7 +128,7 @@ internal sealed class LineBuffer
         from = Math.Clamp(from, 0, Text.Length);
         to = Math.Clamp(to, 0, Text.Length);
         if (keep && to > from)
-            _cut = Text[from..to];
+            _cutText = Text[from..to];
         Text = Text.Remove(from, to - from);
         Cursor = from;
         return KeyOutcome.Edited;

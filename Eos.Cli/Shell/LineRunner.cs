@@ -6,7 +6,7 @@ namespace Eos.Cli.Shell;
 internal sealed class LineRunner(Session session, CommandLine commands)
 {
     /// <summary>A callback that receives each line before the line runs.</summary>
-    public Action<string> Heard { get; init; } = _ => { };
+    public Action<string> OnLine { get; init; } = _ => { };
 
     /// <summary>Runs until quit, end of input or a failure with --stop-on-error. Returns the last exit code.</summary>
     public async Task<int> RunAsync(ILineSource lines, Func<string> prompt, CancellationToken cancel)
@@ -15,7 +15,7 @@ internal sealed class LineRunner(Session session, CommandLine commands)
         var stopsOnError = session.Options.StopsOnError;
         while (!session.HasEnded && await lines.ReadAsync(prompt(), cancel) is { } line)
         {
-            Heard(line);
+            OnLine(line);
             code = await RunLineAsync(line, code, cancel);
             await session.Out.FlushAsync(cancel);
             if (code != 0 && stopsOnError)
@@ -28,7 +28,11 @@ internal sealed class LineRunner(Session session, CommandLine commands)
     private async Task<int> RunLineAsync(string line, int last, CancellationToken cancel)
     {
         if (!ArgumentSplitter.TrySplit(line, out var args, out var problem))
-            return Failure.Report(session.Terminal, session.Standing.Form, new EosException(Errno.Invalid, problem));
+            return Failure.Report(
+                session.Terminal,
+                session.ShellOptions.Form,
+                new EosException(Errno.Invalid, problem)
+            );
         if (args.Count == 0 || args[0].StartsWith('#'))
             return last;
         if (args is ["quit" or "exit" or ".q"])
@@ -37,15 +41,15 @@ internal sealed class LineRunner(Session session, CommandLine commands)
             return last;
         }
         using var one = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var outer = session.Line;
-        session.Line = one; // Ctrl-C cancels the command, not the shell.
+        var outer = session.LineCancellation;
+        session.LineCancellation = one; // Ctrl-C cancels the command, not the shell.
         try
         {
             return await commands.RunAsync(args, inShell: true, one.Token);
         }
         finally
         {
-            session.Line = outer;
+            session.LineCancellation = outer;
         }
     }
 }

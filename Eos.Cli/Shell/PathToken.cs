@@ -16,10 +16,10 @@ internal static class PathToken
     /// Returns the arguments without the token, and the token or null. Throws EINVAL if there are two different tokens,
     /// or if a token that is used as a path cannot be decoded.
     /// </summary>
-    public static (IReadOnlyList<string> Arguments, string? Token) Take(IReadOnlyList<string> args)
+    public static (IReadOnlyList<string> Arguments, string? Token) Extract(IReadOnlyList<string> args)
     {
         if (
-            args.ElementAtOrDefault(EosSpelling.CommandAt(args)) == "token"
+            args.ElementAtOrDefault(EosSyntax.IndexOfCommand(args)) == "token"
             || !args.Any(arg => arg.Contains(SignedToken.Prefix, StringComparison.Ordinal))
         )
             return (args, null);
@@ -39,12 +39,12 @@ internal static class PathToken
         return (plain, token);
     }
 
-    /// <summary>Checks whether a token is used as the path. <see cref="Take"/> drops the URL's address.</summary>
-    public static bool StandsForPath(string arg) => Whole(arg) is not null;
+    /// <summary>Checks whether a token is used as the path. <see cref="Extract"/> drops the URL's address.</summary>
+    public static bool IsUsedAsPath(string arg) => TokenAsPath(arg) is not null;
 
     private static (string Path, string? Token) Split(string arg)
     {
-        if (Whole(arg) is { } whole)
+        if (TokenAsPath(arg) is { } whole)
             return (
                 SignedToken.Peek(whole)?.Paths.FirstOrDefault()
                     ?? throw new EosException(Errno.Invalid, "the token that is used as a path cannot be decoded"),
@@ -66,7 +66,7 @@ internal static class PathToken
         return (arg, null);
     }
 
-    private static string? Whole(string arg)
+    private static string? TokenAsPath(string arg)
     {
         var path = RootUrl.PathOf(arg) ?? arg;
         return SignedToken.IsToken(path.TrimStart('/')) ? path.TrimStart('/') : null;

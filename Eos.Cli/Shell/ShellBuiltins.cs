@@ -8,7 +8,7 @@ namespace Eos.Cli.Shell;
 internal static class ShellBuiltins
 {
     /// <summary>The max nesting depth of scripts.</summary>
-    private const int DeepestScript = 16;
+    private const int MaxScriptDepth = 16;
 
     private static int _depth;
 
@@ -16,17 +16,17 @@ internal static class ShellBuiltins
         [
             ChangeDirectory(session),
             Builtin("pwd", "Print the working directory in Eos.", () =>
-                session.Out.WriteLine(Shown(session.Directory))
+                session.Out.WriteLine(WithTrailingSlash(session.Directory))
             ),
             Builtin("clear", "Clear the screen.", () => session.Out.Write("\e[H\e[2J")),
             Builtin("json", "Toggle JSON output.", () =>
-                session.Standing = session.Standing with
+                session.ShellOptions = session.ShellOptions with
                 {
-                    Form = session.Standing.Form == Form.Json ? Form.Human : Form.Json,
+                    Form = session.ShellOptions.Form == Form.Json ? Form.Human : Form.Json,
                 }
             ),
             Builtin("silent", "Toggle progress output and summaries.", () =>
-                session.Standing = session.Standing with { Silent = !session.Standing.Silent }
+                session.ShellOptions = session.ShellOptions with { Silent = !session.ShellOptions.Silent }
             ),
             Builtin("timing", "Toggle the display of each command's execution time.", () =>
                 session.ShowsTiming = !session.ShowsTiming
@@ -41,7 +41,7 @@ internal static class ShellBuiltins
         ];
 
     /// <summary>Adds a trailing slash to a directory, as shown in the prompt.</summary>
-    public static string Shown(string directory) => directory.EndsWith('/') ? directory : directory + "/";
+    public static string WithTrailingSlash(string directory) => directory.EndsWith('/') ? directory : directory + "/";
 
     private static Command ChangeDirectory(Session session)
     {
@@ -93,7 +93,7 @@ internal static class ShellBuiltins
 
     private static void PrintHistory(Session session)
     {
-        var lines = (session.History ?? History.OfThisUser()).Lines;
+        var lines = (session.History ?? History.LoadForCurrentUser()).Lines;
         for (var i = 0; i < lines.Count; i++)
             session.Out.WriteLine($"{i + 1, 5}  {lines[i]}");
     }
@@ -106,9 +106,9 @@ internal static class ShellBuiltins
         command.SetAction(parsed =>
         {
             var role = GlobalOptions.ClaimOf(parsed.GetValue(user), parsed.GetValue(group), "", session.Names);
-            session.Standing = session.Standing with
+            session.ShellOptions = session.ShellOptions with
             {
-                Claim = session.Standing.Claim with { RoleUid = role.RoleUid, RoleGid = role.RoleGid },
+                Claim = session.ShellOptions.Claim with { RoleUid = role.RoleUid, RoleGid = role.RoleGid },
             };
             session.Out.WriteLine(
                 $"=> selected user role ruid=<{parsed.GetValue(user)}> and group role rgid=<{parsed.GetValue(group)}>"
@@ -151,10 +151,10 @@ internal static class ShellBuiltins
             async (parsed, cancel) =>
             {
                 var path = parsed.GetValue(file)!;
-                if (_depth == DeepestScript)
+                if (_depth == MaxScriptDepth)
                     throw new EosException(
                         Errno.Loop,
-                        $"{path}: scripts are nested more than {DeepestScript} levels deep"
+                        $"{path}: scripts are nested more than {MaxScriptDepth} levels deep"
                     );
                 _depth++;
                 try
@@ -164,7 +164,7 @@ internal static class ShellBuiltins
                 }
                 catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
                 {
-                    throw Failure.OfLocal(path, problem);
+                    throw Failure.FromLocal(path, problem);
                 }
                 finally
                 {

@@ -34,7 +34,7 @@ internal static class WorkingDirectory
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw Failure.OfLocal(file, problem);
+            throw Failure.FromLocal(file, problem);
         }
     }
 }

@@ -47,7 +47,10 @@ internal sealed class CheckedStream(
             return 0;
         var count = await read(_position, wanted, cancellationToken);
         if (count == 0)
-            throw new EosException(Errno.TryAgain, $"{path}: unexpected end of file after {_position} of {length} bytes");
+            throw new EosException(
+                Errno.TryAgain,
+                $"{path}: unexpected end of file after {_position} of {length} bytes"
+            );
         if (Expected != Checksum.None)
             (_sum ??= ChecksumStream.Create(Expected.Type)).Append(wanted.Span[..count]);
         if ((_position += count) < length)
@@ -55,7 +58,10 @@ internal sealed class CheckedStream(
         await BeforeEnd();
         return _sum is null || _sum.FinishValue() == Expected
             ? count
-            : throw new EosException(Errno.InputOutput, $"{path}: the data does not match the checksum that the server reported");
+            : throw new EosException(
+                Errno.InputOutput,
+                $"{path}: the data does not match the checksum that the server reported"
+            );
     }
 
     public override int Read(byte[] buffer, int offset, int count) =>
@@ -83,10 +89,10 @@ internal sealed class CheckedStream(
 }
 
 /// <summary>Creates entries with a default owner and mode, for sources that have neither.</summary>
-internal sealed record BareEntries(Api.Owner Owner, bool ArePublic)
+internal sealed record DefaultEntryFactory(Api.Owner Owner, bool ArePublic)
 {
     public SyncEntry Directory(string name) =>
-        new(name, LocalKind.Directory, 0, default, ArePublic ? 0x1edu : 0x1c0, Owner) { IsBare = true };
+        new(name, LocalKind.Directory, 0, default, ArePublic ? 0x1edu : 0x1c0, Owner) { HasDefaultOwnership = true };
 
     public SyncEntry File(string name, long size, DateTimeOffset modified) =>
         new(
@@ -98,7 +104,7 @@ internal sealed record BareEntries(Api.Owner Owner, bool ArePublic)
             Owner
         )
         {
-            IsBare = true,
+            HasDefaultOwnership = true,
         };
 
     public static SyncEntry Failed(string name, EosException failure) =>

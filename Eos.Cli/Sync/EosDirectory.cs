@@ -13,11 +13,11 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     : ISyncDirectory
 {
     /// <summary>The prefix that replaces <c>user.</c> in attributes that would otherwise take effect in Eos.</summary>
-    private const string Imported = "user.imported.";
+    private const string ImportedPrefix = "user.imported.";
 
-    private const uint Bits = 0x3ff,
-        Closed = 0x1c0,
-        NotOwner = 0x3f,
+    private const uint ModeMask = 0x3ff,
+        OwnerOnly = 0x1c0,
+        GroupAndOthers = 0x3f,
         GroupRead = 0x20,
         OthersRead = 0x4;
 
@@ -84,8 +84,8 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         var (isDirectory, allowed) = (entry.Kind == LocalKind.Directory, entry.Mode & readers);
         if (
             self is null
-            || entry.IsBare
-            || (!isDirectory && (entry.Kind != LocalKind.File || (entry.Mode & NotOwner) == 0))
+            || entry.HasDefaultOwnership
+            || (!isDirectory && (entry.Kind != LocalKind.File || (entry.Mode & GroupAndOthers) == 0))
         )
             return null;
         if (self.HasOtherReaders && (allowed != readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey)))
@@ -144,7 +144,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         IRequest Request(Head head) =>
             entry.Kind switch
             {
-                LocalKind.Directory => new MakeDirectory(head, at, Parents: false, Closed) { IsPosix = true },
+                LocalKind.Directory => new MakeDirectory(head, at, Parents: false, OwnerOnly) { IsPosix = true },
                 LocalKind.Link => new MakeLink(head, at, entry.Target, Replace: false) { IsLiteral = true },
                 _ => new TouchFile(head, at, Placed: true, Truncate: false)
                 {
@@ -177,10 +177,10 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             await client.SetAttributesAsync(at, changed, cancel: cancel);
         if (
             wanted.Kind != LocalKind.Link
-            && (wanted.Mode != existing.Mode || (wanted.Owner != existing.Owner && wanted.Mode > Bits))
+            && (wanted.Mode != existing.Mode || (wanted.Owner != existing.Owner && wanted.Mode > ModeMask))
         )
             await client.AskAsync<Done>(
-                head => new ChangeMode(head, at, wanted.Mode & Bits)
+                head => new ChangeMode(head, at, wanted.Mode & ModeMask)
                 {
                     SetIds = (wanted.Mode & SetIds.Both) | SetIds.Exact,
                 },
@@ -207,9 +207,9 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             attributes.Select(one =>
                 KeyValuePair.Create(
                     PosixAcl.IsKey(one.Key)
-                    || (AttributeKeys.IsPlain(one.Key) && !one.Key.StartsWith(Imported, StringComparison.Ordinal))
+                    || (AttributeKeys.IsPlain(one.Key) && !one.Key.StartsWith(ImportedPrefix, StringComparison.Ordinal))
                         ? one.Key
-                        : Imported + one.Key["user.".Length..],
+                        : ImportedPrefix + one.Key["user.".Length..],
                     one.Value
                 )
             )
@@ -224,7 +224,9 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             from one in stored
             where one.Key == PosixAcl.DefaultKey || AttributeKeys.IsPlain(one.Key)
             select KeyValuePair.Create(
-                one.Key.StartsWith(Imported, StringComparison.Ordinal) ? $"user.{one.Key[Imported.Length..]}" : one.Key,
+                one.Key.StartsWith(ImportedPrefix, StringComparison.Ordinal)
+                    ? $"user.{one.Key[ImportedPrefix.Length..]}"
+                    : one.Key,
                 one.Value
             )
         );
@@ -245,14 +247,14 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             kind,
             kind == LocalKind.File ? entry.Size : 0,
             times.Modified,
-            (mode & Bits) | entry.SetIds,
+            (mode & ModeMask) | entry.SetIds,
             owner
         )
         {
             Target = entry.Target,
             Device = entry.Special.Device,
             Checksum = entry.Checksum,
-            Shared =
+            HardLinkId =
                 kind == LocalKind.File && entry.OtherLinks > 0
                     ? (0, entry.Origin == default ? entry.Id : entry.Origin.Value)
                     : null,
@@ -273,7 +275,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 HasOtherReaders = AclKeys
                     .SelectMany(key => stored.GetValueOrDefault(key, "").Split(','))
                     .Any(rule => GrantsRead(rule) && !rule.StartsWith($"u:{owner.Uid}:", StringComparison.Ordinal)),
-                Widening = FindWideningOutside(described, stored, isPosix),
+                WideningReason = FindWideningOutside(described, stored, isPosix),
             };
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)

@@ -37,7 +37,9 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
         try
         {
             RequireUnchanged();
-            return Task.FromResult<Stream>(new SteadyStream(stream) { BeforeEnd = RequireUnchanged, OwnsFile = true });
+            return Task.FromResult<Stream>(
+                new FixedLengthFileStream(stream) { BeforeEnd = RequireUnchanged, OwnsFile = true }
+            );
         }
         catch (EosException)
         {

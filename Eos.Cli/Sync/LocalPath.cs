@@ -15,20 +15,20 @@ namespace Eos.Cli.Sync;
 /// <param name="text">The path to show in error messages.</param>
 internal readonly partial struct LocalPath(byte[] bytes, string text)
 {
-    private const int Here = -100,
-        OfLinkItself = 0x100,
-        RemovesDirectory = 0x200,
+    private const int AtFdCwd = -100,
+        AtSymlinkNoFollow = 0x100,
+        AtRemoveDir = 0x200,
         CloseOnExec = 0x80000,
-        NoBlocking = 0x800,
+        NonBlocking = 0x800,
         OnlyPath = 0x200000,
-        NewForWriting = 0xc1,
-        MaxAttribute = 64 << 10;
+        CreateNewForWrite = 0xc1,
+        MaxAttributeSize = 64 << 10;
 
     private const uint OwnerOnly = 0x1c0;
 
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
 
-    private static readonly int NoFollowing = IsArm ? 0x8000 : 0x20000,
+    private static readonly int NoFollow = IsArm ? 0x8000 : 0x20000,
         OnlyDirectory = IsArm ? 0x4000 : 0x10000;
 
     public static Owner Creator => new(geteuid(), Posix.Gid);
@@ -47,9 +47,9 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
     public SafeFileHandle OpenDirectory() => Open(OnlyPath | OnlyDirectory);
 
     /// <summary>Opens the file for reading, without blocking if it has been replaced by a pipe.</summary>
-    public SafeFileHandle OpenToRead() => Open(NoBlocking);
+    public SafeFileHandle OpenToRead() => Open(NonBlocking);
 
-    public SafeFileHandle CreateFile() => Open(NewForWriting);
+    public SafeFileHandle CreateFile() => Open(CreateNewForWrite);
 
     public List<string> ListNames()
     {
@@ -68,7 +68,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
     {
         const uint basicFields = 0x7ff;
         var status = new byte[256];
-        var result = statx(Here, bytes, follows ? 0 : OfLinkItself, basicFields, status);
+        var result = statx(AtFdCwd, bytes, follows ? 0 : AtSymlinkNoFollow, basicFields, status);
         if (result < 0 && (Errno)Marshal.GetLastPInvokeError() == Errno.NoEntry)
             return null;
 
@@ -86,7 +86,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         )
         {
             Device = (minor & 0xff) | (major << 8) | ((minor & ~0xffu) << 12),
-            Shared = kind == LocalKind.File && links > 1 ? (U64(136), inode) : null,
+            HardLinkId = kind == LocalKind.File && links > 1 ? (U64(136), inode) : null,
         };
 
         uint U32(int at) => BitConverter.ToUInt32(status, at);
@@ -106,7 +106,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         if (size == 0 || (size < 0 && (Errno)Marshal.GetLastPInvokeError() == Errno.NotSupported))
             return [];
 
-        var names = new byte[MaxAttribute];
+        var names = new byte[MaxAttributeSize];
         return
         [
             .. NameBytes
@@ -117,7 +117,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
     public byte[] GetAttribute(string key)
     {
-        var value = new byte[MaxAttribute];
+        var value = new byte[MaxAttributeSize];
         return value[..Check(lgetxattr(bytes, Terminated(key), value, value.Length))];
     }
 
@@ -137,7 +137,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
     public void SetModified(Instant time)
     {
         const long omitted = (1 << 30) - 2;
-        Check(utimensat(Here, bytes, [0, omitted, time.Seconds, time.NanosecondOfSecond], OfLinkItself));
+        Check(utimensat(AtFdCwd, bytes, [0, omitted, time.Seconds, time.NanosecondOfSecond], AtSymlinkNoFollow));
     }
 
     /// <summary>Creates a directory, symbolic link or special file.</summary>
@@ -162,12 +162,12 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
 
     public void RenameTo(LocalPath name) => name.Check(rename(bytes, name.Bytes));
 
-    public void Remove(bool isDirectory) => Check(unlinkat(Here, bytes, isDirectory ? RemovesDirectory : 0));
+    public void Remove(bool isDirectory) => Check(unlinkat(AtFdCwd, bytes, isDirectory ? AtRemoveDir : 0));
 
     private static byte[] Terminated(string name) => [.. NameBytes.ToBytes(name), 0];
 
     private SafeFileHandle Open(int flags) =>
-        new(Check(open(bytes, flags | NoFollowing | CloseOnExec, 0x180)), ownsHandle: true);
+        new(Check(open(bytes, flags | NoFollow | CloseOnExec, 0x180)), ownsHandle: true);
 
     private int Check(nint result) =>
         result >= 0

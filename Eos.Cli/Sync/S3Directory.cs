@@ -12,19 +12,20 @@ namespace Eos.Cli.Sync;
 
 /// <summary>A sync source that presents the keys under a prefix of an S3 bucket as a directory.</summary>
 /// <param name="prefix">The key prefix, which is empty or ends with a slash.</param>
-internal sealed class S3Directory(AmazonS3Client client, string bucket, string prefix, BareEntries bare) : ISyncSource
+internal sealed class S3Directory(AmazonS3Client client, string bucket, string prefix, DefaultEntryFactory entryFactory)
+    : ISyncSource
 {
     public const string Scheme = "s3://";
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>The ETags from the listing, which each download must match.</summary>
-    private readonly ConcurrentDictionary<string, string> _tags = [];
+    private readonly ConcurrentDictionary<string, string> _etags = [];
 
     private bool OwnsClient { get; init; }
 
     /// <summary>Opens a URL as the entry with the empty name. Credentials never come from a metadata service.</summary>
-    public static S3Directory Connect(string url, string? endpoint, BareEntries bare)
+    public static S3Directory Connect(string url, string? endpoint, DefaultEntryFactory bare)
     {
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))
@@ -49,10 +50,15 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
     public string PathOf(string name) => $"{Scheme}{bucket}/{prefix}{name}";
 
     public Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) =>
-        Task.FromResult<SyncEntry?>(bare.Directory(name));
+        Task.FromResult<SyncEntry?>(entryFactory.Directory(name));
 
     public ISyncSource Open(SyncEntry directory) =>
-        new S3Directory(client, bucket, directory.Name.Length == 0 ? prefix : $"{prefix}{directory.Name}/", bare);
+        new S3Directory(
+            client,
+            bucket,
+            directory.Name.Length == 0 ? prefix : $"{prefix}{directory.Name}/",
+            entryFactory
+        );
 
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
@@ -66,7 +72,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
         };
         do
         {
-            var page = await AskAsync("", () => client.ListObjectsV2Async(request, cancel), cancel);
+            var page = await CallAsync("", () => client.ListObjectsV2Async(request, cancel), cancel);
             folders.AddRange((page.CommonPrefixes ?? []).Select(folder => NameOf(folder)[..^1]));
             objects.AddRange((page.S3Objects ?? []).Select(one => (NameOf(one.Key), one)));
             request.ContinuationToken =
@@ -82,14 +88,16 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
         if (prefix.Length > 0 && folders.Count + objects.Count == 0)
             throw new EosException(Errno.NoEntry, $"{PathOf("")}: no key has this prefix");
         var taken = folders.ToHashSet();
-        objects.ForEach(one => _tags[one.Name] = one.Object.ETag);
+        objects.ForEach(one => _etags[one.Name] = one.Object.ETag);
         return
         [
-            .. folders.Distinct().Select(name => Refuse(name, isTaken: false) ?? bare.Directory(name)),
+            .. folders
+                .Distinct()
+                .Select(name => RejectInvalidName(name, isTaken: false) ?? entryFactory.Directory(name)),
             .. from one in objects
             where one is not { Name: "", Object.Size: 0 }
-            select Refuse(one.Name, taken.Contains(one.Name))
-                ?? bare.File(
+            select RejectInvalidName(one.Name, taken.Contains(one.Name))
+                ?? entryFactory.File(
                     one.Name,
                     one.Object.Size ?? 0,
                     one.Object.LastModified?.ToUniversalTime() ?? DateTime.UnixEpoch
@@ -100,7 +108,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
     public async Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel)
     {
         var key = prefix + file.Name;
-        var response = await AskAsync(
+        var response = await CallAsync(
             file.Name,
             () =>
                 client.GetObjectAsync(
@@ -108,7 +116,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
                     {
                         BucketName = bucket,
                         Key = key,
-                        EtagToMatch = _tags[file.Name],
+                        EtagToMatch = _etags[file.Name],
                     },
                     cancel
                 ),
@@ -119,7 +127,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
             var tags =
                 response.TagCount > 0
                     ? (
-                        await AskAsync(
+                        await CallAsync(
                             file.Name,
                             () => client.GetObjectTaggingAsync(new() { BucketName = bucket, Key = key }, cancel),
                             cancel
@@ -143,7 +151,11 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
             limit.CancelAfter(ReadTimeout);
-            return await AskAsync(file.Name, () => response.ResponseStream.ReadAsync(into, limit.Token).AsTask(), stop);
+            return await CallAsync(
+                file.Name,
+                () => response.ResponseStream.ReadAsync(into, limit.Token).AsTask(),
+                stop
+            );
         }
     }
 
@@ -203,9 +215,9 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
     }
 
     /// <summary>Returns a failed entry if the name cannot be used for a file or directory, otherwise null.</summary>
-    private SyncEntry? Refuse(string name, bool isTaken) =>
+    private SyncEntry? RejectInvalidName(string name, bool isTaken) =>
         isTaken || name is "" or "." or ".." || name.Contains('\0', StringComparison.Ordinal)
-            ? BareEntries.Failed(
+            ? DefaultEntryFactory.Failed(
                 name,
                 new EosException(
                     Errno.Invalid,
@@ -215,7 +227,7 @@ internal sealed class S3Directory(AmazonS3Client client, string bucket, string p
             )
             : null;
 
-    private async Task<T> AskAsync<T>(string name, Func<Task<T>> request, CancellationToken cancel)
+    private async Task<T> CallAsync<T>(string name, Func<Task<T>> request, CancellationToken cancel)
     {
         try
         {

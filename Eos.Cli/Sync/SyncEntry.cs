@@ -18,7 +18,7 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     public uint Device { get; init; }
 
     /// <summary>The id shared by all hard links to a file, or null if the file has only one name.</summary>
-    public (ulong Device, ulong Inode)? Shared { get; init; }
+    public (ulong Device, ulong Inode)? HardLinkId { get; init; }
 
     /// <summary>The <c>user.*</c> attributes and complete POSIX ACLs, in the format that Eos stores.</summary>
     public ImmutableSortedDictionary<string, string> Attributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
@@ -30,10 +30,10 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     public bool HasPosixRules { get; init; } = true;
 
     /// <summary>Whether the source has no owners or modes, so that existing target entries keep theirs.</summary>
-    public bool IsBare { get; init; }
+    public bool HasDefaultOwnership { get; init; }
 
     /// <summary>The reason why a copy would be accessible to more users, or null if it would not.</summary>
-    public string? Widening { get; init; }
+    public string? WideningReason { get; init; }
 
     /// <summary>Whether the EOS ACL of a directory grants read access to users other than the owner.</summary>
     public bool HasOtherReaders { get; init; }

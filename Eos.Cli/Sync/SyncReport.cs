@@ -18,7 +18,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
     private long _shownAt;
 
     /// <summary>The errno of the first failure.</summary>
-    public Errno Why { get; private set; }
+    public Errno FirstErrno { get; private set; }
 
     public bool HasChanges => _counts.Sum() > Count(SyncAction.None);
 
@@ -28,7 +28,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
         + $"{Count(SyncAction.None)} unchanged, {_failures} failed; "
         + $"{HumanSize.WithUnit((long)_bytes, isBinary: false)} copied";
 
-    public void Note(SyncAction action, string path, ulong bytes)
+    public void Record(SyncAction action, string path, ulong bytes)
     {
         lock (_lock)
         {
@@ -48,7 +48,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
     {
         lock (_lock)
         {
-            Why = _failures++ == 0 ? failure.Why : Why;
+            FirstErrno = _failures++ == 0 ? failure.Why : FirstErrno;
             _progress.Clear();
             session.Terminal.WriteFailure(failure.Why, failure.Message);
         }
@@ -68,7 +68,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
         session.Out.WriteLine(
             session.Options.Form switch
             {
-                Form.Json => Pairs.Envelope([.. _changes, record], (int)Why),
+                Form.Json => Pairs.Envelope([.. _changes, record], (int)FirstErrno),
                 Form.Monitoring => record.Line(),
                 _ => Summary,
             }

@@ -27,7 +27,7 @@ internal static class SyncRule
         var isOther =
             (wanted.Kind, wanted.Target, wanted.Device, wanted.Size)
                 != (existing.Kind, existing.Target, existing.Device, existing.Size)
-            || (wanted.Shared is null && existing.Shared is not null)
+            || (wanted.HardLinkId is null && existing.HardLinkId is not null)
             || (
                 wanted.Kind == LocalKind.File
                 && (

@@ -26,7 +26,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     private readonly SemaphoreSlim _walks = new(Math.Max(1, options.Jobs / 4));
 
     /// <summary>The first target name of each hard-linked file. A null result means that the copy failed.</summary>
-    private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstName?>> _firstNames = [];
+    private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstLink?>> _firstLinks = [];
 
     public async Task RunAsync(
         ISyncSource source,
@@ -61,11 +61,17 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             if ((pair.Entry?.Failure ?? pair.Existing?.Failure) is { } failure)
                 throw failure;
             if (pair.Entry is { } entry)
-                RefuseWidening(pair, entry.Widening ?? (IsDirectory(entry) ? null : pair.Target?.FindWidening(entry)));
+                RejectWidening(
+                    pair,
+                    entry.WideningReason ?? (IsDirectory(entry) ? null : pair.Target?.FindWidening(entry))
+                );
             if (pair.Existing is { } old && (pair.Entry is null || IsDirectory(old) != IsDirectory(pair.Entry)))
             {
                 if (!options.Deletes && pair.Entry is not null)
-                    throw new EosException(Errno.Exists, $"{pair.Path}: is {old.Kind.Text()}; use --delete to replace it");
+                    throw new EosException(
+                        Errno.Exists,
+                        $"{pair.Path}: is {old.Kind.Text()}; use --delete to replace it"
+                    );
                 await pair.Unlock.Value;
                 await RemoveAsync(pair.Target!, old, cancel);
                 pair = pair with { Existing = null };
@@ -74,8 +80,8 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             if (pair.Entry is not null)
                 await (
                     IsDirectory(pair.Entry) ? SyncDirectoryAsync(pair, cancel)
-                    : pair.Entry.Shared is null ? SyncFileAsync(pair, cancel)
-                    : SyncSharedAsync(pair, cancel)
+                    : pair.Entry.HardLinkId is null ? SyncFileAsync(pair, cancel)
+                    : SyncHardLinkAsync(pair, cancel)
                 );
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
@@ -84,11 +90,11 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         }
         catch (IOException local)
         {
-            report.Fail(Failure.OfLocal(pair.Path, local));
+            report.Fail(Failure.FromLocal(pair.Path, local));
         }
     }
 
-    private void RefuseWidening(Pair pair, string? reason)
+    private void RejectWidening(Pair pair, string? reason)
     {
         if (reason is not null && !options.Widens)
             throw new EosException(
@@ -102,9 +108,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     private SyncEntry FindWanted(Pair pair, SyncEntry? existing)
     {
         var entry = options.Owners.Apply(pair.Entry!) with { Name = pair.Name };
-        if (entry.IsBare && pair.Existing is { } old && old.Kind == entry.Kind)
+        if (entry.HasDefaultOwnership && pair.Existing is { } old && old.Kind == entry.Kind)
             entry = entry with { Mode = old.Mode, Owner = old.Owner, Attributes = old.Attributes };
-        if (entry is { IsBare: true, Kind: LocalKind.Directory } && existing is not null)
+        if (entry is { HasDefaultOwnership: true, Kind: LocalKind.Directory } && existing is not null)
             entry = entry with { Modified = existing.Modified };
         if (pair.Target?.Creator is { } creator)
             entry = SyncRule.ForOwner(entry, existing?.Owner ?? creator, options.Widens);
@@ -127,7 +133,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             await unlock.Value;
         using (var target = existing is null ? null : pair.Target!.Open(existing))
         {
-            RefuseWidening(pair, target?.FindWidening(pair.Entry!));
+            RejectWidening(pair, target?.FindWidening(pair.Entry!));
             var others = (pair.Existing is null ? [] : await target!.ListAsync(cancel)).ToDictionary(one => one.Name);
             var pairs = entries.ConvertAll(entry => new Pair(
                 source,
@@ -137,7 +143,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
                 entry.Name
             )
             {
-                Above = pair.Path,
+                ParentPath = pair.Path,
                 Unlock = unlock,
             });
             if (options.Deletes)
@@ -154,7 +160,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         if (!options.IsDryRun)
             await FinishAsync(pair, cancel);
         if (pair.Existing is not null)
-            report.Note(action, pair.Path, 0);
+            report.Record(action, pair.Path, 0);
     }
 
     /// <summary>Returns the target directory, creating it if needed, or null if a dry run did not create it.</summary>
@@ -165,7 +171,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         await pair.Unlock.Value;
         if (!options.IsDryRun)
             await pair.Target!.CreateAsync(FindWanted(pair, null), cancel);
-        report.Note(SyncAction.Create, pair.Path, 0);
+        report.Record(SyncAction.Create, pair.Path, 0);
         return options.IsDryRun ? null : await DescribeAsync(pair, cancel);
     }
 
@@ -228,7 +234,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
             await pair.Unlock.Value;
             // Remove the old entry first, because writing through a link would also change other names.
-            if (pair.Existing is { } old && !(isFile && old is { Kind: LocalKind.File, Shared: null }))
+            if (pair.Existing is { } old && !(isFile && old is { Kind: LocalKind.File, HardLinkId: null }))
                 await pair.Target!.RemoveAsync(old, cancel);
             await (
                 bytes is null
@@ -239,22 +245,22 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
                 await FinishAsync(pair, cancel);
         }
 
-        report.Note(action, pair.Path, action is SyncAction.Create or SyncAction.Replace ? wanted.Size : 0);
+        report.Record(action, pair.Path, action is SyncAction.Create or SyncAction.Replace ? wanted.Size : 0);
     }
 
-    private async Task SyncSharedAsync(Pair pair, CancellationToken cancel)
+    private async Task SyncHardLinkAsync(Pair pair, CancellationToken cancel)
     {
-        var own = new TaskCompletionSource<FirstName?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var named = _firstNames.GetOrAdd(pair.Entry!.Shared!.Value, own.Task);
+        var own = new TaskCompletionSource<FirstLink?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var named = _firstLinks.GetOrAdd(pair.Entry!.HardLinkId!.Value, own.Task);
         if (named == own.Task)
         {
             try
             {
                 await SyncFileAsync(pair, cancel);
                 own.SetResult(
-                    new FirstName(
+                    new FirstLink(
                         pair.Path,
-                        pair.Target is null ? null : (await pair.Target.DescribeAsync(pair.Name, cancel))?.Shared
+                        pair.Target is null ? null : (await pair.Target.DescribeAsync(pair.Name, cancel))?.HardLinkId
                     )
                 );
             }
@@ -273,10 +279,10 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             );
         var action =
             pair.Existing is null ? SyncAction.Create
-            : first.Shared is not null && first.Shared == pair.Existing.Shared ? SyncAction.None
+            : first.HardLinkId is not null && first.HardLinkId == pair.Existing.HardLinkId ? SyncAction.None
             : SyncAction.Replace;
         if (action == SyncAction.None || options.IsDryRun || await TryLinkAsync(pair, first.Path, cancel))
-            report.Note(action, pair.Path, 0);
+            report.Record(action, pair.Path, 0);
         else
             await SyncFileAsync(pair, cancel);
     }
@@ -321,7 +327,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             return entry.Size == 0;
 
         await using var bytes = await directory.ReadAsync(file, cancel);
-        await using var summing = new SummingStream(bytes, known.Type);
+        await using var summing = new ChecksummingStream(bytes, known.Type);
         await summing.CopyToAsync(Stream.Null, cancel);
         return summing.Finish() == known;
     }
@@ -362,7 +368,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
             return false;
         }
 
-        report.Note(SyncAction.Remove, directory.PathOf(entry.Name), 0);
+        report.Record(SyncAction.Remove, directory.PathOf(entry.Name), 0);
         return true;
     }
 
@@ -379,13 +385,13 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
     {
         public bool IsTop { get; init; }
 
-        public string Above { get; init; } = "";
+        public string ParentPath { get; init; } = "";
 
         /// <summary>Makes the target directory writable. Must be awaited before changing its entries.</summary>
         public Lazy<Task> Unlock { get; init; } = new(Task.CompletedTask);
 
-        public string Path => Target?.PathOf(Name) ?? $"{Above}/{Name}";
+        public string Path => Target?.PathOf(Name) ?? $"{ParentPath}/{Name}";
     }
 
-    private sealed record FirstName(string Path, (ulong, ulong)? Shared);
+    private sealed record FirstLink(string Path, (ulong, ulong)? HardLinkId);
 }

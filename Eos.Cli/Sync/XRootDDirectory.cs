@@ -4,7 +4,7 @@ namespace Eos.Cli.Sync;
 
 /// <summary>A directory on an XRootD server, used as the source of a sync.</summary>
 /// <param name="query">The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.</param>
-internal sealed class XRootDDirectory(string url, string query, BareEntries bare) : ISyncSource
+internal sealed class XRootDDirectory(string url, string query, DefaultEntryFactory entryFactory) : ISyncSource
 {
     private const int ParallelStats = 16;
 
@@ -13,7 +13,7 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
     public static bool IsUrl(string typed) => typed.Split("://") is ["root" or "roots" or "xroot" or "xroots", _, ..];
 
     /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's directory.</summary>
-    public static XRootDDirectory Connect(string typed, BareEntries bare)
+    public static XRootDDirectory Connect(string typed, DefaultEntryFactory bare)
     {
         var mark = typed.IndexOf('?', StringComparison.Ordinal) is >= 0 and var at ? at : typed.Length;
         return typed[..mark].Split('/', 5) is [var scheme, "", { Length: > 0 } host, "", var path]
@@ -23,14 +23,14 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
 
     public string PathOf(string name) => name.Length == 0 || url.EndsWith('/') ? url + name : $"{url}/{name}";
 
-    public ISyncSource Open(SyncEntry directory) => new XRootDDirectory(PathOf(directory.Name), query, bare);
+    public ISyncSource Open(SyncEntry directory) => new XRootDDirectory(PathOf(directory.Name), query, entryFactory);
 
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel)
     {
         if (name.Contains('?', StringComparison.Ordinal))
             throw new EosException(Errno.Invalid, $"{PathOf(name)}: skipped because its name cannot be used in a URL");
         var (isDirectory, size, modified) = await CallAsync(name, Library.Stat, cancel);
-        return isDirectory ? bare.Directory(name) : bare.File(name, size, modified);
+        return isDirectory ? entryFactory.Directory(name) : entryFactory.File(name, size, modified);
     }
 
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
@@ -58,14 +58,14 @@ internal sealed class XRootDDirectory(string url, string query, BareEntries bare
             }
             catch (EosException failure)
             {
-                return BareEntries.Failed(name, failure);
+                return DefaultEntryFactory.Failed(name, failure);
             }
         }
     }
 
     public async Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel)
     {
-        var checksum = await CallAsync(file.Name, Library.AskChecksum, cancel);
+        var checksum = await CallAsync(file.Name, Library.QueryChecksum, cancel);
         var opened = await CallAsync(file.Name, Library.OpenToRead, cancel);
         return new CheckedStream(
             PathOf(file.Name),

@@ -11,7 +11,7 @@ namespace Eos.Cli.Sync;
 /// </summary>
 internal sealed unsafe partial class XRootDLibrary
 {
-    private const string Class = "_ZN14XrdPosixXrootd";
+    private const string SymbolPrefix = "_ZN14XrdPosixXrootd";
 
     private static readonly Lazy<XRootDLibrary> Loaded = new(() => new XRootDLibrary());
 
@@ -88,7 +88,7 @@ internal sealed unsafe partial class XRootDLibrary
     }
 
     /// <summary>Queries a file's checksum. Returns None if the server has no checksum of a known type.</summary>
-    public Checksum AskChecksum(string url)
+    public Checksum QueryChecksum(string url)
     {
         var (answer, modified) = (new byte[512], 0L);
         var query = (delegate* unmanaged<byte*, long*, byte*, int, int>)Export("11QueryChksumEPKcRlPci");
@@ -135,7 +135,7 @@ internal sealed unsafe partial class XRootDLibrary
             Marshal.GetPInvokeErrorMessage(errno)
         );
 
-    private nint Export(string name) => NativeLibrary.GetExport(_library, Class + name);
+    private nint Export(string name) => NativeLibrary.GetExport(_library, SymbolPrefix + name);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int setenv(string name, string value, int overwrite);

@@ -8,7 +8,7 @@ namespace Eos.Host.Authentication;
 /// <summary>The authentication protocols that the node offers, in the order in which clients should try them.</summary>
 internal sealed class Authentications
 {
-    private static readonly TimeSpan LookupLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
     private readonly IReadOnlyList<IAuthentication> _all;
 
@@ -38,7 +38,7 @@ internal sealed class Authentications
             };
     }
 
-    public bool TakesKerberos =>
+    public bool AcceptsKerberos =>
         _all.Any(way => way is KerberosAuthentication && way.Offer(isSecure: false) is not null);
 
     /// <summary>Returns the protocols for a login response (<c>&amp;P=sss,0.+13:&amp;P=unix</c>), or "".</summary>
@@ -59,7 +59,7 @@ internal sealed class Authentications
         return await way.CheckAsync(payload, login, cancel) is { } identity ? await WithUserAsync(identity) : null;
     }
 
-    /// <summary>Authenticates an HTTP client with Kerberos. Requires <see cref="TakesKerberos"/>.</summary>
+    /// <summary>Authenticates an HTTP client with Kerberos. Requires <see cref="AcceptsKerberos"/>.</summary>
     /// <param name="token">The text that follows <c>Negotiate</c> in the header.</param>
     public Task<ClientIdentity> CheckNegotiateAsync(string token) =>
         WithUserAsync(_all.OfType<KerberosAuthentication>().Single().CheckNegotiate(token));
@@ -71,7 +71,7 @@ internal sealed class Authentications
             return identity;
         try
         {
-            return await SystemUsers.FindAsync(identity.Name, LookupLimit) is { } user
+            return await SystemUsers.FindAsync(identity.Name, LookupTimeout) is { } user
                 ? identity with
                 {
                     User = user,

@@ -16,8 +16,10 @@ internal sealed class CertificateUsers(ClientAuthorities authorities, VomsSigner
     {
         var proxies = new List<X509Certificate2>();
         var user = ProxyChain.FindUser(last, sent, clock.Now, proxies);
-        if (!authorities.Believe(user, sent))
-            throw new CredentialException("the certificate is not signed by a trusted authority, or has expired or been revoked");
+        if (!authorities.IsTrusted(user, sent))
+            throw new CredentialException(
+                "the certificate is not signed by a trusted authority, or has expired or been revoked"
+            );
         if (CertificateSubject.Format(user.SubjectName) is not { Length: > 0 } subject)
             return ClientIdentity.Nobody;
         var attributes = voms?.AttributesOf(user, proxies) ?? [];

@@ -13,18 +13,18 @@ namespace Eos.Host.Authentication;
 /// </summary>
 internal sealed class ClientAuthorities
 {
-    private const string ForClients = "1.3.6.1.5.5.7.3.2";
-    private const string ForServers = "1.3.6.1.5.5.7.3.1";
-    private const string ListLabel = "X509 CRL";
+    private const string ClientAuthOid = "1.3.6.1.5.5.7.3.2";
+    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
+    private const string CrlLabel = "X509 CRL";
 
     /// <summary>The min time between checks for changes, since a grid CA directory has about 1,000 files.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _looking = new();
+    private readonly Lock _lock = new();
     private readonly string _path;
     private readonly IClock _clock;
     private Content _content;
-    private Instant _looked;
+    private Instant _lastPoll;
 
     /// <exception cref="ConfigurationException">The path is unreadable or has no certificate.</exception>
     public ClientAuthorities(string path, IClock clock)
@@ -32,20 +32,20 @@ internal sealed class ClientAuthorities
         _path = path;
         _clock = clock;
         _content = Read(before: null);
-        _looked = clock.Now;
+        _lastPoll = clock.Now;
     }
 
     /// <summary>Checks that a client certificate is currently valid, signed by a trusted CA and not revoked.</summary>
-    public bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent) =>
-        Believe(certificate, sent, ForClients);
+    public bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection sent) =>
+        IsTrusted(certificate, sent, ClientAuthOid);
 
     /// <summary>Checks that a server certificate is currently valid, signed by a trusted CA and not revoked.</summary>
-    public bool BelieveServer(X509Certificate2 certificate, X509Certificate2Collection sent) =>
-        Believe(certificate, sent, ForServers);
+    public bool IsTrustedServer(X509Certificate2 certificate, X509Certificate2Collection sent) =>
+        IsTrusted(certificate, sent, ServerAuthOid);
 
-    private bool Believe(X509Certificate2 certificate, X509Certificate2Collection sent, string purpose)
+    private bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection sent, string purpose)
     {
-        var content = Newest();
+        var content = GetCurrent();
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
         policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
@@ -55,7 +55,7 @@ internal sealed class ClientAuthorities
         policy.ApplicationPolicy.Add(new Oid(purpose));
         policy.ExtraStore.AddRange(sent);
         return chain.Build(certificate)
-            && !chain.ChainElements.Any(element => IsRevoked(element.Certificate, content.Lists));
+            && !chain.ChainElements.Any(element => IsRevoked(element.Certificate, content.RevocationLists));
     }
 
     private static bool IsRevoked(X509Certificate2 certificate, IReadOnlyList<X509Crl> lists)
@@ -66,13 +66,13 @@ internal sealed class ClientAuthorities
         return lists.Any(list => list.IssuerDN.Equivalent(parsed.IssuerDN) && list.IsRevoked(parsed));
     }
 
-    private Content Newest()
+    private Content GetCurrent()
     {
-        lock (_looking)
+        lock (_lock)
         {
-            if (_clock.Now - _looked < LookInterval)
+            if (_clock.Now - _lastPoll < PollInterval)
                 return _content;
-            _looked = _clock.Now;
+            _lastPoll = _clock.Now;
             try
             {
                 return _content = Read(_content);
@@ -118,8 +118,10 @@ internal sealed class ClientAuthorities
         {
             content.Certificates.ImportFromPem(text);
             for (var rest = text.AsSpan(); PemEncoding.TryFind(rest, out var pem); rest = rest[pem.Location.End..])
-                if (rest[pem.Label] is ListLabel)
-                    content.Lists.Add(new X509CrlParser().ReadCrl(Convert.FromBase64String(new(rest[pem.Base64Data]))));
+                if (rest[pem.Label] is CrlLabel)
+                    content.RevocationLists.Add(
+                        new X509CrlParser().ReadCrl(Convert.FromBase64String(new(rest[pem.Base64Data])))
+                    );
         }
         return content.Certificates.Count > 0
             ? content
@@ -127,5 +129,5 @@ internal sealed class ClientAuthorities
     }
 
     /// <param name="Stamp">The names, sizes and modification times of the files, to detect changes.</param>
-    private sealed record Content(string Stamp, X509Certificate2Collection Certificates, List<X509Crl> Lists);
+    private sealed record Content(string Stamp, X509Certificate2Collection Certificates, List<X509Crl> RevocationLists);
 }

@@ -11,13 +11,13 @@ internal sealed record TokenIssuerSetting(string Url, string Directory);
 /// <summary>The <c>eos.grid</c> settings, which configure the trusted token issuers and VOMS servers.</summary>
 /// <param name="Audiences">The accepted audiences. A token must name one of them.</param>
 /// <param name="KeyRefresh">The interval at which the keys of an issuer are fetched.</param>
-/// <param name="KeyLife">How long fetched keys stay valid while their issuer is unreachable.</param>
+/// <param name="KeyTtl">How long fetched keys stay valid while their issuer is unreachable.</param>
 /// <param name="VomsFolder">The directory with a subdirectory of <c>.lsc</c> files for each organization.</param>
 internal sealed record GridSettings(
     IReadOnlyList<TokenIssuerSetting> Issuers,
     IReadOnlyList<string> Audiences,
     TimeSpan KeyRefresh,
-    TimeSpan KeyLife,
+    TimeSpan KeyTtl,
     string VomsFolder
 )
 {

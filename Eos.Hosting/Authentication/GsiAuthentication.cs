@@ -20,18 +20,18 @@ internal sealed record GsiHandshake(GsiExchange Exchange, byte[] Challenge, bool
 internal sealed class GsiAuthentication : IAuthentication
 {
     /// <summary>The first protocol version in which both sides sign their part of the key exchange.</summary>
-    private const int FirstVersion = 10_400,
+    private const int MinVersion = 10_400,
         OwnVersion = 10_600;
-    private const int AsksForCertificate = 1000,
-        ShowsCertificate = 1001,
-        ServerCertificate = 2001;
+    private const int CertificateRequestStep = 1000,
+        ClientCertificateStep = 1001,
+        ServerCertificateStep = 2001;
     private const int ChallengeLength = 16;
 
     /// <summary>
     /// The max challenge length, in bytes. XRootD sends 8. A digest with its algorithm id has at least 34, and signing
     /// one would let a client forge the node's signature.
     /// </summary>
-    private const int LongestChallenge = 32;
+    private const int MaxChallengeLength = 32;
 
     private readonly GsiServer? _server;
     private readonly AsymmetricKeyParameter? _key;
@@ -61,10 +61,10 @@ internal sealed class GsiAuthentication : IAuthentication
         login.Handshake = null; // A handshake can be used only once.
         switch (message.Step)
         {
-            case AsksForCertificate:
-                (login.Handshake, login.Question) = Begin(message);
+            case CertificateRequestStep:
+                (login.Handshake, login.Challenge) = Begin(message);
                 return Task.FromResult<ClientIdentity?>(null);
-            case ShowsCertificate when handshake is not null:
+            case ClientCertificateStep when handshake is not null:
                 return FindUser(message, handshake) is { Credentials: Proof.Proxy } user
                     ? Task.FromResult<ClientIdentity?>(user)
                     : throw new CredentialException("the certificate's subject cannot be used in mapping rules");
@@ -77,22 +77,22 @@ internal sealed class GsiAuthentication : IAuthentication
     private (GsiHandshake, byte[]) Begin(GsiMessage message)
     {
         var version = message[GsiPart.Version].Span;
-        if (version.Length != 4 || BinaryPrimitives.ReadInt32BigEndian(version) < FirstVersion)
+        if (version.Length != 4 || BinaryPrimitives.ReadInt32BigEndian(version) < MinVersion)
             throw new CredentialException("gsi requires an XRootD client of version 4.9 or newer");
         var challenge = GsiMessage.Parse(message[GsiPart.Main])[GsiPart.Challenge];
-        if (challenge.Length > LongestChallenge)
+        if (challenge.Length > MaxChallengeLength)
             throw new CredentialException("the gsi challenge is too long");
         var isPadded = !message[GsiPart.CryptoModule].Span.EndsWith("nopad"u8);
         var handshake = new GsiHandshake(new GsiExchange(), RandomNumberGenerator.GetBytes(ChallengeLength), isPadded);
         var inner = new GsiMessage(
-            ServerCertificate,
+            ServerCertificateStep,
             [
                 (GsiPart.SignedChallenge, GsiSignature.Sign(challenge.Span, _key!)),
                 (GsiPart.Challenge, handshake.Challenge),
             ]
         );
         var answer = new GsiMessage(
-            ServerCertificate,
+            ServerCertificateStep,
             [
                 (GsiPart.Exchange, GsiSignature.Sign(Encoding.ASCII.GetBytes(handshake.Exchange.Text), _key!)),
                 (GsiPart.Ciphers, Encoding.ASCII.GetBytes(GsiExchange.Cipher)),

@@ -26,8 +26,8 @@ internal enum GsiPart
 /// <summary>A GSI message: "gsi", NUL, the step, the type, length and data of each part, and a final 0.</summary>
 internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnlyMemory<byte> Bytes)> Parts)
 {
-    private const int HeadLength = 8,
-        PartHeadLength = 8;
+    private const int HeaderLength = 8,
+        PartHeaderLength = 8;
 
     /// <exception cref="CredentialException">The message does not contain the part.</exception>
     public ReadOnlyMemory<byte> this[GsiPart part] =>
@@ -38,14 +38,14 @@ internal sealed record GsiMessage(int Step, IReadOnlyList<(GsiPart Part, ReadOnl
     /// <exception cref="CredentialException">The data is not a valid <c>gsi</c> message.</exception>
     public static GsiMessage Parse(ReadOnlyMemory<byte> bytes)
     {
-        if (bytes.Length < HeadLength || !bytes.Span.StartsWith("gsi\0"u8))
+        if (bytes.Length < HeaderLength || !bytes.Span.StartsWith("gsi\0"u8))
             throw new CredentialException("the data is not a gsi message");
         var parts = new List<(GsiPart, ReadOnlyMemory<byte>)>();
-        var left = bytes[HeadLength..];
-        while (left.Length >= PartHeadLength && BinaryPrimitives.ReadInt32BigEndian(left.Span) is var part and not 0)
+        var left = bytes[HeaderLength..];
+        while (left.Length >= PartHeaderLength && BinaryPrimitives.ReadInt32BigEndian(left.Span) is var part and not 0)
         {
             var length = BinaryPrimitives.ReadInt32BigEndian(left.Span[4..]);
-            left = left[PartHeadLength..];
+            left = left[PartHeaderLength..];
             if (length < 0 || length > left.Length)
                 throw new CredentialException("the gsi message is truncated");
             parts.Add(((GsiPart)part, left[..length]));

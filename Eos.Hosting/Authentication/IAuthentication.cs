@@ -27,7 +27,7 @@ internal sealed class ClientLogin(IPEndPoint address, bool isSecure)
 
     public bool IsSecure => isSecure;
 
-    public ReadOnlyMemory<byte> Question { get; set; }
+    public ReadOnlyMemory<byte> Challenge { get; set; }
 
     /// <summary>The state that <c>gsi</c> keeps between messages.</summary>
     public GsiHandshake? Handshake { get; set; }

@@ -15,10 +15,10 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
 {
     public const string FileName = "authority.pem";
 
-    public static readonly TimeSpan CertificateLife = TimeSpan.FromDays(90);
+    public static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(90);
 
-    private const int LifeYears = 20;
-    private const string ForServers = "1.3.6.1.5.5.7.3.1";
+    private const int LifetimeYears = 20;
+    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
 
     /// <summary>How far certificates are backdated, to tolerate clients whose clocks are behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
@@ -54,7 +54,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         var request = RequestFor($"Eos {instance} authority {RandomNumberGenerator.GetHexString(8, true)}", key);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
-        using var made = request.CreateSelfSigned(now - (2 * Backdating), now.AddYears(LifeYears));
+        using var made = request.CreateSelfSigned(now - (2 * Backdating), now.AddYears(LifetimeYears));
         KeyFile.Write(path, $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", overwrite: false);
     }
 
@@ -76,11 +76,11 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
         );
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ForServers)], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid)], critical: false));
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(certificate, true, false)
         );
-        var end = now + CertificateLife;
+        var end = now + CertificateLifetime;
         using var signed = request.Create(
             certificate,
             now - Backdating,

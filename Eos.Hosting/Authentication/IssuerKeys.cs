@@ -12,12 +12,12 @@ namespace Eos.Host.Authentication;
 internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClient http, IClock clock, ILogger log)
 {
     /// <summary>The min time between fetches, so that tokens with made-up key ids cannot flood the issuer.</summary>
-    private static readonly TimeSpan LeastPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinFetchInterval = TimeSpan.FromSeconds(10);
 
-    private readonly Lock _looking = new();
+    private readonly Lock _lock = new();
     private IList<SecurityKey> _keys = [];
-    private Instant _fetched;
-    private Instant _tried;
+    private Instant _lastFetch;
+    private Instant _lastAttempt;
     private Task _fetching = Task.CompletedTask;
 
     /// <param name="keyId">The key id in a token. An unknown id triggers a fetch, as the key may be new.</param>
@@ -25,13 +25,13 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
     public async Task<IList<SecurityKey>> GetAsync(string keyId, CancellationToken cancel)
     {
         Task fetching;
-        lock (_looking)
+        lock (_lock)
         {
-            var isKnown = AreAlive && (keyId.Length == 0 || _keys.Any(key => key.KeyId == keyId));
-            var isDue = !isKnown || clock.Now - _fetched >= settings.KeyRefresh;
-            if (isDue && _fetching.IsCompleted && clock.Now - _tried >= LeastPause)
+            var isKnown = HasValidKeys && (keyId.Length == 0 || _keys.Any(key => key.KeyId == keyId));
+            var isDue = !isKnown || clock.Now - _lastFetch >= settings.KeyRefresh;
+            if (isDue && _fetching.IsCompleted && clock.Now - _lastAttempt >= MinFetchInterval)
             {
-                _tried = clock.Now;
+                _lastAttempt = clock.Now;
                 _fetching = FetchAsync();
             }
             if (isKnown)
@@ -40,11 +40,13 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
         }
 
         await fetching.WaitAsync(cancel);
-        lock (_looking)
-            return AreAlive ? _keys : throw new EosException(Errno.TryAgain, $"the keys of {issuer} can't be fetched");
+        lock (_lock)
+            return HasValidKeys
+                ? _keys
+                : throw new EosException(Errno.TryAgain, $"the keys of {issuer} can't be fetched");
     }
 
-    private bool AreAlive => clock.Now - _fetched < settings.KeyLife;
+    private bool HasValidKeys => clock.Now - _lastFetch < settings.KeyTtl;
 
     private async Task FetchAsync()
     {
@@ -53,10 +55,10 @@ internal sealed class IssuerKeys(string issuer, GridSettings settings, HttpClien
             var keys = new JsonWebKeySet(await http.GetStringAsync(await DiscoverAsync())).GetSigningKeys();
             if (keys.Count == 0)
                 throw new JsonException("its key set has no signing key");
-            lock (_looking)
+            lock (_lock)
             {
                 _keys = keys;
-                _fetched = clock.Now;
+                _lastFetch = clock.Now;
             }
         }
         catch (Exception e)

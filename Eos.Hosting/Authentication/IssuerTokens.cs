@@ -13,10 +13,10 @@ namespace Eos.Host.Authentication;
 /// </summary>
 internal sealed class IssuerTokens : IDisposable
 {
-    private const int LongestToken = 8192;
-    private const int LargestAnswer = 1 << 20;
+    private const int MaxTokenLength = 8192;
+    private const int MaxResponseSize = 1 << 20;
 
-    private static readonly TimeSpan FetchLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
     private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512"];
 
@@ -29,9 +29,9 @@ internal sealed class IssuerTokens : IDisposable
     /// <param name="trust">Validates the TLS certificates of the issuers' servers.</param>
     public IssuerTokens(GridSettings settings, RemoteCertificateValidationCallback trust, IClock clock, ILogger log)
     {
-        var handler = DirectHttp.Handler(FetchLimit);
+        var handler = DirectHttp.Handler(FetchTimeout);
         handler.SslOptions.RemoteCertificateValidationCallback = trust;
-        _http = new HttpClient(handler) { Timeout = FetchLimit, MaxResponseContentBufferSize = LargestAnswer };
+        _http = new HttpClient(handler) { Timeout = FetchTimeout, MaxResponseContentBufferSize = MaxResponseSize };
         _clock = clock;
         _audiences = settings.Audiences;
         _issuers = settings.Issuers.ToDictionary(
@@ -41,12 +41,13 @@ internal sealed class IssuerTokens : IDisposable
     }
 
     /// <summary>Checks whether text starts like a JSON Web Token, with <c>{"</c> in base64.</summary>
-    public static bool IsOne(string text) => text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
+    public static bool LooksLikeJwt(string text) =>
+        text.StartsWith("ey", StringComparison.Ordinal) && text.Contains('.');
 
     public void Dispose() => _http.Dispose();
 
     /// <summary>Checks whether a token names a configured issuer, without verifying the token.</summary>
-    public bool KnowsIssuerOf(string text) => Parse(text) is { } token && _issuers.ContainsKey(token.Issuer);
+    public bool HasKnownIssuer(string text) => Parse(text) is { } token && _issuers.ContainsKey(token.Issuer);
 
     /// <exception cref="EosException">EINVAL, EACCES, EKEYEXPIRED; EAGAIN if keys are unavailable.</exception>
     public async Task<ClientIdentity> VerifyAsync(string text, CancellationToken cancel)
@@ -64,7 +65,7 @@ internal sealed class IssuerTokens : IDisposable
         };
         var result = await _handler.ValidateTokenAsync(token, signed);
         if (!result.IsValid)
-            throw Explain(result.Exception);
+            throw ToEosException(result.Exception);
         if (!IsKnownVersion(token))
             throw Denied("its version is not supported");
 
@@ -96,7 +97,9 @@ internal sealed class IssuerTokens : IDisposable
     {
         try
         {
-            return text.Length <= LongestToken && new JsonWebToken(text) is { IsEncrypted: false } token ? token : null;
+            return text.Length <= MaxTokenLength && new JsonWebToken(text) is { IsEncrypted: false } token
+                ? token
+                : null;
         }
         catch (Exception e) when (e is ArgumentException or FormatException or SecurityTokenException)
         {
@@ -104,7 +107,7 @@ internal sealed class IssuerTokens : IDisposable
         }
     }
 
-    private static EosException Explain(Exception failure) =>
+    private static EosException ToEosException(Exception failure) =>
         failure switch
         {
             SecurityTokenInvalidLifetimeException => new(

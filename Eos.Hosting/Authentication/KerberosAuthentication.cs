@@ -6,7 +6,7 @@ namespace Eos.Host.Authentication;
 /// <summary>The <c>krb5</c> protocol, in which a client presents a Kerberos ticket for this node.</summary>
 internal sealed class KerberosAuthentication : IAuthentication
 {
-    private const int HeadLength = 5; // `krb5`, NUL
+    private const int HeaderLength = 5; // `krb5`, NUL
 
     private readonly ReloadedFile<KerberosKeytab>? _keytab;
 
@@ -24,9 +24,9 @@ internal sealed class KerberosAuthentication : IAuthentication
 
     public Task<ClientIdentity?> CheckAsync(ReadOnlyMemory<byte> payload, ClientLogin login, CancellationToken cancel)
     {
-        if (payload.Length <= HeadLength)
+        if (payload.Length <= HeaderLength)
             throw new CredentialException("the request contains no Kerberos ticket");
-        var name = Keytab.ReadClient(payload.Span[HeadLength..], isForAnyKey: false);
+        var name = Keytab.ReadClient(payload.Span[HeaderLength..], isForAnyKey: false);
         return Task.FromResult<ClientIdentity?>(new ClientIdentity(Proof.Kerberos, name));
     }
 

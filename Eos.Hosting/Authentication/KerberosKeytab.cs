@@ -11,7 +11,7 @@ namespace Eos.Host.Authentication;
 /// <param name="Principal">The name that clients must use, like <c>host/node1.example.org@EXAMPLE.ORG</c>.</param>
 internal sealed record KerberosKeytab(string Path, string Principal)
 {
-    private const int LongestName = 256;
+    private const int MaxNameLength = 256;
 
     /// <param name="principal">The node's principal, or empty to use the first in the file.</param>
     /// <exception cref="InvalidDataException">Kerberos is not installed, or the file has no key.</exception>
@@ -99,7 +99,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
                     Check(Krb5.ReadRequest(_context, ref exchange, data, principal, _keytab, 0, 0));
                 }
                 Check(Krb5.Authenticator(_context, exchange, out var authenticator));
-                var client = Marshal.PtrToStructure<Krb5.AuthenticatorHead>(authenticator).Client;
+                var client = Marshal.PtrToStructure<Krb5.AuthenticatorPrefix>(authenticator).Client;
                 var name = LocalNameOf(client) ?? NameOf(client);
                 Krb5.FreeAuthenticator(_context, authenticator);
                 return name;
@@ -115,7 +115,7 @@ internal sealed record KerberosKeytab(string Path, string Principal)
         /// <summary>Returns the auth_to_local name from krb5.conf, or null if unmapped, as for other realms.</summary>
         private string? LocalNameOf(nint principal)
         {
-            var name = new byte[LongestName];
+            var name = new byte[MaxNameLength];
             return Krb5.LocalName(_context, principal, name.Length - 1, name) == 0
                 ? Encoding.UTF8.GetString(name).TrimEnd('\0')
                 : null;

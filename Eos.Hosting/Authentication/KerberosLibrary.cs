@@ -97,7 +97,7 @@ internal static partial class KerberosLibrary
 
     /// <summary>The leading fields of the native <c>krb5_authenticator</c> structure.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    public struct AuthenticatorHead
+    public struct AuthenticatorPrefix
     {
         public int Magic;
         public nint Client;

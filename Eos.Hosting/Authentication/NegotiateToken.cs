@@ -16,7 +16,7 @@ internal static class NegotiateToken
         {
             var (mechanism, token) = Unwrap(Convert.FromBase64String(text));
             if (mechanism == Spnego)
-                (mechanism, token) = Unwrap(FirstTokenOf(token));
+                (mechanism, token) = Unwrap(ReadMechToken(token));
             if (mechanism == Kerberos && token is [1, 0, .. var request])
                 return request;
         }
@@ -36,7 +36,7 @@ internal static class NegotiateToken
     }
 
     /// <summary>Returns the <c>mechToken</c> field of a <c>NegTokenInit</c> message.</summary>
-    private static byte[] FirstTokenOf(byte[] offer)
+    private static byte[] ReadMechToken(byte[] offer)
     {
         var fields = new AsnReader(offer, AsnEncodingRules.BER).ReadSequence(Field(0)).ReadSequence();
         while (fields.PeekTag() != Field(2))

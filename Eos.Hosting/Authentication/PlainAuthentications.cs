@@ -49,7 +49,7 @@ internal sealed class TokenAuthentication(IssuerTokens? issuers) : IAuthenticati
         var token =
             payload.Length > headLength ? Encoding.UTF8.GetString(payload.Span[headLength..]).Split('\0')[0] : "";
         // Reject a foreign token at login, so the client tries another method instead of failing every request.
-        return SignedToken.IsToken(token) || Macaroon.IsOne(token) || issuers?.KnowsIssuerOf(token) == true
+        return SignedToken.IsToken(token) || Macaroon.IsMacaroon(token) || issuers?.HasKnownIssuer(token) == true
             ? Task.FromResult<ClientIdentity?>(ClientIdentity.Nobody with { Token = token })
             : throw new CredentialException("the token is not an EOS token or a token from a trusted issuer");
     }

@@ -14,13 +14,13 @@ internal static class ProxyChain
 {
     private const string ProxyInfo = "1.3.6.1.5.5.7.1.14";
     private const string CommonName = "2.5.4.3";
-    private const int Longest = 10;
+    private const int MaxChainLength = 10;
 
     /// <summary>Allows for clock skew: a proxy may be used seconds after another machine created it.</summary>
     private static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(10);
 
     /// <summary>The accepted policies: full, and limited, which only forbids starting jobs (Eos starts none).</summary>
-    private static readonly string[] FullRights = ["1.3.6.1.5.5.7.21.1", "1.3.6.1.4.1.3536.1.1.1.9"];
+    private static readonly string[] AcceptedPolicies = ["1.3.6.1.5.5.7.21.1", "1.3.6.1.4.1.3536.1.1.1.9"];
 
     private static readonly string[] KnownExtensions =
     [
@@ -46,12 +46,12 @@ internal static class ProxyChain
         for (var below = 0; certificate.Extensions[ProxyInfo] is { } info; below++)
         {
             var issuer =
-                below < Longest
+                below < MaxChainLength
                     ? all.FirstOrDefault(one => IsSame(one.SubjectName, certificate.IssuerName))
-                    : throw new CredentialException($"the certificate chain has more than {Longest} proxies");
+                    : throw new CredentialException($"the certificate chain has more than {MaxChainLength} proxies");
             if (issuer is null)
                 throw new CredentialException("the certificate that signed the proxy is missing");
-            CheckInfo(info, below);
+            CheckProxyInfo(info, below);
             CheckProxy(certificate, issuer, now);
             proxies?.Add(certificate);
             certificate = issuer;
@@ -86,14 +86,14 @@ internal static class ProxyChain
     }
 
     /// <summary>Checks a proxy's policy, and that its path length limit allows <c>below</c> derived proxies.</summary>
-    private static void CheckInfo(X509Extension info, int below)
+    private static void CheckProxyInfo(X509Extension info, int below)
     {
         try
         {
             var reader = new AsnReader(info.RawData, AsnEncodingRules.DER).ReadSequence();
             if (reader.PeekTag().HasSameClassAndValue(Asn1Tag.Integer) && reader.ReadInteger() < below)
                 throw new CredentialException("the proxy's path length limit does not allow further proxies");
-            if (!FullRights.Contains(reader.ReadSequence().ReadObjectIdentifier()))
+            if (!AcceptedPolicies.Contains(reader.ReadSequence().ReadObjectIdentifier()))
                 throw new CredentialException("the proxy's policy does not inherit the rights of its user");
         }
         catch (AsnContentException)

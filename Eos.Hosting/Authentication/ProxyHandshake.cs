@@ -10,13 +10,13 @@ namespace Eos.Host.Authentication;
 internal sealed partial class ProxyHandshake : IDisposable
 {
     private const string Library = "libcrypto.so.3";
-    private const int OfVerifications = 5; // CRYPTO_EX_INDEX_X509_STORE_CTX
+    private const int StoreContextClassIndex = 5; // CRYPTO_EX_INDEX_X509_STORE_CTX
     private const uint AllowProxies = 0x40; // X509_V_FLAG_ALLOW_PROXY_CERTS
 
     private static readonly AsyncLocal<ProxyHandshake?> Current = new();
     private static readonly Lazy<bool> IsHooked = new(Hook);
 
-    private volatile bool _isOver;
+    private volatile bool _isDisposed;
 
     private ProxyHandshake() { }
 
@@ -24,15 +24,15 @@ internal sealed partial class ProxyHandshake : IDisposable
     public static bool IsSupported => IsHooked.Value;
 
     /// <summary>Allows proxies in the current async flow until the result is disposed.</summary>
-    public static ProxyHandshake Begin() => Current.Value = new ProxyHandshake { _isOver = !IsSupported };
+    public static ProxyHandshake Begin() => Current.Value = new ProxyHandshake { _isDisposed = !IsSupported };
 
-    public void Dispose() => _isOver = true;
+    public void Dispose() => _isDisposed = true;
 
     private static unsafe bool Hook()
     {
         try
         {
-            return AddHook(OfVerifications, default, 0, &Prepare, 0, 0) >= 0;
+            return AddHook(StoreContextClassIndex, default, 0, &Prepare, 0, 0) >= 0;
         }
         catch (DllNotFoundException)
         {
@@ -44,7 +44,7 @@ internal sealed partial class ProxyHandshake : IDisposable
     [UnmanagedCallersOnly]
     private static void Prepare(nint verification, nint value, nint data, int index, CLong number, nint pointer)
     {
-        if (Current.Value is { _isOver: false })
+        if (Current.Value is { _isDisposed: false })
             SetFlags(verification, new CULong(AllowProxies));
     }
 

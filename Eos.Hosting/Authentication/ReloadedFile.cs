@@ -10,8 +10,8 @@ namespace Eos.Host.Authentication;
 internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger log)
     where T : class
 {
-    private readonly Lock _reading = new();
-    private (string Target, DateTime Written, long Length, UnixFileMode Mode)? _seen;
+    private readonly Lock _lock = new();
+    private (string Target, DateTime Written, long Length, UnixFileMode Mode)? _lastFileState;
     private T? _content;
 
     /// <summary>The parsed content, or null if the file does not exist or has never been valid.</summary>
@@ -19,15 +19,15 @@ internal sealed class ReloadedFile<T>(string path, Func<string, T> read, ILogger
     {
         get
         {
-            lock (_reading)
+            lock (_lock)
             {
                 var file = FindTarget();
                 var now = file.Exists
                     ? (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode)
                     : default;
-                if (now != _seen)
+                if (now != _lastFileState)
                     Read(file.Exists);
-                _seen = now;
+                _lastFileState = now;
                 return _content;
             }
         }

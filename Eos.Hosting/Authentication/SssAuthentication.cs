@@ -12,7 +12,7 @@ internal sealed class SssAuthentication : IAuthentication
 {
     private readonly ReloadedFile<ILookup<long, SssKey>>? _keytab;
     private readonly IClock _clock;
-    private readonly ReplayCache _seen = new(2 * SssPacket.Life);
+    private readonly ReplayCache _replayCache = new(2 * SssPacket.Lifetime);
 
     /// <summary>Creates the method. An empty <paramref name="keytab"/> path means that there is no keytab.</summary>
     public SssAuthentication(string keytab, IClock clock, ILogger log)
@@ -34,7 +34,7 @@ internal sealed class SssAuthentication : IAuthentication
 
     /// <summary>Returns the offer: cipher 0, version 2, the credential lifetime in seconds, no keytab.</summary>
     public string? Offer(bool isSecure) =>
-        _keytab?.Content is { Count: > 0 } ? $"sss,0.+{(int)SssPacket.Life.TotalSeconds}:" : null;
+        _keytab?.Content is { Count: > 0 } ? $"sss,0.+{(int)SssPacket.Lifetime.TotalSeconds}:" : null;
 
     public async Task<ClientIdentity?> CheckAsync(
         ReadOnlyMemory<byte> payload,
@@ -44,17 +44,17 @@ internal sealed class SssAuthentication : IAuthentication
     {
         var keys = _keytab?.Content ?? throw new CredentialException("the server has no sss keys");
         var packet = SssPacket.Open(payload.Span, keys, _clock.Now);
-        if (packet.Key.IsBoundToAddress && !await IsFromAsync(packet.Hosts, login.Address, cancel))
+        if (packet.Key.IsBoundToAddress && !await MatchesClientAsync(packet.Hosts, login.Address, cancel))
             throw new CredentialException("the sss credentials were created for a different address than the client's");
-        if (!_seen.Add(packet.Nonce.Span, _clock.Now))
+        if (!_replayCache.Add(packet.Nonce.Span, _clock.Now))
             throw new CredentialException("the sss credentials have been used before");
-        var name = packet.Key.BelievesClient ? packet.Name : packet.Key.User;
+        var name = packet.Key.TrustsClientName ? packet.Name : packet.Key.User;
         var isToken = packet.Endorsement.StartsWith(SignedToken.Prefix, StringComparison.Ordinal);
         return new ClientIdentity(Proof.SharedKey, name) { Token = isToken ? packet.Endorsement : "" };
     }
 
     /// <summary>Checks that the client is one of the hosts, by address or, for old clients, by name.</summary>
-    private static async Task<bool> IsFromAsync(
+    private static async Task<bool> MatchesClientAsync(
         IReadOnlyList<string> hosts,
         IPEndPoint client,
         CancellationToken cancel

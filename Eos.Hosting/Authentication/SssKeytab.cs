@@ -6,9 +6,9 @@ namespace Eos.Host.Authentication;
 /// <summary>An <c>sss</c> key. Its holder authenticates as the key's user.</summary>
 /// <param name="User">If <c>anybody</c> or <c>allusers</c>, the client chooses the user.</param>
 /// <param name="Expires">Unix time in seconds, or 0 for never.</param>
-internal sealed record SssKey(long Number, string Name, string User, ReadOnlyMemory<byte> Secret, long Expires)
+internal sealed record SssKey(long Id, string Name, string User, ReadOnlyMemory<byte> Secret, long Expires)
 {
-    public bool BelievesClient => User is "anybody" or "allusers";
+    public bool TrustsClientName => User is "anybody" or "allusers";
 
     /// <summary>Whether credentials are valid only from the address they name, which prevents theft.</summary>
     public bool IsBoundToAddress => !Name.EndsWith('+');
@@ -23,8 +23,8 @@ internal sealed record SssKey(long Number, string Name, string User, ReadOnlyMem
 internal static class SssKeytab
 {
     private const string Fields = "ugnNcefk";
-    private const int ShortestKey = 4,
-        LongestKey = 56;
+    private const int MinKeyLength = 4,
+        MaxKeyLength = 56;
 
     /// <summary>Returns the keys by id. Keys created in the same second can share an id.</summary>
     /// <exception cref="InvalidDataException">
@@ -49,7 +49,7 @@ internal static class SssKeytab
                 throw new InvalidDataException($"{path}, line {i + 1}: {ErrorText.Of(wrong)}");
             }
         }
-        return keys.ToLookup(key => key.Number);
+        return keys.ToLookup(key => key.Id);
     }
 
     /// <summary>Applies XRootD's rule: only the owner has access, but the group may read a <c>.grp</c> file.</summary>
@@ -61,7 +61,9 @@ internal static class SssKeytab
         if (path.EndsWith(".grp", StringComparison.Ordinal))
             allowed |= UnixFileMode.GroupRead;
         if ((File.GetUnixFileMode(path) & ~allowed) != 0)
-            throw new InvalidDataException($"the keytab {path} has too broad permissions; restrict them with chmod 600");
+            throw new InvalidDataException(
+                $"the keytab {path} has too broad permissions; restrict them with chmod 600"
+            );
     }
 
     private static SssKey ParseLine(string line)
@@ -73,7 +75,9 @@ internal static class SssKeytab
         foreach (var text in parts.Skip(1))
         {
             if (text.Length < 3 || text[1] != ':' || !Fields.Contains(text[0], StringComparison.Ordinal))
-                throw new FormatException("invalid field; expected u:USER g:GROUP n:NAME N:NUMBER c:TIME e:TIME f:0 k:KEY");
+                throw new FormatException(
+                    "invalid field; expected u:USER g:GROUP n:NAME N:NUMBER c:TIME e:TIME f:0 k:KEY"
+                );
             if (!values.TryAdd(text[0], text[2..]))
                 throw new FormatException($"the field {text[0]}: appears twice");
         }
@@ -99,8 +103,10 @@ internal static class SssKeytab
     {
         if (text.Length % 2 != 0 || !text.All(char.IsAsciiHexDigit))
             throw new FormatException("the field k: (key) is truncated or not hexadecimal");
-        return text.Length / 2 is >= ShortestKey and <= LongestKey
+        return text.Length / 2 is >= MinKeyLength and <= MaxKeyLength
             ? Convert.FromHexString(text)
-            : throw new FormatException($"the field k: (key) has {text.Length / 2} bytes, but must have {ShortestKey} to {LongestKey}");
+            : throw new FormatException(
+                $"the field k: (key) has {text.Length / 2} bytes, but must have {MinKeyLength} to {MaxKeyLength}"
+            );
     }
 }

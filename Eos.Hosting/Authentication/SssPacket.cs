@@ -23,26 +23,26 @@ internal sealed record SssPacket(
 )
 {
     /// <summary>How long a packet is valid; the same as in XRootD.</summary>
-    public static readonly TimeSpan Life = TimeSpan.FromSeconds(13);
+    public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(13);
 
     /// <summary>XRootD's epoch, in Unix seconds.</summary>
-    private const long FirstSecond = 1_222_183_880;
+    private const long EpochSeconds = 1_222_183_880;
     private const int MaxLength = 20 << 10;
-    private const int HeadLength = 16,
+    private const int HeaderLength = 16,
         NonceLength = 32,
-        TimeAt = NonceLength,
-        OptionAt = 39,
-        ItemsAt = 40,
-        SumLength = 4;
+        TimeOffset = NonceLength,
+        OptionOffset = 39,
+        ItemsOffset = 40,
+        ChecksumLength = 4;
 
     /// <exception cref="CredentialException">The packet is invalid or expired, or its key is unknown.</exception>
     public static SssPacket Open(ReadOnlySpan<byte> payload, ILookup<long, SssKey> keys, Instant now)
     {
         const byte blowfish = (byte)'0';
-        if (payload.Length is < HeadLength + ItemsAt + SumLength or > MaxLength || payload[7] != blowfish)
+        if (payload.Length is < HeaderLength + ItemsOffset + ChecksumLength or > MaxLength || payload[7] != blowfish)
             throw new CredentialException("the payload does not contain sss credentials");
-        var bodyAt = HeadLength + payload[6]; // Skip the key name; the id identifies the key.
-        if (payload.Length < bodyAt + ItemsAt + SumLength)
+        var bodyAt = HeaderLength + payload[6]; // Skip the key name; the id identifies the key.
+        if (payload.Length < bodyAt + ItemsOffset + ChecksumLength)
             throw new CredentialException("the sss credentials are truncated");
         var body = payload[bodyAt..].ToArray();
         var (key, plain) = keys[BinaryPrimitives.ReadInt64BigEndian(payload[8..])]
@@ -52,8 +52,8 @@ internal sealed record SssPacket(
             throw new CredentialException("the server does not have this key");
         if (key.IsExpired(now))
             throw new CredentialException("the key has expired");
-        CheckTime(BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(TimeAt)), now);
-        if (plain[OptionAt] != 0)
+        CheckTime(BinaryPrimitives.ReadInt32BigEndian(plain.AsSpan(TimeOffset)), now);
+        if (plain[OptionOffset] != 0)
             throw new CredentialException("the server does not support sss requests for the login name");
         return ReadItems(key, plain);
     }
@@ -64,15 +64,17 @@ internal sealed record SssPacket(
         var cipher = new BufferedBlockCipher(new CfbBlockCipher(new BlowfishEngine(), 64));
         cipher.Init(forEncryption: false, new ParametersWithIV(new KeyParameter(key.Secret.Span), new byte[8]));
         var plain = cipher.DoFinal(body);
-        var sum = BinaryPrimitives.ReadUInt32BigEndian(plain.AsSpan(^SumLength..));
-        return Crc32.HashToUInt32(plain.AsSpan(..^SumLength)) == sum ? plain : null;
+        var sum = BinaryPrimitives.ReadUInt32BigEndian(plain.AsSpan(^ChecksumLength..));
+        return Crc32.HashToUInt32(plain.AsSpan(..^ChecksumLength)) == sum ? plain : null;
     }
 
     private static void CheckTime(int made, Instant now)
     {
-        var age = now.Seconds - FirstSecond - made;
-        if (Math.Abs(age) >= (long)Life.TotalSeconds)
-            throw new CredentialException($"the sss credentials were created {age} s ago by the server's clock; check the clocks");
+        var age = now.Seconds - EpochSeconds - made;
+        if (Math.Abs(age) >= (long)Lifetime.TotalSeconds)
+            throw new CredentialException(
+                $"the sss credentials were created {age} s ago by the server's clock; check the clocks"
+            );
     }
 
     /// <summary>Reads the packet's items, each a type byte, a 2-byte length and NUL-terminated text.</summary>
@@ -83,7 +85,7 @@ internal sealed record SssPacket(
             endorsement = 5,
             host = 0x20;
         var packet = new SssPacket(key, plain.AsMemory(..NonceLength), "", "", []);
-        var left = plain.AsSpan(ItemsAt..^SumLength);
+        var left = plain.AsSpan(ItemsOffset..^ChecksumLength);
         while (!left.IsEmpty)
         {
             var length = left.Length < headLength ? left.Length : BinaryPrimitives.ReadUInt16BigEndian(left[1..]);

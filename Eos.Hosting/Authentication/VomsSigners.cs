@@ -58,11 +58,13 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
             throw new CredentialException($"not all attributes belong to the organisation {organisation}");
         if (certificate.Signers is not [var signer, ..] || !IsListed(signer, own))
             throw new CredentialException($"no .lsc file in {own} lists the VOMS server");
-        if (!authorities.BelieveServer(signer, certificate.Signers))
-            throw new CredentialException("the VOMS server's certificate is not signed by a trusted authority, or has expired");
+        if (!authorities.IsTrustedServer(signer, certificate.Signers))
+            throw new CredentialException(
+                "the VOMS server's certificate is not signed by a trusted authority, or has expired"
+            );
         if (!IsSigned(certificate, signer))
             throw new CredentialException("the attributes are not signed by the VOMS server");
-        if (!IsFor(certificate, user))
+        if (!IsIssuedTo(certificate, user))
             throw new CredentialException("the attributes were issued for another certificate");
 
         var now = clock.Now.ToDateTimeOffset();
@@ -97,7 +99,7 @@ internal sealed class VomsSigners(string folder, ClientAuthorities authorities, 
     }
 
     /// <summary>Checks the holder, which the standard names by its issuer and older servers by its subject.</summary>
-    private static bool IsFor(VomsCertificate certificate, X509Certificate2 user)
+    private static bool IsIssuedTo(VomsCertificate certificate, X509Certificate2 user)
     {
         var name = CertificateSubject.Format(new X500DistinguishedName(certificate.HolderName.Span));
         return certificate.HolderSerial.Span.SequenceEqual(user.SerialNumberBytes.Span)

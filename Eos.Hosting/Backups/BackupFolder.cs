@@ -20,9 +20,9 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
     private readonly string _prefix = string.Concat(node.Select(c => c is '/' or '\\' or ':' ? '_' : c)) + "-";
 
     /// <summary>The path of the state file of the backup in progress.</summary>
-    public string PartFile => Path.Combine(Part, StateFile);
+    public string PartialFile => Path.Combine(PartialFolder, StateFile);
 
-    private string Part => Path.Combine(path, $".{_prefix}part");
+    private string PartialFolder => Path.Combine(path, $".{_prefix}part");
 
     /// <summary>Lists the backups of all nodes. Returns none if the directory can't be read.</summary>
     public static IEnumerable<(string Folder, Instant Made)> ListAll(string path)
@@ -65,32 +65,32 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
     {
         StableStorage.CreateFolder(path);
         Discard();
-        PrivateFolder.TryClose(Directory.CreateDirectory(Part).FullName);
+        PrivateFolder.TryRestrict(Directory.CreateDirectory(PartialFolder).FullName);
     }
 
     /// <summary>Writes the backup with <c>copy</c>, which fills a directory and calls back with any error.</summary>
     public async Task WriteAsync(Action<string, Action<SnapshotInfo?, string?>> copy)
     {
         var copied = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        copy(Part, (_, error) => copied.SetResult(error));
+        copy(PartialFolder, (_, error) => copied.SetResult(error));
         if (await copied.Task is { } failure)
             throw new IOException(failure);
     }
 
-    public StateVerdict VerifyPart() => Verify(Part, state);
+    public StateVerdict VerifyPartial() => Verify(PartialFolder, state);
 
     /// <summary>Verifies the new backup and gives it its final name.</summary>
     public (string Folder, StateVerdict Verdict) Finish(Instant now)
     {
         var folder = Path.Combine(path, _prefix + InstanceRows.Date(now, TimeFormat));
-        var verdict = VerifyPart();
-        Directory.Move(Part, folder);
+        var verdict = VerifyPartial();
+        Directory.Move(PartialFolder, folder);
         StableStorage.FlushFolder(path);
         return (folder, verdict);
     }
 
     /// <summary>Removes the remains of an unfinished backup.</summary>
-    public void Discard() => Remove(Part);
+    public void Discard() => Remove(PartialFolder);
 
     /// <summary>Checks all rows against the backup's digest.</summary>
     /// <exception cref="IOException">The backup is damaged.</exception>
@@ -102,7 +102,7 @@ internal sealed class BackupFolder(string path, string node, StateSettings state
         try
         {
             StableStorage.Forget(file);
-            var verdict = StateCare.VerifyCopy(file, state);
+            var verdict = StateMaintenance.VerifyCopy(file, state);
             return verdict.Trouble is null ? verdict : throw new IOException($"{file} is damaged: {verdict.Trouble}");
         }
         catch (Exception e) when (e is SqliteFailure or StateRefused)

@@ -8,7 +8,7 @@ using static Eos.Admin.NodeAdminProtocol;
 namespace Eos.Host;
 
 /// <summary>Stores the backups that members without data disks send to this node, in chunks.</summary>
-internal sealed class BackupReceiver(string place, NodeDisks disks, StateSettings state)
+internal sealed class BackupReceiver(string nodeAddress, NodeDisks disks, StateSettings state)
 {
     /// <summary>The verb of a chunk. Only nodes send it; no gateway command uses it.</summary>
     public const string Verb = "receive";
@@ -41,11 +41,11 @@ internal sealed class BackupReceiver(string place, NodeDisks disks, StateSetting
         try
         {
             var isLast = offset + bytes.Length == size;
-            Write(folder.PartFile, bytes, offset, isLast);
+            Write(folder.PartialFile, bytes, offset, isLast);
             if (isLast)
-                return new Answer(place, [], [backups.Finish(folder, made).Folder]);
+                return new Answer(nodeAddress, [], [backups.Finish(folder, made).Folder]);
             _receiving[member] = folder;
-            return new Answer(place, [], []);
+            return new Answer(nodeAddress, [], []);
         }
         catch
         {

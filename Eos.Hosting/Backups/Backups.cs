@@ -15,43 +15,43 @@ internal sealed class Backups(
     BackupSettings settings,
     StateSettings state,
     KvEngine engine,
-    DiskBackupWriter onDisks,
+    DiskBackupWriter diskWriter,
     GroupRows rows,
     IClock clock,
     ILoggingAdapter log
 )
 {
-    private const int JobsRemembered = 16;
+    private const int MaxRecentJobs = 16;
 
     /// <summary>The names of the node's backup status rows, relative to its key.</summary>
-    private const string OfFolder = "",
-        OfDisks = "disks";
+    private const string FolderRow = "",
+        DisksRow = "disks";
 
     /// <summary>The first interval of data disk backups, which then doubles. New instances change fast.</summary>
-    private static readonly TimeSpan FirstGap = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan InitialDiskInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>How often to check that the disk with the newest backup is still in service.</summary>
     private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>The max time to wait before responding to a command whose job is still running.</summary>
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly TimeSpan LongestPauseAfterFailure = TimeSpan.FromMinutes(10),
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(10),
         CatchUpTimeout = TimeSpan.FromSeconds(30),
-        Look = TimeSpan.FromMilliseconds(20);
+        PollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
     private readonly Queue<(string Id, Task<Answer> Result)> _jobs = [];
-    private Task _last = Task.CompletedTask;
+    private Task _lastJob = Task.CompletedTask;
     private Instant? _due;
-    private Instant _dueOnDisks = clock.Now + Shorter(FirstGap, settings.Interval);
+    private Instant _dueOnDisks = clock.Now + Shorter(InitialDiskInterval, settings.Interval);
 
-    private string Key => $"{BackupNote.Prefix}{self.Place}/";
+    private string Key => $"{BackupNote.Prefix}{self.Address}/";
 
     /// <summary>Deletes the backup status rows of a removed node.</summary>
-    public static Task ForgetAsync(GroupRows rows, NodeInfo node) =>
-        rows.ChangeAsync($"{BackupNote.Prefix}{node.Place}/", notes =>
-            notes.SetItem(OfFolder, null).SetItem(OfDisks, null)
+    public static Task DeleteStatusAsync(GroupRows rows, NodeInfo node) =>
+        rows.ChangeAsync($"{BackupNote.Prefix}{node.Address}/", notes =>
+            notes.SetItem(FolderRow, null).SetItem(DisksRow, null)
         );
 
     /// <summary>
@@ -61,74 +61,77 @@ internal sealed class Backups(
     public async Task<Answer> RunAsync(Order order)
     {
         var path = order.Argument(0).Length > 0 ? order.Argument(0) : settings.Folder;
-        var job = Begin(
+        var job = EnqueueJob(
             order.Option("job"),
-            path.Length == 0 && onDisks.IsEnabled ? JobOnDisks(order) : JobIn(path, order)
+            path.Length == 0 && diskWriter.IsEnabled ? CreateDiskJob(order) : CreateFolderJob(path, order)
         );
-        return await Task.WhenAny(job, Task.Delay(Timeout)) == job
+        return await Task.WhenAny(job, Task.Delay(ResponseTimeout)) == job
             ? await job
-            : new Answer(self.Place, [AdminRecord.Empty.Add("running", self.Place)], []);
+            : new Answer(self.Address, [AdminRecord.Empty.Add("running", self.Address)], []);
     }
 
     /// <summary>Runs a backup to the configured directory if one is due.</summary>
-    public async Task KeepScheduleAsync()
+    public async Task RunScheduledBackupAsync()
     {
         if (_due is null)
         {
             var interval = settings.IsScheduled ? (long)settings.Interval.TotalSeconds : 0;
-            await NoteAsync(OfFolder, note => note with { Interval = interval });
-            await NoteAsync(OfDisks, note => note with { Interval = (long)settings.Interval.TotalSeconds });
+            await UpdateStatusAsync(FolderRow, note => note with { Interval = interval });
+            await UpdateStatusAsync(DisksRow, note => note with { Interval = (long)settings.Interval.TotalSeconds });
             _due = NewestScheduled() + settings.Interval;
         }
         if (!settings.IsScheduled || clock.Now < _due)
             return;
         try
         {
-            await Begin("", () => MakeAsync(new BackupFolder(settings.Folder, self.Name, state), settings.Keep));
+            await EnqueueJob("", () => MakeAsync(new BackupFolder(settings.Folder, self.Name, state), settings.Keep));
             _due = clock.Now + settings.Interval;
         }
         catch (EosException failure)
         {
             log.Error("the backup failed: {0}", failure.Message);
-            _due = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
+            _due = clock.Now + Shorter(settings.Interval, MaxRetryDelay);
         }
     }
 
     /// <summary>Runs a backup to the data disks if one is due. These backups need no configuration.</summary>
-    public async Task KeepDiskScheduleAsync()
+    public async Task RunScheduledDiskBackupAsync()
     {
         var now = clock.Now;
         var isClockSetBack = _dueOnDisks > now + settings.Interval;
-        if (settings.Interval == TimeSpan.Zero || (now < _dueOnDisks && !isClockSetBack) || !onDisks.IsEnabled)
+        if (settings.Interval == TimeSpan.Zero || (now < _dueOnDisks && !isClockSetBack) || !diskWriter.IsEnabled)
             return;
 
-        var row = (await rows.ReadAsync(Key)).GetValueOrDefault(OfDisks);
+        var row = (await rows.ReadAsync(Key)).GetValueOrDefault(DisksRow);
         if (row is not null && BackupNote.Parse(row) is { Folder.Length: > 0 } last && last.Made <= now.Seconds)
         {
             var gap = Shorter(TimeSpan.FromSeconds(last.Gap), settings.Interval);
             var left = Instant.Epoch + TimeSpan.FromSeconds(last.Made) + gap - now;
             _dueOnDisks = now + Shorter(left, DiskCheckInterval);
-            if (left > TimeSpan.Zero && !onDisks.IsAtRisk(last))
+            if (left > TimeSpan.Zero && !diskWriter.IsAtRisk(last))
                 return;
         }
 
         try
         {
-            await Begin("", MakeOnDisksAsync);
+            await EnqueueJob("", MakeOnDisksAsync);
         }
         catch (EosException failure)
         {
             log.Warning("the backup on the data disks failed: {0}", failure.Message);
-            _dueOnDisks = clock.Now + Shorter(settings.Interval, LongestPauseAfterFailure);
+            _dueOnDisks = clock.Now + Shorter(settings.Interval, MaxRetryDelay);
         }
     }
 
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    private Func<Task<Answer>> JobIn(string path, Order order)
+    private Func<Task<Answer>> CreateFolderJob(string path, Order order)
     {
         if (!Path.IsPathFullyQualified(path))
-            throw new EosException(Errno.Invalid, $"specify an absolute folder path, or set eos.backup.folder on {self.Name}");
+            throw new EosException(
+                Errno.Invalid,
+                $"specify an absolute folder path, or set eos.backup.folder on {self.Name}"
+            );
         var keep = settings.Keep;
         if (order.Options.ContainsKey("keep") && !(int.TryParse(order.Option("keep"), out keep) && keep > 0))
             throw new EosException(Errno.Invalid, "--keep must be a number of at least 1");
@@ -139,12 +142,12 @@ internal sealed class Backups(
         return () => MakeAsync(folder, keep);
     }
 
-    private Func<Task<Answer>> JobOnDisks(Order order)
+    private Func<Task<Answer>> CreateDiskJob(Order order)
     {
         if (order.Options.ContainsKey("keep"))
             throw new EosException(Errno.Invalid, "--keep needs a folder: the data disks keep the last two backups");
         if (order.Verb == "verify")
-            return () => Task.FromResult(Verify(onDisks.ListLocal(), DiskBackups.FolderName));
+            return () => Task.FromResult(Verify(diskWriter.ListLocal(), DiskBackups.FolderName));
         return MakeOnDisksAsync;
     }
 
@@ -162,33 +165,33 @@ internal sealed class Backups(
     }
 
     /// <summary>Queues a job after all earlier jobs, or returns the existing job with this id.</summary>
-    private Task<Answer> Begin(string id, Func<Task<Answer>> work)
+    private Task<Answer> EnqueueJob(string id, Func<Task<Answer>> work)
     {
         lock (_lock)
         {
             if (id.Length > 0 && _jobs.FirstOrDefault(job => job.Id == id).Result is { } known)
                 return known;
-            var result = _last.ContinueWith(_ => work(), TaskScheduler.Default).Unwrap();
-            _last = result;
+            var result = _lastJob.ContinueWith(_ => work(), TaskScheduler.Default).Unwrap();
+            _lastJob = result;
             _jobs.Enqueue((id, result));
-            if (_jobs.Count > JobsRemembered)
+            if (_jobs.Count > MaxRecentJobs)
                 _jobs.Dequeue();
             return result;
         }
     }
 
-    private Task<Answer> MakeAsync(BackupFolder folder, int keep) => MakeAsync(OfFolder, async now =>
+    private Task<Answer> MakeAsync(BackupFolder folder, int keep) => MakeAsync(FolderRow, async now =>
         {
             var (made, verdict) = await folder.MakeAsync(engine, now, keep);
-            await NoteAsync(OfFolder, note => note with { Folder = made, Made = now.Seconds, Trouble = "" });
-            return new MadeBackup(self.Name, made, verdict);
+            await UpdateStatusAsync(FolderRow, note => note with { Folder = made, Made = now.Seconds, Trouble = "" });
+            return new CompletedBackup(self.Name, made, verdict);
         });
 
-    private Task<Answer> MakeOnDisksAsync() => MakeAsync(OfDisks, async now =>
+    private Task<Answer> MakeOnDisksAsync() => MakeAsync(DisksRow, async now =>
         {
-            var made = await onDisks.MakeAsync(now);
+            var made = await diskWriter.MakeAsync(now);
             var interval = (long)settings.Interval.TotalSeconds;
-            await NoteAsync(OfDisks, note => new BackupNote(made.Node, made.Folder, now.Seconds, "", interval)
+            await UpdateStatusAsync(DisksRow, note => new BackupNote(made.Node, made.Folder, now.Seconds, "", interval)
             {
                 Gap = Math.Clamp(2 * note.Gap, 1, Math.Max(1, interval)),
             });
@@ -196,7 +199,7 @@ internal sealed class Backups(
             return made;
         });
 
-    private async Task<Answer> MakeAsync(string kind, Func<Instant, Task<MadeBackup>> make)
+    private async Task<Answer> MakeAsync(string kind, Func<Instant, Task<CompletedBackup>> make)
     {
         var now = clock.Now;
         try
@@ -206,7 +209,7 @@ internal sealed class Backups(
             var verdict = made.Verdict;
             log.Info("backed up the metadata to {0} on {1}", made.Folder, made.Node);
             return new Answer(
-                self.Place,
+                self.Address,
                 [RecordOf(made)],
                 [
                     $"success: {made.Folder} on {made.Node} is verified: {verdict.Rows} rows, as after entry {verdict.At.Position.Index}",
@@ -215,7 +218,7 @@ internal sealed class Backups(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            await NoteAsync(kind, note => note with { Trouble = PlainText.OneLine(ErrorText.Of(e)) });
+            await UpdateStatusAsync(kind, note => note with { Trouble = PlainText.OneLine(ErrorText.Of(e)) });
             throw new EosException(e is IOException ? Errno.InputOutput : Errno.AccessDenied, ErrorText.Of(e));
         }
     }
@@ -224,8 +227,8 @@ internal sealed class Backups(
     private async Task CatchUpAsync()
     {
         var written = await rows.NextVersionAsync();
-        using var timer = new PeriodicTimer(Look);
-        for (var waited = TimeSpan.Zero; await OwnVersionAsync() < written; waited += Look)
+        using var timer = new PeriodicTimer(PollInterval);
+        for (var waited = TimeSpan.Zero; await OwnVersionAsync() < written; waited += PollInterval)
         {
             if (waited > CatchUpTimeout)
                 throw new IOException("this node's member lags behind the metadata store: see 'eos qdb ls'");
@@ -251,7 +254,7 @@ internal sealed class Backups(
         {
             try
             {
-                records.Add(RecordOf(new MadeBackup(self.Name, backup, BackupFolder.Verify(backup, state))));
+                records.Add(RecordOf(new CompletedBackup(self.Name, backup, BackupFolder.Verify(backup, state))));
                 lines.Add($"{backup} is good");
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -260,11 +263,11 @@ internal sealed class Backups(
             }
         }
         return lines.Count > 0
-            ? new Answer(self.Place, [.. records], [.. lines])
+            ? new Answer(self.Address, [.. records], [.. lines])
             : throw new EosException(Errno.NoEntry, $"{path} on {self.Name} contains no backup of that node");
     }
 
-    private static AdminRecord RecordOf(MadeBackup backup) =>
+    private static AdminRecord RecordOf(CompletedBackup backup) =>
         AdminRecord
             .Empty.Add("node", backup.Node)
             .Add("folder", backup.Folder)
@@ -273,17 +276,22 @@ internal sealed class Backups(
             .Add("digest", backup.Verdict.Digest);
 
     /// <summary>Updates a backup status row. The row is deleted if it records neither a backup nor a failure.</summary>
-    private Task NoteAsync(string kind, Func<BackupNote, BackupNote> change) => rows.ChangeAsync(Key, notes =>
+    private Task UpdateStatusAsync(string kind, Func<BackupNote, BackupNote> change) => rows.ChangeAsync(Key, notes =>
         {
-            var after = change(notes.GetValueOrDefault(kind) is { } text ? BackupNote.Parse(text) : FirstNote(kind));
+            var after = change(
+                notes.GetValueOrDefault(kind) is { } text ? BackupNote.Parse(text) : InitialStatus(kind)
+            );
             return notes.SetItem(kind, after is { Folder: "", Trouble: "" } ? null : after.ToRow());
         });
 
-    private BackupNote FirstNote(string kind)
+    private BackupNote InitialStatus(string kind)
     {
         var interval = (long)settings.Interval.TotalSeconds;
-        return kind == OfDisks
-            ? new BackupNote(self.Name, "", clock.Now.Seconds, "", interval) { Gap = (long)FirstGap.TotalSeconds / 2 }
+        return kind == DisksRow
+            ? new BackupNote(self.Name, "", clock.Now.Seconds, "", interval)
+            {
+                Gap = (long)InitialDiskInterval.TotalSeconds / 2,
+            }
             : new BackupNote(self.Name, "", 0, "", settings.IsScheduled ? interval : 0);
     }
 }

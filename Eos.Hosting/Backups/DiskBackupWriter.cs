@@ -30,7 +30,7 @@ internal sealed class DiskBackupWriter(
 
     /// <summary>Whether the instance has data disks and its format level allows backups on them.</summary>
     public bool IsEnabled =>
-        roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.NodeInfos.Any(info => info.DataPlace.Length > 0);
+        roster.Last.Format >= Levels.VerifiedMetadata && roster.Last.NodeInfos.Any(info => info.DataAddress.Length > 0);
 
     /// <summary>Lists this member's backups on the local disks.</summary>
     public IEnumerable<string> ListLocal() => Local?.List().Select(backup => backup.Folder) ?? [];
@@ -48,7 +48,7 @@ internal sealed class DiskBackupWriter(
     private long StateSize => new DirectoryInfo(memberFolder).EnumerateFiles("state.db*").Sum(file => file.Length);
 
     /// <exception cref="IOException">The backup failed; earlier backups are unchanged.</exception>
-    public async Task<MadeBackup> MakeAsync(Instant now)
+    public async Task<CompletedBackup> MakeAsync(Instant now)
     {
         var local = Local;
         var folder = local?.Begin(StateSize) ?? BeginBesideState();
@@ -58,7 +58,7 @@ internal sealed class DiskBackupWriter(
             if (local is null)
                 return await SendAsync(folder, now);
             var (made, verdict) = local.Finish(folder, now);
-            return new MadeBackup(roster.Self.Name, made, verdict);
+            return new CompletedBackup(roster.Self.Name, made, verdict);
         }
         finally
         {
@@ -79,22 +79,22 @@ internal sealed class DiskBackupWriter(
     }
 
     /// <summary>Sends the backup to another node. Members start at different nodes to spread the backups.</summary>
-    private async Task<MadeBackup> SendAsync(BackupFolder folder, Instant now)
+    private async Task<CompletedBackup> SendAsync(BackupFolder folder, Instant now)
     {
-        var verdict = folder.VerifyPart();
+        var verdict = folder.VerifyPartial();
         var known = await roster.ReadAsync() ?? roster.Last;
         var nodes = known
-            .NodeInfos.Where(info => info.DataPlace.Length > 0 && info.Place != roster.Self.Place)
+            .NodeInfos.Where(info => info.DataAddress.Length > 0 && info.Address != roster.Self.Address)
             .OrderByDescending(known.IsRunning)
             .ToList();
-        var first = Math.Max(0, known.Members.IndexOf(roster.Self.Place));
+        var first = Math.Max(0, known.Members.IndexOf(roster.Self.Address));
         var failure = new IOException("no other node has data disks");
         for (var i = 0; i < Math.Min(nodes.Count, known.Members.Length + 2); i++)
         {
             var node = nodes[(first + i) % nodes.Count];
             try
             {
-                return new MadeBackup(node.Name, await SendAsync(node, folder.PartFile, now), verdict);
+                return new CompletedBackup(node.Name, await SendAsync(node, folder.PartialFile, now), verdict);
             }
             catch (Exception e) when (e is IOException or AskTimeoutException)
             {
@@ -108,7 +108,7 @@ internal sealed class DiskBackupWriter(
     private async Task<string> SendAsync(NodeInfo node, string file, Instant now)
     {
         var self = ((ExtendedActorSystem)system).Provider.DefaultAddress;
-        var receiver = system.ActorSelection($"{self.Protocol}://{self.System}@{node.Place}/user/{Name}");
+        var receiver = system.ActorSelection($"{self.Protocol}://{self.System}@{node.Address}/user/{Name}");
         using var source = File.OpenHandle(file);
         var size = RandomAccess.GetLength(source);
         var timeout = ChunkTimeout + TimeSpan.FromSeconds(size / MinVerifiedBytesPerSecond);
@@ -125,11 +125,13 @@ internal sealed class DiskBackupWriter(
                 case Answer when offset < size:
                     break;
                 case var other:
-                    throw new IOException((other as NodeAdminProtocol.Failed)?.Text ?? "the node does not accept backups at the moment");
+                    throw new IOException(
+                        (other as NodeAdminProtocol.Failed)?.Text ?? "the node does not accept backups at the moment"
+                    );
             }
         }
     }
 }
 
 /// <summary>A completed backup, with the name of the node that stores it.</summary>
-internal sealed record MadeBackup(string Node, string Folder, StateVerdict Verdict);
+internal sealed record CompletedBackup(string Node, string Folder, StateVerdict Verdict);

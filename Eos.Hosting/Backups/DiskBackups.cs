@@ -13,7 +13,7 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
 {
     public const string FolderName = ".eosbackup";
 
-    private const int Keep = 2;
+    private const int RetainedBackups = 2;
 
     /// <summary>Returns the directory of the newest backup of any member, or null if none can be listed.</summary>
     public static string? FindNewest(IEnumerable<string> roots) =>
@@ -54,7 +54,7 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
 
         // Backups that a wrong clock dated in the future are removed first.
         var others = List().Where(backup => backup.Folder != made.Folder).OrderBy(backup => backup.Made <= now);
-        foreach (var old in others.SkipLast(Keep - 1))
+        foreach (var old in others.SkipLast(RetainedBackups - 1))
             Directory.Delete(old.Folder, recursive: true);
         return made;
     }

@@ -41,7 +41,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             RoleUid = credentials.RoleUid ?? own.RoleUid,
             RoleGid = credentials.RoleGid ?? own.RoleGid,
         };
-        if (issuers is not null && ClaimRules.BareToken(claim.Token) is var token && IssuerTokens.IsOne(token))
+        if (issuers is not null && ClaimRules.UnwrapToken(claim.Token) is var token && IssuerTokens.LooksLikeJwt(token))
             return node.AsVerified(claim with { Token = "" }, async (next, cancel) =>
                 next with
                 {
@@ -56,7 +56,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
     }
 
     /// <summary>Returns a root client, which an endpoint uses for its own data under <c>proc</c>.</summary>
-    public static EosClient OwnClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
+    public static EosClient RootClient(EosClient node, string app) => node.As(new(0, 0, "root", "localhost", app));
 
     /// <summary>Returns a signed ticket for the caller's credentials, or empty if credentials are ignored.</summary>
     public string TicketFor(CallerCredentials credentials) => tickets?.Sign(Unsigned(credentials)) ?? "";

@@ -9,26 +9,26 @@ namespace Eos.Host.Callers;
 /// remain free. One caller thus gets at most half, the next half of the rest, and so on.
 /// </summary>
 /// <param name="max">The limit for all callers together.</param>
-/// <param name="within">A parent budget that also counts each connection, or null.</param>
-internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null)
+/// <param name="parent">A parent budget that also counts each connection, or null.</param>
+internal sealed class ConnectionBudget(long max, ConnectionBudget? parent = null)
 {
     /// <summary>The max rejected connections kept open to receive the error. Others are closed at once.</summary>
-    public const int MaxRefusals = 16;
+    public const int MaxRejected = 16;
 
     /// <summary>The memory that one connection uses, excluding its open files, in bytes.</summary>
-    private const long BytesOfOne = 64 << 10;
+    private const long BytesPerConnection = 64 << 10;
 
     /// <summary>How long a rejected connection stays open.</summary>
-    public static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan RejectionLinger = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, int> _held = [];
     private long _total;
-    private int _refusals;
+    private int _rejected;
 
     /// <summary>The process-wide budget, which leaves capacity for files and cluster connections.</summary>
-    public static ConnectionBudget OfProcess { get; } =
-        new(Math.Min((ProcessLimits.OpenFiles / 3) - MaxRefusals, ProcessLimits.Memory / 8 / BytesOfOne));
+    public static ConnectionBudget ProcessWide { get; } =
+        new(Math.Min((ProcessLimits.OpenFiles / 3) - MaxRejected, ProcessLimits.Memory / 8 / BytesPerConnection));
 
     /// <summary>Returns the name of an authenticated caller, or null if only its address is known.</summary>
     public static string? NameOf(ClientIdentity identity) =>
@@ -45,10 +45,10 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
     {
         if (Take(caller) is not { } refusal)
             return new Lease(this, caller, null);
-        return Outermost.TakeRefusal() ? new Lease(this, null, refusal) : null;
+        return Outermost.TryCountRejected() ? new Lease(this, null, refusal) : null;
     }
 
-    private ConnectionBudget Outermost => within?.Outermost ?? this;
+    private ConnectionBudget Outermost => parent?.Outermost ?? this;
 
     /// <summary>Counts a connection and returns null, or returns the reason for rejecting it.</summary>
     private string? Take(string caller)
@@ -60,7 +60,7 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
                 return $"too many connections: this node accepts at most {max}";
             if (held >= max - _total)
                 return $"too many connections: {caller} has {held}, and the rest are reserved for other callers";
-            if (within?.Take(caller) is { } refusal)
+            if (parent?.Take(caller) is { } refusal)
                 return refusal;
             _held[caller] = held + 1;
             _total++;
@@ -68,11 +68,11 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
         }
     }
 
-    private bool TakeRefusal()
+    private bool TryCountRejected()
     {
-        if (Interlocked.Increment(ref _refusals) <= MaxRefusals)
+        if (Interlocked.Increment(ref _rejected) <= MaxRejected)
             return true;
-        Interlocked.Decrement(ref _refusals);
+        Interlocked.Decrement(ref _rejected);
         return false;
     }
 
@@ -83,7 +83,7 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
             if (--_held[caller] == 0)
                 _held.Remove(caller);
             _total--;
-            within?.Release(caller);
+            parent?.Release(caller);
         }
     }
 
@@ -91,8 +91,8 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
     /// <param name="caller">The caller that is charged, or null for a rejected connection.</param>
     internal sealed class Lease(ConnectionBudget budget, string? caller, string? refusal) : IDisposable
     {
-        /// <summary>The error to send before closing after <see cref="RefusalTime"/>, or null if accepted.</summary>
-        public string? Refusal => refusal;
+        /// <summary>The error to send before closing after <see cref="RejectionLinger"/>, or null if accepted.</summary>
+        public string? Rejection => refusal;
 
         /// <summary>Charges the connection to the authenticated user, or rejects it at that user's limit.</summary>
         public void MoveTo(ClientIdentity identity)
@@ -109,7 +109,7 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? within = null
         public void Dispose()
         {
             if (caller is null)
-                Interlocked.Decrement(ref budget.Outermost._refusals);
+                Interlocked.Decrement(ref budget.Outermost._rejected);
             else
                 budget.Release(caller);
         }

@@ -11,14 +11,14 @@ internal sealed class NodeGateway(Action start)
 {
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Running? _running;
-    private volatile string? _closedBecause;
+    private volatile string? _closeReason;
 
     /// <summary>A task that completes when the gateway first serves or is closed for good.</summary>
     public Task Opened => _opened.Task;
 
     public ActorSystem? System => _running?.System;
 
-    public bool IsOpen => _running is not null && _closedBecause is null;
+    public bool IsOpen => _running is not null && _closeReason is null;
 
     public void Open(ActorSystem system, IActorRef gateway)
     {
@@ -29,7 +29,7 @@ internal sealed class NodeGateway(Action start)
     /// <summary>Makes all further requests fail with the given reason.</summary>
     public void Close(string reason)
     {
-        _closedBecause ??= reason;
+        _closeReason ??= reason;
         _opened.TrySetResult();
     }
 
@@ -40,20 +40,20 @@ internal sealed class NodeGateway(Action start)
     {
         start();
         await Opened.WaitAsync(cancel);
-        if (_closedBecause is { } reason)
+        if (_closeReason is { } reason)
             throw new EosException(Errno.NoNetwork, reason);
     }
 
     private sealed record Running(ActorSystem System, IActorRef Gateway);
 
     /// <summary>Sends to the current gateway. Not thread-safe. The link resends what a restart loses.</summary>
-    private sealed class Transport(NodeGateway node) : IGatewayTransport, ITransportUser
+    private sealed class Transport(NodeGateway node) : IGatewayTransport, ITransportListener
     {
-        private ITransportUser _user = null!;
+        private ITransportListener _user = null!;
         private Running? _attached;
         private ActorTransport? _inner;
 
-        public void Start(ITransportUser user) => _user = user;
+        public void Start(ITransportListener user) => _user = user;
 
         public void Send(object message)
         {
@@ -69,7 +69,7 @@ internal sealed class NodeGateway(Action start)
         }
 
         public ValueTask<LinkProblem?> DiagnoseAsync(CancellationToken cancel) =>
-            ValueTask.FromResult(node._closedBecause is { } reason ? new LinkProblem(reason, IsFinal: true) : null);
+            ValueTask.FromResult(node._closeReason is { } reason ? new LinkProblem(reason, IsFinal: true) : null);
 
         public ValueTask DisposeAsync() => _inner?.DisposeAsync() ?? ValueTask.CompletedTask;
 

@@ -11,19 +11,19 @@ namespace Eos.Hosting;
 internal sealed class ProxyChunks
 {
     private const int HeaderSize = 8,
-        MaxPiece = 30_000;
+        MaxPayloadBytes = 30_000;
 
-    private static int _sent;
+    private static int _lastMessageId;
     private readonly MemoryStream _frame = new();
-    private int _number;
+    private int _messageId;
 
     public static IEnumerable<byte[]> Split(object message)
     {
         var frame = SocketFrames.Encode(message);
-        var number = Interlocked.Increment(ref _sent);
-        for (var offset = 0; offset < frame.Length; offset += MaxPiece)
+        var number = Interlocked.Increment(ref _lastMessageId);
+        for (var offset = 0; offset < frame.Length; offset += MaxPayloadBytes)
         {
-            var chunk = new byte[HeaderSize + Math.Min(MaxPiece, frame.Length - offset)];
+            var chunk = new byte[HeaderSize + Math.Min(MaxPayloadBytes, frame.Length - offset)];
             BinaryPrimitives.WriteInt32LittleEndian(chunk, number);
             BinaryPrimitives.WriteInt32LittleEndian(chunk.AsSpan(4), offset);
             frame.AsSpan(offset, chunk.Length - HeaderSize).CopyTo(chunk.AsSpan(HeaderSize));
@@ -40,10 +40,10 @@ internal sealed class ProxyChunks
         var offset = BinaryPrimitives.ReadInt32LittleEndian(chunk.AsSpan(4));
         if (offset == 0)
         {
-            _number = number;
+            _messageId = number;
             _frame.SetLength(0);
         }
-        if (number != _number || offset != _frame.Length)
+        if (number != _messageId || offset != _frame.Length)
             return null;
         _frame.Write(chunk.AsSpan(HeaderSize));
         try

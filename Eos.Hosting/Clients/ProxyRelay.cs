@@ -28,7 +28,7 @@ internal sealed class ProxyRelay : ReceiveActor
         });
     }
 
-    private sealed class Session : ITransportUser, IAsyncDisposable
+    private sealed class Session : ITransportListener, IAsyncDisposable
     {
         private readonly ProxyChunks _chunks = new();
         private readonly IActorRef _self = Context.Self;

@@ -12,13 +12,13 @@ namespace Eos.Hosting;
 /// </summary>
 internal sealed class ProxySender : ReceiveActor
 {
-    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(2);
 
     private readonly string _role;
     private ProxyChunks _chunks = new();
     private Address? _member;
-    private Instant _heard;
-    private uint _turn = (uint)Cluster.Get(Context.System).SelfUniqueAddress.Uid;
+    private Instant _lastReplyAt;
+    private uint _nextMemberIndex = (uint)Cluster.Get(Context.System).SelfUniqueAddress.Uid;
 
     public ProxySender(string role)
     {
@@ -28,7 +28,7 @@ internal sealed class ProxySender : ReceiveActor
         {
             if (Sender.Path.Address != _member)
                 return;
-            _heard = BootClock.Instance.Now;
+            _lastReplyAt = BootClock.Instance.Now;
             if (_chunks.Add(chunk) is IReply reply)
                 Context.Parent.Tell(reply);
         });
@@ -61,8 +61,16 @@ internal sealed class ProxySender : ReceiveActor
         if (members.Count == 0)
             return;
         var now = BootClock.Instance.Now;
-        if (_member is null || !members.Contains(_member) || (outgoing.IsRepeated && now - _heard > MaxSilence))
-            (_member, _heard, _chunks) = (members[(int)(_turn++ % members.Count)], now, new ProxyChunks());
+        if (
+            _member is null
+            || !members.Contains(_member)
+            || (outgoing.IsRepeated && now - _lastReplyAt > FailoverTimeout)
+        )
+            (_member, _lastReplyAt, _chunks) = (
+                members[(int)(_nextMemberIndex++ % members.Count)],
+                now,
+                new ProxyChunks()
+            );
         var relay = Context.ActorSelection(new RootActorPath(_member) / "system" / ProxyRelay.Name);
         foreach (var chunk in ProxyChunks.Split(outgoing.Message))
             relay.Tell(chunk, Self);

@@ -24,13 +24,13 @@ internal sealed class UploadSink(Func<Task<UploadStream>> create)
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly Inlet<ByteString> _in;
         private readonly Task<UploadStream> _file;
-        private Task _step;
+        private Task _pendingOperation;
 
         public Logic(SinkShape<ByteString> ports, Task<UploadStream> file)
             : base(ports)
         {
             _in = ports.Inlet;
-            _step = _file = file;
+            _pendingOperation = _file = file;
             SetHandler(_in, this);
         }
 
@@ -39,7 +39,7 @@ internal sealed class UploadSink(Func<Task<UploadStream>> create)
         {
             await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await using var file = await _file;
-            await _step;
+            await _pendingOperation;
             await _ended.Task;
             return await file.CommitAsync();
         }
@@ -66,7 +66,7 @@ internal sealed class UploadSink(Func<Task<UploadStream>> create)
 
         private void PullAfter(Task step)
         {
-            _step = step;
+            _pendingOperation = step;
             var next = GetAsyncCallback<Task>(done =>
             {
                 if (done.IsCompletedSuccessfully)

@@ -13,12 +13,18 @@ internal static class DiskPaths
     public static void Check(string path, IEnumerable<string> others)
     {
         if (others.FirstOrDefault(other => IsBelow(path, other) || IsBelow(other, path)) is { } nested)
-            throw new EosException(Errno.Invalid, $"the disks {path} and {nested} are nested; one must not contain the other");
+            throw new EosException(
+                Errno.Invalid,
+                $"the disks {path} and {nested} are nested; one must not contain the other"
+            );
         if (File.Exists(path))
             throw new EosException(Errno.NotADirectory, $"the disk {path} is not a folder: specify its mount point");
         var there = Directory.Exists(path) ? path : Path.GetDirectoryName(path)!;
         if (!Directory.Exists(there))
-            throw new EosException(Errno.NoEntry, $"the folder {there} for the disk {path} does not exist: is it mounted?");
+            throw new EosException(
+                Errno.NoEntry,
+                $"the folder {there} for the disk {path} does not exist: is it mounted?"
+            );
         CheckWritable(there);
         if (there != path || StoreCheck.LabelOf(path) is not null)
             return;

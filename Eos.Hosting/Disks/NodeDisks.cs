@@ -17,19 +17,19 @@ namespace Eos.Host;
 /// </summary>
 /// <param name="template">The identity fields that all of the node's filesystems share.</param>
 /// <param name="root">A root client.</param>
-/// <param name="inFolder">The paths of the filesystems in the data directory.</param>
+/// <param name="dataFolderFilesystems">The paths of the filesystems in the data directory.</param>
 internal sealed class NodeDisks(
     ActorSystem system,
     EosHandles eos,
     DataFolder folder,
     FstProtocol.FsIdentity template,
     EosClient root,
-    Dictionary<FsId, string> inFolder
+    Dictionary<FsId, string> dataFolderFilesystems
 )
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly SemaphoreSlim _changing = new(1);
+    private readonly SemaphoreSlim _changeLock = new(1);
 
     /// <summary>The configuration version that added each disk. Older versions may list it as removed.</summary>
     private readonly Dictionary<FsId, ulong> _registeredAt = [];
@@ -38,7 +38,7 @@ internal sealed class NodeDisks(
     private readonly Dictionary<FsId, string> _paths = [];
 
     private volatile ImmutableDictionary<FsId, EosFilesystem> _running = NodeFilesystems
-        .Start(system, eos, template, inFolder)
+        .Start(system, eos, template, dataFolderFilesystems)
         .ToImmutableDictionary();
 
     private volatile InstanceState _instance = InstanceState.Empty;
@@ -49,7 +49,7 @@ internal sealed class NodeDisks(
     public IEnumerable<IDisk> Booted => BootedGates.Select(gate => gate.Disk);
 
     /// <summary>The booted disks that are configured to accept new files.</summary>
-    public IEnumerable<IDisk> Writable => BootedGates.Where(TakesFiles).Select(gate => gate.Disk);
+    public IEnumerable<IDisk> Writable => BootedGates.Where(AcceptsFiles).Select(gate => gate.Disk);
 
     private IEnumerable<IFilesystemGate> BootedGates =>
         from filesystem in _running.Values
@@ -59,10 +59,11 @@ internal sealed class NodeDisks(
     /// <summary>Checks whether a path is on one of the <see cref="Writable"/> disks.</summary>
     public bool IsOnWritableDisk(string path) =>
         BootedGates.Any(gate =>
-            !Path.GetRelativePath(gate.Disk.Root, path).StartsWith("../", StringComparison.Ordinal) && TakesFiles(gate)
+            !Path.GetRelativePath(gate.Disk.Root, path).StartsWith("../", StringComparison.Ordinal)
+            && AcceptsFiles(gate)
         );
 
-    private bool TakesFiles(IFilesystemGate gate) =>
+    private bool AcceptsFiles(IFilesystemGate gate) =>
         ConfiguredFilesystems.Find(_instance, gate.Id).Status is null or >= FstProtocol.ConfigStatus.WriteOnce;
 
     /// <summary>Starts the recorded disks, wherever they are now mounted, and then adds the new disks.</summary>
@@ -75,7 +76,7 @@ internal sealed class NodeDisks(
             .ToLookup(path => StoreCheck.LabelOf(path)?.Uuid);
         foreach (var disk in record.Disks.Where(disk => !disk.IsRemoved))
             Start(mounted[disk.Uuid].FirstOrDefault() is { } path ? disk with { Path = path } : disk);
-        system.ActorOf(Props.Create(() => new Follower(eos.Instance, this)));
+        system.ActorOf(Props.Create(() => new ConfigurationSubscriber(eos.Instance, this)));
 
         foreach (var path in record.NewDisks)
             while (!await TryAddAsync(path, cancel))
@@ -86,13 +87,13 @@ internal sealed class NodeDisks(
     /// <exception cref="EosException">The disk is rejected, or the instance does not respond.</exception>
     public async Task<FsId> AddAsync(string path, CancellationToken cancel)
     {
-        await _changing.WaitAsync(cancel);
+        await _changeLock.WaitAsync(cancel);
         try
         {
             var known = NodeRecord.Read(folder.Path).Disks.Where(disk => !disk.IsRemoved).ToList();
             var label = StoreCheck.LabelOf(path);
             if (known.Find(disk => disk.Path == path) is { } there)
-                return label?.Uuid == there.Uuid ? await RunAsync(there) : throw Occupied(there);
+                return label?.Uuid == there.Uuid ? await EnsureRunningAsync(there) : throw PathOccupiedError(there);
             var moved = known.Find(disk => disk.Uuid == label?.Uuid);
             if (label is var (id, uuid) && _running.ContainsKey(id) && IsStillAt(moved, uuid))
                 throw new EosException(
@@ -110,11 +111,11 @@ internal sealed class NodeDisks(
                     NewDisks = record.NewDisks.Remove(path),
                 }
             );
-            return await RunAsync(added);
+            return await EnsureRunningAsync(added);
         }
         finally
         {
-            _changing.Release();
+            _changeLock.Release();
         }
 
         static bool IsStillAt(DiskRecord? disk, string uuid) =>
@@ -167,14 +168,14 @@ internal sealed class NodeDisks(
         return new DiskRecord(path, (uint)numbers["id"], uuid);
     }
 
-    private static EosException Occupied(DiskRecord disk) =>
+    private static EosException PathOccupiedError(DiskRecord disk) =>
         new(
             Errno.Exists,
             $"{disk.Path} is the path of filesystem {disk.Id}; if its disk was replaced, run 'eos fs replace {disk.Id}'"
         );
 
     /// <summary>Starts the filesystem at the disk's path, unless it already runs there.</summary>
-    private async Task<FsId> RunAsync(DiskRecord disk)
+    private async Task<FsId> EnsureRunningAsync(DiskRecord disk)
     {
         var id = new FsId(disk.Id);
         if (_paths.GetValueOrDefault(id) == disk.Path)
@@ -210,13 +211,13 @@ internal sealed class NodeDisks(
     }
 
     /// <summary>Stops the filesystems that were removed, so that their disks can be unmounted.</summary>
-    private async Task FollowAsync(InstanceState state)
+    private async Task ApplyConfigurationAsync(InstanceState state)
     {
         _instance = state;
-        await _changing.WaitAsync();
+        await _changeLock.WaitAsync();
         try
         {
-            foreach (var id in _running.Keys.Except(inFolder.Keys))
+            foreach (var id in _running.Keys.Except(dataFolderFilesystems.Keys))
             {
                 if (
                     state.Version < _registeredAt.GetValueOrDefault(id)
@@ -238,18 +239,18 @@ internal sealed class NodeDisks(
         }
         finally
         {
-            _changing.Release();
+            _changeLock.Release();
         }
     }
 
-    private sealed class Follower : ReceiveActor
+    private sealed class ConfigurationSubscriber : ReceiveActor
     {
         private readonly IActorRef _instance;
 
-        public Follower(IActorRef instance, NodeDisks disks)
+        public ConfigurationSubscriber(IActorRef instance, NodeDisks disks)
         {
             _instance = instance;
-            ReceiveAsync<InstanceProtocol.Published>(published => disks.FollowAsync(published.State));
+            ReceiveAsync<InstanceProtocol.Published>(published => disks.ApplyConfigurationAsync(published.State));
         }
 
         protected override void PreStart() => _instance.Tell(new InstanceProtocol.Subscribe());

@@ -14,14 +14,14 @@ namespace Eos.Host;
 /// <summary>Finds and starts the filesystems in a node's data directory.</summary>
 internal static class NodeFilesystems
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     public static string ParentIn(DataFolder folder) => Path.Combine(folder.Path, "fst");
 
     /// <summary>Returns the filesystem directories. Non-numeric names, such as <c>1.old</c>, are ignored.</summary>
     public static List<string> FoldersIn(DataFolder folder) =>
         Directory.Exists(ParentIn(folder))
-            ? [.. Directory.EnumerateDirectories(ParentIn(folder)).Where(path => NumberOf(path) > 0)]
+            ? [.. Directory.EnumerateDirectories(ParentIn(folder)).Where(path => IdOf(path) > 0)]
             : [];
 
     /// <summary>
@@ -32,7 +32,7 @@ internal static class NodeFilesystems
     {
         var found =
             from path in FoldersIn(folder)
-            let number = NumberOf(path)
+            let number = IdOf(path)
             let label = StoreCheck.LabelOf(path)?.Id.Value
             // Keep the expected id for a foreign disk in a local disk's directory, so that attaching it fails.
             let id = label is { } own && (wanted.Contains(own) || !wanted.Contains(number)) ? own : number
@@ -74,7 +74,7 @@ internal static class NodeFilesystems
     }
 
     /// <summary>Returns the id in the directory's name, or 0 if the name is not a number.</summary>
-    private static uint NumberOf(string path) =>
+    private static uint IdOf(string path) =>
         uint.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : 0;
 
     /// <summary>Returns the identity fields that all of a node's filesystems share.</summary>
@@ -111,7 +111,7 @@ internal static class NodeFilesystems
     /// Waits until the namespace responds through this node and its filesystems are in the view. Also waits, for a
     /// limited time, until every other fst has reported as many filesystems.
     /// </summary>
-    public static async Task ServingAsync(
+    public static async Task WaitUntilServingAsync(
         ActorSystem system,
         EosHandles eos,
         IReadOnlyDictionary<FsId, EosFilesystem> filesystems,
@@ -125,7 +125,7 @@ internal static class NodeFilesystems
         await using var root = EosNode.Connect(system, eos, claim);
         await root.StatAsync($"/eos/{new Settings(config, "eos").Text("instance")}", cancel);
 
-        using var timer = new PeriodicTimer(Look);
+        using var timer = new PeriodicTimer(PollInterval);
         var begun = SystemClock.Instance.Now;
         while (filesystems.Count > 0)
         {
@@ -143,7 +143,7 @@ internal static class NodeFilesystems
         {
             try
             {
-                return await filesystems[id].Actor.Ask<bool>(new FilesystemProtocol.AskIsOut(), reports, cancel);
+                return await filesystems[id].Actor.Ask<bool>(new FilesystemProtocol.AskIsRemoved(), reports, cancel);
             }
             catch (AskTimeoutException)
             {

@@ -33,7 +33,7 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
     public void Listen(bool isNew, Func<NodeAdmin?> admin)
     {
         _isNew = isNew;
-        Func<string, Task<string>> answer = request => AnswerAsync(request, admin());
+        Func<string, Task<string>> answer = request => RespondAsync(request, admin());
         ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new Responder(answer)), Name);
     }
 
@@ -62,7 +62,11 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
                 continue;
             logAt = BootClock.Instance.Now + LogInterval;
             var seen = string.Join(", ", members.Zip(answers, (member, answer) => $"{member.Address}: {answer}"));
-            system.Log.Warning("Eos is waiting for a serving node, or for {0} new nodes. Current members: {1}", voters, seen);
+            system.Log.Warning(
+                "Eos is waiting for a serving node, or for {0} new nodes. Current members: {1}",
+                voters,
+                seen
+            );
         }
     }
 
@@ -98,7 +102,7 @@ internal sealed class Bootstrap(ActorSystem system, string role, int voters)
         }
     }
 
-    private async Task<string> AnswerAsync(string request, NodeAdmin? admin)
+    private async Task<string> RespondAsync(string request, NodeAdmin? admin)
     {
         if (admin is null)
             return _isNew ? New : Starting;

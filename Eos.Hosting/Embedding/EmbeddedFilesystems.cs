@@ -26,19 +26,19 @@ internal sealed class EmbeddedFilesystems(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private bool IsNumberedByInstance => settings.Filesystem == 0;
+    private bool InstanceAssignsIds => settings.Filesystem == 0;
 
     /// <summary>Returns the paths of the filesystems in the data directory, and creates any that are missing.</summary>
     /// <exception cref="ConfigurationException">Another node uses one of the ids.</exception>
     public async Task<Dictionary<FsId, string>> PlanAsync(string node, CancellationToken cancel)
     {
         var wanted = settings.FilesystemsOf(node, fst.Filesystems);
-        var paths = IsNumberedByInstance ? NodeFilesystems.Find(folder, wanted) : NodeFilesystems.Plan(folder, wanted);
-        await HearOtherNodesAsync(cancel);
-        RefuseTakenIds(paths, await ListAsync(cancel));
+        var paths = InstanceAssignsIds ? NodeFilesystems.Find(folder, wanted) : NodeFilesystems.Plan(folder, wanted);
+        await WaitForOlderNodesAsync(cancel);
+        ThrowIfIdsTaken(paths, await ListAsync(cancel));
         while (paths.Count < wanted.Length)
         {
-            var id = await NumberNewDiskAsync(cancel);
+            var id = await AssignNewDiskIdAsync(cancel);
             paths[id] = folder.Filesystem(id.Value);
         }
 
@@ -46,7 +46,7 @@ internal sealed class EmbeddedFilesystems(
     }
 
     /// <summary>Waits for older nodes to report; until then, their files and ids are not all available.</summary>
-    private async Task HearOtherNodesAsync(CancellationToken cancel)
+    private async Task WaitForOlderNodesAsync(CancellationToken cancel)
     {
         var cluster = Cluster.Get(system);
 
@@ -65,7 +65,7 @@ internal sealed class EmbeddedFilesystems(
                 .Count();
     }
 
-    private void RefuseTakenIds(Dictionary<FsId, string> paths, IEnumerable<FsView> known)
+    private void ThrowIfIdsTaken(Dictionary<FsId, string> paths, IEnumerable<FsView> known)
     {
         foreach (var fs in known.Where(fs => paths.ContainsKey(fs.Id)))
         {
@@ -82,7 +82,7 @@ internal sealed class EmbeddedFilesystems(
     }
 
     /// <summary>Gets an id for a new disk. Stores the UUID first, so a retry after a crash gets the same id.</summary>
-    private async Task<FsId> NumberNewDiskAsync(CancellationToken cancel)
+    private async Task<FsId> AssignNewDiskIdAsync(CancellationToken cancel)
     {
         var parent = NodeFilesystems.ParentIn(folder);
         var path = Path.Combine(parent, "new");
@@ -90,7 +90,7 @@ internal sealed class EmbeddedFilesystems(
         var uuid = new FolderDisk(path).ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
         StableStorage.WriteFile(Path.Combine(path, FolderLabel.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
 
-        var id = await NumberAsync(uuid, parent, [], cancel);
+        var id = await RegisterIdAsync(uuid, parent, [], cancel);
         Directory.Move(path, folder.Filesystem(id.Value));
         StableStorage.FlushFolder(parent);
         return id;
@@ -99,14 +99,14 @@ internal sealed class EmbeddedFilesystems(
     /// <summary>Registers disks from an earlier release, so that their ids are not given to new disks.</summary>
     public async Task RegisterAsync(CancellationToken cancel)
     {
-        if (!IsNumberedByInstance)
+        if (!InstanceAssignsIds)
             return;
         foreach (var fs in await ListAsync(cancel))
             if (fs.Report.Identity is var own && own.Node == template.Node && !IsRegistered(fs))
-                await NumberAsync(own.Uuid, own.Path, [new("m", $"{own.Id}")], cancel);
+                await RegisterIdAsync(own.Uuid, own.Path, [new("m", $"{own.Id}")], cancel);
     }
 
-    private async Task<FsId> NumberAsync(
+    private async Task<FsId> RegisterIdAsync(
         string uuid,
         string path,
         KeyValuePair<string, string>[] options,

@@ -32,8 +32,8 @@ public sealed class EmbeddedNode
         _system = system;
         _options = options;
         _backend = options.Voters is null ? new JournalNode(system, options) : new RaftNode(system, options);
-        _started = new(() => Task.Run(BeginAsync));
-        _stopped = new(EndAsync);
+        _started = new(() => Task.Run(StartCoreAsync));
+        _stopped = new(StopCoreAsync);
         _gateway = new NodeGateway(() => _ = _started.Value);
         _client = new(CreateClient);
     }
@@ -70,7 +70,9 @@ public sealed class EmbeddedNode
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(options);
         if (!system.Settings.Config.HasPath($"akka.coordinated-shutdown.phases.{Embedding.StopPhase}"))
-            throw new ConfigurationException($"the configuration of {system.Name} lacks the fallback to EmbeddedNode.Configuration");
+            throw new ConfigurationException(
+                $"the configuration of {system.Name} lacks the fallback to EmbeddedNode.Configuration"
+            );
         var node = new EmbeddedNode(system, options);
         await node.StartOnceAsync();
         return node;
@@ -95,7 +97,7 @@ public sealed class EmbeddedNode
         );
     }
 
-    private async Task BeginAsync()
+    private async Task StartCoreAsync()
     {
         var cluster = Cluster.Get(_system);
         var founds =
@@ -152,7 +154,7 @@ public sealed class EmbeddedNode
         await shutdown.Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
-    private async Task EndAsync()
+    private async Task StopCoreAsync()
     {
         _gateway.Close("the Eos node has stopped");
         await _stop.CancelAsync();

@@ -96,10 +96,10 @@ internal static class EmbeddedSettings
             $$"""
             akka.remote.dot-netty.tcp.maximum-frame-size = 4194304b
             eos.persistence {
-              journal-plugin = {{SettingsFile.Quote(options.Shared?.JournalPlugin ?? OwnJournal.JournalId)}}
-              snapshot-plugin = {{SettingsFile.Quote(options.Shared?.SnapshotPlugin ?? OwnJournal.SnapshotsId)}}
-              filesystem-journal-plugin = {{OwnJournal.JournalId}}
-              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
+              journal-plugin = {{SettingsFile.Quote(options.Shared?.JournalPlugin ?? LocalJournal.JournalId)}}
+              snapshot-plugin = {{SettingsFile.Quote(options.Shared?.SnapshotPlugin ?? LocalJournal.SnapshotsId)}}
+              filesystem-journal-plugin = {{LocalJournal.JournalId}}
+              filesystem-snapshot-plugin = {{LocalJournal.SnapshotsId}}
             }
             eos.namespace.role = {{SettingsFile.Quote(options.Role)}}
             eos.gateway {
@@ -111,7 +111,7 @@ internal static class EmbeddedSettings
         );
         return EosSerializer
             .Bindings.WithFallback(own)
-            .WithFallback(OwnJournal.At(DataFolder.JournalOf(options.DataFolder)));
+            .WithFallback(LocalJournal.At(DataFolder.JournalOf(options.DataFolder)));
     }
 
     private static Config StopBetween(string before, string after) =>

@@ -36,7 +36,7 @@ internal sealed class EmbeddedStore
             !await HasEventsAsync(system, IdAllocator.Name, cancel)
             && !await HasEventsAsync(system, ConfigurationActor.Name, cancel);
         if (isEmpty && StoreCheck.Labelled(DisksOf(folder)).Count > 0)
-            throw Refusal(folder, "the metadata store is empty");
+            throw StoreMismatchError(folder, "the metadata store is empty");
         return new EmbeddedStore(system, folder, isEmpty);
     }
 
@@ -49,7 +49,7 @@ internal sealed class EmbeddedStore
         );
         var disks = DisksOf(_folder);
         if (await StoreCheck.RetryAsync(() => StoreCheck.AreForeignAsync(rows, disks), cancel))
-            throw Refusal(_folder, "the metadata store belongs to another instance");
+            throw StoreMismatchError(_folder, "the metadata store belongs to another instance");
 
         // A journal restored from a backup that predates its upgrade recovers its id from the disks.
         var labelled = StoreCheck.Labelled(disks).Select(path => StoreLabel.Read(new FolderDisk(path))?.Store);
@@ -60,7 +60,7 @@ internal sealed class EmbeddedStore
         return new MetadataStore(
             rows,
             () => id,
-            () => Levels.OfThisBuild.Formats.Highest,
+            () => Levels.Current.Formats.Highest,
             upTo => StoreCheck.ReserveFileIdsAsync(root, upTo)
         );
     }
@@ -85,7 +85,7 @@ internal sealed class EmbeddedStore
             : throw new EosException(Errno.InputOutput, $"the journal can't be read: {answer}");
     }
 
-    private static EosException Refusal(DataFolder folder, string reason) =>
+    private static EosException StoreMismatchError(DataFolder folder, string reason) =>
         new(
             Errno.NoDevice,
             $"{reason}, and these disks have been used: {string.Join(", ", StoreCheck.Labelled(DisksOf(folder)))}. "

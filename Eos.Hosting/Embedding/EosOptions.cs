@@ -99,7 +99,7 @@ public sealed class EosOptions(string dataFolder)
 /// <summary>Specifies the stores and the secret that the nodes of one Eos instance share.</summary>
 public sealed class SharedStores
 {
-    private const int ShortestSecret = 32;
+    private const int MinSecretLength = 32;
 
     /// <summary>Initializes the shared stores from their plugin ids and a secret.</summary>
     /// <param name="journalPlugin">The id of an Akka.Persistence journal whose database all nodes can reach.</param>
@@ -114,9 +114,11 @@ public sealed class SharedStores
         ArgumentNullException.ThrowIfNull(snapshotPlugin);
         ArgumentNullException.ThrowIfNull(secret);
         if (journalPlugin.Length == 0 || snapshotPlugin.Length == 0)
-            throw new ConfigurationException("SharedStores needs a journal and a snapshot store that all Eos nodes can reach");
-        if (secret.Length < ShortestSecret)
-            throw new ConfigurationException($"the secret of SharedStores needs at least {ShortestSecret} characters");
+            throw new ConfigurationException(
+                "SharedStores needs a journal and a snapshot store that all Eos nodes can reach"
+            );
+        if (secret.Length < MinSecretLength)
+            throw new ConfigurationException($"the secret of SharedStores needs at least {MinSecretLength} characters");
         JournalPlugin = journalPlugin;
         SnapshotPlugin = snapshotPlugin;
         Secret = secret;

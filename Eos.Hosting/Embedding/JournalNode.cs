@@ -39,7 +39,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
         if (RaftNode.HasRunIn(_folder))
             throw new ConfigurationException($"the node in {_folder.Path} has a Raft group: call EosOptions.UseRaft");
         await new NodeSetup(_host, _folder).RunAsync(CancellationToken.None);
-        _config = NodeConfig.Remembered(_host);
+        _config = NodeConfig.GivenOrSaved(_host);
         _key = KeyOf(options.Shared?.Secret ?? Keytab.ClientKeyOf(_folder.Keytab));
         var keys = new CapabilityKeys(_key, null);
         _runtime = new NodeRuntime(system, _config, _host, NodeSettings, _folder, () => keys);
@@ -50,11 +50,11 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
     {
         var runtime = _runtime!;
         await Membership.WaitUntilUpAsync(system, stop);
-        RefuseOtherStores();
+        ThrowIfStoreNotShared();
         Embedding.CheckNames(system);
         var store = await EmbeddedStore.CheckAsync(system, _folder!, stop);
         runtime.StartActors(group: null, TicketKeys.Of(() => SignedTicket.KeyOf(_key!)));
-        system.StartActor(Props.Create(() => new WithoutGroup(_host.Name)), NodeAdminProtocol.Name);
+        system.StartActor(Props.Create(() => new NoRaftResponder(_host.Name)), NodeAdminProtocol.Name);
         var opened = await store.OpenAsync(runtime.Root, stop);
         var fst = FilesystemSettings.From(new Settings(_config, "eos.fst"));
         var filesystems = new EmbeddedFilesystems(system, runtime.Root, NodeSettings, fst, _folder!, runtime.Template);
@@ -75,7 +75,7 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
     /// <summary>
     /// Rejects a second node without a shared store: any Eos node may host a directory and needs its events.
     /// </summary>
-    private void RefuseOtherStores()
+    private void ThrowIfStoreNotShared()
     {
         var self = Cluster.Get(system).SelfMember;
         var older = Membership
@@ -91,9 +91,9 @@ internal sealed class JournalNode(ActorSystem system, EosOptions options) : IEmb
         new(1, [.. HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), "eos capabilities"u8)]);
 
     /// <summary>Rejects commands for members, backups and new disks, which would otherwise time out.</summary>
-    private sealed class WithoutGroup : ReceiveActor
+    private sealed class NoRaftResponder : ReceiveActor
     {
-        public WithoutGroup(string node) =>
+        public NoRaftResponder(string node) =>
             Receive<NodeAdminProtocol.Order>(_ =>
                 Sender.Tell(
                     new NodeAdminProtocol.Failed(node, Errno.NotSupported, "this embedded instance has no Raft group")

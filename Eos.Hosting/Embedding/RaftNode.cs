@@ -29,7 +29,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
 
     public Task PrepareAsync()
     {
-        if (SettingsCheck.Mistakes(_host) is [_, ..] mistakes)
+        if (SettingsCheck.FindErrors(_host) is [_, ..] mistakes)
             throw new ConfigurationException(string.Join("; ", mistakes));
         _folder = DataFolder.Take(options.DataFolder);
         var hasRun = NodeSetup.HasRun(_folder.Path);
@@ -70,7 +70,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
     )
     {
         _incarnation = incarnation;
-        while (_isNew && !await IsCompleteAsync(incarnation.Runtime.Root, stop))
+        while (_isNew && !await IsRedundantAsync(incarnation.Runtime.Root, stop))
         {
             if (system.WhenTerminated.IsCompleted)
                 return;
@@ -80,7 +80,7 @@ internal sealed class RaftNode(ActorSystem application, EosOptions options) : IE
         gateway.Open(system, incarnation.Runtime.Handles.Gateway!);
     }
 
-    private async Task<bool> IsCompleteAsync(EosClient root, CancellationToken stop)
+    private async Task<bool> IsRedundantAsync(EosClient root, CancellationToken stop)
     {
         try
         {

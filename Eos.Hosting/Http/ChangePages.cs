@@ -10,9 +10,9 @@ internal static class ChangePages
 {
     private const string Key = "eos.changes";
 
-    public static bool IsOne(HttpRequest request) => request.Query.ContainsKey(Key);
+    public static bool IsChangesRequest(HttpRequest request) => request.Query.ContainsKey(Key);
 
-    public static async Task AnswerAsync(NamespaceCall call)
+    public static async Task HandleAsync(NamespaceCall call)
     {
         ChangePage page;
         try
@@ -21,7 +21,7 @@ internal static class ChangePages
         }
         catch (EosException stale) when (stale.Why == Errno.Stale)
         {
-            throw new HttpRefusal(StatusCodes.Status410Gone, stale.Why, stale.Message);
+            throw new HttpStatusException(StatusCodes.Status410Gone, stale.Why, stale.Message);
         }
 
         var changes = page.Changes.Select(change => new

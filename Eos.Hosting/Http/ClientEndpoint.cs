@@ -13,9 +13,9 @@ namespace Eos.Host.Http;
 /// Serves remote CLI clients over a WebSocket, with the same frames as the Unix socket. The caller is identified by its
 /// certificate or Kerberos ticket, or is <c>nobody</c>. Tokens are sent in each request.
 /// </summary>
-/// <param name="conversations">Returns null while the node starts.</param>
+/// <param name="connectionHandler">Returns null while the node starts.</param>
 internal sealed class ClientEndpoint(
-    Func<ClientConversations?> conversations,
+    Func<ClientConnectionHandler?> connectionHandler,
     HttpLogins logins,
     DataTunnel tunnel,
     ILogger log,
@@ -26,7 +26,7 @@ internal sealed class ClientEndpoint(
     {
         if (!http.WebSockets.IsWebSocketRequest)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, "this path is for 'eos --mgm URL'");
+            await HttpFailure.WriteErrorAsync(http, Errno.Invalid, "this path is for 'eos --mgm URL'");
             return;
         }
         if (http.Request.Query.TryGetValue(SocketFrames.TunnelQuery, out var dataPort))
@@ -35,24 +35,24 @@ internal sealed class ClientEndpoint(
             return;
         }
 
-        if (conversations() is not { } clients)
+        if (connectionHandler() is not { } clients)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, Errno.TryAgain, "the node is starting");
+            await HttpFailure.WriteErrorAsync(http, Errno.TryAgain, "the node is starting");
             return;
         }
 
         try
         {
-            await ConverseAsync(http, clients, await logins.WithTicketAsync(http, HttpCaller.Read(http)));
+            await ServeAsync(http, clients, await logins.WithTicketAsync(http, HttpCaller.Read(http)));
         }
         catch (CredentialException refused)
         {
             http.Response.Headers[SocketFrames.RefusalHeader] = Uri.EscapeDataString(refused.Message);
-            await HttpFailure.AnswerForPeopleAsync(http, Errno.AccessDenied, refused.Message);
+            await HttpFailure.WriteErrorAsync(http, Errno.AccessDenied, refused.Message);
         }
     }
 
-    private async Task ConverseAsync(HttpContext http, ClientConversations clients, CallerCredentials caller)
+    private async Task ServeAsync(HttpContext http, ClientConnectionHandler clients, CallerCredentials caller)
     {
         var lease = http.Features.GetRequiredFeature<ConnectionBudget.Lease>();
         lease.MoveTo(caller.Identity);
@@ -64,7 +64,7 @@ internal sealed class ClientEndpoint(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
         try
         {
-            await clients.RunAsync(stream, caller, lease.Refusal, end.Token);
+            await clients.RunAsync(stream, caller, lease.Rejection, end.Token);
         }
         catch (Exception e)
             when (e

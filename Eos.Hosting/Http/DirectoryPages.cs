@@ -14,31 +14,36 @@ namespace Eos.Host.Http;
 /// <summary>Handles GET of a directory: lists its entries as text, JSON or HTML.</summary>
 internal static class DirectoryPages
 {
-    private const int FlushEvery = 64 * 1024;
+    private const int FlushThresholdBytes = 64 * 1024;
 
-    private static readonly Form Text = new("text/plain; charset=utf-8", _ => "", (entry, _) => Line(entry), "");
+    private static readonly ListingFormat Text = new(
+        "text/plain; charset=utf-8",
+        _ => "",
+        (entry, _) => Line(entry),
+        ""
+    );
 
-    private static readonly Form Json = new(
+    private static readonly ListingFormat Json = new(
         "application/json",
         _ => "[",
         (entry, isFirst) => (isFirst ? "\n" : ",\n") + JsonOf(entry),
         "\n]\n"
     );
 
-    private static readonly Form Html = new(
+    private static readonly ListingFormat Html = new(
         "text/html; charset=utf-8",
-        HeadOf,
+        HtmlHeaderOf,
         (entry, _) => RowOf(entry),
         "</table>\n"
     );
 
-    public static string TypeOf(NamespaceCall call) => FormOf(call).Type;
+    public static string TypeOf(NamespaceCall call) => FormatOf(call).Type;
 
     /// <summary>Redirects and returns true if an HTML listing's URL lacks the final slash its links need.</summary>
-    public static bool IsRedirected(NamespaceCall call)
+    public static bool TryRedirect(NamespaceCall call)
     {
         var url = call.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
-        if (url.EndsWith('/') || FormOf(call) != Html)
+        if (url.EndsWith('/') || FormatOf(call) != Html)
             return false;
         call.Response.Redirect($".{url[url.LastIndexOf('/')..]}/{call.Request.QueryString}");
         return true;
@@ -46,7 +51,7 @@ internal static class DirectoryPages
 
     public static async Task ListAsync(NamespaceCall call)
     {
-        var form = FormOf(call);
+        var form = FormatOf(call);
         await using var entries = call
             .Client.ListAsync(call.Name, detailed: form != Text, call.Cancel)
             .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
@@ -61,7 +66,7 @@ internal static class DirectoryPages
         for (var isFirst = true; more; more = await entries.MoveNextAsync(), isFirst = false)
         {
             pending += Write(body, form.Row(entries.Current, isFirst));
-            if (pending < FlushEvery)
+            if (pending < FlushThresholdBytes)
                 continue;
             await body.FlushAsync(call.Cancel);
             pending = 0;
@@ -72,7 +77,7 @@ internal static class DirectoryPages
     }
 
     /// <summary>Chooses the format. rclone can parse only HTML, but does not request it.</summary>
-    private static Form FormOf(NamespaceCall call)
+    private static ListingFormat FormatOf(NamespaceCall call)
     {
         var accept = call.Request.Headers.Accept.ToString();
         if (accept.Contains("json", StringComparison.OrdinalIgnoreCase))
@@ -92,7 +97,7 @@ internal static class DirectoryPages
         )
         + $"\"mtime\":{entry.Attributes.Times.Modified},\"checksumtype\":\"{entry.Checksum.Type.Name()}\",\"checksum\":\"{entry.Checksum.Hex}\"}}";
 
-    private static string HeadOf(string path) =>
+    private static string HtmlHeaderOf(string path) =>
         $$"""
             <!doctype html>
             <meta charset="utf-8">
@@ -120,5 +125,10 @@ internal static class DirectoryPages
     private static int Write(PipeWriter body, string text) => (int)Encoding.UTF8.GetBytes(text, body);
 
     /// <summary>A listing format. <c>Row</c> formats an entry, given whether it is the first.</summary>
-    private sealed record Form(string Type, Func<string, string> Begin, Func<Entry, bool, string> Row, string End);
+    private sealed record ListingFormat(
+        string Type,
+        Func<string, string> Begin,
+        Func<Entry, bool, string> Row,
+        string End
+    );
 }

@@ -38,7 +38,10 @@ internal static class HttpCaller
 
         var users = await names.ReadAsync();
         if (users.Uid(named.ToString().Split('@')[0]) is not (> 0 and var uid))
-            throw new EosException(Errno.AccessDenied, $"Remote-User: '{named}' is not a user of this node, or is root");
+            throw new EosException(
+                Errno.AccessDenied,
+                $"Remote-User: '{named}' is not a user of this node, or is root"
+            );
         return credentials with { RoleUid = uid, RoleGid = users.PrimaryGroupOf(uid) };
     }
 

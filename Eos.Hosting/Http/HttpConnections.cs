@@ -43,16 +43,16 @@ internal static class HttpConnections
     }
 
     /// <summary>Rejects each request on a connection that exceeds the budget.</summary>
-    public static Task RefuseOrServeAsync(HttpContext http, RequestDelegate next)
+    public static Task RejectOrServeAsync(HttpContext http, RequestDelegate next)
     {
-        if (http.Features.GetRequiredFeature<ConnectionBudget.Lease>().Refusal is not { } refusal)
+        if (http.Features.GetRequiredFeature<ConnectionBudget.Lease>().Rejection is not { } refusal)
             return next(http);
         http.Response.OnStarting(() =>
         {
             http.Response.Headers.Connection = "close";
             return Task.CompletedTask;
         });
-        return HttpFailure.AnswerForPeopleAsync(http, Errno.TryAgain, refusal);
+        return HttpFailure.WriteErrorAsync(http, Errno.TryAgain, refusal);
     }
 
     private static async Task RunAsync(
@@ -61,7 +61,9 @@ internal static class HttpConnections
         ConnectionDelegate next
     )
     {
-        using var limit = lease.Refusal is null ? null : new CancellationTokenSource(ConnectionBudget.RefusalTime);
+        using var limit = lease.Rejection is null
+            ? null
+            : new CancellationTokenSource(ConnectionBudget.RejectionLinger);
         limit?.Token.Register(connection.Abort);
         await next(connection);
     }

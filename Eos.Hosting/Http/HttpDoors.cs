@@ -22,21 +22,21 @@ namespace Eos.Host.Http;
 /// </summary>
 public sealed class HttpDoors : IAsyncDisposable
 {
-    private const int BlocksKept = 256;
-    private const int LeastThreads = 32;
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private const int MaxRetainedBlocks = 256;
+    private const int MinWorkerThreads = 32;
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
     private readonly HttpMeter _meter = new();
     private readonly MetricsPage _metrics = new();
     private readonly List<WebApplication> _servers = [];
     private readonly List<RootListener> _listeners = [];
-    private readonly StalledReaders _stalled;
+    private readonly StalledReaders _stalledReaders;
     private readonly BlockPool _blocks;
     private PeerPort? _peers;
     private ContentsRelay? _relay;
     private NodeLogins? _logins;
     private AccountLogins? _accounts;
-    private WaitingFiles? _waiting;
-    private HandleKeeper? _handles;
+    private WaitingFiles? _waitingFiles;
+    private HandleMaintainer? _handles;
     private volatile LocalContents? _local;
     private volatile LocalFiles.Node? _localFiles;
 
@@ -44,8 +44,8 @@ public sealed class HttpDoors : IAsyncDisposable
     {
         if (settings.Tls is { } tls)
             Certificate = new(tls, SystemClock.Instance, log?.CreateLogger("tls") ?? NullLogger.Instance);
-        _stalled = new StalledReaders(settings.ClientTimeout);
-        _blocks = new BlockPool(settings.BlockSize, BlocksKept);
+        _stalledReaders = new StalledReaders(settings.ClientTimeout);
+        _blocks = new BlockPool(settings.BlockSize, MaxRetainedBlocks);
     }
 
     /// <summary>The bound namespace port, or 0 without the mgm role.</summary>
@@ -70,7 +70,7 @@ public sealed class HttpDoors : IAsyncDisposable
     internal (int Plain, int Secure) S3Ports { get; private set; }
 
     /// <summary>The handler for CLI clients on the namespace ports, or null until the node has a gateway.</summary>
-    internal ClientConversations? Clients { get; set; }
+    internal ClientConnectionHandler? Clients { get; set; }
 
     /// <summary>The server certificate, or null without TLS.</summary>
     internal ServerCertificate? Certificate { get; }
@@ -100,7 +100,7 @@ public sealed class HttpDoors : IAsyncDisposable
     {
         // Transfers block pool threads in disk calls, so other work must not wait for the pool to grow.
         ThreadPool.GetMinThreads(out var workers, out var ports);
-        ThreadPool.SetMinThreads(Math.Max(workers, LeastThreads), ports);
+        ThreadPool.SetMinThreads(Math.Max(workers, MinWorkerThreads), ports);
         var endpoints = new HttpDoors(settings, log);
         // A ticket must stay valid for longer than its request is retried.
         var tickets = ticketKey is null
@@ -130,7 +130,7 @@ public sealed class HttpDoors : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="HandleKeeper.WaitForRecoveryAsync"/>
+    /// <inheritdoc cref="HandleMaintainer.WaitForRecoveryAsync"/>
     internal Task WaitForRecoveryAsync(CancellationToken cancel) =>
         _handles?.WaitForRecoveryAsync(cancel) ?? Task.CompletedTask;
 
@@ -140,16 +140,16 @@ public sealed class HttpDoors : IAsyncDisposable
     /// <summary>Closes the ports. Running transfers get a few seconds to finish.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var timeout = new CancellationTokenSource(Timeout);
+        using var timeout = new CancellationTokenSource(StopTimeout);
         await Task.WhenAll([
             .. _servers.Select(server => server.StopAsync(timeout.Token)),
             .. _listeners.Select(listener => listener.StopAsync(timeout.Token)),
         ]);
         foreach (var server in _servers)
             await server.DisposeAsync();
-        await _stalled.DisposeAsync();
-        if (_waiting is not null)
-            await _waiting.DisposeAsync();
+        await _stalledReaders.DisposeAsync();
+        if (_waitingFiles is not null)
+            await _waitingFiles.DisposeAsync();
         if (_handles is not null)
             await _handles.DisposeAsync();
         _peers?.Dispose();
@@ -175,22 +175,22 @@ public sealed class HttpDoors : IAsyncDisposable
         var logins = _logins = new NodeLogins(settings, root, Certificate, loginLog);
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
-        var server = new KestrelServers(settings, _stalled, _blocks, log).Build(ports.All);
-        var tape = new TapeEndpoint(client, callers, logins.OfHttp, _meter);
+        var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports.All);
+        var tape = new TapeEndpoint(client, callers, logins.ForHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var endpoint = new NamespaceEndpoint(client, callers, logins.OfHttp, contents, copies, _meter, server.Logger);
+        var endpoint = new NamespaceEndpoint(client, callers, logins.ForHttp, contents, copies, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
-            logins.OfHttp,
+            logins.ForHttp,
             new DataTunnel(client, settings.PeerTimeout, server.Lifetime.ApplicationStopping),
             server.Logger,
             server.Lifetime.ApplicationStopping
         );
         if (settings.S3 is { } s3)
         {
-            var parts = new S3Parts(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
+            var parts = new S3Dependencies(s3, client, callers, settings.EncryptsContents, SystemClock.Instance)
             {
                 Local = () => _local,
                 Names = settings.Names,
@@ -202,19 +202,19 @@ public sealed class HttpDoors : IAsyncDisposable
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null
-            : new ConsoleEndpoint(new(settings, client, callers, logins.OfHttp, contents, commands, accounts), _meter);
+            : new ConsoleEndpoint(new(settings, client, callers, logins.ForHttp, contents, commands, accounts), _meter);
         var report = commands is null ? null : new ResourceReportEndpoint(client, commands, SystemClock.Instance);
         server.UseWebSockets();
         server.Run(http =>
             RequestPath.Read(http) switch
             {
-                null => HttpFailure.AnswerForPeopleAsync(http, Errno.Invalid, RequestPath.Rule),
-                "/health" => HealthPage.AnswerAsync(http, health()),
-                "/metrics" => _metrics.AnswerAsync(http),
+                null => HttpFailure.WriteErrorAsync(http, Errno.Invalid, RequestPath.InvalidPathMessage),
+                "/health" => HealthPage.WriteAsync(http, health()),
+                "/metrics" => _metrics.WriteAsync(http),
                 "/join" when Join is { } join => join(http),
                 var path when console is not null && NamespaceCall.IsWithin(path, ConsoleEndpoint.Path) =>
                     console.RunAsync(http, path),
-                _ when OtherSites.ActForUser(http) => HttpFailure.AnswerForPeopleAsync(
+                _ when CrossSiteRequests.UsesAmbientCredentials(http) => HttpFailure.WriteErrorAsync(
                     http,
                     Errno.AccessDenied,
                     "a cross-site request needs a token to make changes"
@@ -230,7 +230,7 @@ public sealed class HttpDoors : IAsyncDisposable
                     "/",
                     ports.IsDav(http)
                 ),
-                _ => HttpFailure.AnswerForPeopleAsync(
+                _ => HttpFailure.WriteErrorAsync(
                     http,
                     Errno.NoEntry,
                     "the namespace is below /eos/; see also /console, /health and /metrics"
@@ -244,14 +244,14 @@ public sealed class HttpDoors : IAsyncDisposable
         S3Ports = (ports.S3?.Number ?? 0, ports.SecureS3?.Number ?? 0);
         if (root is not null)
             RootPort = Listen(
-                root.PlaceOfNames(settings.Bind),
+                root.NamespaceEndPoint(settings.Bind),
                 settings,
-                ForNames(RootLogOf(server), settings, root, logins.OfRoot!, client, callers, commands)
+                CreateRootNamespacePort(RootLogOf(server), settings, root, logins.ForXRootD!, client, callers, commands)
             );
         return ports.Plain?.Number ?? 0;
     }
 
-    private RootPort ForNames(
+    private RootPort CreateRootNamespacePort(
         ILogger log,
         HttpSettings settings,
         RootSettings root,
@@ -261,7 +261,7 @@ public sealed class HttpDoors : IAsyncDisposable
         CommandRunner? commands
     )
     {
-        var left = new LeftFiles();
+        var left = new DisconnectedLocalFiles();
         var pins = new PinnedReads(root.Alias, SystemClock.Instance);
         return new RootPort(
             root,
@@ -287,7 +287,7 @@ public sealed class HttpDoors : IAsyncDisposable
     private int Listen(DefaultEndPoint place, HttpSettings settings, RootPort port)
     {
         var socket = place.Listen(settings.HasPortFallback);
-        var listener = new RootListener(socket, port, settings.Connections, _stalled.WatchAsync);
+        var listener = new RootListener(socket, port, settings.Connections, _stalledReaders.WatchAsync);
         _listeners.Add(listener);
         return listener.Port;
     }
@@ -309,20 +309,24 @@ public sealed class HttpDoors : IAsyncDisposable
             new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.FstPort, "eos.http.fst-port"),
             listen => tls?.AddTo(listen)
         );
-        var server = new KestrelServers(settings, _stalled, _blocks, log).Build([port]);
+        var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build([port]);
         var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
-        var handles = _handles = new HandleKeeper(handleParts, data.Filesystems, root?.ResumeTimeout ?? TimeSpan.Zero);
+        var handles = _handles = new HandleMaintainer(
+            handleParts,
+            data.Filesystems,
+            root?.ResumeTimeout ?? TimeSpan.Zero
+        );
         var endpoint = new DataEndpoint(files, handles.Server, settings.BufferSize, data.Clock, _meter, server.Logger);
         server.Run(http =>
             http.Request.Path.Value switch
             {
-                "/health" => HealthPage.AnswerAsync(http, health()),
-                "/metrics" => _metrics.AnswerAsync(http),
+                "/health" => HealthPage.WriteAsync(http, health()),
+                "/metrics" => _metrics.WriteAsync(http),
                 ConsoleEndpoint.Path or $"{ConsoleEndpoint.Path}/" when !http.Request.QueryString.HasValue =>
                     ConsoleEndpoint.RedirectAsync(http, data.Gateway),
-                _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.AnswerAsync(
+                _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.WriteRawErrorAsync(
                     http,
                     Errno.AccessDenied,
                     "this node transfers file contents only over TLS"
@@ -336,23 +340,23 @@ public sealed class HttpDoors : IAsyncDisposable
         data.Carried?.ServeBy(transfers);
         if (root is not null)
             RootFstPort = Listen(
-                root.PlaceOfFiles(settings.Bind),
+                root.DataEndPoint(settings.Bind),
                 settings,
-                ForFiles(RootLogOf(server), settings, root, data, files, handles)
+                CreateRootDataPort(RootLogOf(server), settings, root, data, files, handles)
             );
         return port.Number;
     }
 
-    private RootPort ForFiles(
+    private RootPort CreateRootDataPort(
         ILogger log,
         HttpSettings settings,
         RootSettings root,
         DataParts data,
         DataServer files,
-        HandleKeeper handles
+        HandleMaintainer handles
     )
     {
-        var waiting = _waiting = new WaitingFiles(root.ResumeTimeout);
+        var waiting = _waitingFiles = new WaitingFiles(root.ResumeTimeout);
         var grants = new CopyGrants();
         if (!settings.EncryptsContents)
             _localFiles = new(
@@ -369,7 +373,7 @@ public sealed class HttpDoors : IAsyncDisposable
         )
         {
             Authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? ""),
-            NeedsTls = settings.EncryptsContents,
+            RequiresTls = settings.EncryptsContents,
         };
 
         DataRequests Serve(RootSession session, int firstHandle, int maxFiles) =>

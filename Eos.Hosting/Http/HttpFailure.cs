@@ -38,16 +38,16 @@ internal static class HttpFailure
 
     /// <summary>Responds with the bare message, for the data port, whose bodies EosClient displays.</summary>
     /// <param name="failed">The filesystem that failed, if it is not the one addressed.</param>
-    public static Task AnswerAsync(HttpContext http, Errno why, string text, FsId? failed = null)
+    public static Task WriteRawErrorAsync(HttpContext http, Errno why, string text, FsId? failed = null)
     {
-        var reason = HttpMethods.IsHead(http.Request.Method) ? ReasonOf(text) : null;
-        var status = StatusOf(IsMismatchOfGrid(http.Request, text) ? Errno.Stale : why, http.Request);
+        var reason = HttpMethods.IsHead(http.Request.Method) ? ReasonPhraseOf(text) : null;
+        var status = StatusOf(IsGridChecksumMismatch(http.Request, text) ? Errno.Stale : why, http.Request);
         return WriteAsync(http, why, status, text + "\n", failed, reason);
     }
 
     /// <summary>Responds in the CLI's error format, for the namespace port, whose bodies people read.</summary>
     /// <param name="status">A more specific status than <see cref="StatusOf(Errno)"/>.</param>
-    public static Task AnswerForPeopleAsync(HttpContext http, Errno why, string text, int? status = null)
+    public static Task WriteErrorAsync(HttpContext http, Errno why, string text, int? status = null)
     {
         var body = $"error: {text} (errc={(int)why}) ({why.Text()})\n";
         return WriteAsync(http, why, status ?? StatusOf(why, http.Request), body, null, null);
@@ -60,14 +60,15 @@ internal static class HttpFailure
         StatusOf(why == Errno.Exists && request.Headers.IfNoneMatch.Count > 0 ? Errno.Stale : why);
 
     /// <summary>Detects a checksum mismatch for grid clients, which send an adler32 digest and expect 412.</summary>
-    private static bool IsMismatchOfGrid(HttpRequest request, string text) =>
+    private static bool IsGridChecksumMismatch(HttpRequest request, string text) =>
         text.Contains($"{UploadChecks.Mismatch}: adler32", StringComparison.Ordinal)
         && request.Headers["Repr-Digest"].ToString().Contains("adler32=", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>
     /// Converts a message to a reason phrase, since a HEAD response has no body. <c>file check</c> shows it.
     /// </summary>
-    private static string ReasonOf(string text) => string.Concat(text.Select(c => c is >= ' ' and <= '~' ? c : '?'));
+    private static string ReasonPhraseOf(string text) =>
+        string.Concat(text.Select(c => c is >= ' ' and <= '~' ? c : '?'));
 
     private static async Task WriteAsync(
         HttpContext http,

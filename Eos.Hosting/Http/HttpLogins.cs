@@ -19,9 +19,9 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
     private const string Basic = "Basic";
 
     /// <summary>The <c>WWW-Authenticate</c> values that request a Kerberos ticket; empty if Kerberos is off.</summary>
-    public string[] KerberosChallenge => TakesKerberos ? [Negotiate] : [];
+    public string[] KerberosChallenge => AcceptsKerberos ? [Negotiate] : [];
 
-    private bool TakesKerberos => logins?.TakesKerberos == true;
+    private bool AcceptsKerberos => logins?.AcceptsKerberos == true;
 
     /// <summary>
     /// Reads all of a request's credentials. A web front end may forward its own login, so a Kerberos ticket sent with
@@ -37,7 +37,10 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
                 {
                     Login = login,
                 }
-                : throw new EosException(Errno.AccessDenied, "passwords are accepted only over TLS: this one was sent unencrypted, so replace it");
+                : throw new EosException(
+                    Errno.AccessDenied,
+                    "passwords are accepted only over TLS: this one was sent unencrypted, so replace it"
+                );
         try
         {
             return credentials.Key.Length == 0 ? await WithTicketAsync(http, credentials) : credentials;
@@ -51,7 +54,9 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
     /// <summary>Applies a Kerberos ticket, unless a certificate was presented.</summary>
     /// <exception cref="CredentialException">The ticket is invalid.</exception>
     public async ValueTask<CallerCredentials> WithTicketAsync(HttpContext http, CallerCredentials credentials) =>
-        credentials.Identity.Credentials == Proof.None && ValueOf(http.Request, Negotiate) is { } token && TakesKerberos
+        credentials.Identity.Credentials == Proof.None
+        && ValueOf(http.Request, Negotiate) is { } token
+        && AcceptsKerberos
             ? credentials with
             {
                 Identity = await logins!.CheckNegotiateAsync(token),

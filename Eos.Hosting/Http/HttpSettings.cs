@@ -85,7 +85,7 @@ public sealed record HttpSettings(
     internal long BufferSize => Math.Max(1 << 20, 4L * BlockSize);
 
     /// <summary>The budget to which connections are charged.</summary>
-    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.ProcessWide;
 
     /// <summary>The settings that apply to data transfers over any protocol.</summary>
     internal TransferSettings Transfers =>

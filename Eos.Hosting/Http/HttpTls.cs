@@ -53,7 +53,7 @@ internal static class HttpTls
             {
                 (tls.ServerCertificate, tls.ServerCertificateContext) = (null, certificate.Context);
                 if (users is not null)
-                    AskForCertificate(connection, tls, users);
+                    RequestClientCertificate(connection, tls, users);
             },
         };
 
@@ -72,7 +72,7 @@ internal static class HttpTls
     }
 
     /// <summary>Requests a client certificate, and sets its identity as a connection feature.</summary>
-    private static void AskForCertificate(
+    private static void RequestClientCertificate(
         ConnectionContext connection,
         SslServerAuthenticationOptions tls,
         CertificateUsers users

@@ -15,14 +15,14 @@ namespace Eos.Host.Http;
 
 /// <summary>A listening port of a web server.</summary>
 /// <param name="prepare">Adds connection middleware, such as TLS.</param>
-internal sealed class HttpPort(IPEndPoint place, Action<ListenOptions>? prepare = null)
+internal sealed class HttpPort(IPEndPoint endPoint, Action<ListenOptions>? prepare = null)
 {
     private ListenOptions? _listening;
 
     /// <summary>The bound port number, available once the server has started.</summary>
     public int Number => _listening!.IPEndPoint!.Port;
 
-    public void AddTo(KestrelServerOptions kestrel, Action<ListenOptions> first) => kestrel.Listen(place, listen =>
+    public void AddTo(KestrelServerOptions kestrel, Action<ListenOptions> first) => kestrel.Listen(endPoint, listen =>
         {
             _listening = listen;
             first(listen);
@@ -52,9 +52,9 @@ internal sealed class KestrelServers(
             .WebHost.UseKestrelCore()
             .ConfigureKestrel(kestrel =>
             {
-                Limit(kestrel);
+                ApplyLimits(kestrel);
                 foreach (var port in ports)
-                    port.AddTo(kestrel, Watch);
+                    port.AddTo(kestrel, ConfigureListener);
             });
         builder.Services.Configure<SocketTransportOptions>(sockets =>
         {
@@ -64,17 +64,17 @@ internal sealed class KestrelServers(
                 (place as DefaultEndPoint)?.Listen(settings.HasPortFallback)
                 ?? SocketTransportOptions.CreateDefaultBoundListenSocket(place);
         });
-        builder.Services.AddSingleton<IHostLifetime, WithoutSignals>();
+        builder.Services.AddSingleton<IHostLifetime, NoSignalsLifetime>();
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new BlockPoolFactory(blocks));
         var server = builder.Build();
-        server.Use(HttpConnections.RefuseOrServeAsync);
+        server.Use(HttpConnections.RejectOrServeAsync);
         if (settings.TrustedProxies.Count > 0)
-            server.UseForwardedHeaders(Forwarding());
+            server.UseForwardedHeaders(CreateForwardingOptions());
         server.Use(ServeOnOneThread);
         return server;
     }
 
-    private ForwardedHeadersOptions Forwarding()
+    private ForwardedHeadersOptions CreateForwardingOptions()
     {
         var options = new ForwardedHeadersOptions
         {
@@ -100,7 +100,7 @@ internal sealed class KestrelServers(
             ? request.Method == "PUT" || BatchEndpoint.Serves(request)
             : request is { Method: "GET" or "HEAD", Headers.Upgrade.Count: 0 };
 
-    private void Limit(KestrelServerOptions kestrel)
+    private void ApplyLimits(KestrelServerOptions kestrel)
     {
         kestrel.AddServerHeader = false;
         kestrel.AllowSynchronousIO = false;
@@ -115,7 +115,7 @@ internal sealed class KestrelServers(
         kestrel.Limits.RequestHeadersTimeout = settings.ClientTimeout;
     }
 
-    private void Watch(ListenOptions listen)
+    private void ConfigureListener(ListenOptions listen)
     {
         listen.Protocols = HttpProtocols.Http1;
         listen.Use(next => connection => HttpConnections.AdmitAsync(settings.Connections, connection, next));
@@ -123,7 +123,7 @@ internal sealed class KestrelServers(
     }
 
     /// <summary>Replaces the default host lifetime, which would take SIGTERM and SIGINT from the program.</summary>
-    private sealed class WithoutSignals : IHostLifetime
+    private sealed class NoSignalsLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

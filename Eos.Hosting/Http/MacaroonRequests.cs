@@ -10,21 +10,21 @@ namespace Eos.Host.Http;
 internal static class MacaroonRequests
 {
     private const string MediaType = "application/macaroon-request";
-    private const int LargestBody = 8192;
+    private const int MaxBodyBytes = 8192;
 
     private static readonly TimeSpan DefaultValidity = TimeSpan.FromHours(1);
 
-    public static bool IsOne(HttpRequest request) =>
+    public static bool IsMacaroonRequest(HttpRequest request) =>
         request.ContentType?.Split(';')[0].Trim().Equals(MediaType, StringComparison.OrdinalIgnoreCase) == true;
 
-    public static async Task AnswerAsync(NamespaceCall call)
+    public static async Task HandleAsync(NamespaceCall call)
     {
         if (!call.Request.IsHttps)
             throw new EosException(Errno.AccessDenied, "macaroons are issued only over TLS");
-        var body = new byte[LargestBody + 1];
+        var body = new byte[MaxBodyBytes + 1];
         var length = await call.Request.Body.ReadAtLeastAsync(body, body.Length, false, call.Cancel);
-        if (length > LargestBody)
-            throw new EosException(Errno.FileTooLarge, $"a macaroon request can have at most {LargestBody} bytes");
+        if (length > MaxBodyBytes)
+            throw new EosException(Errno.FileTooLarge, $"a macaroon request can have at most {MaxBodyBytes} bytes");
 
         var (caveats, validity) = Parse(body.AsSpan(0, length));
         KeyValuePair<string, string>[] options = [new("seconds", $"{(long)validity.TotalSeconds}")];
@@ -47,7 +47,7 @@ internal static class MacaroonRequests
     {
         try
         {
-            var wish = body.IsEmpty ? null : JsonSerializer.Deserialize<Wish>(body, JsonSerializerOptions.Web);
+            var wish = body.IsEmpty ? null : JsonSerializer.Deserialize<RequestBody>(body, JsonSerializerOptions.Web);
             var validity = wish?.Validity is { } text ? XmlConvert.ToTimeSpan(text) : DefaultValidity;
             var caveats = wish?.Caveats ?? [];
             if (validity >= TimeSpan.FromSeconds(1) && caveats.All(caveat => caveat is not null))
@@ -63,5 +63,5 @@ internal static class MacaroonRequests
         );
     }
 
-    private sealed record Wish(string[]? Caveats, string? Validity);
+    private sealed record RequestBody(string[]? Caveats, string? Validity);
 }

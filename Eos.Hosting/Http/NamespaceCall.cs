@@ -22,9 +22,9 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     public CancellationToken Cancel => Http.RequestAborted;
 
     /// <summary>The path without a trailing slash.</summary>
-    public string Name => Bare(Path);
+    public string Name => TrimTrailingSlash(Path);
 
-    public static string Bare(string path) => path.Length > 1 ? path.TrimEnd('/') : path;
+    public static string TrimTrailingSlash(string path) => path.Length > 1 ? path.TrimEnd('/') : path;
 
     public static string ParentOf(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
 
@@ -58,13 +58,13 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
 }
 
 /// <summary>An error with a more specific HTTP status than the one its errno maps to.</summary>
-internal sealed class HttpRefusal(int status, Errno why, string text) : Exception(text)
+internal sealed class HttpStatusException(int status, Errno why, string text) : Exception(text)
 {
     public int Status => status;
 
     public Errno Why => why;
 
     /// <summary>Creates the 409 error for a missing parent directory.</summary>
-    public static HttpRefusal OfParent(EosException missing) =>
+    public static HttpStatusException MissingParent(EosException missing) =>
         new(StatusCodes.Status409Conflict, missing.Why, missing.Message);
 }

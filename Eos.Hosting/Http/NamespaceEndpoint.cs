@@ -44,16 +44,16 @@ internal sealed class NamespaceEndpoint(
         }
         catch (EosException refusal)
         {
-            await RefuseAsync(
+            await WriteErrorAsync(
                 http,
                 refusal.Why,
                 HttpLogins.Explain(http.Request, refusal),
                 StatusOf(refusal, http.Request.Method, isDav)
             );
         }
-        catch (HttpRefusal refusal)
+        catch (HttpStatusException refusal)
         {
-            await RefuseAsync(http, refusal.Why, refusal.Message, refusal.Status);
+            await WriteErrorAsync(http, refusal.Why, refusal.Message, refusal.Status);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -81,10 +81,10 @@ internal sealed class NamespaceEndpoint(
     private Task DispatchAsync(NamespaceCall call) =>
         call.Request.Method switch
         {
-            "POST" when MacaroonRequests.IsOne(call.Request) => MacaroonRequests.AnswerAsync(call),
+            "POST" when MacaroonRequests.IsMacaroonRequest(call.Request) => MacaroonRequests.HandleAsync(call),
             "PUT" or "POST" => contents.PutAsync(call),
             "PATCH" => contents.PatchAsync(call),
-            "GET" when ChangePages.IsOne(call.Request) => ChangePages.AnswerAsync(call),
+            "GET" when ChangePages.IsChangesRequest(call.Request) => ChangePages.HandleAsync(call),
             "GET" => GetAsync(call),
             "HEAD" => HeadAsync(call),
             "DELETE" => DeleteAsync(call),
@@ -94,7 +94,7 @@ internal sealed class NamespaceEndpoint(
             "PROPPATCH" => DeadProperties.PatchAsync(call),
             "LOCK" => DavLocks.LockAsync(call),
             "UNLOCK" => DavLocks.UnlockAsync(call),
-            "COPY" when CopyRequest.IsOne(call.Request) => copies.RunAsync(call),
+            "COPY" when CopyRequest.IsThirdPartyCopy(call.Request) => copies.RunAsync(call),
             "COPY" => DavTrees.CopyAsync(call),
             "MOVE" => DavTrees.MoveAsync(call),
             var other => throw new EosException(Errno.NotSupported, $"the HTTP method {other} is not supported"),
@@ -110,10 +110,10 @@ internal sealed class NamespaceEndpoint(
             _ => null,
         };
 
-    private Task RefuseAsync(HttpContext http, Errno why, string text, int? status)
+    private Task WriteErrorAsync(HttpContext http, Errno why, string text, int? status)
     {
         log.LogDebug("{Method} {Path}: {Text} (errc={Errno})", http.Request.Method, http.Request.Path, text, (int)why);
-        return HttpFailure.AnswerForPeopleAsync(http, why, text, status);
+        return HttpFailure.WriteErrorAsync(http, why, text, status);
     }
 
     private Task ChallengeAsync(HttpContext http, EosException refusal, string[] challenges)
@@ -124,7 +124,7 @@ internal sealed class NamespaceEndpoint(
                 http.Response.Headers.WWWAuthenticate = challenges;
                 return Task.CompletedTask;
             });
-        return RefuseAsync(
+        return WriteErrorAsync(
             http,
             refusal.Why,
             HttpLogins.Explain(http.Request, refusal),
@@ -147,9 +147,9 @@ internal sealed class NamespaceEndpoint(
             log.LogTrace("{Path} is a directory; listing it", call.Path);
         }
 
-        if (DirectoryPages.IsRedirected(call))
+        if (DirectoryPages.TryRedirect(call))
             return;
-        if (Preconditions.AreAsked(call.Request))
+        if (Preconditions.ArePresent(call.Request))
         {
             var directory = await call.Client.StatStoredAsync(call.Name, call.Cancel);
             if (Preconditions.IsNotModified(call.Http, Representation.Of(directory)))
@@ -166,7 +166,7 @@ internal sealed class NamespaceEndpoint(
         var modified = entry.Attributes.Times.Modified;
         if (entry.Kind == GatewayProtocol.EntryKind.Directory)
         {
-            if (DirectoryPages.IsRedirected(call))
+            if (DirectoryPages.TryRedirect(call))
                 return;
             response.Headers.LastModified = FileHeaders.Date(modified);
             response.ContentType = DirectoryPages.TypeOf(call);
@@ -215,7 +215,11 @@ internal sealed class NamespaceEndpoint(
     private static async Task MakeDirectoryAsync(NamespaceCall call)
     {
         if (call.Http.Features.GetRequiredFeature<IHttpRequestBodyDetectionFeature>().CanHaveBody)
-            throw new HttpRefusal(StatusCodes.Status415UnsupportedMediaType, Errno.Invalid, "MKCOL must not have a body");
+            throw new HttpStatusException(
+                StatusCodes.Status415UnsupportedMediaType,
+                Errno.Invalid,
+                "MKCOL must not have a body"
+            );
         var isForNew = call.Request.Headers.IfNoneMatch == "*";
         if (!isForNew)
             await Preconditions.CheckAsync(call);
@@ -225,7 +229,7 @@ internal sealed class NamespaceEndpoint(
         }
         catch (EosException there) when (there.Why == Errno.Exists && !isForNew)
         {
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, there.Why, there.Message);
+            throw new HttpStatusException(StatusCodes.Status405MethodNotAllowed, there.Why, there.Message);
         }
 
         call.Response.StatusCode = StatusCodes.Status201Created;

@@ -19,8 +19,8 @@ internal sealed class NamespacePorts
         Plain = settings.ServesHttp
             ? new HttpPort(new DefaultEndPoint(address, settings.MgmPort, "eos.http.mgm-port"))
             : null;
-        Dav = _dav is null ? null : new HttpPort(_dav.Place(address));
-        S3 = settings.S3 is null ? null : new HttpPort(settings.S3.Place(address));
+        Dav = _dav is null ? null : new HttpPort(_dav.EndPoint(address));
+        S3 = settings.S3 is null ? null : new HttpPort(settings.S3.GetEndPoint(address));
         if (settings.Tls is not { } tls)
             return;
 
@@ -28,8 +28,8 @@ internal sealed class NamespacePorts
         Secure = settings.ServesHttp
             ? new HttpPort(new DefaultEndPoint(address, tls.Port, "eos.http.ssl.port"), Encrypt)
             : null;
-        SecureDav = _dav is null ? null : new HttpPort(_dav.SecurePlace(address), Encrypt);
-        SecureS3 = settings.S3 is null ? null : new HttpPort(settings.S3.SecurePlace(address), Encrypt);
+        SecureDav = _dav is null ? null : new HttpPort(_dav.TlsEndPoint(address), Encrypt);
+        SecureS3 = settings.S3 is null ? null : new HttpPort(settings.S3.GetSecureEndPoint(address), Encrypt);
 
         void Encrypt(ListenOptions listen)
         {

@@ -18,7 +18,7 @@ internal sealed class NodeLogins : IDisposable
             var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
             Issuers = new IssuerTokens(
                 grid,
-                (_, shown, sent, errors) => authorities.Trust(shown, sent, errors),
+                (_, shown, sent, errors) => authorities.IsTrusted(shown, sent, errors),
                 clock,
                 log
             );
@@ -29,9 +29,9 @@ internal sealed class NodeLogins : IDisposable
                 Certificates is not null && certificate!.Authority is null && root.Authentication.Order.Contains("gsi")
                     ? new GsiServer(certificate.Context.TargetCertificate, Certificates)
                     : null;
-            OfRoot = new Authentications(root.Authentication, gsi, clock, log, Issuers);
+            ForXRootD = new Authentications(root.Authentication, gsi, clock, log, Issuers);
         }
-        OfHttp = new HttpLogins(OfRoot, settings.Names);
+        ForHttp = new HttpLogins(ForXRootD, settings.Names);
     }
 
     /// <summary>The client certificate verifier, or null if client certificates are not requested.</summary>
@@ -40,9 +40,9 @@ internal sealed class NodeLogins : IDisposable
     /// <summary>The verifier of tokens from external issuers, or null if none are accepted.</summary>
     public IssuerTokens? Issuers { get; }
 
-    public Authentications? OfRoot { get; }
+    public Authentications? ForXRootD { get; }
 
-    public HttpLogins OfHttp { get; }
+    public HttpLogins ForHttp { get; }
 
     public void Dispose() => Issuers?.Dispose();
 }

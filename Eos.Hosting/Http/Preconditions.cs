@@ -32,7 +32,7 @@ internal enum ConditionOutcome
 internal static class Preconditions
 {
     /// <summary>Checks whether the request has preconditions that apply to its method.</summary>
-    public static bool AreAsked(HttpRequest request)
+    public static bool ArePresent(HttpRequest request)
     {
         var headers = request.Headers;
         var dates = headers.IfUnmodifiedSince.Count + (IsRead(request) ? headers.IfModifiedSince.Count : 0);
@@ -45,7 +45,7 @@ internal static class Preconditions
     /// </summary>
     public static async Task<FileId?> CheckAsync(NamespaceCall call)
     {
-        if (!AreAsked(call.Request))
+        if (!ArePresent(call.Request))
             return null;
 
         // If the path does not exist, If-Match fails and all other conditions hold.
@@ -61,7 +61,7 @@ internal static class Preconditions
     /// <param name="current">Null if the path does not exist.</param>
     public static bool IsNotModified(HttpContext http, Representation? current)
     {
-        var outcome = Judge(http.Request, current);
+        var outcome = Evaluate(http.Request, current);
         if (outcome == ConditionOutcome.Failed)
             throw new EosException(Errno.Stale, "a precondition of the request (If-…) failed");
         if (outcome == ConditionOutcome.NotModified)
@@ -70,12 +70,12 @@ internal static class Preconditions
     }
 
     /// <summary>Evaluates in the order of RFC 9110, section 13.2.2. A malformed ETag list forbids changes.</summary>
-    public static ConditionOutcome Judge(HttpRequest request, Representation? current)
+    public static ConditionOutcome Evaluate(HttpRequest request, Representation? current)
     {
         var headers = request.Headers;
         if (headers.IfMatch.Count > 0)
         {
-            if (IsNamed(headers.IfMatch, current, isStrong: true) is not true)
+            if (MatchesETag(headers.IfMatch, current, isStrong: true) is not true)
                 return ConditionOutcome.Failed;
         }
         else if (current is not null && Seconds(headers.IfUnmodifiedSince) < current.Modified.Seconds)
@@ -85,7 +85,7 @@ internal static class Preconditions
 
         if (headers.IfNoneMatch.Count > 0)
         {
-            var isKnown = IsNamed(headers.IfNoneMatch, current, isStrong: false);
+            var isKnown = MatchesETag(headers.IfNoneMatch, current, isStrong: false);
             if (IsRead(request))
                 return isKnown is true ? ConditionOutcome.NotModified : ConditionOutcome.Holds;
             return isKnown is false ? ConditionOutcome.Holds : ConditionOutcome.Failed;
@@ -102,7 +102,7 @@ internal static class Preconditions
         HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
 
     /// <summary>Checks whether an ETag list matches the entry. Returns null if the list is malformed.</summary>
-    private static bool? IsNamed(StringValues list, Representation? current, bool isStrong)
+    private static bool? MatchesETag(StringValues list, Representation? current, bool isStrong)
     {
         if (list == "*")
             return current is not null;

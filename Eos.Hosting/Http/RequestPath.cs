@@ -11,7 +11,7 @@ namespace Eos.Host.Http;
 internal static class RequestPath
 {
     /// <summary>The error message for a path that <see cref="Read"/> cannot decode.</summary>
-    public const string Rule = "the path of the URL is not valid: names must be UTF-8 and contain no '/'";
+    public const string InvalidPathMessage = "the path of the URL is not valid: names must be UTF-8 and contain no '/'";
 
     /// <summary>
     /// Returns the path, decoded once and prefixed with <c>eos.prefix</c>, or null if a name is invalid. Resolves empty

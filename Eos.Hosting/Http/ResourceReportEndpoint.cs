@@ -11,7 +11,7 @@ internal sealed class ResourceReportEndpoint(Func<EosClient> client, CommandRunn
 {
     public const string Path = "/api/v1/srr";
 
-    private const string Switch = "srr.status";
+    private const string EnabledKey = "srr.status";
 
     /// <summary>The report is cached because it reads every quota node as root, and callers are anonymous.</summary>
     private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
@@ -27,10 +27,13 @@ internal sealed class ResourceReportEndpoint(Func<EosClient> client, CommandRunn
             if (http.Request.Method is not ("GET" or "HEAD"))
                 throw new EosException(Errno.NotSupported, $"{Path} supports only GET and HEAD");
 
-            var root = CallerResolver.OwnClient(client(), "resource-report");
+            var root = CallerResolver.RootClient(client(), "resource-report");
             var spaces = await root.SpacesAsync(http.RequestAborted);
-            if (!spaces.Rows.Any(space => space.Name == "default" && space.Keys.GetValueOrDefault(Switch) == "on"))
-                throw new EosException(Errno.NoEntry, $"the report is not published: {Switch} is not 'on' in the space default");
+            if (!spaces.Rows.Any(space => space.Name == "default" && space.Keys.GetValueOrDefault(EnabledKey) == "on"))
+                throw new EosException(
+                    Errno.NoEntry,
+                    $"the report is not published: {EnabledKey} is not 'on' in the space default"
+                );
 
             var json = await GetReportAsync(root).WaitAsync(http.RequestAborted);
             http.Response.ContentType = "application/json";
@@ -38,7 +41,7 @@ internal sealed class ResourceReportEndpoint(Func<EosClient> client, CommandRunn
         }
         catch (EosException error)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, error.Why, error.Message);
+            await HttpFailure.WriteErrorAsync(http, error.Why, error.Message);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {

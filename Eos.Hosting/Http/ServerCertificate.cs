@@ -71,7 +71,7 @@ internal sealed class ServerCertificate
         var isOld =
             Authority is not null
             && _context.TargetCertificate.NotAfter - _clock.Now.ToDateTimeOffset()
-                < InstanceAuthority.CertificateLife / 3;
+                < InstanceAuthority.CertificateLifetime / 3;
         var isDue = isOld || stamp != _stamp || _reloads != s_reloads;
         (_checked, _stamp, _reloads) = (_clock.Now, stamp, s_reloads);
         try

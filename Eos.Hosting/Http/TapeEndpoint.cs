@@ -13,11 +13,11 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
 {
     private const string Discovery = "/.well-known/wlcg-tape-rest-api";
     private const string Api = "/api/v1/";
-    private const string Switch = "taperestapi.status";
-    private const int LargestBody = 4 << 20;
+    private const string EnabledKey = "taperestapi.status";
+    private const int MaxBodyBytes = 4 << 20;
     private const int MaxPaths = 10_000;
     private const int MaxTokens = 25 * MaxPaths;
-    private const int LongestPath = 4096;
+    private const int MaxPathLength = 4096;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -57,10 +57,13 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
     private async Task DispatchAsync(HttpContext http, string path)
     {
         var cancel = http.RequestAborted;
-        var root = CallerResolver.OwnClient(client(), "tape-rest-api");
+        var root = CallerResolver.RootClient(client(), "tape-rest-api");
         var space = (await root.SpacesAsync(cancel)).Rows.FirstOrDefault(space => space.Name == "default");
-        if (space?.Keys.GetValueOrDefault(Switch) != "on")
-            throw new EosException(Errno.NoEntry, $"the tape REST API is off: {Switch} is not 'on' in the space default");
+        if (space?.Keys.GetValueOrDefault(EnabledKey) != "on")
+            throw new EosException(
+                Errno.NoEntry,
+                $"the tape REST API is off: {EnabledKey} is not 'on' in the space default"
+            );
         var instance = (await root.VersionAsync(cancel)).Instance;
         var call = new Call(
             http,
@@ -116,7 +119,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             var failures = await caller.PrepareEachAsync(paths, TapeStep.Stage, $"{id}", _cancel);
             if (failures.All(failure => failure is not null))
                 throw failures[0]!;
-            await requests.KeepAsync(
+            await requests.SaveAsync(
                 id,
                 paths.Zip(failures, (path, why) => new StagedPath(path, why?.Message ?? "")),
                 _cancel
@@ -128,7 +131,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
         public async Task ShowAsync(Guid id)
         {
             var (created, staged) = await requests.ReadAsync(id, _cancel);
-            var found = await caller.LookAtEachAsync([.. staged.Select(one => one.Path)], _cancel);
+            var found = await caller.StatEachAsync([.. staged.Select(one => one.Path)], _cancel);
             var files = staged.Zip(found, (one, now) => new
                 {
                     path = one.Path,
@@ -149,7 +152,10 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             string? ProblemOf(FileRecord? file, string problem) =>
                 file is null ? problem
                 : file.IsOnDisk() || file.Requests().Contains($"{id}") ? null
-                : file.Attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey, "staging was cancelled, or the file was released");
+                : file.Attributes.GetValueOrDefault(
+                    TapeCopy.RetrieveErrorKey,
+                    "staging was cancelled, or the file was released"
+                );
         }
 
         public async Task CancelAsync(Guid id)
@@ -182,7 +188,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
         public async Task LocateAsync()
         {
             var paths = await ReadPathsAsync(body => body.Paths);
-            var found = await caller.LookAtEachAsync(paths, _cancel);
+            var found = await caller.StatEachAsync(paths, _cancel);
             await AnswerAsync(http, paths.Zip(found, (path, now) => new
                     {
                         path,
@@ -217,12 +223,12 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
         {
             try
             {
-                var bytes = await BufferedBody.ReadAsync(http, caller, LargestBody);
+                var bytes = await BufferedBody.ReadAsync(http, caller, MaxBodyBytes);
                 var body = BufferedBody.ParseJson<Body>(bytes, MaxTokens, Json);
                 var paths = (body is null ? null : pathsOf(body))?.Distinct().ToArray() ?? [];
                 return
                     paths.Length is > 0 and <= MaxPaths
-                    && paths.All(path => path is ['/', ..] and { Length: <= LongestPath })
+                    && paths.All(path => path is ['/', ..] and { Length: <= MaxPathLength })
                     ? [.. paths.OfType<string>()]
                     : throw new EosException(Errno.Invalid, $"a request must have 1 to {MaxPaths} absolute paths");
             }

@@ -7,9 +7,9 @@ using Eos.Roster;
 namespace Eos.Host;
 
 /// <summary>Issues join tokens and admits the nodes that present them. Any node accepts any node's tokens.</summary>
-/// <param name="httpPlace">The <c>host:port</c> of this node's HTTP port.</param>
+/// <param name="httpAddress">The <c>host:port</c> of this node's HTTP port.</param>
 internal sealed class Invitations(
-    string httpPlace,
+    string httpAddress,
     GroupRows rows,
     GroupMembers members,
     Config config,
@@ -18,7 +18,7 @@ internal sealed class Invitations(
 )
 {
     /// <summary>The settings that a joining node inherits.</summary>
-    private static readonly string[] Shared =
+    private static readonly string[] SharedSettings =
     [
         "eos.instance",
         "eos.gateway.replicas",
@@ -37,7 +37,7 @@ internal sealed class Invitations(
     /// <summary>Creates a join token, and deletes expired ones.</summary>
     public async Task<JoinToken> InviteAsync(TimeSpan life)
     {
-        var token = JoinToken.Create(httpPlace);
+        var token = JoinToken.Create(httpAddress);
         var invitation = new Invitation(token.Key.Bytes, (clock.Now + life).Nanoseconds, null);
         await rows.ChangeAsync(Prefix, all =>
             all.SetItems(
@@ -64,7 +64,7 @@ internal sealed class Invitations(
 
         ImmutableArray<string> roles =
             !request.Roles.IsEmpty ? request.Roles
-            : await members.HasRoomAsync(Scheduling.Geotags.SiteOf(request.Geotag))
+            : await members.CanAddVoterAsync(Scheduling.Geotags.SiteOf(request.Geotag))
                 ? [EosNode.Qdb, EosNode.Mgm, EosNode.Fst]
             : [EosNode.Mgm, EosNode.Fst];
         await rows.ChangeAsync(Prefix + id, row =>
@@ -81,7 +81,7 @@ internal sealed class Invitations(
         });
         if (roles.Contains(EosNode.Qdb))
             await members.NominateAsync(request.Place);
-        var shared = Shared.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
+        var shared = SharedSettings.ToImmutableSortedDictionary(name => name, name => config.GetString(name));
         if (config.GetString(NetworkPreset.Key) == NetworkPreset.Wan)
             shared = shared.Add(NetworkPreset.Key, NetworkPreset.Wan);
         return key.Seal(
@@ -102,10 +102,10 @@ internal sealed class Invitations(
                 $"{request.Place} is a member of the metadata store already; if that node is lost, run "
                     + $"'eos node replace {request.Place}'"
             );
-        if (IsLoopback(request.Place) != IsLoopback(httpPlace))
+        if (IsLoopback(request.Place) != IsLoopback(httpAddress))
             throw new EosException(
                 Errno.NetworkUnreachable,
-                $"{request.Place} and {httpPlace} can't reach each other: start both nodes with --host, or neither"
+                $"{request.Place} and {httpAddress} can't reach each other: start both nodes with --host, or neither"
             );
 
         static bool IsLoopback(string place) => HostSettings.IsLoopback(NodeNames.HostOf(place));

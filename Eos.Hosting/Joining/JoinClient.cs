@@ -9,11 +9,11 @@ namespace Eos.Host;
 /// <summary>Sends a new node's join request to an existing node.</summary>
 internal static class JoinClient
 {
-    private const int Tries = 20,
-        LongestAnswer = 1 << 20;
+    private const int MaxAttempts = 20,
+        MaxResponseBytes = 1 << 20;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10),
-        Pause = TimeSpan.FromMilliseconds(500);
+        RetryDelay = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Returns the local address through which this machine reaches the token's node.</summary>
     /// <exception cref="EosException">The node is unreachable.</exception>
@@ -36,11 +36,11 @@ internal static class JoinClient
 
     /// <summary>Requests to join, retrying temporary errors for several seconds.</summary>
     /// <exception cref="EosException">The request is rejected, or the node does not respond.</exception>
-    public static async Task<JoinGrant> AskAsync(JoinToken token, JoinRequest request, CancellationToken cancel)
+    public static async Task<JoinGrant> RequestJoinAsync(JoinToken token, JoinRequest request, CancellationToken cancel)
     {
         using var http = DirectHttp.Client(Timeout);
         http.Timeout = Timeout;
-        http.MaxResponseContentBufferSize = LongestAnswer;
+        http.MaxResponseContentBufferSize = MaxResponseBytes;
         for (var tried = 1; ; tried++)
         {
             try
@@ -49,11 +49,11 @@ internal static class JoinClient
                 var grant = await (
                     token.Relay?.Invoke(sealedRequest, cancel) ?? PostAsync(http, token, sealedRequest, cancel)
                 );
-                return token.Key.Open<JoinGrant>(grant) ?? throw Foreign(token);
+                return token.Key.Open<JoinGrant>(grant) ?? throw NotTokenIssuer(token);
             }
-            catch (EosException e) when (e.Why == Errno.TryAgain && tried < Tries)
+            catch (EosException e) when (e.Why == Errno.TryAgain && tried < MaxAttempts)
             {
-                await Task.Delay(Pause, cancel);
+                await Task.Delay(RetryDelay, cancel);
             }
         }
     }
@@ -75,7 +75,7 @@ internal static class JoinClient
                 !answer.Headers.TryGetValues(FstProtocol.ErrnoHeader, out var values)
                 || !int.TryParse(values.First(), CultureInfo.InvariantCulture, out var errno)
             )
-                throw Foreign(token);
+                throw NotTokenIssuer(token);
             throw new EosException(
                 (Errno)errno,
                 PlainText.OneLine((await answer.Content.ReadAsStringAsync(cancel)).Trim())
@@ -87,7 +87,7 @@ internal static class JoinClient
         }
     }
 
-    private static EosException Foreign(JoinToken token) =>
+    private static EosException NotTokenIssuer(JoinToken token) =>
         new(Errno.BadMessage, $"the server at {token.Place} did not issue this join token");
 
     private static Uri UrlOf(JoinToken token) => new($"http://{token.Place}/join");

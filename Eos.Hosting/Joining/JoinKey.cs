@@ -34,7 +34,7 @@ internal sealed class JoinKey(byte[] bytes)
     private const int IdSize = 8,
         NonceSize = 12,
         TagSize = 16,
-        HeadSize = IdSize + NonceSize + TagSize;
+        HeaderSize = IdSize + NonceSize + TagSize;
 
     public string Id => Convert.ToHexStringLower(SHA256.HashData(bytes), 0, IdSize);
 
@@ -42,16 +42,16 @@ internal sealed class JoinKey(byte[] bytes)
 
     /// <summary>Returns the key id in a message, or null if the message is too short.</summary>
     public static string? IdOf(byte[] message) =>
-        message.Length < HeadSize ? null : Convert.ToHexStringLower(message, 0, IdSize);
+        message.Length < HeaderSize ? null : Convert.ToHexStringLower(message, 0, IdSize);
 
     public byte[] Seal<T>(T content)
     {
         var plain = JsonSerializer.SerializeToUtf8Bytes(content);
-        var message = new byte[HeadSize + plain.Length];
+        var message = new byte[HeaderSize + plain.Length];
         Convert.FromHexString(Id).CopyTo(message, 0);
         RandomNumberGenerator.Fill(Nonce(message));
         using var cipher = new AesGcm(bytes, TagSize);
-        cipher.Encrypt(Nonce(message), plain, message.AsSpan(HeadSize), Tag(message), KindOf<T>());
+        cipher.Encrypt(Nonce(message), plain, message.AsSpan(HeaderSize), Tag(message), KindOf<T>());
         return message;
     }
 
@@ -59,13 +59,13 @@ internal sealed class JoinKey(byte[] bytes)
     public T? Open<T>(byte[] message)
         where T : class
     {
-        if (message.Length < HeadSize)
+        if (message.Length < HeaderSize)
             return null;
-        var plain = new byte[message.Length - HeadSize];
+        var plain = new byte[message.Length - HeaderSize];
         using var cipher = new AesGcm(bytes, TagSize);
         try
         {
-            cipher.Decrypt(Nonce(message), message.AsSpan(HeadSize), Tag(message), plain, KindOf<T>());
+            cipher.Decrypt(Nonce(message), message.AsSpan(HeaderSize), Tag(message), plain, KindOf<T>());
             return JsonSerializer.Deserialize<T>(plain);
         }
         catch (Exception e) when (e is CryptographicException or JsonException)

@@ -7,7 +7,7 @@ namespace Eos.Host;
 /// <summary>Serves <c>POST /join</c> at the HTTP port.</summary>
 internal static class JoinPage
 {
-    private const int LongestRequest = 4096;
+    private const int MaxRequestBytes = 4096;
 
     /// <param name="invitations">Null while the node is starting.</param>
     public static async Task AnswerAsync(HttpContext http, Invitations? invitations)
@@ -16,7 +16,7 @@ internal static class JoinPage
         {
             if (
                 !HttpMethods.IsPost(http.Request.Method)
-                || http.Request.ContentLength is not (> 0 and <= LongestRequest)
+                || http.Request.ContentLength is not (> 0 and <= MaxRequestBytes)
             )
                 throw new EosException(Errno.Invalid, "this endpoint is only for 'eos server --join'");
             if (invitations is null)
@@ -27,7 +27,7 @@ internal static class JoinPage
         }
         catch (EosException refusal)
         {
-            await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Message);
+            await HttpFailure.WriteRawErrorAsync(http, refusal.Why, refusal.Message);
         }
     }
 }

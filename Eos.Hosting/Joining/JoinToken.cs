@@ -11,7 +11,7 @@ namespace Eos.Host;
 /// <param name="Place">The <c>host:port</c> of an existing node's HTTP port.</param>
 internal sealed record JoinToken(string Place, string Secret)
 {
-    private const string Mark = "eosjoin:";
+    private const string Prefix = "eosjoin:";
     private const int SecretSize = 18;
 
     /// <summary>A transport that sends the encrypted request and returns the grant, or null to use HTTP.</summary>
@@ -36,16 +36,16 @@ internal sealed record JoinToken(string Place, string Secret)
         var bare = text.Trim();
         var colon = bare.LastIndexOf(':');
         if (
-            bare.StartsWith(Mark, StringComparison.Ordinal)
-            && colon > Mark.Length
+            bare.StartsWith(Prefix, StringComparison.Ordinal)
+            && colon > Prefix.Length
             && Base64Url.IsValid(bare.AsSpan(colon + 1), out var size)
             && size == SecretSize
-            && Uri.TryCreate($"http://{bare[Mark.Length..colon]}", UriKind.Absolute, out var place)
+            && Uri.TryCreate($"http://{bare[Prefix.Length..colon]}", UriKind.Absolute, out var place)
             && place is { PathAndQuery: "/", UserInfo: "", Fragment: "" }
         )
-            return new JoinToken(bare[Mark.Length..colon], bare[(colon + 1)..]);
+            return new JoinToken(bare[Prefix.Length..colon], bare[(colon + 1)..]);
         throw new EosException(Errno.Invalid, "the join token is invalid or incomplete: get one with 'eos node token'");
     }
 
-    public override string ToString() => $"{Mark}{Place}:{Secret}";
+    public override string ToString() => $"{Prefix}{Place}:{Secret}";
 }

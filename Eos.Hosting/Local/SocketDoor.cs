@@ -13,20 +13,20 @@ namespace Eos.Host.Local;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SocketDoor : IAsyncDisposable
 {
-    private const UnixFileMode Everybody = (UnixFileMode)0x1b6; // 0666
+    private const UnixFileMode ReadWriteForAll = (UnixFileMode)0x1b6; // 0666
 
     private readonly Socket _listener;
     private readonly ActorSystem _system;
-    private readonly ClientConversations _clients;
+    private readonly ClientConnectionHandler _clients;
     private readonly SocketSettings _settings;
     private readonly CancellationTokenSource _ended = new();
-    private readonly SemaphoreSlim _room;
+    private readonly SemaphoreSlim _clientSlots;
     private readonly Task _listening;
 
     private SocketDoor(
         Socket listener,
         ActorSystem system,
-        ClientConversations clients,
+        ClientConnectionHandler clients,
         SocketSettings settings,
         string path
     )
@@ -36,7 +36,7 @@ public sealed class SocketDoor : IAsyncDisposable
         _clients = clients;
         _settings = settings;
         Path = path;
-        _room = new SemaphoreSlim(settings.MaxClients);
+        _clientSlots = new SemaphoreSlim(settings.MaxClients);
         _listening = ListenAsync();
     }
 
@@ -58,14 +58,14 @@ public sealed class SocketDoor : IAsyncDisposable
     ) =>
         Open(
             system,
-            new ClientConversations(system, gateway, TicketKeys.Of(key), settings.TicketLife, clock),
+            new ClientConnectionHandler(system, gateway, TicketKeys.Of(key), settings.TicketLife, clock),
             settings,
             usual
         );
 
     internal static SocketDoor? Open(
         ActorSystem system,
-        ClientConversations clients,
+        ClientConnectionHandler clients,
         SocketSettings settings,
         string defaultValue
     )
@@ -80,7 +80,7 @@ public sealed class SocketDoor : IAsyncDisposable
                 throw new IOException("the path exists and is not a socket");
             File.Delete(path); // Left by an earlier run; the data folder's lock excludes a second node.
             listener.Bind(new UnixDomainSocketEndPoint(path));
-            File.SetUnixFileMode(path, Everybody);
+            File.SetUnixFileMode(path, ReadWriteForAll);
             listener.Listen();
             return new SocketDoor(listener, system, clients, settings, path);
         }
@@ -107,8 +107,10 @@ public sealed class SocketDoor : IAsyncDisposable
         {
             while (true)
             {
-                await _room.WaitAsync(_ended.Token).ConfigureAwait(false);
-                var socket = await Accepting.NextAsync(_listener.AcceptAsync, Warn, _ended.Token).ConfigureAwait(false);
+                await _clientSlots.WaitAsync(_ended.Token).ConfigureAwait(false);
+                var socket = await AcceptRetry
+                    .AcceptAsync(_listener.AcceptAsync, Warn, _ended.Token)
+                    .ConfigureAwait(false);
                 _ = ServeAsync(socket);
             }
         }
@@ -132,7 +134,9 @@ public sealed class SocketDoor : IAsyncDisposable
                 if (lease is null)
                     return;
                 await using var stream = new NetworkStream(socket);
-                await _clients.RunAsync(stream, CredentialsOf(peer), lease.Refusal, _ended.Token).ConfigureAwait(false);
+                await _clients
+                    .RunAsync(stream, CredentialsOf(peer), lease.Rejection, _ended.Token)
+                    .ConfigureAwait(false);
             }
         }
         catch (Exception e)
@@ -148,7 +152,7 @@ public sealed class SocketDoor : IAsyncDisposable
         }
         finally
         {
-            _room.Release();
+            _clientSlots.Release();
         }
     }
 

@@ -13,7 +13,7 @@ namespace Eos.Host.Local;
 public sealed record SocketSettings(string Path, TimeSpan TicketLife, int MaxClients)
 {
     /// <summary>The budget that limits the socket's connections.</summary>
-    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.ProcessWide;
 
     public const string Off = "off",
         InData = "data";

@@ -15,11 +15,11 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         Candidates = "qdb/candidates/";
 
     /// <summary>The number of consecutive polls with the leader outside the home site before taking over.</summary>
-    private const int LooksBeforeLead = 5;
+    private const int PollsBeforeTakeover = 5;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    private int _looksWithLeaderAway;
+    private int _pollsWithRemoteLeader;
 
     /// <summary>Returns the voters and observers as last published by the leader.</summary>
     public async Task<ImmutableArray<string>> ReadAsync() =>
@@ -32,7 +32,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     public Task<ImmutableSortedDictionary<string, string>> ReadCandidatesAsync() => rows.ReadAsync(Candidates);
 
     /// <summary>Checks whether another member at the given site could become a voter.</summary>
-    public async Task<bool> HasRoomAsync(string site)
+    public async Task<bool> CanAddVoterAsync(string site)
     {
         var all = (await ReadAsync()).Union((await ReadCandidatesAsync()).Keys).ToList();
         var counts = all.Select(Sites.Of(roster.Last).SiteOf)
@@ -58,12 +58,12 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     /// <summary>Changes the membership and waits for the commit. Call only on the leader.</summary>
     public async Task ChangeAsync(RaftProtocol.Change change, MemberId other)
     {
-        await OrderAsync(new ChangeMember(change, other));
+        await SendCommandAsync(new ChangeMember(change, other));
         await PublishAsync();
     }
 
     /// <summary>Asks the leader to transfer leadership to this node's member.</summary>
-    public Task LeadAsync() => OrderAsync(new Coup());
+    public Task LeadAsync() => SendCommandAsync(new Coup());
 
     /// <summary>Takes over from a leader at another site if this is the home site's first ready voter.</summary>
     public async Task LeadAtHomeAsync()
@@ -72,16 +72,17 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
         var home = Sites.Of(now).HomeNodes;
         var leader = now.Running.FirstOrDefault(info => info.Voters.Length > 0);
         var ready = now
-            .Running.Where(info => info.MemberTrouble.Length == 0 && home.Contains(info.Place))
-            .Select(info => info.Place)
+            .Running.Where(info => info.MemberTrouble.Length == 0 && home.Contains(info.Address))
+            .Select(info => info.Address)
             .Intersect(now.Voters)
             .Except(now.Drains.Keys)
             .Except(leader?.UnreachedVoters.Split(' ') ?? []);
-        var isDue = leader is not null && !home.Contains(leader.Place) && ready.FirstOrDefault() == roster.Self.Place;
-        _looksWithLeaderAway = isDue ? _looksWithLeaderAway + 1 : 0;
-        if (_looksWithLeaderAway < LooksBeforeLead)
+        var isDue =
+            leader is not null && !home.Contains(leader.Address) && ready.FirstOrDefault() == roster.Self.Address;
+        _pollsWithRemoteLeader = isDue ? _pollsWithRemoteLeader + 1 : 0;
+        if (_pollsWithRemoteLeader < PollsBeforeTakeover)
             return;
-        _looksWithLeaderAway = 0;
+        _pollsWithRemoteLeader = 0;
         await LeadAsync();
     }
 
@@ -143,7 +144,7 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
             await rows.SetAsync(Candidates + other.Value, VoterRules.New);
     }
 
-    private async Task OrderAsync(object order)
+    private async Task SendCommandAsync(object order)
     {
         if (await AskAsync<object>(order) is NotDone not)
             throw not.Unknown

@@ -13,7 +13,7 @@ internal sealed class GroupRows(KvClient client)
     /// <summary>Returns the rows under a prefix, keyed by the rest of their keys.</summary>
     /// <exception cref="EosException">EAGAIN: the metadata store does not respond.</exception>
     public async Task<ImmutableSortedDictionary<string, string>> ReadAsync(string prefix) =>
-        (await LookAsync(prefix)).Rows;
+        (await ReadVersionedAsync(prefix)).Rows;
 
     /// <summary>Sets a row, or removes it if the value is null. Writes nothing if it is unchanged.</summary>
     /// <exception cref="EosException">EAGAIN: no response; the change may have been applied.</exception>
@@ -28,7 +28,7 @@ internal sealed class GroupRows(KvClient client)
     {
         while (true)
         {
-            var (version, rows) = await LookAsync(prefix);
+            var (version, rows) = await ReadVersionedAsync(prefix);
             var changes = change(rows!)
                 .Where(row => row.Value != rows.GetValueOrDefault(row.Key))
                 .ToImmutableSortedDictionary(row => prefix + row.Key, row => row.Value, StringComparer.Ordinal);
@@ -59,7 +59,9 @@ internal sealed class GroupRows(KvClient client)
             ? set.Version
             : throw Unanswered();
 
-    private async Task<(ulong Version, ImmutableSortedDictionary<string, string> Rows)> LookAsync(string prefix) =>
+    private async Task<(ulong Version, ImmutableSortedDictionary<string, string> Rows)> ReadVersionedAsync(
+        string prefix
+    ) =>
         await client.LookAsync(new ReadConfiguration(prefix, null), Timeout)
             is ConfigurationRead { Values: { } rows } read
             ? (

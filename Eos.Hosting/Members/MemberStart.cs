@@ -54,7 +54,9 @@ internal sealed class MemberStart(ActorSystem system, DataFolder folder, PeerCar
             return false;
 
         system.Log.Error("{0}", damage.Message);
-        system.Log.Warning("waiting for a majority of the other members to remove this member, so that it can be added again");
+        system.Log.Warning(
+            "waiting for a majority of the other members to remove this member, so that it can be added again"
+        );
         var group = KvGroup.Get(system);
         group.Serve(null, others);
         var requests = new RejoinRequests(new GroupRows(group.Client));

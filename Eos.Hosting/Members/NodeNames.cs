@@ -7,9 +7,9 @@ namespace Eos.Host;
 internal sealed class NodeNames(NodeRoster roster)
 {
     /// <summary>Enough polls to outlast the default timeout of a session or an uplink.</summary>
-    private const int LooksForEnd = 28;
+    private const int MaxLivenessPolls = 28;
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     public NodeInfo Self => roster.Self;
 
@@ -21,16 +21,15 @@ internal sealed class NodeNames(NodeRoster roster)
         await roster.ReadAsync() ?? throw new EosException(Errno.TryAgain, "the metadata store does not respond");
 
     /// <exception cref="EosException">EINVAL: the name also matches other nodes.</exception>
-    public async Task<bool> IsSelfAsync(string text) =>
-        Self.IsMeantBy(text) && Find(await ReadAsync(), text) is not null;
+    public async Task<bool> IsSelfAsync(string text) => Self.Matches(text) && Find(await ReadAsync(), text) is not null;
 
     /// <summary>Checks whether a node is running, waiting long enough to detect one that has just died.</summary>
     public async Task<bool> KeepsRunningAsync(NodeInfo node)
     {
-        using var timer = new PeriodicTimer(Look);
-        for (var looks = 0; looks < LooksForEnd; looks++)
+        using var timer = new PeriodicTimer(PollInterval);
+        for (var looks = 0; looks < MaxLivenessPolls; looks++)
         {
-            if (!(await ReadAsync()).Living.Any(run => run.Place == node.Place))
+            if (!(await ReadAsync()).LiveIncarnations.Any(run => run.Place == node.Address))
                 return false;
             await timer.WaitForNextTickAsync();
         }
@@ -40,13 +39,13 @@ internal sealed class NodeNames(NodeRoster roster)
     /// <summary>Returns the matching node, or null if there is none.</summary>
     /// <exception cref="EosException">EINVAL: several nodes match.</exception>
     public static NodeInfo? Find(RosterState all, string text) =>
-        all.NodeInfos.Where(info => info.IsMeantBy(text)).ToList() switch
+        all.NodeInfos.Where(info => info.Matches(text)).ToList() switch
         {
             [] => null,
             [var one] => one,
             var some => throw new EosException(
                 Errno.Invalid,
-                $"'{text}' may mean {string.Join(" or ", some.Select(info => info.Place))}: specify one of them"
+                $"'{text}' may mean {string.Join(" or ", some.Select(info => info.Address))}: specify one of them"
             ),
         };
 }

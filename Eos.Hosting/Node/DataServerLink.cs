@@ -27,7 +27,7 @@ internal static class DataServerLink
         {
             if (uplink is null)
                 DistributedPubSub.Get(system).Mediator.Tell(new Send(GatewayProtocol.Path, message), sender);
-            else if (uplink.Now.Best is { } gateway)
+            else if (uplink.CurrentLinks.Best is { } gateway)
                 system.ActorSelection($"{gateway}{GatewayProtocol.Path}").Tell(message, sender);
         }
     }

@@ -25,7 +25,7 @@ internal sealed class Incarnation
     private const string Down = "down",
         Trouble = "trouble",
         WaitingForGroup = "waiting-for-group";
-    private static readonly TimeSpan Watch = TimeSpan.FromMilliseconds(500),
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500),
         Timeout = TimeSpan.FromSeconds(5);
     private readonly ActorSystem _system;
     private readonly HostOptions _options;
@@ -35,7 +35,7 @@ internal sealed class Incarnation
     private readonly KvGroup _group;
     private readonly ActorMeter _actors;
     private readonly CancellationTokenSource _ended = new();
-    private readonly object _becoming = new();
+    private readonly object _stateLock = new();
     private RespDoor? _redis;
     private QdbMember.Started? _started;
     private volatile NodeAdmin? _admin;
@@ -76,7 +76,7 @@ internal sealed class Incarnation
     public string State { get; private set; } = "starting";
 
     /// <summary>The log replay progress as applied and last entry, such as "12000/50000", or else empty.</summary>
-    public string Applied { get; private set; } = "";
+    public string ReplayProgress { get; private set; } = "";
 
     /// <summary>Starts the node's components, and returns when the node is serving or shutting down.</summary>
     public async Task BringUpAsync()
@@ -88,7 +88,7 @@ internal sealed class Incarnation
             if (_options.Roles.Contains(EosNode.Qdb))
                 store.CheckMember();
             if (_options.Roles.Contains(EosNode.Fst))
-                OwnJournal.WarmUp(_system);
+                LocalJournal.WarmUp(_system);
             GossipThrottle.Start(_system);
             await OpenEndpointsAsync();
             var group = await StartMemberAsync();
@@ -96,7 +96,7 @@ internal sealed class Incarnation
             await store.CheckGroupAsync(_ended.Token);
             group = await NodeEntry.EnterAsync(_system, _options, group, _ended.Token);
             _uplink = group.Uplink;
-            Reach("starting");
+            SetStartupStep("starting");
             _roster = await NodeMembership.JoinAsync(
                 _system,
                 _options.Name,
@@ -110,10 +110,10 @@ internal sealed class Incarnation
             _roster.Member = () => _member;
             group = group with { Roster = _roster };
             var admin = new TaskCompletionSource<NodeAdmin>(TaskCreationOptions.RunContinuationsAsynchronously);
-            NodeAdmin.Listen(_system, _roster.Self.Place, admin.Task);
+            NodeAdmin.Listen(_system, _roster.Self.Address, admin.Task);
             Runtime.StartActors(group, TicketKeys.Of(_roster.Signing));
             if (_options.Roles.Contains(EosNode.Mgm))
-                DrainedStop.AnswerFirst(_system, Runtime.PortClient, () => _roster.IsDrained);
+                DrainedStop.WaitForPendingRequests(_system, Runtime.PortClient, () => _roster.IsDrained);
             if (_options.Roles.Contains(EosNode.Fst))
                 await StartDisksAsync(await store.OpenAsync(_roster, Runtime.Root, _ended.Token));
             await Runtime.WaitUntilServingAsync(_ended.Token);
@@ -121,7 +121,7 @@ internal sealed class Incarnation
             admin.SetResult(_admin!);
             _ended.Token.ThrowIfCancellationRequested();
             _isServing = true;
-            Become(Standing);
+            SetState(ComputedState);
         }
         catch (Exception e)
             when (_ended.IsCancellationRequested || CoordinatedShutdown.Get(_system).ShutdownReason is not null)
@@ -132,7 +132,7 @@ internal sealed class Incarnation
 
     public async Task CloseAsync()
     {
-        Become(Down);
+        SetState(Down);
         _actors.Dispose();
         await Runtime.DisposeAsync();
         if (_redis is not null)
@@ -141,9 +141,11 @@ internal sealed class Incarnation
 
     public Health Health()
     {
-        var parts = _uplink is { } uplink ? HealthParts.Of(uplink) : HealthParts.Of(Cluster.Get(_system), Holds);
+        var parts = _uplink is { } uplink
+            ? NodeHealthEntries.Of(uplink)
+            : NodeHealthEntries.Of(Cluster.Get(_system), IsAlive);
         if (_member is { } member)
-            parts.Add(new("qdb", HealthParts.Of(member)));
+            parts.Add(new("qdb", NodeHealthEntries.Of(member)));
         parts.AddRange(Runtime.DescribeHealth());
         return new Health(
             _options.Name,
@@ -154,7 +156,7 @@ internal sealed class Incarnation
     }
 
     /// <summary>Whether the instance considers this node alive.</summary>
-    private bool Holds => _uplink?.Now.Holds ?? (_group.HasSession && _group.Session.Holds);
+    private bool IsAlive => _uplink?.CurrentLinks.IsConnected ?? (_group.HasSession && _group.Session.Holds);
 
     private async Task OpenEndpointsAsync()
     {
@@ -163,7 +165,7 @@ internal sealed class Incarnation
         await Runtime.OpenEndpointsAsync(Health);
         Runtime.Endpoints.Join = http => JoinPage.AnswerAsync(http, _admin?.Invitations);
         Ports = Runtime.Ports with { Redis = _redis?.Port ?? 0 };
-        Reach(WaitingForGroup);
+        SetStartupStep(WaitingForGroup);
     }
 
     private async Task<EosGroup> StartMemberAsync()
@@ -178,7 +180,7 @@ internal sealed class Incarnation
             return new EosGroup(ActorRefs.Nobody, [.. members.Select(m => m.Value)]);
         }
         var info = new RaftNodeProtocol.PeerCard(
-            new RaftNodeProtocol.MemberEndpoints(Place(Ports.Redis), Place(Ports.Mgm)),
+            new RaftNodeProtocol.MemberEndpoints(FormatAddress(Ports.Redis), FormatAddress(Ports.Mgm)),
             NodeVersion.Server
         );
         var started = _started = await new MemberStart(_system, _folder, info).RunAsync(_ended.Token);
@@ -186,7 +188,7 @@ internal sealed class Incarnation
         return new EosGroup(started.Member, started.Members) { Compact = started.Compact };
     }
 
-    private string Place(int port) => port == 0 ? "" : $"{_settings.Host}:{port}";
+    private string FormatAddress(int port) => port == 0 ? "" : $"{_settings.Host}:{port}";
 
     private Task StartDisksAsync(MetadataStore store)
     {
@@ -213,7 +215,7 @@ internal sealed class Incarnation
     private async Task WatchAsync(IActorRef member)
     {
         using var meter = new NodeMeter(_system.Settings.Config, () => _member);
-        using var timer = new PollTimer(Watch);
+        using var timer = new PollTimer(PollInterval);
         do
         {
             try
@@ -231,21 +233,21 @@ internal sealed class Incarnation
             if (_ended.IsCancellationRequested)
                 return;
             if (_isServing || HasTrouble || State == Trouble)
-                Become(Standing);
-            TellApplied();
+                SetState(ComputedState);
+            UpdateReplayProgress();
         } while (await timer.WaitForNextTickAsync());
     }
 
-    private void TellApplied()
+    private void UpdateReplayProgress()
     {
         var applied = "";
         if (!_isServing && _member is { Log: var log } && log.Applied.Next < log.LogSize)
             applied = $"{log.Applied}/{log.LogSize.Value - 1}";
-        lock (_becoming)
+        lock (_stateLock)
         {
-            if (applied == Applied || State == Down)
+            if (applied == ReplayProgress || State == Down)
                 return;
-            Applied = applied;
+            ReplayProgress = applied;
             _changed();
         }
     }
@@ -256,28 +258,28 @@ internal sealed class Incarnation
     /// The state to report. Without a valid session, a node serves no directories. A member with a disk error or a
     /// stopped member takes precedence, because it needs an operator.
     /// </summary>
-    private string Standing =>
+    private string ComputedState =>
         HasTrouble ? Trouble
         : !_isServing ? _step
-        : Holds ? "up"
+        : IsAlive ? "up"
         : WaitingForGroup;
 
-    private void Reach(string step)
+    private void SetStartupStep(string step)
     {
         _step = step;
-        Become(Standing);
+        SetState(ComputedState);
     }
 
     /// <summary>Sets the state. Shutdown and polling call this on different threads; <c>down</c> is final.</summary>
-    private void Become(string state)
+    private void SetState(string state)
     {
-        lock (_becoming)
+        lock (_stateLock)
         {
             if (state == State || State == Down)
                 return;
             State = state;
             if (state == Down)
-                Applied = "";
+                ReplayProgress = "";
             _changed();
         }
     }

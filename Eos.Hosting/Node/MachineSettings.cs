@@ -7,11 +7,11 @@ namespace Eos.Host;
 /// <summary>The settings that apply only to a node in its own process.</summary>
 /// <param name="Disks">The paths of the disks.</param>
 /// <param name="Voters">The max number of voters that the Raft group promotes automatically.</param>
-/// <param name="TokenLife">The lifetime of a join token.</param>
+/// <param name="TokenLifetime">The lifetime of a join token.</param>
 internal sealed record MachineSettings(
     ImmutableArray<string> Disks,
     int Voters,
-    TimeSpan TokenLife,
+    TimeSpan TokenLifetime,
     BackupSettings Backup
 )
 {

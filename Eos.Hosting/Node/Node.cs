@@ -18,10 +18,10 @@ public sealed class Node(HostOptions options, DataFolder folder)
         new Settings(NodeConfig.Build(options, folder), "eos.node")
     );
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly object _saying = new();
+    private readonly object _statusLock = new();
     private Task _closing = Task.CompletedTask;
-    private bool _cameUp;
-    private long _said;
+    private bool _hasStarted;
+    private long _statusSequence;
     private NodePorts _ports = new(0, 0, 0, 0);
 
     /// <summary>
@@ -68,14 +68,14 @@ public sealed class Node(HostOptions options, DataFolder folder)
     /// <summary>Starts the next incarnation. Its startup continues in the background.</summary>
     public ActorSystem Start()
     {
-        var system = ActorSystem.Create("eos", Pinned().WithFallback(_config));
+        var system = ActorSystem.Create("eos", PinnedPorts().WithFallback(_config));
         Created?.Invoke(system);
         _ = BringUpAsync(system);
         return system;
     }
 
     /// <summary>Returns settings that keep the previous incarnation's ports, which other nodes use.</summary>
-    private Config Pinned() =>
+    private Config PinnedPorts() =>
         ConfigurationFactory.ParseString(
             string.Join(
                 '\n',
@@ -103,10 +103,10 @@ public sealed class Node(HostOptions options, DataFolder folder)
         {
             await _closing;
             Incarnation? incarnation = null;
-            incarnation = new Incarnation(system, options, _settings, folder, () => Say(system, incarnation!));
+            incarnation = new Incarnation(system, options, _settings, folder, () => WriteStatus(system, incarnation!));
             _closing = CloseAsync(system, incarnation);
             await incarnation.BringUpAsync();
-            _cameUp = true;
+            _hasStarted = true;
             if (incarnation.Admin is not null)
                 Started?.Invoke(system, incarnation);
         }
@@ -116,7 +116,7 @@ public sealed class Node(HostOptions options, DataFolder folder)
                 system.Log.Error("the node failed to start: {0}", e.Message);
             else
                 system.Log.Error(e, "the node failed to start");
-            if (!_cameUp || e is Kv.StateRefused { IsDamage: true } or Raft.RaftLogRefused { IsDamage: true })
+            if (!_hasStarted || e is Kv.StateRefused { IsDamage: true } or Raft.RaftLogRefused { IsDamage: true })
                 _failed.TrySetException(e);
             await system.Terminate();
         }
@@ -133,13 +133,13 @@ public sealed class Node(HostOptions options, DataFolder folder)
     /// the node and is retried later.
     /// </summary>
     /// <param name="late">For a retry, the failed write's sequence number; a newer write cancels the retry.</param>
-    private void Say(ActorSystem system, Incarnation incarnation, long? late = null)
+    private void WriteStatus(ActorSystem system, Incarnation incarnation, long? late = null)
     {
-        lock (_saying)
+        lock (_statusLock)
         {
-            if (late is { } last && last != _said)
+            if (late is { } last && last != _statusSequence)
                 return;
-            var turn = ++_said;
+            var turn = ++_statusSequence;
             var host = _settings.Host;
             var ports = incarnation.Ports;
             // Keep the bound remoting port; other nodes may use a different one (public-port).
@@ -155,13 +155,13 @@ public sealed class Node(HostOptions options, DataFolder folder)
                         + (ports.HasRootTls ? "roots=on" : "roots=off")
                         + $" dav={Place(ports.Dav)} davs={Place(ports.SecureDav)}"
                         + $" s3={Place(ports.S3)} s3s={Place(ports.SecureS3)}"
-                        + (incarnation.Applied.Length > 0 ? $" applied={incarnation.Applied}" : "")
+                        + (incarnation.ReplayProgress.Length > 0 ? $" applied={incarnation.ReplayProgress}" : "")
                 );
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 system.Log.Warning("cannot write the node's status file, will try again: {0}", e.Message);
-                _ = SayLaterAsync(turn, system, incarnation);
+                _ = RetryWriteStatusAsync(turn, system, incarnation);
             }
 
             string Place(int port) => port == 0 ? "-" : $"{host}:{port}";
@@ -169,9 +169,9 @@ public sealed class Node(HostOptions options, DataFolder folder)
     }
 
     /// <summary>Retries a status write, even after the actor system has terminated, unless it is superseded.</summary>
-    private async Task SayLaterAsync(long turn, ActorSystem system, Incarnation incarnation)
+    private async Task RetryWriteStatusAsync(long turn, ActorSystem system, Incarnation incarnation)
     {
         await Task.Delay(RestartPause);
-        Say(system, incarnation, turn);
+        WriteStatus(system, incarnation, turn);
     }
 }

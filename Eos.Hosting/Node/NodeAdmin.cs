@@ -15,15 +15,15 @@ using Settings = Eos.Kernel.Settings;
 namespace Eos.Host;
 
 /// <summary>The dependencies of <see cref="NodeAdmin"/>.</summary>
-/// <param name="HttpPlace">The <c>host:port</c> of the HTTP port; the port is 0 if there is none.</param>
+/// <param name="HttpAddress">The <c>host:port</c> of the HTTP port; the port is 0 if there is none.</param>
 /// <param name="Member">The node's Raft member, or null if it has none.</param>
 /// <param name="Root">A gateway client with root rights.</param>
 /// <param name="Disks">The node's disks, or null without the fst role.</param>
-internal sealed record NodeAdminParts(
+internal sealed record NodeAdminDependencies(
     ActorSystem System,
     DataFolder Folder,
     NodeRoster Roster,
-    string HttpPlace,
+    string HttpAddress,
     QdbMember.Started? Member,
     EosClient Root,
     NodeDisks? Disks
@@ -34,37 +34,37 @@ internal sealed record NodeAdminParts(
 /// </summary>
 internal sealed class NodeAdmin
 {
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeAdminParts _parts;
+    private readonly NodeAdminDependencies _dependencies;
     private readonly MachineSettings _settings;
     private readonly NodeNames _names;
     private readonly GroupRows _rows;
     private readonly GroupMembers _members;
-    private readonly MemberOrders _memberOrders;
+    private readonly QdbMemberCommands _memberCommands;
     private readonly Backups? _backups;
     private readonly BackupReceiver? _backupReceiver;
     private readonly CancellationToken _ended;
     private string[] _membersKnown = [];
 
-    public NodeAdmin(NodeAdminParts parts, CancellationToken ended)
+    public NodeAdmin(NodeAdminDependencies parts, CancellationToken ended)
     {
         var config = parts.System.Settings.Config;
         var clock = SystemClock.Instance;
-        _parts = parts;
+        _dependencies = parts;
         _ended = ended;
         _settings = MachineSettings.From(new Settings(config, "eos"));
         _names = new NodeNames(parts.Roster);
         _rows = new GroupRows(KvGroup.Get(parts.System).Client);
         _members = new GroupMembers(_rows, parts.Member?.Member ?? ActorRefs.Nobody, _settings.Voters, parts.Roster);
-        _memberOrders = new MemberOrders(_names, _members);
-        Invitations = new Invitations(parts.HttpPlace, _rows, _members, config, parts.Folder.Keytab, clock)
+        _memberCommands = new QdbMemberCommands(_names, _members);
+        Invitations = new Invitations(parts.HttpAddress, _rows, _members, config, parts.Folder.Keytab, clock)
         {
             AuthorityPath = Self.Authority.Length > 0 ? parts.Folder.Authority : "",
         };
         var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
         if (parts.Disks is { } disks)
-            _backupReceiver = new BackupReceiver(Self.Place, disks, state);
+            _backupReceiver = new BackupReceiver(Self.Address, disks, state);
         if (parts.Member is { Machine: KvEngine engine } member)
         {
             var onDisks = new DiskBackupWriter(parts.System, parts.Roster, engine, member.Folder, state, parts.Disks);
@@ -77,7 +77,7 @@ internal sealed class NodeAdmin
     private NodeInfo Self => _names.Self;
 
     /// <summary>False for an embedded node without an HTTP port; peers join via the application's cluster.</summary>
-    private bool TakesJoins => !_parts.HttpPlace.EndsWith(":0", StringComparison.Ordinal);
+    private bool AcceptsJoins => !_dependencies.HttpAddress.EndsWith(":0", StringComparison.Ordinal);
 
     /// <summary>Accepts admin commands before the gateway is serving; they wait for startup to finish.</summary>
     public static void Listen(ActorSystem system, string place, Task<NodeAdmin> admin) =>
@@ -86,34 +86,34 @@ internal sealed class NodeAdmin
     public void Start()
     {
         _ = RepeatAsync(_members.AdvanceAsync);
-        if (_parts.Member is not null)
+        if (_dependencies.Member is not null)
             _ = RepeatAsync(_members.LeadAtHomeAsync);
-        if (_parts.Member is null || NodeRecord.Read(_parts.Folder.Path).HasJoined)
+        if (_dependencies.Member is null || NodeRecord.Read(_dependencies.Folder.Path).HasJoined)
             _ = RepeatAsync(FollowMembersAsync);
         if (_backups is null)
             return;
-        _ = RepeatAsync(_backups.KeepScheduleAsync);
-        _ = RepeatAsync(_backups.KeepDiskScheduleAsync);
+        _ = RepeatAsync(_backups.RunScheduledBackupAsync);
+        _ = RepeatAsync(_backups.RunScheduledDiskBackupAsync);
     }
 
-    public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLife);
+    public Task<JoinToken> InviteAsync() => Invitations.InviteAsync(_settings.TokenLifetime);
 
     /// <summary>Saves the member list, so the node finds the Raft group after all initial members are gone.</summary>
     private Task FollowMembersAsync()
     {
-        string[] members = [.. _parts.Roster.Last.Members.Remove(Self.Place)];
+        string[] members = [.. _dependencies.Roster.Last.Members.Remove(Self.Address)];
         if (members.Length == 0 || members.SequenceEqual(_membersKnown))
             return Task.CompletedTask;
-        if (_parts.Member is null)
-            KvGroup.Get(_parts.System).Serve(null, members.Select(member => new MemberId(member)));
-        NodeRecord.Change(_parts.Folder.Path, record => record with { Members = [.. members] });
+        if (_dependencies.Member is null)
+            KvGroup.Get(_dependencies.System).Serve(null, members.Select(member => new MemberId(member)));
+        NodeRecord.Change(_dependencies.Folder.Path, record => record with { Members = [.. members] });
         _membersKnown = members;
         return Task.CompletedTask;
     }
 
     private async Task RepeatAsync(Func<Task> work)
     {
-        using var timer = new PollTimer(Look);
+        using var timer = new PollTimer(RepeatInterval);
         do
         {
             try
@@ -123,7 +123,7 @@ internal sealed class NodeAdmin
             catch (Exception e)
                 when (e is EosException or IOException or UnauthorizedAccessException or ConfigurationException)
             {
-                _parts.System.Log.Debug("a periodic admin task failed, will try again: {0}", e.Message);
+                _dependencies.System.Log.Debug("a periodic admin task failed, will try again: {0}", e.Message);
             }
         } while (await timer.WaitForNextTickAsync() && !_ended.IsCancellationRequested);
     }
@@ -132,26 +132,26 @@ internal sealed class NodeAdmin
     {
         try
         {
-            return await RunAsync(order) ?? (INodeReply)new NotMine(Self.Place);
+            return await RunAsync(order) ?? (INodeReply)new NotMine(Self.Address);
         }
         catch (EosException refusal)
         {
-            return new Admin.NodeAdminProtocol.Failed(Self.Place, refusal.Why, refusal.Message);
+            return new Admin.NodeAdminProtocol.Failed(Self.Address, refusal.Why, refusal.Message);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
         {
             var why = e is UnauthorizedAccessException ? Errno.AccessDenied : Errno.InputOutput;
-            return new Admin.NodeAdminProtocol.Failed(Self.Place, why, ErrorText.Of(e));
+            return new Admin.NodeAdminProtocol.Failed(Self.Address, why, ErrorText.Of(e));
         }
     }
 
     private async Task<Answer?> RunAsync(Order order) =>
         (order.Noun, order.Verb) switch
         {
-            ("qdb", _) => await _memberOrders.RunAsync(order),
-            ("fs", "add") when _parts.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
+            ("qdb", _) => await _memberCommands.RunAsync(order),
+            ("fs", "add") when _dependencies.Disks is { } disks && await _names.IsSelfAsync(order.Argument(0)) =>
                 await AddAsync(disks, DiskPaths.Normalize(order.Argument(1))),
-            ("node", "token") when order.IsFirst => TakesJoins
+            ("node", "token") when order.IsFirst => AcceptsJoins
                 ? await TokenAsync([], order.Option("host"))
                 : throw new EosException(Errno.NotSupported, "only a node with an HTTP port can issue a join token"),
             ("node", "replace") when order.IsFirst => await ReplaceAsync(order.Argument(0)),
@@ -170,7 +170,7 @@ internal sealed class NodeAdmin
     {
         var id = await disks.AddAsync(path, _ended);
         return new Answer(
-            Self.Place,
+            Self.Address,
             [AdminRecord.Empty.Add("id", id.Value).Add("node", Self.Name).Add("path", path)],
             [$"success: {path} on {Self.Name} is filesystem {id}"]
         );
@@ -183,32 +183,35 @@ internal sealed class NodeAdmin
         var invitation = await InviteAsync();
         var port = invitation.Place[invitation.Place.LastIndexOf(':')..];
         var token = $"{(host.Length == 0 ? invitation : invitation with { Place = host + port })}";
-        var record = AdminRecord.Empty.Add("token", token).Add("life", (ulong)_settings.TokenLife.TotalSeconds);
-        return new Answer(Self.Place, [record], [.. before, token]);
+        var record = AdminRecord.Empty.Add("token", token).Add("life", (ulong)_settings.TokenLifetime.TotalSeconds);
+        return new Answer(Self.Address, [record], [.. before, token]);
     }
 
     /// <summary>Removes a lost node from the instance. Each step is idempotent.</summary>
     private async Task<Answer> ReplaceAsync(string arg)
     {
-        var root = _parts.Root;
+        var root = _dependencies.Root;
         var node = NodeNames.Find(await _names.ReadAsync(), arg)
             ?? throw new EosException(Errno.NoEntry, $"there is no node '{arg}'");
         if (await _names.KeepsRunningAsync(node))
-            throw new EosException(Errno.Busy, $"{node.Name} is running: only a node that is stopped or lost can be replaced");
+            throw new EosException(
+                Errno.Busy,
+                $"{node.Name} is running: only a node that is stopped or lost can be replaced"
+            );
 
         var lines = new List<string>();
-        await _members.WithdrawAsync(node.Place);
-        if ((await _members.ReadAsync()).Contains(node.Place))
-            lines.AddRange((await root.AdministerAsync("qdb", "rm", [node.Place], null, _ended)).Lines);
+        await _members.WithdrawAsync(node.Address);
+        if ((await _members.ReadAsync()).Contains(node.Address))
+            lines.AddRange((await root.AdministerAsync("qdb", "rm", [node.Address], null, _ended)).Lines);
         var filesystems = (await root.FilesystemsAsync(_ended)).Rows;
-        foreach (var fs in filesystems.Where(fs => fs.Report.Identity.Node == node.DataPlace))
+        foreach (var fs in filesystems.Where(fs => fs.Report.Identity.Node == node.DataAddress))
             lines.AddRange((await root.AdministerAsync("fs", "retire", [$"{fs.Id}"], [new("dead", "")], _ended)).Lines);
-        await Backups.ForgetAsync(_rows, node);
-        await root.AdministerAsync("node", "forget", [node.Place], null, _ended);
+        await Backups.DeleteStatusAsync(_rows, node);
+        await root.AdministerAsync("node", "forget", [node.Address], null, _ended);
         var done = $"success: {node.Name} is given up.";
-        return TakesJoins
+        return AcceptsJoins
             ? await TokenAsync([.. lines, $"{done} Its successor joins by 'eos server --join' with this token:"])
-            : new Answer(Self.Place, [], [.. lines, done]);
+            : new Answer(Self.Address, [], [.. lines, done]);
     }
 
     private sealed class Receiver : ReceiveActor

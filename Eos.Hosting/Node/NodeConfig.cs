@@ -23,7 +23,7 @@ public static class NodeConfig
 
     public static Config Build(HostOptions options, DataFolder folder)
     {
-        var given = Remembered(options);
+        var given = GivenOrSaved(options);
 
         var bind = new Settings(given.SafeWithFallback(Listening(given)), "eos.http").Text("bind");
         var own = given
@@ -63,14 +63,14 @@ public static class NodeConfig
     {
         var pairs = options.Overrides.Reverse().Concat(options.Shorthands.Select(one => $"{one.Key}={one.Value}"));
         pairs = options.Host is { } host ? pairs.Prepend($"{HostKey}={host}") : pairs;
-        var given = pairs.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(Pair(pair)));
+        var given = pairs.Aggregate(Config.Empty, (all, pair) => all.SafeWithFallback(ParseOverride(pair)));
         if (options.ConfigFile is { } file)
             given = given.SafeWithFallback(SettingsFile.Read(file, Environment.GetEnvironmentVariable));
         return given.SafeWithFallback(options.Embedded);
     }
 
     /// <summary>Returns the given settings, falling back to those saved in the data folder.</summary>
-    internal static Config Remembered(HostOptions options) =>
+    internal static Config GivenOrSaved(HostOptions options) =>
         Given(options).SafeWithFallback(NodeRecord.Read(options.Data).ToConfig());
 
     /// <summary>Returns a warning if other Raft members cannot reach this node, or null if they can.</summary>
@@ -92,7 +92,7 @@ public static class NodeConfig
     /// <exception cref="EosException">A Raft member runs an earlier, incompatible version.</exception>
     public static async Task RefuseEarlierVersionsAsync(HostOptions options)
     {
-        var given = Remembered(options);
+        var given = GivenOrSaved(options);
         var members = options.Members.Concat(new Settings(given, "eos.qdb").Texts("members")).Distinct();
         var keys = given.SafeWithFallback(NodeKeytab.ReadIfUsable(options.Data));
         var earlier = await EarlierVersion.FindAsync(keys, members);
@@ -105,7 +105,7 @@ public static class NodeConfig
     }
 
     /// <summary>Parses <c>KEY=VALUE</c>. A list may use HOCON syntax or be comma-separated.</summary>
-    internal static Config Pair(string pair)
+    internal static Config ParseOverride(string pair)
     {
         var (key, value) = (pair[..pair.IndexOf('=')].Trim(), pair[(pair.IndexOf('=') + 1)..]);
         var items = value
@@ -146,8 +146,8 @@ public static class NodeConfig
               journal.file.file = {{Quoted(folder.Journal)}}
               snapshot-store.file.file = {{Quoted(folder.Journal)}}
               journal.raft.plugin-dispatcher = akka.actor.default-dispatcher
-              filesystem-journal-plugin = {{OwnJournal.JournalId}}
-              filesystem-snapshot-plugin = {{OwnJournal.SnapshotsId}}
+              filesystem-journal-plugin = {{LocalJournal.JournalId}}
+              filesystem-snapshot-plugin = {{LocalJournal.SnapshotsId}}
             }
             {{(
                 options.Members.Count > 0

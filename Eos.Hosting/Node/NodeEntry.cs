@@ -14,7 +14,7 @@ namespace Eos.Host;
 /// <summary>Connects a node to its instance: by an uplink if it has only disks, else as a cluster member.</summary>
 internal static class NodeEntry
 {
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Connects the node. A disk-only node joins the cluster if a gateway lacks uplink support.</summary>
     public static async Task<EosGroup> EnterAsync(
@@ -37,9 +37,9 @@ internal static class NodeEntry
     }
 
     /// <summary>Waits until all nodes with uplinks have reported to the gateway, for at most two heartbeats.</summary>
-    public static async Task HearUplinksAsync(ActorSystem system, NodeRoster roster, CancellationToken ended)
+    public static async Task WaitForUplinksAsync(ActorSystem system, NodeRoster roster, CancellationToken ended)
     {
-        using var timer = new PeriodicTimer(Look);
+        using var timer = new PeriodicTimer(PollInterval);
         var end = BootClock.Instance.Now + (2 * UplinkSettingsOf(system).Interval);
         while (!roster.Linked.HasAllOf(roster.Last) && BootClock.Instance.Now < end)
             await timer.WaitForNextTickAsync(ended);
@@ -62,7 +62,7 @@ internal static class NodeEntry
             return null;
         }
 
-        var parts = new UplinkParts(
+        var parts = new UplinkDependencies(
             Master.Incarnation.FromAddress(Cluster.Get(system).SelfUniqueAddress),
             settings,
             FilesystemSettings.From(SectionOf(system, "eos.fst")).ReportInterval,

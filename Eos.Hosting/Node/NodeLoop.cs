@@ -32,8 +32,8 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         while (!stop.IsCancellationRequested)
         {
             if (Start(stop) is { } system)
-                await Live(system, stop).ConfigureAwait(false);
-            await Rest(stop).ConfigureAwait(false);
+                await RunIncarnation(system, stop).ConfigureAwait(false);
+            await WaitBeforeRestart(stop).ConfigureAwait(false);
         }
     }
 
@@ -53,7 +53,7 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         }
     }
 
-    private async Task Live(ActorSystem system, CancellationToken stop)
+    private async Task RunIncarnation(ActorSystem system, CancellationToken stop)
     {
         try
         {
@@ -72,7 +72,7 @@ public sealed class NodeLoop(Func<ActorSystem> start, TimeSpan pause, Action<Exc
         _current = null;
     }
 
-    private async Task Rest(CancellationToken stop)
+    private async Task WaitBeforeRestart(CancellationToken stop)
     {
         if (stop.IsCancellationRequested)
             return;

@@ -29,9 +29,9 @@ internal static class NodeMembership
     {
         var cluster = Cluster.Get(system);
         var node = Master.Incarnation.FromAddress(cluster.SelfUniqueAddress);
-        var info = new NodeInfo(node, name, NodeVersion.Server, Levels.OfThisBuild)
+        var info = new NodeInfo(node, name, NodeVersion.Server, Levels.Current)
         {
-            DataPlace = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
+            DataAddress = endpoints.FstPort == 0 ? "" : $"{settings.Host}:{endpoints.FstPort}",
             Geotag = settings.Geotag,
             ConsoleUrl = ConsoleUrlOf(system, settings.Host, endpoints),
             Authority = endpoints.Certificate?.Authority?.Fingerprint ?? "",
@@ -48,13 +48,13 @@ internal static class NodeMembership
             Logging.GetLogger(system, "roster")
         )
         {
-            Given = uplink is null ? null : () => uplink.Roster,
+            UplinkRoster = uplink is null ? null : () => uplink.Roster,
             CertificateExpires = () =>
                 (uint)Math.Clamp(endpoints.Certificate?.Expires.ToUnixTimeSeconds() ?? 0, 0, uint.MaxValue),
         };
         await roster.JoinAsync(ended);
         KvGroup.Get(system).Format = () => roster.Format;
-        _ = roster.KeepAsync(settings.KeysInterval, ended);
+        _ = roster.PollAsync(settings.KeysInterval, ended);
         return roster;
     }
 

@@ -79,7 +79,7 @@ internal sealed class NodeRuntime(
                 Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => Root,
                 Ring = KeyRing.Find(system),
-                Carried = Transfers.CarriedFiles.Of(system),
+                Carried = Transfers.InlineFileTransfers.Of(system),
             }
             : null;
         var root = RootSettings.From(Section("eos.root")) with
@@ -132,7 +132,7 @@ internal sealed class NodeRuntime(
         var eos = _eos = EosNode.Start(system, [.. options.Roles], () => Keys.Current, null, group, options.Name);
         if (eos.Gateway is { } gateway)
         {
-            _http.Names.Follow(system, eos.Instance);
+            _http.Names.Subscribe(system, eos.Instance);
             _portClient = EosNode.Connect(system, eos, CallerResolver.PortClaim, _http.GatewayTimeout);
             var socket = SocketSettings.From(Section("eos.socket"));
             Endpoints.Clients = new(system, gateway, tickets, socket.TicketLife, SystemClock.Instance);
@@ -153,9 +153,9 @@ internal sealed class NodeRuntime(
     {
         if (Handles.Gateway is not null)
         {
-            await NodeFilesystems.ServingAsync(system, Handles, Filesystems, cancel);
+            await NodeFilesystems.WaitUntilServingAsync(system, Handles, Filesystems, cancel);
             if (_group?.Roster is { } roster)
-                await NodeEntry.HearUplinksAsync(system, roster, cancel);
+                await NodeEntry.WaitForUplinksAsync(system, roster, cancel);
         }
         _mayCommit = true;
         if (Filesystems.Count > 0)

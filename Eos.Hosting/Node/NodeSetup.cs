@@ -22,16 +22,16 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         InstanceKey = "eos.instance";
 
     /// <summary>The keys of the settings that identify a node to other nodes.</summary>
-    private static readonly string[] Identity = [NodeConfig.HostKey, PortKey, ClusterKey, InstanceKey];
+    private static readonly string[] IdentityKeys = [NodeConfig.HostKey, PortKey, ClusterKey, InstanceKey];
 
     /// <summary>The defaults for an instance that other nodes can join: two replicas once it has two nodes.</summary>
-    private static readonly Dictionary<string, string> Redundant = new()
+    private static readonly Dictionary<string, string> RedundancyDefaults = new()
     {
         ["eos.gateway.replicas"] = "2",
         ["eos.gateway.one-replica-alone"] = "on",
     };
 
-    private readonly Config _given = NodeConfig.Given(options);
+    private readonly Config _explicitConfig = NodeConfig.Given(options);
 
     /// <summary>Checks whether a node has ever run in the data folder.</summary>
     public static bool HasRun(string data) =>
@@ -55,7 +55,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     /// <exception cref="ConfigurationException">The settings conflict with the node's recorded identity.</exception>
     public static void CheckIdentity(Config given, NodeRecord record, string data)
     {
-        foreach (var key in Identity.Where(given.HasPath))
+        foreach (var key in IdentityKeys.Where(given.HasPath))
             if (
                 record.Settings.GetValueOrDefault(key) is { } kept
                 && given.GetString(key) is var other and not "0"
@@ -78,12 +78,12 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
                 $"a node has already run in {folder.Path}: use --join with a new folder, or use --rejoin"
             );
         if (!joins)
-            CheckIdentity(_given, record, folder.Path);
+            CheckIdentity(_explicitConfig, record, folder.Path);
         if (!isNew && options.Shorthands.ContainsKey(PermissionsKey) && !record.Settings.ContainsKey(PermissionsKey))
             throw new ConfigurationException(
                 "--posix applies only to a new instance: switch an existing tree with 'eos permissions posix PATH'"
             );
-        NodeConfig.Listening(NodeConfig.Remembered(options));
+        NodeConfig.Listening(NodeConfig.GivenOrSaved(options));
 
         var disks = NewDisks(options, record);
         if (!disks.IsEmpty && !options.Roles.Contains(EosNode.Fst))
@@ -97,9 +97,9 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         if (joins)
             await JoinAsync(options.Token!, cancel);
         else if (isNew && options.Host is { } host && !record.HasJoined)
-            Remember(host, Founding(record));
+            SaveIdentity(host, CreateFounderSettings(record));
         else if (isNew && IsFirstOnOneMachine(record))
-            NodeRecord.Change(folder.Path, now => now with { Settings = now.Settings.SetItems(Redundant) });
+            NodeRecord.Change(folder.Path, now => now with { Settings = now.Settings.SetItems(RedundancyDefaults) });
         else if (options.Host is { } other && !record.Settings.ContainsKey(NodeConfig.HostKey))
             CheckFormerHost(other);
         record = NodeRecord.Change(folder.Path, now =>
@@ -117,7 +117,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     /// <summary>Creates the certificate authority on the first node. Other nodes get a copy when they join.</summary>
     private void CreateAuthority(NodeRecord record)
     {
-        var settings = new Settings(NodeConfig.Remembered(options), "eos");
+        var settings = new Settings(NodeConfig.GivenOrSaved(options), "eos");
         if (
             !record.HasJoined
             && settings.Flag("http.ssl.automatic")
@@ -129,14 +129,14 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     private bool IsFirstOnOneMachine(NodeRecord record) =>
         options is { PrintsToken: true, Members.Count: 0 }
         && !record.HasJoined
-        && !NodeConfig.Remembered(options).HasPath(NodeConfig.HostKey);
+        && !NodeConfig.GivenOrSaved(options).HasPath(NodeConfig.HostKey);
 
     private string FstFolder => Path.Combine(folder.Path, "fst");
 
     /// <summary>Rejects a change of host, because the node's Raft member is named after its address.</summary>
     private void CheckFormerHost(string host)
     {
-        if (FolderFiles.LastPlace(folder.Path) is { } place && NodeNames.HostOf(place) != host)
+        if (FolderFiles.ReadLastAddress(folder.Path) is { } place && NodeNames.HostOf(place) != host)
             throw new ConfigurationException(
                 $"--host is '{host}', but the node in {folder.Path} is known as {place}, which cannot be changed: for a single node, run 'eos restore {folder.Qdb}/main --data {folder.Path} --cluster NEW-ID --host {host}'"
             );
@@ -149,7 +149,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     private NodeRecord WithDisks(NodeRecord record, ImmutableArray<string> disks, bool isNew)
     {
         var isNumbered = record.HasJoined || record.Settings.ContainsKey(NodeConfig.HostKey);
-        if (!isNew || (disks.IsEmpty && !isNumbered) || _given.HasPath(FilesystemsKey))
+        if (!isNew || (disks.IsEmpty && !isNumbered) || _explicitConfig.HasPath(FilesystemsKey))
             return record with { NewDisks = disks };
         var inFolder = Path.Combine(folder.Path, "disk");
         var stores = (record.Roles.IsEmpty ? options.Roles : record.Roles).Contains(EosNode.Fst);
@@ -161,19 +161,21 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     }
 
     /// <summary>Returns a new instance's identity settings. A sole founder also generates the cluster id.</summary>
-    private Dictionary<string, string> Founding(NodeRecord record)
+    private Dictionary<string, string> CreateFounderSettings(NodeRecord record)
     {
-        var settings = Identity.Where(_given.HasPath).ToDictionary(key => key, key => _given.GetString(key));
+        var settings = IdentityKeys
+            .Where(_explicitConfig.HasPath)
+            .ToDictionary(key => key, key => _explicitConfig.GetString(key));
         if (
             options.Members.Count == 0
-            && !_given.HasPath("eos.qdb.members")
+            && !_explicitConfig.HasPath("eos.qdb.members")
             && !record.Settings.ContainsKey(ClusterKey)
         )
             settings.TryAdd(ClusterKey, $"eos-{Guid.NewGuid().ToString("n")[..8]}");
         return settings;
     }
 
-    private void Remember(
+    private void SaveIdentity(
         string host,
         IEnumerable<KeyValuePair<string, string>> settings,
         Func<NodeRecord, NodeRecord>? more = null
@@ -199,7 +201,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
     /// <summary>Joins the instance. Safe to retry after any failure: the token is bound to the attempt id.</summary>
     private async Task JoinAsync(JoinToken token, CancellationToken cancel)
     {
-        var known = NodeConfig.Remembered(options);
+        var known = NodeConfig.GivenOrSaved(options);
         var record = NodeRecord.Change(folder.Path, now =>
             now.Attempt.Length > 0 ? now : now with { Attempt = $"{Guid.NewGuid():n}" }
         );
@@ -211,7 +213,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             TimeSpan.Zero
         );
         var roles = options.HasRoles ? [.. options.Roles] : record.Roles;
-        var grant = await JoinClient.AskAsync(
+        var grant = await JoinClient.RequestJoinAsync(
             token,
             new JoinRequest($"{host}:{port}", roles, record.Attempt)
             {
@@ -219,17 +221,17 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
             },
             cancel
         );
-        foreach (var key in Identity.Where(key => _given.HasPath(key) && grant.Settings.ContainsKey(key)))
-            if (_given.GetString(key) != grant.Settings[key])
+        foreach (var key in IdentityKeys.Where(key => _explicitConfig.HasPath(key) && grant.Settings.ContainsKey(key)))
+            if (_explicitConfig.GetString(key) != grant.Settings[key])
                 throw new ConfigurationException(
-                    $"{key} is '{_given.GetString(key)}' on this node, but '{grant.Settings[key]}' in the instance: remove that setting, and use the same token again"
+                    $"{key} is '{_explicitConfig.GetString(key)}' on this node, but '{grant.Settings[key]}' in the instance: remove that setting, and use the same token again"
                 );
 
-        FolderFiles.PutMemberAside(folder);
+        FolderFiles.MoveMemberFilesAside(folder);
         KeyFile.Write(folder.Keytab, grant.Keytab, overwrite: true);
         if (grant.Authority is { } authority)
             KeyFile.Write(folder.Authority, authority, overwrite: true);
-        Remember(
+        SaveIdentity(
             host,
             (grant.Authority is null ? grant.Settings : grant.Settings.Add(TlsKey, "on")).Add(PortKey, $"{port}"),
             now => now with { Members = grant.Members, Roles = grant.Roles, Token = token.Key.Id }

@@ -19,7 +19,7 @@ namespace Eos.Host;
 /// </summary>
 internal sealed class NodeStore
 {
-    private const string Empty = "the metadata store is empty";
+    private const string EmptyStoreMessage = "the metadata store is empty";
 
     private readonly ActorSystem _system;
     private readonly DataFolder _folder;
@@ -51,8 +51,8 @@ internal sealed class NodeStore
         var foundsAlone = _qdb.Members.All(member => member.Value == $"{self.Host}:{self.Port}");
         var files = Path.Combine(_folder.Qdb, _qdb.Group);
         if (foundsAlone && HasBeenUsed && !(Directory.Exists(files) && Directory.EnumerateFiles(files).Any()))
-            throw Refusal(
-                $"{Empty}: {files} is missing",
+            throw CreateStoreError(
+                $"{EmptyStoreMessage}: {files} is missing",
                 "If other members have the metadata, run 'eos qdb rm' for this node and 'eos node token' on one of them, then 'eos server --rejoin TOKEN' here. Otherwise stop all nodes"
             );
     }
@@ -63,7 +63,7 @@ internal sealed class NodeStore
         if (!HasBeenUsed)
             return;
         if (await StoreCheck.RetryAsync(FindProblemAsync, cancel) is { } problem)
-            throw Refusal(problem, "Stop all nodes, move the qdb folder of the first node aside");
+            throw CreateStoreError(problem, "Stop all nodes, move the qdb folder of the first node aside");
         if (await StoreCheck.RetryAsync(PauseDeletionIfRolledBackAsync, cancel))
             _system.Log.Warning(
                 "the metadata store is older than this node's disks: run 'eos ns salvage', then 'eos service release'"
@@ -91,7 +91,7 @@ internal sealed class NodeStore
             await _rows.ReadAsync(SystemConfiguration.FormatKey) is null
             && await _rows.ReadAsync(CapabilityKeyBook.Key) is null
         )
-            return Empty;
+            return EmptyStoreMessage;
         return await StoreCheck.AreForeignAsync(_rows, _ownDisks)
             ? "the metadata store belongs to another instance"
             : null;
@@ -108,7 +108,7 @@ internal sealed class NodeStore
         return true;
     }
 
-    private EosException Refusal(string problem, string firstStep)
+    private EosException CreateStoreError(string problem, string firstStep)
     {
         var disks = _allDisks.Count > 0 ? $" with the disks {string.Join(", ", _allDisks)}" : "";
         var backup = DiskBackups.FindNewest(_allDisks) is { } newest

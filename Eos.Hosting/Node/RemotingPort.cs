@@ -16,10 +16,10 @@ public static class RemotingPort
     private const string Key = "akka.remote.dot-netty.tcp.port";
 
     /// <summary>The range of ports to choose from. It lies below the ephemeral port range.</summary>
-    private const int First = 20_000,
-        Count = 10_000;
+    private const int FirstPort = 20_000,
+        PortCount = 10_000;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Waits until the configured, stored or newly chosen port is free, and returns it.</summary>
     /// <exception cref="EosException">EBUSY: another process still uses the port after the timeout.</exception>
@@ -32,11 +32,11 @@ public static class RemotingPort
         var address = NodeAddresses
             .Resolve(config.GetString(NodeConfig.RemotingBindKey) ?? "0.0.0.0")
             .FirstOrDefault(IPAddress.Any);
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(RetryInterval);
         for (
             var waited = TimeSpan.Zero;
             NodeAddresses.TryListen(address, port) == SocketError.AddressAlreadyInUse;
-            waited += Pause
+            waited += RetryInterval
         )
         {
             if (waited >= patience)
@@ -53,7 +53,7 @@ public static class RemotingPort
     {
         while (true)
         {
-            var port = First + Random.Shared.Next(Count);
+            var port = FirstPort + Random.Shared.Next(PortCount);
             if (NodeAddresses.TryListen(IPAddress.Any, port) == SocketError.Success)
                 return port;
         }

@@ -28,7 +28,7 @@ namespace Eos.Host;
 internal static class SettingsCheck
 {
     /// <summary>Returns one message for each error in the settings.</summary>
-    public static IReadOnlyList<string> Mistakes(HostOptions options)
+    public static IReadOnlyList<string> FindErrors(HostOptions options)
     {
         try
         {
@@ -38,12 +38,12 @@ internal static class SettingsCheck
             List<string> ofKeys =
             [
                 .. options
-                    .Overrides.Select(NodeConfig.Pair)
+                    .Overrides.Select(NodeConfig.ParseOverride)
                     .Append(file)
                     .Append(options.Embedded)
-                    .SelectMany(SettingKeys.Mistakes),
+                    .SelectMany(SettingKeys.FindErrors),
             ];
-            return ofKeys.Count > 0 ? ofKeys : [.. OfValues(NodeConfig.Remembered(options), null)];
+            return ofKeys.Count > 0 ? ofKeys : [.. FindValueErrors(NodeConfig.GivenOrSaved(options), null)];
         }
         catch (ConfigurationException e)
         {
@@ -53,11 +53,13 @@ internal static class SettingsCheck
 
     /// <summary>Parses every section as the node does, and returns the errors.</summary>
     /// <param name="reads">Receives the name of each key that is read.</param>
-    public static IEnumerable<string> OfValues(Config given, ICollection<string>? reads)
+    public static IEnumerable<string> FindValueErrors(Config given, ICollection<string>? reads)
     {
         var config = given.SafeWithFallback(EosNode.GroupConfiguration);
         return Readers(config, path => new Settings(config, path, reads))
-            .Select(reader => Try(reader.Section, () => reader.Read(new Settings(config, reader.Section, reads))))
+            .Select(reader =>
+                CaptureError(reader.Section, () => reader.Read(new Settings(config, reader.Section, reads)))
+            )
             .OfType<string>()
             .Distinct();
     }
@@ -117,7 +119,7 @@ internal static class SettingsCheck
             ("eos.socket", SocketSettings.From),
         ];
 
-    private static string? Try(string section, Action read)
+    private static string? CaptureError(string section, Action read)
     {
         try
         {

@@ -10,22 +10,22 @@ namespace Eos.Host.Resp;
 /// <summary>Holds the password of the Redis endpoint, and determines which clients must authenticate.</summary>
 internal sealed class Password
 {
-    private const int Least = 32;
+    private const int MinLength = 32;
     private readonly byte[]? _secret;
-    private readonly bool _askLocalhost;
+    private readonly bool _requiredForLocalhost;
     private readonly bool _open;
 
     /// <exception cref="ConfigurationException">The password is too short, or its file is unusable.</exception>
     public Password(RespSettings settings)
     {
-        _askLocalhost = settings.RequirePasswordForLocalhost;
+        _requiredForLocalhost = settings.RequirePasswordForLocalhost;
         _open = settings.Open;
         var text = settings.PasswordFile.Length > 0 ? FromFile(settings.PasswordFile) : settings.Password;
         if (text.Length == 0)
             return;
-        if (text.Length < Least)
+        if (text.Length < MinLength)
             throw new ConfigurationException(
-                $"the eos.resp password must have at least {Least} characters, but has {text.Length}"
+                $"the eos.resp password must have at least {MinLength} characters, but has {text.Length}"
             );
         _secret = Encoding.UTF8.GetBytes(text);
     }
@@ -36,14 +36,14 @@ internal sealed class Password
     /// Checks whether a client at this address may connect. If no password is set, only local clients may, unless
     /// <c>eos.resp.open</c> is on.
     /// </summary>
-    public bool Serves(EndPoint? remote) => IsSet || _open || IsLocal(remote);
+    public bool AllowsConnection(EndPoint? remote) => IsSet || _open || IsLocal(remote);
 
     /// <summary>Checks whether a client at this address is exempt from authentication.</summary>
-    public bool Admits(EndPoint? remote) => !IsSet || (!_askLocalhost && IsLocal(remote));
+    public bool IsExempt(EndPoint? remote) => !IsSet || (!_requiredForLocalhost && IsLocal(remote));
 
-    public bool Is(ReadOnlySpan<byte> given) => CryptographicOperations.FixedTimeEquals(given, _secret);
+    public bool Matches(ReadOnlySpan<byte> given) => CryptographicOperations.FixedTimeEquals(given, _secret);
 
-    public bool Signed(ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> signature) =>
+    public bool VerifySignature(ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> signature) =>
         CryptographicOperations.FixedTimeEquals(signature, HMACSHA256.HashData(_secret!, challenge));
 
     private static bool IsLocal(EndPoint? remote) =>
@@ -74,7 +74,7 @@ internal sealed record Challenge(byte[] Text, Instant Issued);
 internal static class Authentication
 {
     private const int NonceLength = 64;
-    private static readonly TimeSpan ChallengeLife = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ChallengeLifetime = TimeSpan.FromMinutes(1);
 
     public static readonly EndpointCommand[] All =
     [
@@ -105,11 +105,11 @@ internal static class Authentication
     ];
 
     /// <summary>Authenticates the session. Returns the error message, or null if the credentials are valid.</summary>
-    public static string? Refuse(Session session, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
+    public static string? CheckCredentials(Session session, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
         if (!session.Server.Password.IsSet)
             return "ERR Client sent AUTH, but no password is set";
-        if (!user.SequenceEqual("default"u8) || !session.Server.Password.Is(password))
+        if (!user.SequenceEqual("default"u8) || !session.Server.Password.Matches(password))
         {
             session.IsAuthenticated = false;
             return "ERR invalid password";
@@ -121,7 +121,9 @@ internal static class Authentication
     private static LocalTurn Authenticate(Session session, Request request)
     {
         var user = request.Count == 3 ? request[1] : "default"u8;
-        return Refuse(session, user, request[request.Count - 1]) is { } error ? Session.Error(error) : Session.Ok();
+        return CheckCredentials(session, user, request[request.Count - 1]) is { } error
+            ? Session.Error(error)
+            : Session.Ok();
     }
 
     private static LocalTurn Generate(Session session, Request request)
@@ -148,9 +150,9 @@ internal static class Authentication
         if (session.Challenge is not { } challenge)
             return Session.Error("ERR no challenge is in progress");
         session.Challenge = null;
-        if (session.Server.Clock.Now - challenge.Issued > ChallengeLife)
+        if (session.Server.Clock.Now - challenge.Issued > ChallengeLifetime)
             return Session.Error("ERR deadline passed");
-        if (!session.Server.Password.Signed(challenge.Text, request[1]))
+        if (!session.Server.Password.VerifySignature(challenge.Text, request[1]))
             return Session.Error("ERR invalid signature");
         session.IsAuthenticated = true;
         return Session.Ok();

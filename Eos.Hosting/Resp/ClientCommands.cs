@@ -17,7 +17,7 @@ internal static class ClientCommands
         new("monitor", Arity.Exactly(1), "server", Monitor),
     ];
 
-    public static bool IsName(string name) => name.All(c => c is >= '!' and <= '~');
+    public static bool IsValidName(string name) => name.All(c => c is >= '!' and <= '~');
 
     private static LocalTurn Client(Session session, Request r) =>
         r.Text(1).ToLowerInvariant() switch
@@ -25,9 +25,9 @@ internal static class ClientCommands
             "id" when r.Count == 2 => Session.Answer(w => w.Integer(session.Id)),
             "getname" when r.Count == 2 => Name(session),
             "setname" when r.Count == 3 => SetName(session, r.Text(2)),
-            "info" when r.Count == 2 => Session.Answer(w => w.Verbatim(Line(session) + "\n")),
+            "info" when r.Count == 2 => Session.Answer(w => w.Verbatim(FormatClientInfo(session) + "\n")),
             "list" => Session.Answer(w =>
-                w.Verbatim(string.Concat(session.Server.Connections.Select(c => Line(c.Session) + "\n")))
+                w.Verbatim(string.Concat(session.Server.Connections.Select(c => FormatClientInfo(c.Session) + "\n")))
             ),
             "kill" when r.Count >= 3 => Kill(session, r),
             "setinfo" when r.Count == 4 => Session.Ok(),
@@ -51,7 +51,7 @@ internal static class ClientCommands
 
     private static LocalTurn SetName(Session session, string name)
     {
-        if (!IsName(name))
+        if (!IsValidName(name))
             return Session.Error(BadName);
         session.Name = name;
         return Session.Ok();
@@ -84,10 +84,10 @@ internal static class ClientCommands
         return Session.Ok();
     }
 
-    private static string Line(Session session)
+    private static string FormatClientInfo(Session session)
     {
         var connection = session.Connection;
-        var age = (long)(session.Server.Clock.Now.ToDateTimeOffset() - session.Since).TotalSeconds;
+        var age = (long)(session.Server.Clock.Now.ToDateTimeOffset() - session.ConnectedAt).TotalSeconds;
         var idle = (Environment.TickCount64 - connection.LastActive) / 1000;
         var flags =
             session.IsMonitor ? "O"
@@ -117,24 +117,24 @@ internal static class ClientCommands
 internal sealed class Monitors
 {
     /// <summary>Read on every command. A concurrent dictionary would take all its locks to test for empty.</summary>
-    private ImmutableHashSet<Connection> _watching = [];
+    private ImmutableHashSet<Connection> _connections = [];
 
-    public int Count => _watching.Count;
+    public int Count => _connections.Count;
 
-    public void Add(Connection connection) => ImmutableInterlocked.Update(ref _watching, all => all.Add(connection));
+    public void Add(Connection connection) => ImmutableInterlocked.Update(ref _connections, all => all.Add(connection));
 
     public void Remove(Connection connection) =>
-        ImmutableInterlocked.Update(ref _watching, all => all.Remove(connection));
+        ImmutableInterlocked.Update(ref _connections, all => all.Remove(connection));
 
-    public void Tell(Session from, Request request)
+    public void Broadcast(Session from, Request request)
     {
-        if (_watching.IsEmpty)
+        if (_connections.IsEmpty)
             return;
         var args = request.Words.Select(w => Quoted(w.Span));
         if (request.Is(0, "auth") || request.Is(0, "hello"))
             args = [Quoted(request[0]), "\"(redacted)\""];
         var line = new Push.Line($"[{from.Remote}]: {string.Join(' ', args)}");
-        foreach (var watcher in _watching)
+        foreach (var watcher in _connections)
             watcher.Push(line);
     }
 

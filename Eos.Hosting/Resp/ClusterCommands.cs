@@ -7,18 +7,18 @@ namespace Eos.Host.Resp;
 /// <summary>Implements CLUSTER, READONLY and READWRITE as in Redis 7, so that clients can find the leader.</summary>
 internal static class ClusterCommands
 {
-    private const string Down = "CLUSTERDOWN The cluster is down";
+    private const string ClusterDownError = "CLUSTERDOWN The cluster is down";
 
     public static readonly EndpointCommand[] All =
     [
         new("cluster", Arity.AtLeast(2), "cluster", Cluster),
-        new("readonly", Arity.Exactly(1), "cluster", (session, _) => TakeStale(session, true)),
-        new("readwrite", Arity.Exactly(1), "cluster", (session, _) => TakeStale(session, false)),
+        new("readonly", Arity.Exactly(1), "cluster", (session, _) => SetStaleReads(session, true)),
+        new("readwrite", Arity.Exactly(1), "cluster", (session, _) => SetStaleReads(session, false)),
     ];
 
-    private static LocalTurn TakeStale(Session session, bool isAllowed)
+    private static LocalTurn SetStaleReads(Session session, bool isAllowed)
     {
-        session.TakesStale = isAllowed;
+        session.AllowsStaleReads = isAllowed;
         return Session.Ok();
     }
 
@@ -50,7 +50,7 @@ internal static class ClusterCommands
         if (view.Self is { } self)
             w.Bulk(self.Id);
         else
-            w.Error(Down);
+            w.Error(ClusterDownError);
     }
 
     /// <summary>Writes CLUSTER SLOTS: one range of all slots, with the leader and then the online replicas.</summary>
@@ -58,7 +58,7 @@ internal static class ClusterCommands
     {
         if (view.Leader is null)
         {
-            w.Error(Down);
+            w.Error(ClusterDownError);
             return;
         }
         var nodes = view.Nodes.Where(n => n.IsOnline).ToList();
@@ -80,7 +80,7 @@ internal static class ClusterCommands
     {
         if (view.Leader is null)
         {
-            w.Error(Down);
+            w.Error(ClusterDownError);
             return;
         }
         var nodes = view.Nodes.Where(n => n.Host.Length > 0).ToList();

@@ -7,7 +7,7 @@ namespace Eos.Host.Resp;
 internal sealed class CommandStatistics(IClock clock)
 {
     private const int IntervalSeconds = 10;
-    private const int Kept = 60;
+    private const int MaxIntervals = 60;
     private readonly Queue<(long Second, Counts Counts)> _intervals = new();
     private Counts _totals;
     private Counts _before;
@@ -32,7 +32,7 @@ internal sealed class CommandStatistics(IClock clock)
     }
 
     /// <summary>Closes the current interval if it has elapsed. Must be called more than once per interval.</summary>
-    public void Turn()
+    public void RollInterval()
     {
         var second = clock.Now.Seconds / IntervalSeconds * IntervalSeconds;
         lock (_intervals)
@@ -43,7 +43,7 @@ internal sealed class CommandStatistics(IClock clock)
             _intervals.Enqueue((_current, Counts.Between(_before, now)));
             _current = second;
             _before = now;
-            if (_intervals.Count > Kept)
+            if (_intervals.Count > MaxIntervals)
                 _intervals.Dequeue();
         }
     }

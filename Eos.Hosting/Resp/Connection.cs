@@ -13,9 +13,9 @@ namespace Eos.Host.Resp;
 /// </summary>
 internal sealed class Connection
 {
-    private const int FlushAt = 64 * 1024;
-    private const int RequestsAtOnce = 1024;
-    private const long OneValue = KvLimits.MaxValue + 256;
+    private const int FlushThreshold = 64 * 1024;
+    private const int MaxRequestsPerRead = 1024;
+    private const long MaxValueReplyBytes = KvLimits.MaxValue + 256;
     private readonly RespServer _server;
     private readonly IDuplexPipe _pipe;
     private readonly Action _abort;
@@ -24,24 +24,24 @@ internal sealed class Connection
     private readonly CancellationTokenSource _closed = new();
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentQueue<Turn> _incoming = new();
-    private readonly SemaphoreSlim _room = new(0);
+    private readonly SemaphoreSlim _backlogAvailable = new(0);
 
     // Only the pump accesses these fields.
-    private readonly Queue<Turn> _order = new();
+    private readonly Queue<Turn> _replyOrder = new();
     private readonly Queue<Turn> _unstarted = new();
     private readonly Queue<Turn> _started = new();
     private Turn? _last;
-    private readonly Pushes _pushes;
+    private readonly PushMessageQueue _pushes;
     private (int Commands, long Bytes, long Replies, long Reserve) _written;
-    private bool _saidFarewell;
+    private bool _closingErrorWritten;
 
     private int _signals;
     private int _commands;
     private long _replies;
-    private int _awaitsRoom;
+    private int _awaitsBacklog;
     private int _awaitsReserve;
     private volatile bool _ended;
-    private volatile string? _farewell;
+    private volatile string? _closingError;
 
     public Connection(RespServer server, IDuplexPipe pipe, long id, EndPoint? remote, EndPoint? local, Action abort)
     {
@@ -50,10 +50,10 @@ internal sealed class Connection
         _abort = abort;
         _reader = new RespReader(server.Settings.Limits);
         _writer = new RespWriter(pipe.Output);
-        _pushes = new Pushes(server.Settings.PushQueue);
-        Held = new Share(server.Held);
-        Reserved = new Share(server.Reserved);
-        Kept = new Share(server.Kept);
+        _pushes = new PushMessageQueue(server.Settings.PushQueue);
+        PendingMemory = new RespMemoryShare(server.PendingMemory);
+        ReservedMemory = new RespMemoryShare(server.ReservedMemory);
+        SessionMemory = new RespMemoryShare(server.SessionMemory);
         Session = new Session(server, this, id, remote, local);
     }
 
@@ -67,16 +67,16 @@ internal sealed class Connection
 
     public int Backlog => Volatile.Read(ref _commands);
 
-    public long BacklogBytes => Held.Bytes + Reserved.Bytes + Kept.Bytes;
+    public long BacklogBytes => PendingMemory.Bytes + ReservedMemory.Bytes + SessionMemory.Bytes;
 
     /// <summary>The memory used by pending requests and by replies that are not written yet.</summary>
-    public Share Held { get; }
+    public RespMemoryShare PendingMemory { get; }
 
     /// <summary>The memory reserved for large replies until they are written.</summary>
-    public Share Reserved { get; }
+    public RespMemoryShare ReservedMemory { get; }
 
     /// <summary>The memory used by session state: the open transaction and subscribed channel names.</summary>
-    public Share Kept { get; }
+    public RespMemoryShare SessionMemory { get; }
 
     public long MaxReply => _server.Settings.ReplyMost;
 
@@ -84,13 +84,13 @@ internal sealed class Connection
     /// The memory that the replies to the next query may use, in bytes. One value always fits if the connection has no
     /// unwritten replies.
     /// </summary>
-    public long Room
+    public long ReplyBudget
     {
         get
         {
             var replies = Interlocked.Read(ref _replies);
-            if (_server.IsOver)
-                return replies == 0 ? OneValue : 0;
+            if (_server.IsBacklogFull)
+                return replies == 0 ? MaxValueReplyBytes : 0;
             return replies < _server.Settings.BacklogBytes ? _server.Settings.QuestionBytes : 0;
         }
     }
@@ -99,8 +99,8 @@ internal sealed class Connection
         Backlog > 0
         && (
             Backlog >= _server.Settings.BacklogCommands
-            || Held.Bytes + Reserved.Bytes >= _server.Settings.BacklogBytes
-            || _server.IsOver
+            || PendingMemory.Bytes + ReservedMemory.Bytes >= _server.Settings.BacklogBytes
+            || _server.IsBacklogFull
         );
 
     /// <summary>Serves the client until the connection closes.</summary>
@@ -116,62 +116,62 @@ internal sealed class Connection
                 Abort();
         }
         _ended = true;
-        Continue();
+        SchedulePump();
         await _finished.Task.ConfigureAwait(false);
         Session.End();
         await _closed.CancelAsync().ConfigureAwait(false);
-        Held.Close();
-        Reserved.Close();
-        Kept.Close();
+        PendingMemory.Close();
+        ReservedMemory.Close();
+        SessionMemory.Close();
         await _pipe.Input.CompleteAsync().ConfigureAwait(false);
         await _pipe.Output.CompleteAsync().ConfigureAwait(false);
     }
 
     /// <summary>Enqueues a turn. It counts toward the backlog until its reply has been written.</summary>
-    public void Take(Turn turn)
+    public void Enqueue(Turn turn)
     {
         Interlocked.Add(ref _commands, turn.Commands);
-        Held.Add(turn.Bytes);
+        PendingMemory.Add(turn.Bytes);
         _incoming.Enqueue(turn);
     }
 
     /// <summary>Adjusts the memory accounted to unwritten replies.</summary>
-    public void HoldReplies(long bytes)
+    public void AddReplyBytes(long bytes)
     {
         if (bytes == 0)
             return;
         Interlocked.Add(ref _replies, bytes);
-        Held.Add(bytes);
+        PendingMemory.Add(bytes);
     }
 
     /// <summary>Resumes the connection after reserved memory, which it may be waiting for, was released.</summary>
     public void Retry()
     {
         Volatile.Write(ref _awaitsReserve, 0);
-        Continue();
+        SchedulePump();
     }
 
     /// <summary>Queues a push message, or disconnects the client if its push queue is full.</summary>
     public void Push(Push push)
     {
         if (_pushes.Add(push))
-            Continue();
+            SchedulePump();
         else
             Abort();
     }
 
     /// <summary>Schedules the pump on another thread, for example after a turn has completed.</summary>
-    public void Continue()
+    public void SchedulePump()
     {
         if (Interlocked.Increment(ref _signals) == 1)
             _server.Pumps.Add(this);
     }
 
     /// <summary>Sends an error after the replies already written, and closes the connection.</summary>
-    public void Dismiss(string error)
+    public void CloseWithError(string error)
     {
-        _farewell = error;
-        Continue();
+        _closingError = error;
+        SchedulePump();
     }
 
     /// <summary>Closes the connection immediately, without replying to pending requests.</summary>
@@ -182,17 +182,17 @@ internal sealed class Connection
         _finished.TrySetResult();
     }
 
-    /// <summary>Runs the pump. Called by the pump queue after <see cref="Continue"/>.</summary>
+    /// <summary>Runs the pump. Called by the pump queue after <see cref="SchedulePump"/>.</summary>
     public void Pump() => _ = PumpAsync();
 
     private async Task ReadAsync()
     {
         var requests = new List<RespCommand>();
-        for (var more = true; more && !Session.IsLeaving; )
+        for (var more = true; more && !Session.HasQuit; )
         {
-            await RoomAsync().ConfigureAwait(false);
+            await WaitWhileFullAsync().ConfigureAwait(false);
             string? trouble = null;
-            var max = Session.IsAuthenticated ? RequestsAtOnce : 1;
+            var max = Session.IsAuthenticated ? MaxRequestsPerRead : 1;
             _reader.Limits = Session.IsAuthenticated ? _server.Settings.Limits : _server.Settings.Strangers;
             try
             {
@@ -207,15 +207,15 @@ internal sealed class Connection
             foreach (var request in requests)
             {
                 if (request.Refusal is { } refusal)
-                    Session.Refuse(refusal);
+                    Session.RejectOversized(refusal);
                 else
-                    Session.Take(new Request(request.Words));
+                    Session.Handle(new Request(request.Words));
             }
-            Session.Seal();
+            Session.FlushBatch();
             requests.Clear();
             if (trouble is not null)
             {
-                Take(new LocalTurn(w => w.Error(trouble)));
+                Enqueue(new LocalTurn(w => w.Error(trouble)));
                 return;
             }
             if (Interlocked.Increment(ref _signals) == 1)
@@ -223,14 +223,14 @@ internal sealed class Connection
         }
     }
 
-    private async ValueTask RoomAsync()
+    private async ValueTask WaitWhileFullAsync()
     {
         while (IsFull)
         {
-            Interlocked.Exchange(ref _awaitsRoom, 1);
+            Interlocked.Exchange(ref _awaitsBacklog, 1);
             if (!IsFull)
                 return;
-            await _room.WaitAsync(Closed).ConfigureAwait(false);
+            await _backlogAvailable.WaitAsync(Closed).ConfigureAwait(false);
         }
     }
 
@@ -245,7 +245,7 @@ internal sealed class Connection
                 var ended = _ended;
                 while (_incoming.TryDequeue(out var turn))
                 {
-                    _order.Enqueue(turn);
+                    _replyOrder.Enqueue(turn);
                     if (turn.Kind != TurnKind.Local)
                         _unstarted.Enqueue(turn);
                 }
@@ -256,7 +256,7 @@ internal sealed class Connection
                         return;
                     StartTurns();
                 }
-                if (ended && _order.Count == 0)
+                if (ended && _replyOrder.Count == 0)
                 {
                     Finish();
                     return;
@@ -266,7 +266,7 @@ internal sealed class Connection
         catch (Exception e)
         {
             if (e is not (OperationCanceledException or TimeoutException or IOException or InvalidOperationException))
-                _server.Report(e, "a Redis connection failed");
+                _server.LogError(e, "a Redis connection failed");
             Abort();
         }
     }
@@ -282,12 +282,12 @@ internal sealed class Connection
     {
         while (_started.TryPeek(out var done) && done.IsComplete)
             _started.Dequeue();
-        if (_started.TryPeek(out var oldest) && oldest.Waits && HasRoom(oldest))
+        if (_started.TryPeek(out var oldest) && oldest.NeedsRestart && TryReserveReplyMemory(oldest))
             oldest.Start();
         while (_unstarted.TryPeek(out var next) && MayStart(next))
         {
             _unstarted.Dequeue();
-            next.Follow(_started.Count > 0 ? _last : null);
+            next.SetPrevious(_started.Count > 0 ? _last : null);
             _started.Enqueue(next);
             _last = next;
             next.Start();
@@ -304,38 +304,38 @@ internal sealed class Connection
                     || (next.Kind == TurnKind.Read && _started.Count < _server.Settings.ReadsInFlight)
                 )
             )
-        ) && HasRoom(next);
+        ) && TryReserveReplyMemory(next);
 
     /// <summary>Checks whether memory is available for the turn's replies, and reserves it if required.</summary>
-    private bool HasRoom(Turn next)
+    private bool TryReserveReplyMemory(Turn next)
     {
-        if (next.Needs == 0)
-            return next.Kind != TurnKind.Read || Room > 0;
-        if (Reserved.Bytes > 0 && Reserved.Bytes + next.Needs > _server.Settings.BacklogBytes)
+        if (next.BytesToReserve == 0)
+            return next.Kind != TurnKind.Read || ReplyBudget > 0;
+        if (ReservedMemory.Bytes > 0 && ReservedMemory.Bytes + next.BytesToReserve > _server.Settings.BacklogBytes)
             return false;
         var max = _server.Settings.BacklogTotal / 2;
-        if (Reserved.TryTake(next.Needs, max))
+        if (ReservedMemory.TryTake(next.BytesToReserve, max))
             return true;
         if (Interlocked.Exchange(ref _awaitsReserve, 1) == 0)
             _server.AwaitReserve(this);
-        return Reserved.TryTake(next.Needs, max);
+        return ReservedMemory.TryTake(next.BytesToReserve, max);
     }
 
     /// <summary>Writes ready replies, up to the flush threshold. Returns false if there is nothing to flush.</summary>
     private bool WriteTurns()
     {
-        while (_order.TryPeek(out var turn) && turn.IsDone && _pipe.Output.UnflushedBytes < FlushAt)
+        while (_replyOrder.TryPeek(out var turn) && turn.IsReplyReady && _pipe.Output.UnflushedBytes < FlushThreshold)
         {
             turn.Write(_writer);
             _written = (
                 _written.Commands,
                 _written.Bytes,
-                _written.Replies + turn.Replies,
-                _written.Reserve + turn.Reserve
+                _written.Replies + turn.ReplyBytes,
+                _written.Reserve + turn.ReservedBytes
             );
-            if (turn.GoesOn())
+            if (turn.MoveNext())
                 continue;
-            _order.Dequeue();
+            _replyOrder.Dequeue();
             _written = (
                 _written.Commands + turn.Commands,
                 _written.Bytes + turn.Bytes,
@@ -345,10 +345,10 @@ internal sealed class Connection
         }
         if (Session.PendingSubscriptions == 0)
             WritePushes();
-        if (_farewell is { } farewell)
+        if (_closingError is { } farewell)
         {
             _writer.Error(farewell);
-            _saidFarewell = true;
+            _closingErrorWritten = true;
         }
         return _pipe.Output.UnflushedBytes > 0;
     }
@@ -368,13 +368,13 @@ internal sealed class Connection
             : await flush.AsTask().WaitAsync(_server.Settings.WriteTimeout).ConfigureAwait(false);
         LastActive = Environment.TickCount64;
         Interlocked.Add(ref _commands, -_written.Commands);
-        HoldReplies(-_written.Replies);
-        Held.Add(-_written.Bytes);
-        Reserved.Add(-_written.Reserve);
+        AddReplyBytes(-_written.Replies);
+        PendingMemory.Add(-_written.Bytes);
+        ReservedMemory.Add(-_written.Reserve);
         _written = default;
-        if (Interlocked.Exchange(ref _awaitsRoom, 0) == 1)
-            _room.Release();
-        if (!result.IsCompleted && !_saidFarewell)
+        if (Interlocked.Exchange(ref _awaitsBacklog, 0) == 1)
+            _backlogAvailable.Release();
+        if (!result.IsCompleted && !_closingErrorWritten)
             return true; // A closing error that was set during the flush is not written yet.
         Finish();
         return false;

@@ -53,25 +53,25 @@ internal static class ConnectionCommands
 
     private static LocalTurn Quit(Session session, Request r)
     {
-        session.IsLeaving = true;
+        session.HasQuit = true;
         return Session.Ok();
     }
 
     private static LocalTurn Reset(Session session, Request r)
     {
-        session.Transaction?.Drop();
+        session.Transaction?.Clear();
         session.Transaction = null;
-        session.DropChannels();
-        session.Server.Hub.Forget(session.Connection);
+        session.ReleaseChannels();
+        session.Server.Hub.UnsubscribeAll(session.Connection);
         session.Server.Monitors.Remove(session.Connection);
         session.Channels.Clear();
         session.Patterns.Clear();
         session.Name = "";
         session.Version = RespVersion.Two;
-        session.TakesStale = false;
+        session.AllowsStaleReads = false;
         session.HasPushTypes = false;
         session.IsMonitor = false;
-        session.IsAuthenticated = session.Server.Password.Admits(session.RemoteEnd);
+        session.IsAuthenticated = session.Server.Password.IsExempt(session.RemoteEndPoint);
         return Session.Answer(w =>
         {
             w.Version = RespVersion.Two;
@@ -95,14 +95,14 @@ internal static class ConnectionCommands
             }
             else if (r.Is(i, "auth") && i + 2 < r.Count)
             {
-                if (Authentication.Refuse(session, r[i + 1], r[i + 2]) is { } error)
+                if (Authentication.CheckCredentials(session, r[i + 1], r[i + 2]) is { } error)
                     return Session.Error(error);
                 i += 2;
             }
             else if (r.Is(i, "setname") && i + 1 < r.Count)
             {
                 name = r.Text(++i);
-                if (!ClientCommands.IsName(name))
+                if (!ClientCommands.IsValidName(name))
                     return Session.Error(ClientCommands.BadName);
             }
             else
@@ -119,10 +119,10 @@ internal static class ConnectionCommands
         if (name is not null)
             session.Name = name;
         session.Version = version;
-        return Session.Answer(w => Greet(w, session, version));
+        return Session.Answer(w => WriteHelloReply(w, session, version));
     }
 
-    private static void Greet(RespWriter w, Session session, RespVersion version)
+    private static void WriteHelloReply(RespWriter w, Session session, RespVersion version)
     {
         w.Version = version;
         w.Map(8);
@@ -151,7 +151,7 @@ internal static class ConnectionCommands
 
     private static LocalTurn StaleReads(Session session, Request r)
     {
-        session.TakesStale = true;
+        session.AllowsStaleReads = true;
         return Session.Ok();
     }
 

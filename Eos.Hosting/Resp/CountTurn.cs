@@ -16,12 +16,12 @@ internal sealed class CountTurn(IGroup group, Connection connection, bool stale)
 
     public override TurnKind Kind => TurnKind.Alone;
 
-    public override bool IsDone => _done;
+    public override bool IsReplyReady => _done;
 
     public static CountTurn Begin(Session session, Request request) =>
-        new(session.Server.Group, session.Connection, session.TakesStale);
+        new(session.Server.Group, session.Connection, session.AllowsStaleReads);
 
-    public override void Start() => Ask("0"u8.ToArray());
+    public override void Start() => RequestPage("0"u8.ToArray());
 
     public long Open() => connection.MaxReply;
 
@@ -43,7 +43,7 @@ internal sealed class CountTurn(IGroup group, Connection connection, bool stale)
         else if (connection.Closed.IsCancellationRequested)
             End(RespErrors.Unavailable);
         else
-            Ask(next.Value);
+            RequestPage(next.Value);
     }
 
     public void Refused(string? leader) => End(GroupView.Redirect(leader));
@@ -58,13 +58,13 @@ internal sealed class CountTurn(IGroup group, Connection connection, bool stale)
             output.Integer(_count);
     }
 
-    private void Ask(ReadOnlyMemory<byte> cursor) =>
+    private void RequestPage(ReadOnlyMemory<byte> cursor) =>
         group.Read([new Request(["scan"u8.ToArray(), cursor, "count"u8.ToArray(), PageSize])], stale, this);
 
     private void End(string? error)
     {
         _error = error;
         _done = true;
-        connection.Continue();
+        connection.SchedulePump();
     }
 }

@@ -8,24 +8,24 @@ namespace Eos.Host.Resp;
 /// fit in memory, and the remaining reads are resubmitted once those replies are written. A reply that is too large for
 /// a query of its own is requested again alone, with the max reply size reserved.
 /// </summary>
-internal sealed class DataTurn(IGroup group, Connection connection, Access access, bool stale, DataTurn.Form form)
+internal sealed class DataTurn(IGroup group, Connection connection, Access access, bool stale, DataTurn.ReplyMode form)
     : Turn,
         IGroupQuestion
 {
     private readonly ImmutableArray<Request>.Builder _gathered = ImmutableArray.CreateBuilder<Request>();
     private ImmutableArray<Request> _requests;
     private ImmutableArray<Reply> _replies;
-    private DataTurn? _before;
-    private int _from;
-    private int _asked;
-    private long _room;
-    private long _taken;
+    private DataTurn? _previous;
+    private int _nextIndex;
+    private int _submittedCount;
+    private long _replyBudget;
+    private long _replyBytes;
     private string? _error;
     private string? _leader;
     private volatile Stage _stage;
 
     /// <summary>The way in which the replies are written.</summary>
-    public enum Form
+    public enum ReplyMode
     {
         /// <summary>One reply per command.</summary>
         Each,
@@ -38,20 +38,20 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
     {
         /// <summary>The commands are waiting to be submitted or resubmitted.</summary>
         Waiting,
-        Asked,
+        Submitted,
 
         /// <summary>Some of the remaining replies are ready, but not all.</summary>
-        Part,
+        Partial,
         Complete,
     }
 
     public override TurnKind Kind => access == Access.Write ? TurnKind.Write : TurnKind.Read;
 
-    public override bool IsDone => _stage is Stage.Part or Stage.Complete;
+    public override bool IsReplyReady => _stage is Stage.Partial or Stage.Complete;
 
     public override bool IsComplete => _stage == Stage.Complete;
 
-    public override bool Waits => _stage == Stage.Waiting;
+    public override bool NeedsRestart => _stage == Stage.Waiting;
 
     public Access Access => access;
 
@@ -63,22 +63,23 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
         _gathered.Add(request);
         Commands = _gathered.Count;
         Bytes += bytes;
-        Needs = Math.Min(Needs + yields, KvLimits.MaxReplies);
+        BytesToReserve = Math.Min(BytesToReserve + yields, KvLimits.MaxReplies);
     }
 
     /// <summary>
     /// Delays this query's replies until the previous query completes, so that a client's reads are monotonic.
     /// </summary>
-    public override void Follow(Turn? before) => _before = before as DataTurn;
+    public override void SetPrevious(Turn? before) => _previous = before as DataTurn;
 
     public override void Start()
     {
         if (_requests.IsDefault)
             _requests = _gathered.DrainToImmutable();
-        Reserve = Needs;
-        _asked = form == Form.Each && access == Access.Read && Needs > 0 ? 1 : _requests.Length - _from;
-        _stage = Stage.Asked;
-        var asked = _asked == _requests.Length ? _requests : _requests.Slice(_from, _asked);
+        ReservedBytes = BytesToReserve;
+        _submittedCount =
+            form == ReplyMode.Each && access == Access.Read && BytesToReserve > 0 ? 1 : _requests.Length - _nextIndex;
+        _stage = Stage.Submitted;
+        var asked = _submittedCount == _requests.Length ? _requests : _requests.Slice(_nextIndex, _submittedCount);
         if (access == Access.Write)
             group.Write(asked, this);
         else
@@ -87,49 +88,49 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
 
     public long Open()
     {
-        GiveBack();
-        _room =
-            Reserve > 0 ? Reserve
-            : _before is { IsComplete: false } ? 0
-            : connection.Room;
-        return _room;
+        ReleaseAttemptMemory();
+        _replyBudget =
+            ReservedBytes > 0 ? ReservedBytes
+            : _previous is { IsComplete: false } ? 0
+            : connection.ReplyBudget;
+        return _replyBudget;
     }
 
     public void Take(long bytes)
     {
-        _taken = bytes;
-        if (Reserve == 0)
-            connection.HoldReplies(bytes);
+        _replyBytes = bytes;
+        if (ReservedBytes == 0)
+            connection.AddReplyBytes(bytes);
     }
 
     public void Done(ImmutableArray<Reply> replies)
     {
-        if (access == Access.Write && Reserve > 0)
+        if (access == Access.Write && ReservedBytes > 0)
             foreach (var reply in replies)
-                _taken += reply.Size;
-        var isAll = replies.Length == _asked;
-        var isRefused = !isAll && Reserve > 0 && (replies.IsEmpty || form == Form.Together);
-        if (isRefused && form == Form.Together)
+                _replyBytes += reply.Size;
+        var isAll = replies.Length == _submittedCount;
+        var isRefused = !isAll && ReservedBytes > 0 && (replies.IsEmpty || form == ReplyMode.Together);
+        if (isRefused && form == ReplyMode.Together)
         {
             Fail(TooLarge);
             return;
         }
-        if (!isRefused && (replies.IsEmpty || (!isAll && form == Form.Together)))
+        if (!isRefused && (replies.IsEmpty || (!isAll && form == ReplyMode.Together)))
         {
-            GiveBack();
-            Needs = _room > 0 ? connection.MaxReply : 0;
+            ReleaseAttemptMemory();
+            BytesToReserve = _replyBudget > 0 ? connection.MaxReply : 0;
             _stage = Stage.Waiting;
-            connection.Continue();
+            connection.SchedulePump();
             return;
         }
         _replies = isRefused ? [new Reply.ErrorReply(TooLarge)] : replies;
-        if (Reserve > 0)
-            Settle(_taken);
+        if (ReservedBytes > 0)
+            AdjustReservation(_replyBytes);
         else
-            Replies = _taken;
-        _taken = 0;
-        Needs = 0;
-        End(_from + _replies.Length == _requests.Length ? Stage.Complete : Stage.Part);
+            ReplyBytes = _replyBytes;
+        _replyBytes = 0;
+        BytesToReserve = 0;
+        End(_nextIndex + _replies.Length == _requests.Length ? Stage.Complete : Stage.Partial);
     }
 
     public void Refused(string? leader)
@@ -144,17 +145,17 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
     {
         if (_error is { } error)
         {
-            for (var i = form == Form.Together ? _requests.Length - 1 : _from; i < _requests.Length; i++)
+            for (var i = form == ReplyMode.Together ? _requests.Length - 1 : _nextIndex; i < _requests.Length; i++)
                 output.Error(_leader is null ? error : GroupView.Redirect(_leader, KeySlots.ComputeSlot(_requests[i])));
             return;
         }
-        if (form == Form.Together)
+        if (form == ReplyMode.Together)
             output.Array(_requests.Length);
         for (var i = 0; i < _replies.Length; i++)
-            ReplyText.Write(output, _replies[i], _requests[_from + i]);
+            ReplyText.Write(output, _replies[i], _requests[_nextIndex + i]);
     }
 
-    public override bool GoesOn()
+    public override bool MoveNext()
     {
         if (_stage == Stage.Complete)
         {
@@ -162,10 +163,10 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
             _replies = default; // Free the memory, because the connection still references its last started turn.
             return false;
         }
-        _from += _replies.Length;
+        _nextIndex += _replies.Length;
         _replies = default;
-        Replies = 0;
-        Reserve = 0;
+        ReplyBytes = 0;
+        ReservedBytes = 0;
         _stage = Stage.Waiting;
         return true;
     }
@@ -174,9 +175,9 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
 
     private void Fail(string error)
     {
-        GiveBack();
-        if (Reserve > 0)
-            Settle(0);
+        ReleaseAttemptMemory();
+        if (ReservedBytes > 0)
+            AdjustReservation(0);
         _error = error;
         End(Stage.Complete);
     }
@@ -184,23 +185,23 @@ internal sealed class DataTurn(IGroup group, Connection connection, Access acces
     private void End(Stage stage)
     {
         if (stage == Stage.Complete)
-            _before = null;
+            _previous = null;
         _stage = stage;
-        connection.Continue();
+        connection.SchedulePump();
     }
 
     /// <summary>Releases the reply memory of the current attempt, whose replies are discarded.</summary>
-    private void GiveBack()
+    private void ReleaseAttemptMemory()
     {
-        if (Reserve == 0)
-            connection.HoldReplies(-_taken);
-        _taken = 0;
+        if (ReservedBytes == 0)
+            connection.AddReplyBytes(-_replyBytes);
+        _replyBytes = 0;
     }
 
     /// <summary>Adjusts the reservation to the bytes that are needed until the replies are written.</summary>
-    private void Settle(long needed)
+    private void AdjustReservation(long needed)
     {
-        connection.Reserved.Add(needed - Reserve);
-        Reserve = needed;
+        connection.ReservedMemory.Add(needed - ReservedBytes);
+        ReservedBytes = needed;
     }
 }

@@ -13,7 +13,7 @@ internal enum CommandNeeds
 /// <param name="Data">The state machine command, or null if the endpoint runs the command itself.</param>
 /// <param name="WhileSubscribed">Whether a subscribed RESP2 client may use the command.</param>
 /// <param name="RunsInTransaction">Whether the command runs at once after MULTI, without queuing.</param>
-/// <param name="IsAlone">
+/// <param name="IsUnbatched">
 /// Whether this state machine command is executed by <paramref name="Run"/>, instead of being batched, outside a
 /// transaction.
 /// </param>
@@ -26,7 +26,7 @@ internal sealed record EndpointCommand(
     CommandNeeds Needs = CommandNeeds.Authentication,
     bool WhileSubscribed = false,
     bool RunsInTransaction = false,
-    bool IsAlone = false
+    bool IsUnbatched = false
 )
 {
     /// <summary>The argument count in Redis notation, where a negative value is a minimum.</summary>
@@ -76,7 +76,7 @@ internal static class EndpointCommands
                     data
                 )
             );
-        table["flushall"] = table["flushall"] with { Run = FlushTurn.Begin, IsAlone = true };
+        table["flushall"] = table["flushall"] with { Run = FlushTurn.Begin, IsUnbatched = true };
         EndpointCommand[][] own =
         [
             ConnectionCommands.All,

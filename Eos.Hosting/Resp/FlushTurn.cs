@@ -28,7 +28,7 @@ internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds
     /// <summary>Exclusive, so that later writes on the connection start only after the flush completes.</summary>
     public override TurnKind Kind => TurnKind.Alone;
 
-    public override bool IsDone => _done;
+    public override bool IsReplyReady => _done;
 
     public override void Start() => group.Clear(default, max, this);
 
@@ -56,6 +56,6 @@ internal sealed class FlushTurn(IGroup group, Connection connection, ClearBounds
     {
         _error = error;
         _done = true;
-        connection.Continue();
+        connection.SchedulePump();
     }
 }

@@ -17,12 +17,13 @@ internal sealed record LogRow(
     ImmutableArray<Request> Commands
 )
 {
-    public Reply Fetched() => Reply.Array(Reply.Bulk($"TERM: {Term}"), Shown());
+    public Reply ToFetchReply() => Reply.Array(Reply.Bulk($"TERM: {Term}"), ToArgumentsReply());
 
-    public Reply Scanned() => Reply.Array(Reply.Bulk($"INDEX: {Index}"), Reply.Bulk($"TERM: {Term}"), Shown());
+    public Reply ToScanReply() =>
+        Reply.Array(Reply.Bulk($"INDEX: {Index}"), Reply.Bulk($"TERM: {Term}"), ToArgumentsReply());
 
     /// <summary>Checks whether the entry's arguments, joined by spaces, match a glob pattern.</summary>
-    public bool Fits(ReadOnlySpan<byte> pattern)
+    public bool Matches(ReadOnlySpan<byte> pattern)
     {
         var text = new MemoryStream();
         foreach (var arg in Arguments.Concat(Commands.SelectMany(c => c.Words)))
@@ -34,7 +35,7 @@ internal sealed record LogRow(
         return Pattern.Fits(pattern, text.ToArray());
     }
 
-    private Reply Shown() =>
+    private Reply ToArgumentsReply() =>
         Reply.Array(Arguments.Select(Reply.Bulk).Concat(Commands.Select(c => Reply.Array(c.Words.Select(Reply.Bulk)))));
 }
 

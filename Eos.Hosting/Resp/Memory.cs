@@ -2,7 +2,7 @@ namespace Eos.Host.Resp;
 
 /// <summary>Tracks the total memory that all connections use for one purpose.</summary>
 /// <param name="freed">Called when memory is released.</param>
-internal sealed class Pool(Action? freed = null)
+internal sealed class RespMemoryPool(Action? freed = null)
 {
     private long _bytes;
 
@@ -33,7 +33,7 @@ internal sealed class Pool(Action? freed = null)
 /// Tracks one connection's share of a memory pool. The share is released when the connection closes, as is any memory
 /// that a late reply adds afterwards.
 /// </summary>
-internal sealed class Share(Pool pool)
+internal sealed class RespMemoryShare(RespMemoryPool pool)
 {
     private long _bytes;
     private volatile bool _closed;
@@ -47,7 +47,7 @@ internal sealed class Share(Pool pool)
         Interlocked.Add(ref _bytes, bytes);
         pool.Add(bytes);
         if (_closed)
-            Settle();
+            ReleaseAll();
     }
 
     public bool TryTake(long bytes, long max)
@@ -56,15 +56,15 @@ internal sealed class Share(Pool pool)
             return false;
         Interlocked.Add(ref _bytes, bytes);
         if (_closed)
-            Settle();
+            ReleaseAll();
         return true;
     }
 
     public void Close()
     {
         _closed = true;
-        Settle();
+        ReleaseAll();
     }
 
-    private void Settle() => pool.Add(-Interlocked.Exchange(ref _bytes, 0));
+    private void ReleaseAll() => pool.Add(-Interlocked.Exchange(ref _bytes, 0));
 }

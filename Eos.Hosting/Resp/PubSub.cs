@@ -7,28 +7,28 @@ namespace Eos.Host.Resp;
 /// <summary>Tracks this node's subscriptions. Channel names are binary, stored as Latin-1 strings.</summary>
 internal sealed class PubSub
 {
-    private sealed record Lists(
+    private sealed record Subscriptions(
         ImmutableDictionary<string, ImmutableHashSet<Connection>> Channels,
         ImmutableDictionary<string, ImmutableHashSet<Connection>> Patterns
     );
 
-    private Lists _lists = new(
+    private Subscriptions _subscriptions = new(
         ImmutableDictionary<string, ImmutableHashSet<Connection>>.Empty,
         ImmutableDictionary<string, ImmutableHashSet<Connection>>.Empty
     );
 
-    public int Channels => _lists.Channels.Count;
+    public int Channels => _subscriptions.Channels.Count;
 
-    public int Patterns => _lists.Patterns.Count;
+    public int Patterns => _subscriptions.Patterns.Count;
 
-    public int Subscribers => Everyone().Count;
+    public int Subscribers => GetSubscribers().Count;
 
     /// <summary>Returns all connections that have a subscription.</summary>
-    public IReadOnlyCollection<Connection> Everyone() =>
-        [.. _lists.Channels.Values.Concat(_lists.Patterns.Values).SelectMany(c => c).Distinct()];
+    public IReadOnlyCollection<Connection> GetSubscribers() =>
+        [.. _subscriptions.Channels.Values.Concat(_subscriptions.Patterns.Values).SelectMany(c => c).Distinct()];
 
     public void Subscribe(string name, bool isPattern, Connection connection) =>
-        ImmutableInterlocked.Update(ref _lists, lists =>
+        ImmutableInterlocked.Update(ref _subscriptions, lists =>
             isPattern
                 ? lists with
                 {
@@ -41,7 +41,7 @@ internal sealed class PubSub
         );
 
     public void Unsubscribe(string name, bool isPattern, Connection connection) =>
-        ImmutableInterlocked.Update(ref _lists, lists =>
+        ImmutableInterlocked.Update(ref _subscriptions, lists =>
             isPattern
                 ? lists with
                 {
@@ -54,7 +54,7 @@ internal sealed class PubSub
         );
 
     /// <summary>Removes all subscriptions of a connection.</summary>
-    public void Forget(Connection connection)
+    public void UnsubscribeAll(Connection connection)
     {
         foreach (var channel in connection.Session.Channels)
             Unsubscribe(channel, false, connection);
@@ -65,7 +65,7 @@ internal sealed class PubSub
     /// <summary>Sends a message to all matching subscribers, and returns the number of deliveries.</summary>
     public int Publish(string channel, ReadOnlyMemory<byte> payload)
     {
-        var lists = _lists;
+        var lists = _subscriptions;
         var said = 0;
         if (lists.Channels.TryGetValue(channel, out var listeners))
         {
@@ -92,7 +92,7 @@ internal sealed class PubSub
     /// <summary>Sends the messages that a log entry has published.</summary>
     public void Publish(ImmutableArray<Publication> publications)
     {
-        if (_lists.Channels.IsEmpty && _lists.Patterns.IsEmpty)
+        if (_subscriptions.Channels.IsEmpty && _subscriptions.Patterns.IsEmpty)
             return;
         foreach (var publication in publications)
             Publish(
@@ -138,10 +138,12 @@ internal static class PubSubCommands
             return Session.Error(view.Redirection);
         var mine = isPattern ? session.Patterns : session.Channels;
         var names = r.Words.AsSpan()[1..].ToArray().Select(w => Encoding.Latin1.GetString(w.Span)).ToList();
-        if (session.KeepChannels(names.Where(n => !mine.Contains(n)).Distinct(StringComparer.Ordinal)) is { } refusal)
+        if (
+            session.ReserveChannels(names.Where(n => !mine.Contains(n)).Distinct(StringComparer.Ordinal)) is { } refusal
+        )
             return Session.Error(refusal);
         var said = new List<(string? Name, int Active)>();
-        session.Pending(1);
+        session.AddPendingSubscriptions(1);
         foreach (var name in names)
         {
             if (mine.Add(name))
@@ -151,7 +153,7 @@ internal static class PubSubCommands
         return Session.Answer(w =>
         {
             Confirm(w, session, isPattern ? "psubscribe" : "subscribe", said);
-            session.Pending(-1);
+            session.AddPendingSubscriptions(-1);
         });
     }
 
@@ -168,7 +170,7 @@ internal static class PubSubCommands
             if (mine.Remove(name))
             {
                 session.Server.Hub.Unsubscribe(name, isPattern, session.Connection);
-                session.DropChannel(name);
+                session.ReleaseChannel(name);
             }
             said.Add((name, session.Subscriptions));
         }
@@ -190,7 +192,7 @@ internal static class PubSubCommands
     {
         foreach (var (name, active) in said)
         {
-            Push.Head(w, 3, session.HasPushTypes);
+            Push.WriteHeader(w, 3, session.HasPushTypes);
             w.Bulk(what);
             if (name is null)
                 w.Null();

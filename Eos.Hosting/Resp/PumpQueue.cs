@@ -10,12 +10,12 @@ namespace Eos.Host.Resp;
 internal sealed class PumpQueue : IThreadPoolWorkItem
 {
     private readonly ConcurrentQueue<Connection> _ready = new();
-    private int _runs;
+    private int _isRunning;
 
     public void Add(Connection connection)
     {
         _ready.Enqueue(connection);
-        if (Interlocked.Exchange(ref _runs, 1) == 0)
+        if (Interlocked.Exchange(ref _isRunning, 1) == 0)
             WorkQueue.Shared.Add(this);
     }
 
@@ -25,7 +25,7 @@ internal sealed class PumpQueue : IThreadPoolWorkItem
         {
             while (_ready.TryDequeue(out var connection))
                 connection.Pump();
-            Interlocked.Exchange(ref _runs, 0);
-        } while (!_ready.IsEmpty && Interlocked.Exchange(ref _runs, 1) == 0);
+            Interlocked.Exchange(ref _isRunning, 0);
+        } while (!_ready.IsEmpty && Interlocked.Exchange(ref _isRunning, 1) == 0);
     }
 }

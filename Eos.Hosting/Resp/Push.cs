@@ -19,7 +19,7 @@ internal abstract record Push
 
         public override void Write(RespWriter output, bool tagged)
         {
-            Head(output, Pattern is null ? 3 : 4, tagged);
+            WriteHeader(output, Pattern is null ? 3 : 4, tagged);
             output.Bulk(Pattern is null ? "message" : "pmessage");
             if (Pattern is not null)
                 output.Bulk(Encoding.Latin1.GetBytes(Pattern));
@@ -37,7 +37,7 @@ internal abstract record Push
     }
 
     /// <summary>Writes the header of a push. With push types, the extra first item is <c>pubsub</c>.</summary>
-    public static void Head(RespWriter output, int items, bool tagged)
+    public static void WriteHeader(RespWriter output, int items, bool tagged)
     {
         output.Push(tagged ? items + 1 : items, always: tagged);
         if (tagged)
@@ -46,7 +46,7 @@ internal abstract record Push
 }
 
 /// <summary>A queue of the push messages not yet sent to a client, limited by total size.</summary>
-internal sealed class Pushes(long maxBytes)
+internal sealed class PushMessageQueue(long maxBytes)
 {
     private readonly ConcurrentQueue<Push> _queue = new();
     private long _bytes;

@@ -11,11 +11,11 @@ namespace Eos.Host.Resp;
 /// <summary>The node information that the Raft administration commands need.</summary>
 /// <param name="Folder">The folder that holds the member's files.</param>
 /// <param name="Monitors">Returns the number of clients in MONITOR mode.</param>
-internal sealed record NodeFacts(string Folder, DateTime Started, Func<int> Monitors);
+internal sealed record RaftAdminContext(string Folder, DateTime Started, Func<int> Monitors);
 
 /// <summary>Executes the Raft administration commands on this node's member.</summary>
 /// <param name="state">The member's state machine, for checkpoints, verification and compaction.</param>
-internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts facts, IClock clock)
+internal sealed class RaftAdmin(IActorRef member, KvEngine state, RaftAdminContext context, IClock clock)
 {
     private const int ScanCount = 100;
     private const ulong FetchBytes = 1 << 20;
@@ -41,7 +41,9 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
             "raft-set-fsync-policy" => Task.FromResult(
                 r.Is(1, "always")
                     ? Reply.Ok
-                    : Reply.Err("the only supported policy is 'always': every entry is synced before it is acknowledged")
+                    : Reply.Err(
+                        "the only supported policy is 'always': every entry is synced before it is acknowledged"
+                    )
             ),
             "quarkdb-version" => VersionAsync(cancel),
             "quarkdb-info" => NodeAsync(cancel),
@@ -70,7 +72,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
                         : null
                 )
             );
-        return RaftReports.Info(status, RaftReports.Worst(Look(status)));
+        return RaftReports.Info(status, RaftReports.Worst(CheckHealth(status)));
     }
 
     private async Task<Reply> LeaderAsync(CancellationToken cancel) =>
@@ -84,26 +86,26 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
     private async Task<Reply> NodeAsync(CancellationToken cancel)
     {
         var status = await StatusAsync(cancel).ConfigureAwait(false);
-        var figures = await Upkeep<StateFigures>(state.Describe, cancel).ConfigureAwait(false);
-        return RaftReports.Node(status, figures, RaftReports.Worst(Look(status)), facts, clock.Now - _started);
+        var figures = await RunMaintenanceAsync<StateFigures>(state.Describe, cancel).ConfigureAwait(false);
+        return RaftReports.Node(status, figures, RaftReports.Worst(CheckHealth(status)), context, clock.Now - _started);
     }
 
     private async Task<Reply> HealthAsync(CancellationToken cancel)
     {
         var status = await StatusAsync(cancel).ConfigureAwait(false);
-        return RaftReports.Health(status, Look(status));
+        return RaftReports.Health(status, CheckHealth(status));
     }
 
-    private IReadOnlyList<HealthLine> Look(MemberStatus status)
+    private IReadOnlyList<HealthLine> CheckHealth(MemberStatus status)
     {
         try
         {
-            var drive = new DriveInfo(facts.Folder);
-            return RaftReports.Look(status, drive.AvailableFreeSpace, drive.TotalSize);
+            var drive = new DriveInfo(context.Folder);
+            return RaftReports.CheckHealth(status, drive.AvailableFreeSpace, drive.TotalSize);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            return [.. RaftReports.Look(status, 0, 0), new HealthLine(NodeHealth.Red, "DISK", ErrorText.Of(e))];
+            return [.. RaftReports.CheckHealth(status, 0, 0), new HealthLine(NodeHealth.Red, "DISK", ErrorText.Of(e))];
         }
     }
 
@@ -115,13 +117,14 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
             || !ushort.TryParse(name.AsSpan(at + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _)
         )
             return Reply.Err($"cannot parse server: {name}");
-        return await AnswerAsync(new ChangeMember(change, new MemberId(name)), Reply.Ok, cancel).ConfigureAwait(false);
+        return await AskMemberAsync(new ChangeMember(change, new MemberId(name)), Reply.Ok, cancel)
+            .ConfigureAwait(false);
     }
 
     private Task<Reply> CoupAsync(CancellationToken cancel) =>
-        AnswerAsync(new Coup(), Reply.Simple("vive la revolution"), cancel);
+        AskMemberAsync(new Coup(), Reply.Simple("vive la revolution"), cancel);
 
-    private async Task<Reply> AnswerAsync(object question, Reply done, CancellationToken cancel)
+    private async Task<Reply> AskMemberAsync(object question, Reply done, CancellationToken cancel)
     {
         switch (await member.Ask<object>(question, Timeout, cancel).ConfigureAwait(false))
         {
@@ -138,16 +141,16 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
 
     private async Task<Reply> FetchAsync(Request r, CancellationToken cancel)
     {
-        if (!r.TryInteger(1, out var index) || index < 0 || !IsRaw(r, 2, out var raw))
+        if (!r.TryInteger(1, out var index) || index < 0 || !TryParseRawOption(r, 2, out var raw))
             return Reply.Err("could not parse index");
         await foreach (var row in RowsAsync(new LogIndex((ulong)index), raw, cancel).ConfigureAwait(false))
-            return row.Index.Value == (ulong)index ? row.Fetched() : Reply.Nil;
+            return row.Index.Value == (ulong)index ? row.ToFetchReply() : Reply.Nil;
         return Reply.Nil;
     }
 
     private async Task<Reply> FetchLastAsync(Request r, CancellationToken cancel)
     {
-        if (!r.TryInteger(1, out var count) || count is < 1 or > 100_000 || !IsRaw(r, 2, out var raw))
+        if (!r.TryInteger(1, out var count) || count is < 1 or > 100_000 || !TryParseRawOption(r, 2, out var raw))
             return Reply.Err("could not parse number of entries");
         var log = (await StatusAsync(cancel).ConfigureAwait(false)).Log;
         var from =
@@ -158,7 +161,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         var size = 0L;
         await foreach (var row in RowsAsync(from, raw, cancel).ConfigureAwait(false))
         {
-            var fetched = row.Fetched();
+            var fetched = row.ToFetchReply();
             rows.Enqueue(fetched);
             size += fetched.Size;
             while (size > KvLimits.MaxPage && rows.Count > 1)
@@ -167,7 +170,7 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         return Reply.Array(rows);
     }
 
-    private static bool IsRaw(Request r, int arg, out bool raw)
+    private static bool TryParseRawOption(Request r, int arg, out bool raw)
     {
         raw = r.Count > arg;
         return !raw || r.Is(arg, "raw");
@@ -202,9 +205,9 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         {
             if (count-- == 0 || size > KvLimits.MaxPage)
                 return Reply.Array(Reply.Bulk($"next:{row.Index}"), Reply.Array(rows));
-            if (pattern is not null && !row.Fits(pattern.Value.Span))
+            if (pattern is not null && !row.Matches(pattern.Value.Span))
                 continue;
-            rows.Add(row.Scanned());
+            rows.Add(row.ToScanReply());
             size += rows[^1].Size;
         }
         return Reply.Array(Reply.Bulk("0"), Reply.Array(rows));
@@ -236,25 +239,28 @@ internal sealed class RaftAdmin(IActorRef member, KvEngine state, NodeFacts fact
         var folder = r.Text(1);
         if (!Path.IsPathRooted(folder))
             return Reply.Err($"the checkpoint folder must be an absolute path: {folder}");
-        var trouble = await Upkeep<string?>(done => state.Checkpoint(folder, (_, trouble) => done(trouble)), cancel)
+        var trouble = await RunMaintenanceAsync<string?>(
+                done => state.Checkpoint(folder, (_, trouble) => done(trouble)),
+                cancel
+            )
             .ConfigureAwait(false);
         return trouble is null ? Reply.Ok : Reply.Err(trouble);
     }
 
     private async Task<Reply> VerifyAsync(CancellationToken cancel)
     {
-        var verdict = await Upkeep<StateVerdict>(state.Verify, cancel).ConfigureAwait(false);
+        var verdict = await RunMaintenanceAsync<StateVerdict>(state.Verify, cancel).ConfigureAwait(false);
         return RaftReports.Lines([$"state-machine: {verdict.Trouble ?? "OK"}"]);
     }
 
     private async Task<Reply> CompactAsync(CancellationToken cancel)
     {
-        var trouble = await Upkeep<string?>(state.Compact, cancel).ConfigureAwait(false);
+        var trouble = await RunMaintenanceAsync<string?>(state.Compact, cancel).ConfigureAwait(false);
         return trouble is null ? Reply.Ok : Reply.Err(trouble);
     }
 
     /// <summary>Awaits an operation on the state file, with no timeout. Cancellation only ends the wait.</summary>
-    private static Task<T> Upkeep<T>(Action<Action<T>> begin, CancellationToken cancel)
+    private static Task<T> RunMaintenanceAsync<T>(Action<Action<T>> begin, CancellationToken cancel)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         begin(result => done.TrySetResult(result));

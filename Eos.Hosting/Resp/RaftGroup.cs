@@ -20,10 +20,10 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
     public Action<ImmutableArray<Publication>>? Published { get; set; }
 
     /// <summary>Updates the view after a change of leadership.</summary>
-    public void Learn(LeadershipChanged leadership)
+    public void OnLeadershipChanged(LeadershipChanged leadership)
     {
         _leadership = leadership;
-        _view = new GroupView(leadership.Serves, leadership.Serves ? null : RedisOf(leadership.Leader));
+        _view = new GroupView(leadership.Serves, leadership.Serves ? null : FindRedisEndpoint(leadership.Leader));
     }
 
     public void Write(ImmutableArray<Request> requests, IGroupCall call) => Submit(new UserCommands(requests), call);
@@ -33,7 +33,7 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
 
     public void Read(ImmutableArray<Request> requests, bool stale, IGroupQuestion call)
     {
-        var reading = new KvReading(new UserReads(requests), fate => Tell(call, fate), call);
+        var reading = new KvReading(new UserReads(requests), fate => CompleteCall(call, fate), call);
         if (stale)
             machine.Read(LogIndex.None, TimeSpan.Zero, [reading], static () => true, static _ => { });
         else
@@ -46,9 +46,9 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
     public Task<ClusterView> ClusterAsync(CancellationToken connection) => admin.ClusterAsync(connection);
 
     private void Submit(IEntry entry, IGroupCall call) =>
-        member.Tell(new Submit([new KvSubmission(entry, fate => Tell(call, fate))]), ActorRefs.NoSender);
+        member.Tell(new Submit([new KvSubmission(entry, fate => CompleteCall(call, fate))]), ActorRefs.NoSender);
 
-    private void Tell(IGroupCall call, KvFate fate)
+    private void CompleteCall(IGroupCall call, KvFate fate)
     {
         switch (fate)
         {
@@ -61,7 +61,7 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
                 call.Done(replies.Values);
                 break;
             case { Kind: KvFateKind.Refused }:
-                call.Refused(RedisOf(fate.Leader));
+                call.Refused(FindRedisEndpoint(fate.Leader));
                 break;
             default:
                 call.Unknown();
@@ -70,7 +70,7 @@ internal sealed class RaftGroup(IActorRef member, IStateMachine machine, RaftAdm
     }
 
     /// <summary>Returns the leader's Redis endpoint, or null if it is unknown or this member is the leader.</summary>
-    private string? RedisOf(MemberId? leader)
+    private string? FindRedisEndpoint(MemberId? leader)
     {
         var known = _leadership;
         return

@@ -14,15 +14,15 @@ internal enum NodeHealth
 }
 
 /// <summary>The result of one health check.</summary>
-internal sealed record HealthLine(NodeHealth Health, string What, string Found)
+internal sealed record HealthLine(NodeHealth Health, string Check, string Detail)
 {
-    public override string ToString() => $"[{Health.ToString().ToUpperInvariant()}] >> {What} {Found}";
+    public override string ToString() => $"[{Health.ToString().ToUpperInvariant()}] >> {Check} {Detail}";
 }
 
 /// <summary>Formats a member's status for the raft-info, quarkdb-info and quarkdb-health commands.</summary>
 internal static class RaftReports
 {
-    private const string Line = "----------";
+    private const string Separator = "----------";
     private const long GiB = 1L << 30;
 
     public static Reply Info(MemberStatus s, NodeHealth health)
@@ -40,7 +40,7 @@ internal static class RaftReports
             $"LAST-APPLIED {log.Applied}",
             $"BLOCKED-WRITES {s.Health.BlockedWrites}",
             $"LAST-STATE-CHANGE {(long)leading.SinceChange.TotalSeconds} ({FormatDuration(leading.SinceChange)})",
-            Line,
+            Separator,
             $"MYSELF {s.Identity.Self}",
             $"REDIS {s.Identity.Endpoints.Redis}",
             $"VERSION {s.Identity.Version}",
@@ -53,19 +53,25 @@ internal static class RaftReports
         if (s.Health.Stopped.Length > 0)
             lines.Add($"STOPPED {s.Health.Stopped}");
         lines.AddRange([
-            Line,
+            Separator,
             $"MEMBERSHIP-EPOCH {s.Membership.Epoch}",
             $"NODES {string.Join(',', s.Membership.Voters)}",
             $"OBSERVERS {string.Join(',', s.Membership.Observers)}",
             $"QUORUM-SIZE {s.Membership.Quorum}",
         ]);
         if (s.Replicas.Length > 0)
-            lines.Add(Line);
+            lines.Add(Separator);
         lines.AddRange(s.Replicas.Select(r => "REPLICA " + Replica(r)));
         return Lines(lines);
     }
 
-    public static Reply Node(MemberStatus s, StateFigures state, NodeHealth health, NodeFacts facts, TimeSpan uptime) =>
+    public static Reply Node(
+        MemberStatus s,
+        StateFigures state,
+        NodeHealth health,
+        RaftAdminContext facts,
+        TimeSpan uptime
+    ) =>
         Lines([
             "MODE RAFT",
             $"BASE-DIRECTORY {facts.Folder}",
@@ -75,7 +81,7 @@ internal static class RaftReports
             $"MONITORS {facts.Monitors()}",
             $"BOOT-TIME {facts.Started:yyyy-MM-ddTHH:mm:ssZ}",
             $"UPTIME {(long)uptime.TotalSeconds} ({FormatDuration(uptime)})",
-            Line,
+            Separator,
             $"STATE-APPLIED {state.At.Position.Index}",
             $"STATE-KEPT {state.Kept?.Position.Index.ToString() ?? "0"}",
             $"STATE-DIGEST {state.Digest}",
@@ -91,7 +97,7 @@ internal static class RaftReports
             $"NODE-HEALTH {Text(Worst(found))}",
             $"NODE {s.Identity.Self}",
             $"VERSION {s.Identity.Version}",
-            Line,
+            Separator,
             .. found.Select(f => f.ToString()),
         ]);
 
@@ -99,7 +105,7 @@ internal static class RaftReports
 
     /// <param name="free">The free space on the member's disk, in bytes.</param>
     /// <param name="size">The total size of that disk, in bytes.</param>
-    public static IReadOnlyList<HealthLine> Look(MemberStatus s, long free, long size)
+    public static IReadOnlyList<HealthLine> CheckHealth(MemberStatus s, long free, long size)
     {
         var share = size > 0 ? 100.0 * free / size : 100;
         var space =

@@ -18,9 +18,9 @@ public sealed class RespDoor : IAsyncDisposable
 {
     private readonly ActorSystem _system;
     private readonly RespServer _server;
-    private readonly LateGroup _group;
+    private readonly DeferredGroup _group;
 
-    private RespDoor(ActorSystem system, RespServer server, LateGroup group)
+    private RespDoor(ActorSystem system, RespServer server, DeferredGroup group)
     {
         _system = system;
         _server = server;
@@ -34,7 +34,7 @@ public sealed class RespDoor : IAsyncDisposable
     /// <exception cref="IOException">The port is in use.</exception>
     public static async Task<RespDoor> OpenAsync(ActorSystem system)
     {
-        var group = new LateGroup();
+        var group = new DeferredGroup();
         var settings = RespSettings.From(new Settings(system.Settings.Config, "eos.resp"));
         var server = await RespServer
             .StartAsync(
@@ -53,7 +53,7 @@ public sealed class RespDoor : IAsyncDisposable
     /// <param name="folder">The folder that holds the member's files.</param>
     public void Serve(IActorRef member, IStateMachine machine, string folder)
     {
-        var facts = new NodeFacts(folder, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime, () =>
+        var facts = new RaftAdminContext(folder, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime, () =>
             _server.Monitors.Count
         );
         var group = new RaftGroup(
@@ -64,26 +64,26 @@ public sealed class RespDoor : IAsyncDisposable
         {
             Published = _server.Publish,
         };
-        _system.ActorOf(Props.Create(() => new LeadershipListener(member, group.Learn)));
-        _group.Become(group);
+        _system.ActorOf(Props.Create(() => new LeadershipListener(member, group.OnLeadershipChanged)));
+        _group.Attach(group);
     }
 
     /// <summary>Closes the port and every connection.</summary>
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 
     /// <summary>Rejects all requests until the real group is set, and then forwards them.</summary>
-    private sealed class LateGroup : IGroup
+    private sealed class DeferredGroup : IGroup
     {
-        private static readonly GroupView Nobody = new(false, null);
-        private volatile IGroup? _there;
+        private static readonly GroupView NoLeader = new(false, null);
+        private volatile IGroup? _inner;
 
-        public GroupView View => _there?.View ?? Nobody;
+        public GroupView View => _inner?.View ?? NoLeader;
 
-        public void Become(IGroup group) => _there = group;
+        public void Attach(IGroup group) => _inner = group;
 
         public void Write(ImmutableArray<Request> requests, IGroupCall call)
         {
-            if (_there is { } group)
+            if (_inner is { } group)
                 group.Write(requests, call);
             else
                 call.Refused(null);
@@ -91,7 +91,7 @@ public sealed class RespDoor : IAsyncDisposable
 
         public void Clear(ReadOnlyMemory<byte> from, ClearBounds max, IGroupCall call)
         {
-            if (_there is { } group)
+            if (_inner is { } group)
                 group.Clear(from, max, call);
             else
                 call.Refused(null);
@@ -99,17 +99,17 @@ public sealed class RespDoor : IAsyncDisposable
 
         public void Read(ImmutableArray<Request> requests, bool stale, IGroupQuestion call)
         {
-            if (_there is { } group)
+            if (_inner is { } group)
                 group.Read(requests, stale, call);
             else
                 call.Refused(null);
         }
 
         public Task<Reply> AdministerAsync(Request request, CancellationToken connection) =>
-            _there?.AdministerAsync(request, connection)
+            _inner?.AdministerAsync(request, connection)
             ?? Task.FromResult<Reply>(new Reply.ErrorReply(RespErrors.Unavailable));
 
         public Task<ClusterView> ClusterAsync(CancellationToken connection) =>
-            _there?.ClusterAsync(connection) ?? Task.FromResult(ClusterView.Nobody);
+            _inner?.ClusterAsync(connection) ?? Task.FromResult(ClusterView.Nobody);
     }
 }

@@ -15,7 +15,7 @@ namespace Eos.Host.Resp;
 public sealed class RespReader(RespLimits limits)
 {
     private const int HeaderBytes = 32;
-    private const int FirstPiece = 4096;
+    private const int InitialBulkBytes = 4096;
     private const int SmallArgument = 1024;
     private const int SlabBytes = 8192;
     private readonly List<ReadOnlyMemory<byte>> _arguments = [];
@@ -31,7 +31,7 @@ public sealed class RespReader(RespLimits limits)
     private int _bulkFilled;
 
     /// <summary>The reason why the current request will be rejected. If set, its remaining data is skipped.</summary>
-    private string? _refusal;
+    private string? _rejectionReason;
 
     /// <summary>A buffer shared by small arguments. It is sized to the input available when it is allocated.</summary>
     private byte[] _slab = [];
@@ -101,11 +101,11 @@ public sealed class RespReader(RespLimits limits)
             }
             if (_arguments.Count == 0 || _arguments.Count < _expected)
                 continue;
-            command = new RespCommand([.. _arguments], _refusal);
+            command = new RespCommand([.. _arguments], _rejectionReason);
             _arguments.Clear();
             _expected = 0;
             _commandBytes = 0;
-            _refusal = null;
+            _rejectionReason = null;
             return true;
         }
         return false;
@@ -118,7 +118,7 @@ public sealed class RespReader(RespLimits limits)
     {
         var isArray = bytes.IsNext((byte)'*');
         if (
-            !Line(
+            !TryReadLine(
                 ref bytes,
                 isArray ? HeaderBytes : Limits.InlineBytes,
                 isArray ? "too big mbulk count string" : "too big inline request",
@@ -133,7 +133,7 @@ public sealed class RespReader(RespLimits limits)
                 throw new RespProtocolException("Protocol error: too many arguments");
             return true;
         }
-        if (!Number(line, out var count) || count > Limits.Words)
+        if (!TryParseLength(line, out var count) || count > Limits.Words)
             throw new RespProtocolException("Protocol error: invalid multibulk length");
         _expected = (int)Math.Max(0, count);
         return true;
@@ -145,14 +145,14 @@ public sealed class RespReader(RespLimits limits)
             throw new RespProtocolException(
                 $"Protocol error: expected '$', got '{(first is > 32 and < 127 ? (char)first : '?')}'"
             );
-        if (!Line(ref bytes, HeaderBytes, "too big bulk count string", out var line))
+        if (!TryReadLine(ref bytes, HeaderBytes, "too big bulk count string", out var line))
             return false;
-        if (!Number(line, out var length) || length < 0 || length > Limits.SkippedBytes)
+        if (!TryParseLength(line, out var length) || length < 0 || length > Limits.SkippedBytes)
             throw new RespProtocolException("Protocol error: invalid bulk length");
         _commandBytes += length;
         if (_commandBytes > Limits.SkippedBytes)
             throw new RespProtocolException("Protocol error: too big request");
-        _refusal ??=
+        _rejectionReason ??=
             length > Limits.BulkBytes ? $"an argument has {length} bytes, the limit is {Limits.BulkBytes}"
             : _commandBytes > Limits.CommandBytes
                 ? $"the arguments total at least {_commandBytes} bytes, the limit is {Limits.CommandBytes}"
@@ -160,13 +160,13 @@ public sealed class RespReader(RespLimits limits)
         _bulkLength = (int)length;
         _bulkFilled = 0;
         (_bulk, _bulkStart) =
-            _refusal is not null ? (null, 0)
-            : length > SmallArgument ? (new byte[Math.Min(_bulkLength, Math.Max(FirstPiece, bytes.Remaining))], 0)
-            : Small((int)length, bytes.Remaining);
+            _rejectionReason is not null ? (null, 0)
+            : length > SmallArgument ? (new byte[Math.Min(_bulkLength, Math.Max(InitialBulkBytes, bytes.Remaining))], 0)
+            : AllocateFromSlab((int)length, bytes.Remaining);
         return true;
     }
 
-    private (byte[], int) Small(int length, long came)
+    private (byte[], int) AllocateFromSlab(int length, long came)
     {
         if (_slab.Length - _slabUsed < length)
         {
@@ -199,7 +199,7 @@ public sealed class RespReader(RespLimits limits)
     }
 
     /// <summary>Tries to read a line, and strips its LF or CRLF terminator.</summary>
-    private bool Line(ref SequenceReader<byte> bytes, int max, string tooLong, out ReadOnlySpan<byte> line)
+    private bool TryReadLine(ref SequenceReader<byte> bytes, int max, string tooLong, out ReadOnlySpan<byte> line)
     {
         line = default;
         var mayEnd = _searched == 0 || bytes.UnreadSequence.Slice(_searched).PositionOf((byte)'\n') is not null;
@@ -212,7 +212,7 @@ public sealed class RespReader(RespLimits limits)
         return isWhole;
     }
 
-    private static bool Number(ReadOnlySpan<byte> line, out long value) =>
+    private static bool TryParseLength(ReadOnlySpan<byte> line, out long value) =>
         Utf8Parser.TryParse(line[1..], out value, out var used) && used == line.Length - 1;
 }
 

@@ -26,10 +26,10 @@ public sealed class RespServer : IAsyncDisposable
     private readonly ILoggingAdapter? _log;
     private readonly IConnectionListener _listener;
     private readonly List<Task> _loops = [];
-    private long _ids;
+    private long _lastConnectionId;
     private readonly ConcurrentQueue<Connection> _waiting = new();
     private long _rejected;
-    private int _shaking;
+    private int _pendingHandshakes;
     private readonly RespTls? _tls;
 
     private RespServer(
@@ -49,7 +49,7 @@ public sealed class RespServer : IAsyncDisposable
         _tls = tls;
         Password = new Password(settings);
         Statistics = new CommandStatistics(clock);
-        Reserved = new Pool(Retry);
+        ReservedMemory = new RespMemoryPool(ResumeWaitingConnections);
         Started = clock.Now;
     }
 
@@ -62,7 +62,7 @@ public sealed class RespServer : IAsyncDisposable
     /// The memory that all connections use for pending requests, unwritten replies, reservations for large replies,
     /// transactions and channel names.
     /// </summary>
-    public long BacklogBytes => Held.Bytes + Reserved.Bytes + Kept.Bytes;
+    public long BacklogBytes => PendingMemory.Bytes + ReservedMemory.Bytes + SessionMemory.Bytes;
 
     internal RespSettings Settings { get; }
 
@@ -82,21 +82,21 @@ public sealed class RespServer : IAsyncDisposable
 
     internal CommandStatistics Statistics { get; }
 
-    internal Pool Held { get; } = new();
+    internal RespMemoryPool PendingMemory { get; } = new();
 
-    internal Pool Reserved { get; }
+    internal RespMemoryPool ReservedMemory { get; }
 
-    internal Pool Kept { get; } = new();
+    internal RespMemoryPool SessionMemory { get; } = new();
 
     /// <summary>
     /// Whether half of the total backlog memory is in use, so that clients must wait until replies are written. The
     /// other half is for large replies.
     /// </summary>
-    internal bool IsOver => Held.Bytes + Kept.Bytes >= Settings.BacklogTotal / 2;
+    internal bool IsBacklogFull => PendingMemory.Bytes + SessionMemory.Bytes >= Settings.BacklogTotal / 2;
 
     internal ICollection<Connection> Connections => _connections.Values;
 
-    internal long Received => Interlocked.Read(ref _ids);
+    internal long Received => Interlocked.Read(ref _lastConnectionId);
 
     internal long Rejected => Interlocked.Read(ref _rejected);
 
@@ -153,13 +153,13 @@ public sealed class RespServer : IAsyncDisposable
     /// <summary>Registers a connection to be resumed when memory reserved for large replies is released.</summary>
     internal void AwaitReserve(Connection connection) => _waiting.Enqueue(connection);
 
-    private void Retry()
+    private void ResumeWaitingConnections()
     {
         for (var count = _waiting.Count; count > 0 && _waiting.TryDequeue(out var connection); count--)
             connection.Retry();
     }
 
-    internal void Report(Exception e, string what) => _log?.Error(e, what);
+    internal void LogError(Exception e, string what) => _log?.Error(e, what);
 
     /// <summary>Creates a listening socket with TCP keepalive, so that connections detect dead peers.</summary>
     private static Socket Listen(DefaultEndPoint place, bool fallsBack)
@@ -182,7 +182,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (Exception e)
         {
-            Report(e, "the Redis endpoint has stopped accepting connections");
+            LogError(e, "the Redis endpoint has stopped accepting connections");
         }
     }
 
@@ -216,7 +216,7 @@ public sealed class RespServer : IAsyncDisposable
         }
         catch (Exception e)
         {
-            Report(e, "a Redis connection failed");
+            LogError(e, "a Redis connection failed");
         }
         finally
         {
@@ -229,13 +229,13 @@ public sealed class RespServer : IAsyncDisposable
     {
         try
         {
-            return Interlocked.Increment(ref _shaking) + _connections.Count <= Settings.MaxClients
+            return Interlocked.Increment(ref _pendingHandshakes) + _connections.Count <= Settings.MaxClients
                 ? await tls.OpenAsync(accepted.Transport, _stop.Token).ConfigureAwait(false)
                 : null;
         }
         finally
         {
-            Interlocked.Decrement(ref _shaking);
+            Interlocked.Decrement(ref _pendingHandshakes);
         }
     }
 
@@ -244,14 +244,14 @@ public sealed class RespServer : IAsyncDisposable
         var connection = new Connection(
             this,
             pipe,
-            Interlocked.Increment(ref _ids),
+            Interlocked.Increment(ref _lastConnectionId),
             accepted.RemoteEndPoint,
             accepted.LocalEndPoint,
             () => accepted.Abort()
         );
         try
         {
-            if (Refuse(accepted.RemoteEndPoint, lease) is { } refusal)
+            if (CheckAdmission(accepted.RemoteEndPoint, lease) is { } refusal)
             {
                 Interlocked.Increment(ref _rejected);
                 new RespWriter(pipe.Output).Error(refusal);
@@ -267,9 +267,9 @@ public sealed class RespServer : IAsyncDisposable
         }
     }
 
-    private string? Refuse(EndPoint? remote, ConnectionBudget.Lease lease) =>
-        _connections.Count >= Settings.MaxClients || lease.Refusal is not null ? "ERR max number of clients reached"
-        : !Password.Serves(remote)
+    private string? CheckAdmission(EndPoint? remote, ConnectionBudget.Lease lease) =>
+        _connections.Count >= Settings.MaxClients || lease.Rejection is not null ? "ERR max number of clients reached"
+        : !Password.AllowsConnection(remote)
             ? "DENIED this node has no password (eos.resp.password), so it accepts only local clients (eos.resp.open)"
         : null;
 
@@ -283,10 +283,10 @@ public sealed class RespServer : IAsyncDisposable
             {
                 var isIdle = Clients == 0 && Settings.CheckInterval < IdleCheckInterval;
                 timer.Interval = isIdle ? IdleCheckInterval : Settings.CheckInterval;
-                Statistics.Turn();
+                Statistics.RollInterval();
                 if (Group.View is { Leads: false } view)
-                    foreach (var subscriber in Hub.Everyone())
-                        subscriber.Dismiss(view.Redirection);
+                    foreach (var subscriber in Hub.GetSubscribers())
+                        subscriber.CloseWithError(view.Redirection);
                 if (Settings.IdleTimeout == TimeSpan.Zero)
                     continue;
                 foreach (var connection in Connections)

@@ -64,13 +64,13 @@ public sealed record RespSettings(
 )
 {
     /// <summary>The budget that the endpoint's connections count toward.</summary>
-    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.OfProcess;
+    internal ConnectionBudget Connections { get; init; } = ConnectionBudget.ProcessWide;
 
     /// <summary>Whether a free port is used instead if the configured port is in use.</summary>
     internal bool HasPortFallback { get; init; }
 
     private const int MaxUnauthenticatedArguments = 10;
-    private const int StrangersBytes = 16 << 10;
+    private const int MaxUnauthenticatedBytes = 16 << 10;
 
     /// <summary>
     /// The request limits for unauthenticated clients. They suffice for authentication, and a client that exceeds them
@@ -78,11 +78,11 @@ public sealed record RespSettings(
     /// </summary>
     public RespLimits Strangers =>
         new(
-            Math.Min(Limits.BulkBytes, StrangersBytes),
+            Math.Min(Limits.BulkBytes, MaxUnauthenticatedBytes),
             MaxUnauthenticatedArguments,
-            Math.Min(Limits.CommandBytes, StrangersBytes),
-            Math.Min(Limits.InlineBytes, StrangersBytes),
-            StrangersBytes
+            Math.Min(Limits.CommandBytes, MaxUnauthenticatedBytes),
+            Math.Min(Limits.InlineBytes, MaxUnauthenticatedBytes),
+            MaxUnauthenticatedBytes
         );
 
     /// <exception cref="ConfigurationException">A value is out of range.</exception>

@@ -30,12 +30,12 @@ public sealed record RespTlsSettings(string CertificatePath, string CertificateP
 internal sealed class RespTls
 {
     private readonly SslServerAuthenticationOptions _options;
-    private readonly TimeSpan _limit;
+    private readonly TimeSpan _handshakeTimeout;
 
     /// <exception cref="ConfigurationException">The certificate cannot be loaded.</exception>
     public RespTls(RespTlsSettings settings)
     {
-        _limit = settings.HandshakeTimeout;
+        _handshakeTimeout = settings.HandshakeTimeout;
         if (settings.CertificatePath.Length == 0)
             throw new ConfigurationException("eos.resp.enable-ssl needs eos.resp.ssl.certificate.path");
         X509Certificate2Collection all;
@@ -55,7 +55,9 @@ internal sealed class RespTls
             );
         }
         var own = all.FirstOrDefault(c => c.HasPrivateKey)
-            ?? throw new ConfigurationException($"{settings.CertificatePath} contains no certificate with a private key");
+            ?? throw new ConfigurationException(
+                $"{settings.CertificatePath} contains no certificate with a private key"
+            );
         _options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(own, all, offline: true),
@@ -70,15 +72,15 @@ internal sealed class RespTls
     public async Task<RespTlsStream> OpenAsync(IDuplexPipe plain, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(_limit);
+        limit.CancelAfter(_handshakeTimeout);
         var stream = new SslStream(new PipeStream(plain));
         await stream.AuthenticateAsServerAsync(_options, limit.Token).ConfigureAwait(false);
-        return new RespTlsStream(stream, _limit);
+        return new RespTlsStream(stream, _handshakeTimeout);
     }
 }
 
 /// <summary>Exposes a TLS stream as a duplex pipe.</summary>
-internal sealed class RespTlsStream(SslStream stream, TimeSpan limit) : IDuplexPipe
+internal sealed class RespTlsStream(SslStream stream, TimeSpan shutdownTimeout) : IDuplexPipe
 {
     public PipeReader Input { get; } =
         PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 16 << 10, leaveOpen: true));
@@ -87,7 +89,7 @@ internal sealed class RespTlsStream(SslStream stream, TimeSpan limit) : IDuplexP
         PipeWriter.Create(stream, new StreamPipeWriterOptions(minimumBufferSize: 16 << 10, leaveOpen: true));
 
     /// <summary>Sends TLS <c>close_notify</c>, so that the client can rule out a truncation attack.</summary>
-    public Task EndAsync() => stream.ShutdownAsync().WaitAsync(limit);
+    public Task EndAsync() => stream.ShutdownAsync().WaitAsync(shutdownTimeout);
 }
 
 /// <summary>Exposes a duplex pipe as a stream.</summary>

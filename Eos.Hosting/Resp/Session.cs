@@ -10,11 +10,11 @@ namespace Eos.Host.Resp;
 /// </summary>
 internal sealed class Session(RespServer server, Connection connection, long id, EndPoint? remote, EndPoint? local)
 {
-    private DataTurn? _open;
+    private DataTurn? _batch;
     private int _pendingSubscriptions;
     private long _channelBytes;
     private volatile bool _hasPushTypes;
-    private volatile bool _isAuthenticated = server.Password.Admits(remote);
+    private volatile bool _isAuthenticated = server.Password.IsExempt(remote);
 
     public RespServer Server => server;
 
@@ -24,13 +24,13 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     public string Uuid { get; } = Guid.NewGuid().ToString("d");
 
-    public EndPoint? RemoteEnd => remote;
+    public EndPoint? RemoteEndPoint => remote;
 
     public string Remote { get; } = remote?.ToString() ?? "";
 
     public string Local { get; } = local?.ToString() ?? "";
 
-    public DateTimeOffset Since { get; } = server.Clock.Now.ToDateTimeOffset();
+    public DateTimeOffset ConnectedAt { get; } = server.Clock.Now.ToDateTimeOffset();
 
     public string Name { get; set; } = "";
 
@@ -45,10 +45,10 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     }
 
     /// <summary>Whether the client has sent QUIT, after which no more requests are read.</summary>
-    public bool IsLeaving { get; set; }
+    public bool HasQuit { get; set; }
 
     /// <summary>Whether a member other than the leader may serve reads, which may then be stale.</summary>
-    public bool TakesStale { get; set; }
+    public bool AllowsStaleReads { get; set; }
 
     /// <summary>Whether pushes use QuarkDB's format, which also allows other commands while subscribed.</summary>
     public bool HasPushTypes
@@ -73,7 +73,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     /// <summary>The number of unwritten subscription confirmations. Messages must not overtake them.</summary>
     public int PendingSubscriptions => Volatile.Read(ref _pendingSubscriptions);
 
-    public void Pending(int change) => Interlocked.Add(ref _pendingSubscriptions, change);
+    public void AddPendingSubscriptions(int change) => Interlocked.Add(ref _pendingSubscriptions, change);
 
     public static LocalTurn Answer(Action<RespWriter> write) => new(write);
 
@@ -82,52 +82,52 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     public static LocalTurn Error(string text) => new(w => w.Error(text));
 
     /// <summary>Handles the next request, batching consecutive reads or writes.</summary>
-    public void Take(Request request)
+    public void Handle(Request request)
     {
-        if (IsLeaving)
+        if (HasQuit)
             return;
         var known = EndpointCommands.Find(request);
         if (
-            known is { Data: { } data, IsAlone: false }
+            known is { Data: { } data, IsUnbatched: false }
             && Transaction is null
             && data.Arity.Allows(request.Count)
             && MayUseData
             && KvLimits.Refusal(request) is null
         )
         {
-            Note(request, known);
+            RecordCommand(request, known);
             server.Statistics.Count(data.Access);
-            Gather(request, data);
+            AddToBatch(request, data);
             return;
         }
-        Seal();
-        var turn = Sorted(request, known);
-        turn.Carry(SizeOf(request));
-        connection.Take(turn);
+        FlushBatch();
+        var turn = Dispatch(request, known);
+        turn.AddRequestBytes(SizeOf(request));
+        connection.Enqueue(turn);
     }
 
     /// <summary>Rejects the next request because it is too large.</summary>
-    public void Refuse(string why)
+    public void RejectOversized(string why)
     {
-        if (IsLeaving)
+        if (HasQuit)
             return;
-        Seal();
-        connection.Take(Spoil($"ERR {Errno.FileTooLarge.Text()}: {why}"));
+        FlushBatch();
+        connection.Enqueue(FailTransaction($"ERR {Errno.FileTooLarge.Text()}: {why}"));
     }
 
     /// <summary>Closes the current batch of data commands, and enqueues it on the connection.</summary>
-    public void Seal()
+    public void FlushBatch()
     {
-        if (_open is null)
+        if (_batch is null)
             return;
-        connection.Take(_open);
-        _open = null;
+        connection.Enqueue(_batch);
+        _batch = null;
     }
 
     /// <summary>Creates the turn that runs a transaction's commands and returns their replies in one array.</summary>
-    public DataTurn Together(IReadOnlyList<Request> requests, Access access)
+    public DataTurn CreateTransactionTurn(IReadOnlyList<Request> requests, Access access)
     {
-        var turn = new DataTurn(server.Group, connection, access, TakesStale, DataTurn.Form.Together);
+        var turn = new DataTurn(server.Group, connection, access, AllowsStaleReads, DataTurn.ReplyMode.Together);
         foreach (var request in requests)
             turn.Add(request, SizeOf(request), access == Access.Write ? CommandTable.Find(request)!.Yields : 0);
         return turn;
@@ -136,7 +136,7 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     /// <summary>Removes the session's subscriptions and MONITOR registration after the connection closes.</summary>
     public void End()
     {
-        server.Hub.Forget(connection);
+        server.Hub.UnsubscribeAll(connection);
         server.Monitors.Remove(connection);
     }
 
@@ -144,17 +144,17 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     /// Tries to reserve memory for session state that outlives a request. All connections share a quarter of the total
     /// backlog memory, but each may always use <c>EntryBytes</c>.
     /// </summary>
-    public bool Keep(long bytes)
+    public bool TryReserveMemory(long bytes)
     {
-        var kept = connection.Kept;
+        var kept = connection.SessionMemory;
         var settings = server.Settings;
-        if (server.Kept.Bytes + bytes > settings.BacklogTotal / 4 && kept.Bytes + bytes > settings.EntryBytes)
+        if (server.SessionMemory.Bytes + bytes > settings.BacklogTotal / 4 && kept.Bytes + bytes > settings.EntryBytes)
             return false;
         kept.Add(bytes);
         return true;
     }
 
-    public void Drop(long bytes) => connection.Kept.Add(-bytes);
+    public void ReleaseMemory(long bytes) => connection.SessionMemory.Add(-bytes);
 
     public static long SizeOf(Request request)
     {
@@ -165,27 +165,27 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     }
 
     /// <summary>Reserves memory for new channel names. Returns an error if a limit is exceeded, or else null.</summary>
-    public string? KeepChannels(IEnumerable<string> names)
+    public string? ReserveChannels(IEnumerable<string> names)
     {
         var bytes = names.Sum(SizeOf);
         var max = server.Settings.ChannelBytes;
         if (_channelBytes + bytes > max)
             return $"ERR too many channels: their names may use at most {max} bytes";
-        if (!Keep(bytes))
+        if (!TryReserveMemory(bytes))
             return "ERR too many channels: all clients together have reached the limit set by eos.resp.backlog-total";
         _channelBytes += bytes;
         return null;
     }
 
-    public void DropChannel(string name)
+    public void ReleaseChannel(string name)
     {
         _channelBytes -= SizeOf(name);
-        Drop(SizeOf(name));
+        ReleaseMemory(SizeOf(name));
     }
 
-    public void DropChannels()
+    public void ReleaseChannels()
     {
-        Drop(_channelBytes);
+        ReleaseMemory(_channelBytes);
         _channelBytes = 0;
     }
 
@@ -193,17 +193,17 @@ internal sealed class Session(RespServer server, Connection connection, long id,
 
     private bool MayUseData => IsAuthenticated && (Subscriptions == 0 || HasPushTypes || Version == RespVersion.Three);
 
-    private Turn Sorted(Request request, EndpointCommand? known)
+    private Turn Dispatch(Request request, EndpointCommand? known)
     {
         if (!IsAuthenticated && known is not { Needs: CommandNeeds.Nothing })
             return Error(RespErrors.NotAuthenticated);
-        Note(request, known);
+        RecordCommand(request, known);
         if (known is null)
-            return Spoil(RespErrors.Unknown(request));
+            return FailTransaction(RespErrors.Unknown(request));
         if (!known.Arity.Allows(request.Count))
-            return Spoil(RespErrors.Arity(request));
+            return FailTransaction(RespErrors.Arity(request));
         if (KvLimits.Refusal(request) is { } large)
-            return Spoil(large.Message);
+            return FailTransaction(large.Message);
         if (!MayUseData && IsAuthenticated && !known.WhileSubscribed)
             return Error(
                 $"ERR Can't execute '{request.Text(0).ToLowerInvariant()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE "
@@ -215,13 +215,13 @@ internal sealed class Session(RespServer server, Connection connection, long id,
     }
 
     /// <summary>Returns an error reply, and marks the open transaction, if any, as failed.</summary>
-    private LocalTurn Spoil(string error)
+    private LocalTurn FailTransaction(string error)
     {
-        Transaction?.Spoil();
+        Transaction?.MarkFailed();
         return Error(error);
     }
 
-    private void Gather(Request request, Command data)
+    private void AddToBatch(Request request, Command data)
     {
         var access = data.Access;
         var bytes = SizeOf(request);
@@ -231,22 +231,22 @@ internal sealed class Session(RespServer server, Connection connection, long id,
                 ? (settings.EntryCommands, settings.EntryBytes, data.Yields)
                 : (settings.QuestionCommands, long.MaxValue, 0L);
         if (
-            _open is { } open
+            _batch is { } open
             && (
                 open.Access != access
                 || open.Count >= max
                 || open.Bytes + bytes > maxBytes
-                || (yields > 0 && open.Needs + yields > Math.Min(settings.BacklogBytes, KvLimits.MaxReplies))
+                || (yields > 0 && open.BytesToReserve + yields > Math.Min(settings.BacklogBytes, KvLimits.MaxReplies))
             )
         )
-            Seal();
-        _open ??= new DataTurn(server.Group, connection, access, TakesStale, DataTurn.Form.Each);
-        _open.Add(request, bytes, yields);
+            FlushBatch();
+        _batch ??= new DataTurn(server.Group, connection, access, AllowsStaleReads, DataTurn.ReplyMode.Each);
+        _batch.Add(request, bytes, yields);
     }
 
-    private void Note(Request request, EndpointCommand? known)
+    private void RecordCommand(Request request, EndpointCommand? known)
     {
         LastCommand = known?.Name ?? "";
-        server.Monitors.Tell(this, request);
+        server.Monitors.Broadcast(this, request);
     }
 }

@@ -18,20 +18,20 @@ internal sealed class Transaction(Session session)
 
     private readonly List<Request> _queued = [];
     private long _bytes;
-    private bool _spoilt;
-    private bool _writes;
+    private bool _hasFailed;
+    private bool _hasWrites;
 
     /// <summary>Marks the transaction as failed, so that EXEC rejects it.</summary>
-    public void Spoil()
+    public void MarkFailed()
     {
-        _spoilt = true;
-        Drop();
+        _hasFailed = true;
+        Clear();
     }
 
     /// <summary>Discards the queued commands and releases their memory.</summary>
-    public void Drop()
+    public void Clear()
     {
-        session.Drop(_bytes);
+        session.ReleaseMemory(_bytes);
         _bytes = 0;
         _queued.Clear();
     }
@@ -41,26 +41,26 @@ internal sealed class Transaction(Session session)
     public LocalTurn Queue(Request request, EndpointCommand command)
     {
         if (command.Data is not { } data)
-            return Spoilt("ERR Only reads and writes allowed within MULTI/EXEC blocks.");
-        if (_spoilt)
+            return FailWith("ERR Only reads and writes allowed within MULTI/EXEC blocks.");
+        if (_hasFailed)
             return Session.Answer(w => w.Simple("QUEUED"));
         var bytes = Session.SizeOf(request);
         var max = session.Server.Settings.EntryMost;
         if (_bytes + bytes > max)
-            return Spoilt($"ERR transaction too large: at most {max} bytes");
-        if (!session.Keep(bytes))
-            return Spoilt(
+            return FailWith($"ERR transaction too large: at most {max} bytes");
+        if (!session.TryReserveMemory(bytes))
+            return FailWith(
                 "ERR transaction too large: all clients together have reached the limit set by eos.resp.backlog-total"
             );
         _bytes += bytes;
-        _writes |= data.Access == Access.Write;
+        _hasWrites |= data.Access == Access.Write;
         _queued.Add(request);
         return Session.Answer(w => w.Simple("QUEUED"));
     }
 
-    private LocalTurn Spoilt(string error)
+    private LocalTurn FailWith(string error)
     {
-        Spoil();
+        MarkFailed();
         return Session.Error(error);
     }
 
@@ -77,13 +77,13 @@ internal sealed class Transaction(Session session)
         if (session.Transaction is not { } open)
             return Session.Error("ERR EXEC without MULTI");
         session.Transaction = null;
-        if (open._spoilt)
+        if (open._hasFailed)
             return Session.Error("EXECABORT Transaction discarded because of previous errors.");
-        session.Server.Statistics.CountTransaction(open._writes ? Access.Write : Access.Read);
+        session.Server.Statistics.CountTransaction(open._hasWrites ? Access.Write : Access.Read);
         if (open.Count == 0)
             return Session.Answer(w => w.Array(0));
-        var turn = session.Together(open._queued, open._writes ? Access.Write : Access.Read);
-        open.Drop();
+        var turn = session.CreateTransactionTurn(open._queued, open._hasWrites ? Access.Write : Access.Read);
+        open.Clear();
         return turn;
     }
 
@@ -91,14 +91,14 @@ internal sealed class Transaction(Session session)
     {
         if (session.Transaction is not { } open)
             return Session.Error("ERR DISCARD without MULTI");
-        open.Drop();
+        open.Clear();
         session.Transaction = null;
         return Session.Ok();
     }
 
     private static LocalTurn Watch(Session session, Request request)
     {
-        session.Transaction?.Spoil();
+        session.Transaction?.MarkFailed();
         return Session.Error(
             $"ERR {request.Text(0).ToUpperInvariant()} is not supported: transactions run atomically and cannot be conditional"
         );

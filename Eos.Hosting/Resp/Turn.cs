@@ -35,34 +35,34 @@ internal abstract class Turn
     public long Bytes { get; protected set; } = 64;
 
     /// <summary>The size of the unwritten replies in bytes, which counts toward the connection's backlog.</summary>
-    public long Replies { get; protected set; }
+    public long ReplyBytes { get; protected set; }
 
     /// <summary>The memory that must be reserved before the turn starts, in bytes.</summary>
-    public long Needs { get; protected set; }
+    public long BytesToReserve { get; protected set; }
 
-    public long Reserve { get; protected set; }
+    public long ReservedBytes { get; protected set; }
 
     /// <summary>Whether the reply, or its next part, is ready to be written.</summary>
-    public abstract bool IsDone { get; }
+    public abstract bool IsReplyReady { get; }
 
     /// <summary>Whether the turn has received all of its replies.</summary>
-    public virtual bool IsComplete => IsDone;
+    public virtual bool IsComplete => IsReplyReady;
 
     /// <summary>Whether the turn must be started again to fetch its remaining replies.</summary>
-    public virtual bool Waits => false;
+    public virtual bool NeedsRestart => false;
 
     /// <summary>Adds the size of a request to the memory that the turn holds.</summary>
-    public void Carry(long bytes) => Bytes += bytes;
+    public void AddRequestBytes(long bytes) => Bytes += bytes;
 
     /// <summary>Sets the previously started turn of the same kind, or null if that turn has completed.</summary>
-    public virtual void Follow(Turn? before) { }
+    public virtual void SetPrevious(Turn? before) { }
 
     public virtual void Start() { }
 
     public abstract void Write(RespWriter output);
 
     /// <summary>Called after each <see cref="Write"/>. Returns true if more replies will follow.</summary>
-    public virtual bool GoesOn() => false;
+    public virtual bool MoveNext() => false;
 }
 
 /// <summary>A command that this node executes synchronously when its reply is due.</summary>
@@ -70,7 +70,7 @@ internal sealed class LocalTurn(Action<RespWriter> write) : Turn
 {
     public override TurnKind Kind => TurnKind.Local;
 
-    public override bool IsDone => true;
+    public override bool IsReplyReady => true;
 
     public override void Write(RespWriter output) => write(output);
 }
@@ -83,7 +83,7 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
 
     public override TurnKind Kind => TurnKind.Alone;
 
-    public override bool IsDone => _done;
+    public override bool IsReplyReady => _done;
 
     public override void Start() => _ = RunAsync();
 
@@ -101,7 +101,7 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
         try
         {
             var answer = await AskAsync(connection.Closed).ConfigureAwait(false);
-            Replies = SizeOf(answer);
+            ReplyBytes = SizeOf(answer);
             _write = output => Write(output, answer);
         }
         catch (Exception e)
@@ -111,9 +111,9 @@ internal abstract class SlowTurn<T>(Connection connection) : Turn
                 : "ERR " + ErrorText.Of(e);
             _write = output => output.Error(error);
         }
-        connection.HoldReplies(Replies);
+        connection.AddReplyBytes(ReplyBytes);
         _done = true;
-        connection.Continue();
+        connection.SchedulePump();
     }
 }
 
@@ -131,11 +131,11 @@ internal sealed class AdminTurn(IGroup group, Request request, Connection connec
 internal sealed class ClusterTurn(IGroup group, Connection connection, Action<RespWriter, ClusterView> write)
     : SlowTurn<ClusterView>(connection)
 {
-    private const long OneNode = 256;
+    private const long BytesPerNode = 256;
 
     protected override Task<ClusterView> AskAsync(CancellationToken closed) => group.ClusterAsync(closed);
 
     protected override void Write(RespWriter output, ClusterView answer) => write(output, answer);
 
-    protected override long SizeOf(ClusterView answer) => OneNode * (answer.Nodes.Length + 1);
+    protected override long SizeOf(ClusterView answer) => BytesPerNode * (answer.Nodes.Length + 1);
 }

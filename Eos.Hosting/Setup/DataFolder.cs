@@ -10,7 +10,7 @@ namespace Eos.Host;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DataFolder : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly FileStream _lock;
 
@@ -55,7 +55,7 @@ public sealed class DataFolder : IDisposable
         {
             StableStorage.CreateFolder(path);
             new FormatFile(path).Check();
-            var isPrivate = PrivateFolder.TryClose(path);
+            var isPrivate = PrivateFolder.TryRestrict(path);
             var held = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             StableStorage.FlushFolder(path); // An earlier run may have exited before it synced the keys and port.
             return new DataFolder(path, held) { IsPrivate = isPrivate };
@@ -80,7 +80,7 @@ public sealed class DataFolder : IDisposable
     /// <exception cref="ConfigurationException">See <see cref="Take"/>.</exception>
     public static async Task<DataFolder> TakeAsync(string path)
     {
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(RetryInterval);
         while (true)
         {
             try

@@ -10,7 +10,7 @@ internal static class FolderFiles
     public const string ProcessFile = "host.pid";
 
     /// <summary>Writes the process id file. Only warns on failure, so a full disk does not block startup.</summary>
-    public static void NoteProcess(DataFolder folder)
+    public static void WriteProcessId(DataFolder folder)
     {
         var file = Path.Combine(folder.Path, ProcessFile);
         var text = $"{Environment.ProcessId}\n";
@@ -26,12 +26,12 @@ internal static class FolderFiles
     }
 
     /// <summary>Returns the remoting address from the node's last run, or null if it is unknown.</summary>
-    public static string? LastPlace(string data) =>
+    public static string? ReadLastAddress(string data) =>
         StatusLine.Read(data)?["remoting"] is { } place and not "-" ? place : null;
 
     /// <summary>Moves the files of the node's Raft member aside, so that the member starts empty.</summary>
     /// <returns>The new folder of the files, or null if there were none.</returns>
-    public static string? PutMemberAside(DataFolder folder)
+    public static string? MoveMemberFilesAside(DataFolder folder)
     {
         if (!Directory.Exists(folder.Qdb))
             return null;

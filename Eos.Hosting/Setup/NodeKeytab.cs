@@ -15,7 +15,7 @@ internal static class NodeKeytab
     public static Config OpenOrCreate(DataFolder folder, Config settings)
     {
         if (!File.Exists(folder.Keytab))
-            KeyFile.Create(folder.Keytab, MustCloseRedis(settings) ? RedisLines() : "");
+            KeyFile.Create(folder.Keytab, RequiresRedisPassword(settings) ? RedisLines() : "");
         var keytab = KeyFile.Read(folder.Keytab);
         if (settings.HasPath(KeyFile.ClientKey))
             return keytab;
@@ -41,10 +41,10 @@ internal static class NodeKeytab
     {
         var resp = new Settings(settings, "eos.resp");
         var hasPassword = resp.Text("password").Length + resp.Text("password-file").Length > 0;
-        return MustCloseRedis(settings) && !(hasPassword && resp.Flag("require-password-for-localhost"));
+        return RequiresRedisPassword(settings) && !(hasPassword && resp.Flag("require-password-for-localhost"));
     }
 
-    private static bool MustCloseRedis(Config settings)
+    private static bool RequiresRedisPassword(Config settings)
     {
         var resp = new Settings(settings, "eos.resp");
         var isReachable =

@@ -17,8 +17,11 @@ internal sealed record DiskRecord(string Path, uint Id, string Uuid, bool IsRemo
 internal sealed record NodeRecord
 {
     private const string FileName = "node.json";
-    private static readonly Lock Changing = new();
-    private static readonly JsonSerializerOptions Form = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+    private static readonly Lock ChangeLock = new();
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
+    {
+        WriteIndented = true,
+    };
 
     public string? Name { get; init; }
 
@@ -53,7 +56,8 @@ internal sealed record NodeRecord
         try
         {
             return File.Exists(file)
-                ? JsonSerializer.Deserialize<NodeRecord>(File.ReadAllBytes(file), Form) ?? throw new JsonException()
+                ? JsonSerializer.Deserialize<NodeRecord>(File.ReadAllBytes(file), JsonOptions)
+                    ?? throw new JsonException()
                 : new NodeRecord();
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
@@ -65,12 +69,12 @@ internal sealed record NodeRecord
     /// <summary>Applies a change to the record, stores the result durably and returns it.</summary>
     public static NodeRecord Change(string folder, Func<NodeRecord, NodeRecord> change)
     {
-        lock (Changing)
+        lock (ChangeLock)
         {
             var before = Read(folder);
             var after = change(before);
-            var bytes = JsonSerializer.SerializeToUtf8Bytes(after, Form);
-            if (!bytes.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, Form)))
+            var bytes = JsonSerializer.SerializeToUtf8Bytes(after, JsonOptions);
+            if (!bytes.AsSpan().SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(before, JsonOptions)))
                 StableStorage.WriteFile(Path.Combine(folder, FileName), bytes);
             return after;
         }

@@ -32,13 +32,13 @@ internal static class SettingKeys
     public static bool IsList(string key) => Known.GetValueOrDefault(key) == Kind.List;
 
     /// <summary>Returns an error message for each key that is unknown or has the wrong kind of value.</summary>
-    public static IEnumerable<string> Mistakes(Config given) =>
-        Flatten(given).Select(key => Mistake(key.Path, key.Kind)).OfType<string>().Distinct();
+    public static IEnumerable<string> FindErrors(Config given) =>
+        Flatten(given).Select(key => FindError(key.Path, key.Kind)).OfType<string>().Distinct();
 
-    private static string? Mistake(string key, Kind kind)
+    private static string? FindError(string key, Kind kind)
     {
         if (!key.StartsWith("eos.", StringComparison.Ordinal))
-            return kind == Kind.Section ? null : MistakeOutside(key);
+            return kind == Kind.Section ? null : FindErrorOutsideEos(key);
         if (Plugins.Any(plugin => key.StartsWith(plugin, StringComparison.Ordinal)))
             return null;
         if (!Known.TryGetValue(AsDefault(RenamedSettings.CurrentName(key)), out var wanted))
@@ -54,7 +54,7 @@ internal static class SettingKeys
     }
 
     /// <summary>Rejects a non-Eos key only if it resembles an Eos key. Akka.NET or a substitution may use it.</summary>
-    private static string? MistakeOutside(string key)
+    private static string? FindErrorOutsideEos(string key)
     {
         if (key == "eos")
             return "eos is a section, and takes no value";

@@ -12,25 +12,25 @@ namespace Eos.Host;
 /// </summary>
 internal sealed partial class SettingsFile
 {
-    private const int DeepestInclude = 16;
+    private const int MaxIncludeDepth = 16;
     private const string CurlyQuotes = "\u201c\u201d\u201e\u201f\u2018\u2019\u201a\u00ab\u00bb";
 
     private readonly string _path;
     private readonly string _text;
     private readonly int _depth;
-    private readonly Func<string, string?> _variable;
+    private readonly Func<string, string?> _getVariable;
     private readonly StringBuilder _output = new();
-    private readonly Stack<(char Bracket, int At)> _open = [];
-    private int _at;
+    private readonly Stack<(char Bracket, int At)> _openBrackets = [];
+    private int _position;
 
     /// <summary>The offset in the output at which the current key starts.</summary>
-    private int _field;
+    private int _fieldStart;
 
     private SettingsFile(string path, int depth, Func<string, string?> variable)
     {
         _path = path;
         _depth = depth;
-        _variable = variable;
+        _getVariable = variable;
         _text = Decode(path).Replace("\r\n", "\n").Replace('\r', '\n');
     }
 
@@ -75,101 +75,101 @@ internal sealed partial class SettingsFile
 
     private string Expand()
     {
-        while (_at < _text.Length)
-            Step(_text[_at]);
-        if (_open.TryPeek(out var open))
-            throw Mistake($"this '{open.Bracket}' is never closed", open.At);
+        while (_position < _text.Length)
+            Step(_text[_position]);
+        if (_openBrackets.TryPeek(out var open))
+            throw CreateError($"this '{open.Bracket}' is never closed", open.At);
         return _output.Append('\n').ToString();
     }
 
     private void Step(char next)
     {
         if (next == '#' || IsAt("//"))
-            _at = _text.IndexOf('\n', _at) is >= 0 and var end ? end : _text.Length;
+            _position = _text.IndexOf('\n', _position) is >= 0 and var end ? end : _text.Length;
         else if (next == '"')
             CopyQuoted();
         else if (IsAt("${"))
             Substitute();
-        else if (next == 'i' && IsAtKey() && Include().Match(_text, _at) is { Success: true } include)
+        else if (next == 'i' && IsAtKey() && Include().Match(_text, _position) is { Success: true } include)
             Insert(include);
         else if (CurlyQuotes.Contains(next) || (next == '\'' && IsAtValue()))
-            throw Mistake($"{next} is not a valid quote: use a straight \"", _at);
+            throw CreateError($"{next} is not a valid quote: use a straight \"", _position);
         else if (char.IsControl(next) && !char.IsWhiteSpace(next))
-            throw Mistake("this is not a text file: it contains control characters", _at);
+            throw CreateError("this is not a text file: it contains control characters", _position);
         else
             CopyPlain(next);
     }
 
     private void CopyPlain(char next)
     {
-        if (next is '=' or ':' && NoValue().IsMatch(_text, _at + 1))
-            throw Mistake($"{Field} has no value: write \"\" for an empty value", _at);
+        if (next is '=' or ':' && NoValue().IsMatch(_text, _position + 1))
+            throw CreateError($"{Field} has no value: write \"\" for an empty value", _position);
         // Replace the comma, because the parser drops whatever follows a block and a comma.
-        if (next == ',' && !(_open.TryPeek(out var around) && around.Bracket == '['))
+        if (next == ',' && !(_openBrackets.TryPeek(out var around) && around.Bracket == '['))
             next = '\n';
         if (next is '{' or '[')
-            _open.Push((next, _at));
+            _openBrackets.Push((next, _position));
         else if (next is '}' or ']')
             Close(next);
         _output.Append(next != '\n' && char.IsWhiteSpace(next) ? ' ' : next);
-        _at++;
+        _position++;
         if (next is '\n' or '{' or ',')
-            _field = _output.Length;
+            _fieldStart = _output.Length;
     }
 
     private void Close(char bracket)
     {
-        if (!_open.TryPop(out var open))
-            throw Mistake($"this '{bracket}' has no matching opening bracket", _at);
+        if (!_openBrackets.TryPop(out var open))
+            throw CreateError($"this '{bracket}' has no matching opening bracket", _position);
         if ((open.Bracket == '{') != (bracket == '}'))
-            throw Mistake($"this '{open.Bracket}' is never closed", open.At);
+            throw CreateError($"this '{open.Bracket}' is never closed", open.At);
     }
 
     private void CopyQuoted()
     {
-        var quoted = Quoted().Match(_text, _at);
+        var quoted = Quoted().Match(_text, _position);
         if (!quoted.Success)
-            throw Mistake("this quote is not closed by a straight \" on the same line", _at);
+            throw CreateError("this quote is not closed by a straight \" on the same line", _position);
         _output.Append(quoted.Value);
-        _at += quoted.Length;
+        _position += quoted.Length;
     }
 
     /// <summary>Expands an environment variable. Other names may be keys, which the parser resolves.</summary>
     private void Substitute()
     {
-        var found = Substitution().Match(_text, _at);
+        var found = Substitution().Match(_text, _position);
         if (!found.Success)
-            throw Mistake("this '${' is never closed", _at);
-        _at += found.Length;
-        if (_variable(found.Groups["name"].Value) is { } value)
+            throw CreateError("this '${' is never closed", _position);
+        _position += found.Length;
+        if (_getVariable(found.Groups["name"].Value) is { } value)
             _output.Append(Quote(value));
         else if (!found.Groups["optional"].Success)
             _output.Append(found.Value);
-        else if (IsAtValue() && EndOfField().IsMatch(_text, _at))
-            _output.Length = _field;
+        else if (IsAtValue() && EndOfField().IsMatch(_text, _position))
+            _output.Length = _fieldStart;
     }
 
     private void Insert(Match include)
     {
         var path = Path.GetFullPath(include.Groups["path"].Value, Path.GetDirectoryName(Path.GetFullPath(_path))!);
-        if (_depth == DeepestInclude)
-            throw Mistake("includes are nested too deeply; check whether files include each other", _at);
+        if (_depth == MaxIncludeDepth)
+            throw CreateError("includes are nested too deeply; check whether files include each other", _position);
         if (!File.Exists(path))
-            throw Mistake($"the included file {path} does not exist", _at);
-        var text = new SettingsFile(path, _depth + 1, _variable).Expand().Trim();
+            throw CreateError($"the included file {path} does not exist", _position);
+        var text = new SettingsFile(path, _depth + 1, _getVariable).Expand().Trim();
         _output.Append(text is ['{', .., '}'] ? text[1..^1] : text).Append('\n');
-        _at += include.Length;
+        _position += include.Length;
     }
 
-    private bool IsAt(string text) => _text.AsSpan(_at).StartsWith(text);
+    private bool IsAt(string text) => _text.AsSpan(_position).StartsWith(text);
 
-    private string Field => _output.ToString(_field, _output.Length - _field).Trim();
+    private string Field => _output.ToString(_fieldStart, _output.Length - _fieldStart).Trim();
 
-    private bool IsAtKey() => Field.Length == 0 && !(_open.TryPeek(out var open) && open.Bracket == '[');
+    private bool IsAtKey() => Field.Length == 0 && !(_openBrackets.TryPeek(out var open) && open.Bracket == '[');
 
     private bool IsAtValue() => Field is [.., '=' or ':'];
 
-    private ConfigurationException Mistake(string text, int at) =>
+    private ConfigurationException CreateError(string text, int at) =>
         new($"{_path}, line {_text.AsSpan(0, at).Count('\n') + 1}: {text}");
 
     [GeneratedRegex("\\G(\"\"\"(.|\\n)*?\"\"\"|\"([^\"\\\\\\n]|\\\\.)*\")")]

@@ -22,14 +22,16 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
 
     /// <summary>Switches to the TLS stream of the same connection.</summary>
     /// <exception cref="InvalidDataException">Unread plaintext remains, and must not be trusted.</exception>
-    public void Continue(Stream secure) =>
-        _source = _unread.IsEmpty ? secure : throw new InvalidDataException("received unexpected data before the TLS handshake");
+    public void SwitchToTls(Stream secure) =>
+        _source = _unread.IsEmpty
+            ? secure
+            : throw new InvalidDataException("received unexpected data before the TLS handshake");
 
     /// <summary>Reads the next request. Returns null if the client has closed the connection.</summary>
     /// <exception cref="InvalidDataException">The request is truncated, or its length is invalid.</exception>
     public async ValueTask<Request?> ReadAsync()
     {
-        var head = new byte[Request.HeadLength];
+        var head = new byte[Request.HeaderLength];
         if (!await FillAsync(head, Timeout.InfiniteTimeSpan))
             return null;
         var request = new Request(head, default);
@@ -37,7 +39,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
             await ReadBytesAsync(head);
         if (request.PayloadLength < 0)
             throw new InvalidDataException($"invalid payload length {request.PayloadLength}");
-        if (request.PayloadLength == 0 || BringsBytes(request.Code))
+        if (request.PayloadLength == 0 || HasStreamedPayload(request.Code))
             return request;
         if (request.PayloadLength > MaxPayload)
             throw new InvalidDataException($"the {request.Code} payload of {request.PayloadLength} bytes is too large");
@@ -78,7 +80,7 @@ internal sealed class FrameReader(Stream source, TimeSpan timeout, CancellationT
     }
 
     /// <summary>Checks whether a request's payload is file data, which is streamed instead of buffered.</summary>
-    public static bool BringsBytes(RequestCode code) => code is RequestCode.Write or RequestCode.PageWrite;
+    public static bool HasStreamedPayload(RequestCode code) => code is RequestCode.Write or RequestCode.PageWrite;
 
     /// <summary>Fills the buffer. Returns false if the connection was closed before the first byte.</summary>
     private async ValueTask<bool> FillAsync(Memory<byte> into, TimeSpan untilFirst)

@@ -7,7 +7,7 @@ internal interface IRootRequests : IAsyncDisposable
     bool HasOpenFiles => false;
 
     /// <summary>Handles a request. Returns the reply, or null if it has already been sent in parts.</summary>
-    Task<Reply?> AnswerAsync(Request request, CancellationToken cancel);
+    Task<Reply?> HandleAsync(Request request, CancellationToken cancel);
 
     /// <summary>
     /// Handles a request that is followed by file data. The outer task completes when the data has been read, and the

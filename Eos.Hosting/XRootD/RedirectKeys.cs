@@ -16,7 +16,7 @@ internal static class RedirectKeys
     public const string Refused = "mgm.refused";
 
     /// <summary>The <see cref="OpenOptions.FirstOnly"/> flags of a writer's original open.</summary>
-    public const string Purpose = "mgm.for";
+    public const string OriginalOptions = "mgm.for";
 
     /// <summary>The file id of a restarted upload. If that file was already stored, it is replaced.</summary>
     public const string File = "mgm.file";
@@ -25,7 +25,7 @@ internal static class RedirectKeys
     public const string Version = "mgm.version";
 
     /// <summary>The id of the cached gateway response for a reader whose version is pinned.</summary>
-    public const string Hop = "mgm.hop";
+    public const string PinnedResponse = "mgm.hop";
 
     /// <summary>Indicates that the reader has not read any data yet, so any version is acceptable.</summary>
     public const string FirstOpen = "mgm.first";

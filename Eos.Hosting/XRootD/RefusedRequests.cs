@@ -6,7 +6,7 @@ namespace Eos.Host.XRootD;
 /// </summary>
 internal sealed class RefusedRequests(string reason) : IRootRequests
 {
-    public Task<Reply?> AnswerAsync(Request request, CancellationToken cancel) =>
+    public Task<Reply?> HandleAsync(Request request, CancellationToken cancel) =>
         Task.FromResult<Reply?>(Reply.Error(RootError.Overloaded, reason));
 
     public Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel) =>

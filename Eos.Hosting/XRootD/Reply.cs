@@ -39,7 +39,7 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
     }
 
     /// <summary>Announces a delayed response (see <see cref="AsAttention"/>) within the given time.</summary>
-    public static Reply WaitForAnswer(int seconds) =>
+    public static Reply WaitForResponse(int seconds) =>
         new(ResponseStatus.WaitResponse, NumberAndText(seconds, "in progress\0"));
 
     /// <summary>Returns this redirect with an additional query key. The redirect must already have a query.</summary>
@@ -56,7 +56,7 @@ internal sealed record Reply(ResponseStatus Status, ReadOnlyMemory<byte> Body, R
         const int headLength = 16;
         var body = new byte[headLength + Body.Length];
         BinaryPrimitives.WriteInt32BigEndian(body, delayedAnswer);
-        ResponseWriter.WriteHead(body.AsSpan(8), stream, Status, Body.Length);
+        ResponseWriter.WriteHeader(body.AsSpan(8), stream, Status, Body.Length);
         Body.Span.CopyTo(body.AsSpan(headLength));
         return new Reply(ResponseStatus.Attention, body, Data);
     }

@@ -9,9 +9,9 @@ namespace Eos.Host.XRootD;
 /// <param name="blocks">Checks whether handling a request may block the thread.</param>
 internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
 {
-    private const int LateAnswerSeconds = 1800;
+    private const int DelayedResponseSeconds = 1800;
 
-    private const ConfigureAwaitOptions Quietly =
+    private const ConfigureAwaitOptions SuppressThrowing =
         ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
 
     /// <summary>
@@ -20,22 +20,25 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
     /// </summary>
     public async Task AnswerAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
     {
-        var answering = ExplainAsync(request, work);
-        var timeout = IsAnsweredInParts(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
-        await ((Task)answering).WaitAsync(timeout).ConfigureAwait(Quietly);
+        var answering = RunHandlerAsync(request, work);
+        var timeout = HasChunkedResponse(request.Code) ? Timeout.InfiniteTimeSpan : port.Settings.AnnounceAfter;
+        await ((Task)answering).WaitAsync(timeout).ConfigureAwait(SuppressThrowing);
         if (answering.IsCompleted)
         {
             if (await answering is { } reply)
-                await writer.SendAsync(request.Stream, reply);
+                await writer.SendAsync(request.StreamId, reply);
             return;
         }
-        await Task.WhenAll(writer.SendAsync(request.Stream, Reply.WaitForAnswer(LateAnswerSeconds)), answering);
+        await Task.WhenAll(
+            writer.SendAsync(request.StreamId, Reply.WaitForResponse(DelayedResponseSeconds)),
+            answering
+        );
         if (await answering is { } late)
-            await writer.SendAsync(0, late.AsAttention(request.Stream));
+            await writer.SendAsync(0, late.AsAttention(request.StreamId));
     }
 
     /// <summary>Runs a handler and converts its exceptions to error or redirect responses.</summary>
-    public async Task<Reply?> ExplainAsync(Request request, Func<Task<Reply?>> work)
+    public async Task<Reply?> RunHandlerAsync(Request request, Func<Task<Reply?>> work)
     {
         using var span = Traces.AreCollected ? Traces.BeginRequest($"root {request.Code}") : null;
         try
@@ -47,7 +50,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         }
         catch (RoutedException routed)
         {
-            return Reply.Redirect(RootHost.Write(routed.To.Host), routed.To.Port);
+            return Reply.Redirect(RootHost.Format(routed.To.Host), routed.To.Port);
         }
         catch (EosException refusal)
         {
@@ -65,6 +68,6 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
     }
 
     /// <summary>Checks whether a request has a chunked response or can be resent safely.</summary>
-    private static bool IsAnsweredInParts(RequestCode code) =>
+    private static bool HasChunkedResponse(RequestCode code) =>
         code is RequestCode.Read or RequestCode.PageRead or RequestCode.ReadVector or RequestCode.List;
 }

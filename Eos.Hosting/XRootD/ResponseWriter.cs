@@ -6,20 +6,20 @@ namespace Eos.Host.XRootD;
 /// <summary>Writes complete response frames to a connection. This class is thread-safe.</summary>
 internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
 {
-    public const int HeadLength = 8;
+    public const int HeaderLength = 8;
 
-    private readonly SemaphoreSlim _turn = new(1);
-    private Stream _to = to;
+    private readonly SemaphoreSlim _writeLock = new(1);
+    private Stream _output = to;
 
-    public static void WriteHead(Span<byte> into, ushort stream, ResponseStatus status, int length)
+    public static void WriteHeader(Span<byte> into, ushort stream, ResponseStatus status, int length)
     {
         BinaryPrimitives.WriteUInt16BigEndian(into, stream);
         BinaryPrimitives.WriteUInt16BigEndian(into[2..], (ushort)status);
         BinaryPrimitives.WriteInt32BigEndian(into[4..], length);
     }
 
-    /// <inheritdoc cref="FrameReader.Continue"/>
-    public void Continue(Stream secure) => _to = secure;
+    /// <inheritdoc cref="FrameReader.SwitchToTls"/>
+    public void SwitchStream(Stream secure) => _output = secure;
 
     public Task SendAsync(ushort stream, Reply reply)
     {
@@ -42,24 +42,24 @@ internal sealed class ResponseWriter(Stream to, CancellationToken cancel)
     /// <summary>Writes the header and body to a pooled buffer that has space for the trailing data.</summary>
     private static ArraySegment<byte> BeginFrame(ushort stream, Reply reply, int dataLength, out Span<byte> data)
     {
-        var start = HeadLength + reply.Body.Length;
+        var start = HeaderLength + reply.Body.Length;
         var bytes = ArrayPool<byte>.Shared.Rent(start + dataLength);
-        WriteHead(bytes, stream, reply.Status, reply.Body.Length);
-        reply.Body.CopyTo(bytes.AsMemory(HeadLength));
+        WriteHeader(bytes, stream, reply.Status, reply.Body.Length);
+        reply.Body.CopyTo(bytes.AsMemory(HeaderLength));
         data = bytes.AsSpan(start, dataLength);
         return new ArraySegment<byte>(bytes, 0, start + dataLength);
     }
 
     private async Task SendAndReturnAsync(ArraySegment<byte> frame)
     {
-        await _turn.WaitAsync(cancel);
+        await _writeLock.WaitAsync(cancel);
         try
         {
-            await _to.WriteAsync(frame, cancel);
+            await _output.WriteAsync(frame, cancel);
         }
         finally
         {
-            _turn.Release();
+            _writeLock.Release();
             ArrayPool<byte>.Shared.Return(frame.Array!);
         }
     }

@@ -27,7 +27,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private const int HasTls = unchecked((int)0x80000000);
     private const int TlsFollows = 0x40000000;
 
-    private readonly SemaphoreSlim _room = new(MaxConcurrent);
+    private readonly SemaphoreSlim _requestSlots = new(MaxConcurrent);
     private readonly NetworkStream _plain = new(socket);
     private readonly IPEndPoint _client = (IPEndPoint)socket.RemoteEndPoint!;
     private readonly CancellationTokenSource _closed = new();
@@ -49,13 +49,13 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         using var reader = new FrameReader(_plain, port.Timeout, end.Token);
         await using var idle = new Timer(_ => AbortUnlessInUse());
         var writer = new ResponseWriter(_plain, _closed.Token);
-        if (lease.Refusal is not null)
-            _closed.CancelAfter(ConnectionBudget.RefusalTime);
+        if (lease.Rejection is not null)
+            _closed.CancelAfter(ConnectionBudget.RejectionLinger);
         try
         {
-            await ShakeHandsAsync(reader, writer);
-            Func<Request, Task> take = request => TakeAsync(request, reader, writer, end);
-            while (_bound is null && await NextAsync(reader, idle) is { } request)
+            await HandshakeAsync(reader, writer);
+            Func<Request, Task> take = request => DispatchAsync(request, reader, writer, end);
+            while (_bound is null && await ReadRequestAsync(reader, idle) is { } request)
             {
                 var isShort = IsShort(request);
                 if (isShort)
@@ -82,7 +82,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private bool IsShort(Request request) => _requests is not null && (port.IsManager || !_requests.Blocks(request));
 
     /// <param name="idle">The timer that runs while the connection waits for a request.</param>
-    private async ValueTask<Request?> NextAsync(FrameReader reader, Timer idle)
+    private async ValueTask<Request?> ReadRequestAsync(FrameReader reader, Timer idle)
     {
         idle.Change(port.Settings.IdleTimeout, port.Settings.IdleTimeout);
         var request = await reader.ReadAsync();
@@ -97,19 +97,19 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             Abort();
     }
 
-    private async Task ShakeHandsAsync(FrameReader reader, ResponseWriter writer)
+    private async Task HandshakeAsync(FrameReader reader, ResponseWriter writer)
     {
         var hands = new byte[HandshakeLength];
         await reader.ReadBytesAsync(hands);
         if (!hands.AsSpan().SequenceEqual(Handshake))
             throw new InvalidDataException("invalid XRootD handshake");
-        await writer.SendAsync(0, VersionAnd(port.IsManager ? 0 : 1));
+        await writer.SendAsync(0, VersionResponse(port.IsManager ? 0 : 1));
     }
 
     /// <summary>The initial handshake of every client: the integers 0, 0, 0, 4 and 2012.</summary>
     internal static ReadOnlySpan<byte> Handshake => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 7, 0xdc];
 
-    private async Task TakeAsync(
+    private async Task DispatchAsync(
         Request request,
         FrameReader reader,
         ResponseWriter writer,
@@ -118,33 +118,33 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         if (request.Code == RequestCode.Protocol)
         {
-            await AgreeAsync(request, reader, writer, end.Token);
+            await NegotiateAsync(request, reader, writer, end.Token);
             return;
         }
-        if (IsForConnection(request.Code))
+        if (IsConnectionRequest(request.Code))
         {
-            if (await AnswerForConnectionAsync(request, reader, writer, end) is { } reply)
-                await writer.SendAsync(request.Stream, reply);
+            if (await HandleConnectionRequestAsync(request, reader, writer, end) is { } reply)
+                await writer.SendAsync(request.StreamId, reply);
             return;
         }
         if (_requests is not { } requests)
         {
             // File data may follow the request, so the connection must be closed.
-            await writer.SendAsync(request.Stream, Reply.Error(RootError.InvalidRequest, "not logged in"));
+            await writer.SendAsync(request.StreamId, Reply.Error(RootError.InvalidRequest, "not logged in"));
             throw new InvalidDataException($"received {request.Code} before login");
         }
-        await _room.WaitAsync(end.Token);
-        if (FrameReader.BringsBytes(request.Code) || request.Code == RequestCode.WriteVector)
+        await _requestSlots.WaitAsync(end.Token);
+        if (FrameReader.HasStreamedPayload(request.Code) || request.Code == RequestCode.WriteVector)
         {
             var taken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var bound = _session!.FindSourceOf(request);
             Task<Task<Reply>> Read(FrameReader from) => requests.ReceiveAsync(request, from, end.Token);
             Task<Task<Reply>> Receive() => bound is null ? Read(reader) : bound.ReadAsync(Read, end.Token);
-            _ = AnswerAndLeaveAsync(request, bound?.Writer ?? writer, () => ReceiveAsync(request, Receive, taken));
+            _ = RespondAndReleaseAsync(request, bound?.Writer ?? writer, () => ReceiveAsync(request, Receive, taken));
             await taken.Task;
             return;
         }
-        _ = AnswerAndLeaveAsync(request, writer, () => requests.AnswerAsync(request, _closed.Token));
+        _ = RespondAndReleaseAsync(request, writer, () => requests.HandleAsync(request, _closed.Token));
     }
 
     /// <param name="taken">Completes when the next request can be read.</param>
@@ -162,7 +162,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         catch (Exception e)
         {
             // The start of the next request is now unknown, so the connection must be closed.
-            taken.SetException(new InvalidDataException($"failed to receive the data of {request.Code}: {e.Message}", e));
+            taken.SetException(
+                new InvalidDataException($"failed to receive the data of {request.Code}: {e.Message}", e)
+            );
             throw;
         }
         taken.SetResult();
@@ -170,32 +172,37 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     }
 
     /// <summary>Replies with the capabilities of this port, and switches <c>roots://</c> clients to TLS.</summary>
-    private async Task AgreeAsync(Request request, FrameReader reader, ResponseWriter writer, CancellationToken cancel)
+    private async Task NegotiateAsync(
+        Request request,
+        FrameReader reader,
+        ResponseWriter writer,
+        CancellationToken cancel
+    )
     {
         const int ableTls = 2,
             wantsTls = 4;
-        var asked = port.NeedsTls ? ableTls | wantsTls : wantsTls;
+        var asked = port.RequiresTls ? ableTls | wantsTls : wantsTls;
         var flags = port.IsManager ? ManagerFlags : DataServerFlags;
         if (port.Tls is not { } tls)
         {
-            await writer.SendAsync(request.Stream, VersionAnd(flags));
+            await writer.SendAsync(request.StreamId, VersionResponse(flags));
             return;
         }
         if ((request.Byte(8) & asked) == 0 || _secure is not null || _session is not null)
         {
-            await writer.SendAsync(request.Stream, VersionAnd(flags | HasTls));
+            await writer.SendAsync(request.StreamId, VersionResponse(flags | HasTls));
             return;
         }
-        await writer.SendAsync(request.Stream, VersionAnd(flags | HasTls | TlsFollows));
+        await writer.SendAsync(request.StreamId, VersionResponse(flags | HasTls | TlsFollows));
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         timeout.CancelAfter(port.Timeout);
         _secure = new SslStream(_plain);
-        reader.Continue(_secure);
-        writer.Continue(_secure);
+        reader.SwitchToTls(_secure);
+        writer.SwitchStream(_secure);
         await _secure.AuthenticateAsServerAsync(tls, timeout.Token);
     }
 
-    private async Task AnswerAndLeaveAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
+    private async Task RespondAndReleaseAsync(Request request, ResponseWriter writer, Func<Task<Reply?>> work)
     {
         try
         {
@@ -208,11 +215,11 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         }
         finally
         {
-            _room.Release();
+            _requestSlots.Release();
         }
     }
 
-    private static bool IsForConnection(RequestCode code) =>
+    private static bool IsConnectionRequest(RequestCode code) =>
         code
             is RequestCode.Login
                 or RequestCode.Auth
@@ -223,7 +230,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
                 or RequestCode.Signature;
 
     /// <summary>Handles a connection-level request. Returns null if the request has no response.</summary>
-    private async Task<Reply?> AnswerForConnectionAsync(
+    private async Task<Reply?> HandleConnectionRequestAsync(
         Request request,
         FrameReader reader,
         ResponseWriter writer,
@@ -232,16 +239,16 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         switch (request.Code)
         {
-            case RequestCode.Login or RequestCode.Bind when port.NeedsTls && _secure is null:
-                return Reply.Error(RootError.TlsRequired, port.WhyTlsLacks);
+            case RequestCode.Login or RequestCode.Bind when port.RequiresTls && _secure is null:
+                return Reply.Error(RootError.TlsRequired, port.TlsRequiredMessage);
             case RequestCode.Login:
                 return LogIn(request, writer);
             case RequestCode.Auth:
-                return await Runner.ExplainAsync(request, () => AuthenticateAsync(request, end.Token));
+                return await Runner.RunHandlerAsync(request, () => AuthenticateAsync(request, end.Token));
             case RequestCode.Bind:
                 return Bind(request, new BoundConnection(reader, writer, port.Timeout, end.Token), end.Token);
             case RequestCode.EndSession:
-                if (port.Find(IdOf(request)) is { } before && before != _session)
+                if (port.Find(SessionIdOf(request)) is { } before && before != _session)
                     await before.EndAsync();
                 return Reply.Done;
             case RequestCode.Signature:
@@ -261,9 +268,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         _session.App = told.GetValueOrDefault("xrd.appname", "");
         _session.ReopensFiles = told.ContainsKey("xrd.rn"); // The release of the XRootD library.
         _session.ChecksumKeys = OpenedPaths.KeysOfLogin(told);
-        var user = Encoding.ASCII.GetString(request.Head.Span.Slice(8, 8)).TrimEnd('\0');
+        var user = Encoding.ASCII.GetString(request.Header.Span.Slice(8, 8)).TrimEnd('\0');
         _session.Process = $"{user}.{request.Int32(4)}";
-        if (lease.Refusal is not null || port.Authentications is not { } authentications)
+        if (lease.Rejection is not null || port.Authentications is not { } authentications)
         {
             _requests = Serve(_session);
             return Reply.Ok(_session.Id.ToByteArray());
@@ -274,7 +281,10 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         byte[] answer = [.. _session.Id.ToByteArray(), .. Encoding.ASCII.GetBytes(ways)];
         return ways.Length > 0
             ? Reply.Ok(answer)
-            : Reply.Error(RootError.AuthenticationFailed, "no authentication method is currently available on this connection");
+            : Reply.Error(
+                RootError.AuthenticationFailed,
+                "no authentication method is currently available on this connection"
+            );
     }
 
     private async Task<Reply?> AuthenticateAsync(Request request, CancellationToken cancel)
@@ -284,7 +294,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         try
         {
             if (await authentications.CheckAsync(request.Payload, _login, cancel) is not { } client)
-                return new Reply(ResponseStatus.AuthMore, _login.Question);
+                return new Reply(ResponseStatus.AuthMore, _login.Challenge);
             _session.Client = client;
             _requests ??= Serve(_session);
             return Reply.Done;
@@ -299,18 +309,18 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private IRootRequests Serve(RootSession session)
     {
         lease.MoveTo(session.Client);
-        if (lease.Refusal is not { } refusal)
+        if (lease.Rejection is not { } refusal)
             return port.Serve(session);
-        _closed.CancelAfter(ConnectionBudget.RefusalTime);
+        _closed.CancelAfter(ConnectionBudget.RejectionLinger);
         return new RefusedRequests(refusal);
     }
 
     /// <summary>Binds this connection to an existing session as an additional data stream.</summary>
     private Reply Bind(Request request, BoundConnection bound, CancellationToken end)
     {
-        if (lease.Refusal is { } refusal)
+        if (lease.Rejection is { } refusal)
             return Reply.Error(RootError.Overloaded, refusal);
-        if (port.IsManager || _session is not null || port.Find(IdOf(request)) is not { } session)
+        if (port.IsManager || _session is not null || port.Find(SessionIdOf(request)) is not { } session)
             return Reply.Error(RootError.InvalidRequest, "cannot bind: no such session");
         if (session.AddStream(bound) is not { } number)
             return Reply.Error(RootError.Unsupported, "cannot bind: the session has too many connections");
@@ -320,9 +330,9 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
         return Reply.Ok(new[] { number });
     }
 
-    private static Guid IdOf(Request request) => new(request.Head.Span.Slice(4, 16));
+    private static Guid SessionIdOf(Request request) => new(request.Header.Span.Slice(4, 16));
 
-    private static Reply VersionAnd(int value)
+    private static Reply VersionResponse(int value)
     {
         var body = new byte[8];
         BinaryPrimitives.WriteInt32BigEndian(body, Version);
@@ -335,13 +345,13 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     {
         await end.CancelAsync();
         for (var i = 0; i < MaxConcurrent; i++)
-            await _room.WaitAsync(CancellationToken.None);
+            await _requestSlots.WaitAsync(CancellationToken.None);
         if (_requests is not null)
             await _requests.DisposeAsync();
         if (_session is not null)
             port.Close(_session);
         if (_secure is not null)
             await _secure.DisposeAsync();
-        _room.Dispose();
+        _requestSlots.Dispose();
     }
 }

@@ -25,7 +25,7 @@ internal sealed class RootListener
 
     public RootListener(Socket socket, RootPort port, ConnectionBudget budget, WatchConnection watch)
     {
-        _budget = new ConnectionBudget(port.Settings.MaxConnections, within: budget);
+        _budget = new ConnectionBudget(port.Settings.MaxConnections, parent: budget);
         _port = port;
         _watch = watch;
         Port = ((IPEndPoint)socket.LocalEndPoint!).Port;
@@ -51,7 +51,7 @@ internal sealed class RootListener
         try
         {
             while (true)
-                Admit(await Accepting.NextAsync(listening.AcceptAsync, Warn, _stopping.Token));
+                Admit(await AcceptRetry.AcceptAsync(listening.AcceptAsync, Warn, _stopping.Token));
         }
         catch (OperationCanceledException)
         {

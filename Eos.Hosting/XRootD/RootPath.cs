@@ -16,15 +16,15 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
     public const string EncodedKey = "eos.encodepath";
 
     /// <summary>The prefix that EOS's tools add to an encoded path.</summary>
-    private const string EncodedMark = "/#curl#";
+    private const string EncodedPrefix = "/#curl#";
     private const int MaxBytes = 4096;
 
     /// <summary>The file size that the client announced, or an empty string if it is unknown.</summary>
     public string AnnouncedLength => Value("oss.asize");
 
-    /// <summary>The value of <see cref="RedirectKeys.Purpose"/>.</summary>
-    public OpenOptions FirstOptions =>
-        ushort.TryParse(Value(RedirectKeys.Purpose), out var given)
+    /// <summary>The value of <see cref="RedirectKeys.OriginalOptions"/>.</summary>
+    public OpenOptions OriginalOptions =>
+        ushort.TryParse(Value(RedirectKeys.OriginalOptions), out var given)
             ? (OpenOptions)given & OpenOptions.FirstOnly
             : OpenOptions.None;
 
@@ -46,16 +46,16 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
             path = Decode(path);
         if (query.GetValueOrDefault("eos.lfn") is { Length: > 0 } meant)
             return new RootPath(meant, query);
-        var isCommand = CommandFiles.IsOne(Fold(path));
-        return new RootPath(Fold(isCommand ? path : query.GetValueOrDefault("eos.prefix") + path), query);
+        var isCommand = CommandFiles.IsCommandPath(Normalize(path));
+        return new RootPath(Normalize(isCommand ? path : query.GetValueOrDefault("eos.prefix") + path), query);
     }
 
     /// <summary>Decodes a percent-encoded path.</summary>
     /// <exception cref="EosException">The path contains a NUL (EINVAL).</exception>
     public static string Decode(string encoded)
     {
-        var isMarked = encoded.StartsWith(EncodedMark, StringComparison.Ordinal);
-        var path = Uri.UnescapeDataString(isMarked ? encoded[EncodedMark.Length..] : encoded);
+        var isMarked = encoded.StartsWith(EncodedPrefix, StringComparison.Ordinal);
+        var path = Uri.UnescapeDataString(isMarked ? encoded[EncodedPrefix.Length..] : encoded);
         return path.Contains('\0', StringComparison.Ordinal)
             ? throw new EosException(Errno.Invalid, "the path contains a NUL character")
             : path;
@@ -78,6 +78,6 @@ internal sealed record RootPath(string Path, ImmutableSortedDictionary<string, s
     }
 
     /// <summary>Removes the duplicate and trailing slashes that clients leave in paths.</summary>
-    private static string Fold(string path) =>
+    private static string Normalize(string path) =>
         "/" + string.Join('/', path.Split('/', StringSplitOptions.RemoveEmptyEntries));
 }

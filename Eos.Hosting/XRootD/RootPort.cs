@@ -36,10 +36,10 @@ internal sealed class RootPort(
     public SourceAuthorities Authorities { get; init; } = new("");
 
     /// <summary>Whether unencrypted connections are rejected.</summary>
-    public bool NeedsTls { get; init; }
+    public bool RequiresTls { get; init; }
 
     /// <summary>The error message for a client that connects without the required TLS.</summary>
-    public string WhyTlsLacks =>
+    public string TlsRequiredMessage =>
         tls is null
             ? "this node requires TLS for file transfers, but has no certificate for root:// (eos.http.ssl)"
             : "this node requires TLS for file transfers";
@@ -55,7 +55,7 @@ internal sealed class RootPort(
         var id = new Guid(RandomNumberGenerator.GetBytes(16));
         var session = new RootSession(id, AddressOf(client), (settings.Host ?? AddressOf(here), here.Port), writer)
         {
-            LocalEnd = here,
+            LocalEndPoint = here,
             Authorities = Authorities,
         };
         _sessions[id] = session;
@@ -69,7 +69,7 @@ internal sealed class RootPort(
     public void Close(RootSession session)
     {
         _sessions.TryRemove(session.Id, out _);
-        session.HasEnded();
+        session.MarkEnded();
     }
 
     private static string AddressOf(IPEndPoint end) => CallerCredentials.HostOf(end.Address);
@@ -79,9 +79,9 @@ internal sealed class RootPort(
 internal static class RootHost
 {
     /// <summary>Formats a host, enclosing an IPv6 address in brackets.</summary>
-    public static string Write(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
+    public static string Format(string host) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host;
 
-    public static string Write((string Host, int Port) place) => $"{Write(place.Host)}:{place.Port}";
+    public static string Format((string Host, int Port) place) => $"{Format(place.Host)}:{place.Port}";
 
     /// <summary>Parses <c>host:port</c>. Returns null if the text is invalid.</summary>
     public static (string Host, int Port)? Parse(string text)

@@ -10,8 +10,8 @@ namespace Eos.Host.XRootD;
 /// </summary>
 /// <param name="id">A secret 16-byte id. Anyone who has the id can end or join the session.</param>
 /// <param name="host">The client's address.</param>
-/// <param name="here">The address and port at which the client reached this node.</param>
-internal sealed class RootSession(Guid id, string host, (string Host, int Port) here, ResponseWriter first)
+/// <param name="serverAddress">The address and port at which the client reached this node.</param>
+internal sealed class RootSession(Guid id, string host, (string Host, int Port) serverAddress, ResponseWriter first)
 {
     private const int MaxStreams = 15;
 
@@ -23,10 +23,10 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 
     public string Host => host;
 
-    public (string Host, int Port) Here => here;
+    public (string Host, int Port) ServerAddress => serverAddress;
 
     /// <summary>The local endpoint of the first connection.</summary>
-    public required IPEndPoint LocalEnd { get; init; }
+    public required IPEndPoint LocalEndPoint { get; init; }
 
     /// <summary>The certificate authorities that are trusted for the sources of third-party copies.</summary>
     public required SourceAuthorities Authorities { get; init; }
@@ -59,7 +59,7 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
 
     /// <summary>Returns the bound connection that carries a write's data, or null for the first connection.</summary>
     public BoundConnection? FindSourceOf(Request write) =>
-        FrameReader.BringsBytes(write.Code) && write.PayloadLength > 0
+        FrameReader.HasStreamedPayload(write.Code) && write.PayloadLength > 0
             ? _streams.GetValueOrDefault(write.Byte(16))
             : null;
 
@@ -81,5 +81,5 @@ internal sealed class RootSession(Guid id, string host, (string Host, int Port) 
         await _ended.Task;
     }
 
-    public void HasEnded() => _ended.TrySetResult();
+    public void MarkEnded() => _ended.TrySetResult();
 }

@@ -40,10 +40,10 @@ public sealed record RootSettings(
     /// <summary>The upper limit for <c>announce-after</c>. Clients time out after 60 s without a response.</summary>
     private static readonly TimeSpan MaxAnnounceAfter = TimeSpan.FromSeconds(50);
 
-    internal DefaultEndPoint PlaceOfNames(string bind) =>
+    internal DefaultEndPoint NamespaceEndPoint(string bind) =>
         new(IPAddress.Parse(bind), Port, "eos.root.port", Default.Value.Port);
 
-    internal DefaultEndPoint PlaceOfFiles(string bind) =>
+    internal DefaultEndPoint DataEndPoint(string bind) =>
         new(IPAddress.Parse(bind), FstPort, "eos.root.fst-port", Default.Value.FstPort);
 
     /// <summary>Reads <c>eos.root</c>; throws <see cref="ConfigurationException"/> for an invalid value.</summary>

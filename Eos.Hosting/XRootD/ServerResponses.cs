@@ -22,7 +22,7 @@ internal enum QueryType
 internal static class ServerResponses
 {
     /// <summary>Returns one line per requested key. As in XRootD, an unknown key is echoed.</summary>
-    public static Reply Answer(string text, string role)
+    public static Reply Configuration(string text, string role)
     {
         var lines = text.Split([' ', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries)
             .Select(text => ValueOf(text, role) + "\n");
@@ -35,7 +35,7 @@ internal static class ServerResponses
     public static Reply Statistics((string Host, int Port) here) =>
         Reply.Text(
             $"<statistics tod=\"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}\" ver=\"eos-{NodeVersion.Server}\" "
-                + $"src=\"{RootHost.Write(here)}\" pgm=\"eos\" pid=\"{Environment.ProcessId}\"></statistics>"
+                + $"src=\"{RootHost.Format(here)}\" pgm=\"eos\" pid=\"{Environment.ProcessId}\"></statistics>"
         );
 
     private static string ValueOf(string text, string role) =>
@@ -46,7 +46,7 @@ internal static class ServerResponses
             "fattr" => "248 65536",
             "pio_max" => "5",
             "readv_ior_max" => $"{FileRange.MaxBytes}",
-            "readv_iov_max" => $"{FileRange.Max}",
+            "readv_iov_max" => $"{FileRange.MaxRanges}",
             "role" => role,
             "tpc" => "1",
             "version" => $"eos-{NodeVersion.Server}",

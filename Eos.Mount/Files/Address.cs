@@ -19,27 +19,27 @@ internal readonly record struct Address(string Path, Anchor? Anchor)
     /// <exception cref="Kernel.EosException">The node has no known path and must be located first (ESTALE).</exception>
     public static Address Of(Node node)
     {
-        var path = NodeTable.PathOf(node) ?? throw NodeTable.Gone();
+        var path = NodeTable.PathOf(node) ?? throw NodeTable.StaleError();
         if (Fits(path))
             return new Address(path, AnchorOf(node, path));
-        return node is { IsDirectory: false, Place: null, Names: [.., var (parent, name)] }
+        return node is { IsDirectory: false, FullPath: null, Names: [.., var (parent, name)] }
             ? In(parent, name)
-            : new Address(NumberOf(node, node.Stored.Id), null);
+            : new Address(IdPathOf(node, node.Stored.Id), null);
     }
 
     /// <inheritdoc cref="Of"/>
     public static Address In(Node directory, string name)
     {
-        var above = NodeTable.PathOf(directory) ?? throw NodeTable.Gone();
+        var above = NodeTable.PathOf(directory) ?? throw NodeTable.StaleError();
         var path = NodeTable.Join(above, name);
         return Fits(path)
             ? new Address(path, AnchorOf(directory, above))
-            : new Address($"{NumberOf(directory, directory.Stored.Id)}/{name}", null);
+            : new Address($"{IdPathOf(directory, directory.Stored.Id)}/{name}", null);
     }
 
-    public static string NumberOf(Node node, ulong id) => $"{(node.IsDirectory ? "cid" : "fid")}:{id}";
+    public static string IdPathOf(Node node, ulong id) => $"{(node.IsDirectory ? "cid" : "fid")}:{id}";
 
-    public Head On(Head head) =>
+    public Head ApplyTo(Head head) =>
         head with
         {
             Anchors = Anchor is null ? head.Anchors : head.Anchors.Add(Anchor),
@@ -49,5 +49,5 @@ internal readonly record struct Address(string Path, Anchor? Anchor)
     private static bool Fits(string path) => Encoding.UTF8.GetByteCount(path) <= EosPath.MaxPath;
 
     private static Anchor? AnchorOf(Node node, string path) =>
-        node.Id == NodeTable.TopId ? null : new Anchor(path, Node.FileInodeOf(node.Stored), !node.IsDirectory);
+        node.Id == NodeTable.RootId ? null : new Anchor(path, Node.FileInodeOf(node.Stored), !node.IsDirectory);
 }

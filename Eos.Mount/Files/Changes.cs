@@ -8,7 +8,7 @@ namespace Eos.Mount;
 /// <summary>Describes a commit of appends that was sent and may have succeeded.</summary>
 /// <param name="Mark">The id that distinguishes this attempt in the file; see <see cref="AppendMarks"/>.</param>
 /// <param name="Upload">The id of the uploaded file, or 0 if the commit was an in-place update.</param>
-internal sealed record Doubt(long Offset, ulong Mark, FileId Upload);
+internal sealed record CommitAttempt(long Offset, ulong Mark, FileId Upload);
 
 /// <summary>Identifies one version of a file's stored data.</summary>
 internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
@@ -20,7 +20,7 @@ internal sealed record StoredVersion(ulong File, ulong Size, Instant Modified)
 /// <summary>
 /// Holds the uncommitted changes of a file. The data is in a spool file, and the metadata is in the journal.
 /// </summary>
-internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClient writer) : IDisposable
+internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosClient writer) : IDisposable
 {
     private static readonly Shape<(long Start, long End)> RangeCodec = new(
         "mount-range",
@@ -52,10 +52,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     public EosClient Writer { get; set; } = writer;
 
     /// <summary>The smallest length to which the stored data was truncated, or null if it was not.</summary>
-    public long? Kept { get; private set; }
+    public long? RetainedLength { get; private set; }
 
     /// <summary>The version that a deferred truncate to 0 applies to, or null if there is no such truncate.</summary>
-    public StoredVersion? Emptied { get; private set; }
+    public StoredVersion? EmptiedVersion { get; private set; }
 
     /// <summary>Whether the changes set the file length.</summary>
     public bool HasLength => _length is not null;
@@ -66,7 +66,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <inheritdoc cref="OpenHandle.Unwritten"/>
     public string Unwritten => AreAppends ? "" : Holes.Between(Written.All);
 
-    public Doubt? Doubt { get; private set; }
+    public CommitAttempt? PendingAttempt { get; private set; }
 
     /// <summary>The attributes to set with the commit, or null if there are none.</summary>
     public FileSettings? Settings { get; private set; }
@@ -77,7 +77,7 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     public Instant WaitingSince { get; set; } = SystemClock.Instance.Now;
 
     /// <summary>Restores the changes that the previous worker left, keyed by node id.</summary>
-    public static Dictionary<ulong, Changes> Inherit(MountParts parts)
+    public static Dictionary<ulong, Changes> Inherit(MountContext parts)
     {
         var ranges = parts.Journal.Inherited(Table.Ranges, RangesCodec);
         return parts
@@ -89,10 +89,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
             var changes = new Changes(node, parts, parts.Spools.Inherit(row.Spool), parts.Callers.ClientOf(row.Writer))
             {
                 _length = row.Length,
-                Kept = row.Kept,
-                Emptied = row.Emptied,
+                RetainedLength = row.RetainedLength,
+                EmptiedVersion = row.EmptiedVersion,
                 _hasOnlyAppends = row.AreAppends,
-                Doubt = row.Doubt,
+                PendingAttempt = row.PendingAttempt,
                 Settings = row.Settings,
                 Modified = row.Modified,
             };
@@ -103,19 +103,19 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     }
 
     /// <summary>Returns the file length with the changes applied.</summary>
-    public long LengthOver(ulong stored) =>
-        Math.Max(Math.Max(_length ?? 0, Kept is null ? (long)stored : 0), Written.End);
+    public long ResultingLength(ulong stored) =>
+        Math.Max(Math.Max(_length ?? 0, RetainedLength is null ? (long)stored : 0), Written.End);
 
-    public FuseAttributes Over(FuseAttributes stored) =>
+    public FuseAttributes ApplyTo(FuseAttributes stored) =>
         stored with
         {
             Mode = (Settings?.Mode | (stored.Mode & Node.TypeBits)) ?? stored.Mode & ~SetIds.Both,
             Accessed = Settings?.Accessed ?? stored.Accessed,
-            Size = (ulong)LengthOver(stored.Size),
+            Size = (ulong)ResultingLength(stored.Size),
             Holes =
                 AreAppends || (Written.All is [(0, _)] && !HasLength && stored.Holes.Length == 0)
                     ? stored.Holes
-                    : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)LengthOver(stored.Size)),
+                    : Holes.After(stored.Holes, stored.Size, Unwritten, (ulong)ResultingLength(stored.Size)),
             Times = stored.Times.ModifiedAt(Modified),
         };
 
@@ -125,9 +125,9 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
         Written.Add(offset, offset + bytes.Length);
         _hasOnlyAppends &= isAppend;
         if (++_appended > 1024 + Written.All.Count)
-            NoteRanges();
+            JournalRanges();
         else
-            parts.Journal.Append(Table.Ranges, node, RangesCodec, [(offset, offset + bytes.Length)]);
+            mount.Journal.Append(Table.Ranges, node, RangesCodec, [(offset, offset + bytes.Length)]);
         SetModified(SystemClock.Instance.Now);
     }
 
@@ -135,14 +135,15 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     /// <param name="isDeferred">Whether the system call returns before the commit.</param>
     public void Truncate(long length, StoredVersion stored, bool isDeferred)
     {
-        Written.Cut(length);
+        Written.Truncate(length);
         if (length < (long)stored.Size)
-            Kept = Math.Min(length, Kept ?? length);
+            RetainedLength = Math.Min(length, RetainedLength ?? length);
         if (length == 0)
-            Emptied = isDeferred && Kept == 0 ? stored : null;
+            EmptiedVersion = isDeferred && RetainedLength == 0 ? stored : null;
         _length = length;
-        _hasOnlyAppends = Written.Bytes == 0 && (length == 0 || (Kept is null && length == (long)stored.Size));
-        NoteRanges();
+        _hasOnlyAppends =
+            Written.Bytes == 0 && (length == 0 || (RetainedLength is null && length == (long)stored.Size));
+        JournalRanges();
         SetModified(SystemClock.Instance.Now);
     }
 
@@ -154,31 +155,31 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
     }
 
     /// <summary>Clears the pending truncation once it is applied or another writer has replaced the data.</summary>
-    public void KeepStored()
+    public void ClearTruncation()
     {
-        Kept = null;
-        Emptied = null;
-        Note();
+        RetainedLength = null;
+        EmptiedVersion = null;
+        JournalState();
     }
 
     public void Defer(Func<FileSettings, FileSettings> change)
     {
         Settings = change(Settings ?? new(null, null)) is not (null, null) and var settings ? settings : null;
-        Note();
+        JournalState();
     }
 
     public void SetModified(Instant time)
     {
         Modified = time;
-        Note();
+        JournalState();
     }
 
     /// <summary>Journals a commit attempt before its data is sent, so that the next worker can check it.</summary>
-    public void SetDoubt(Doubt? doubt)
+    public void SetPendingAttempt(CommitAttempt? doubt)
     {
-        Doubt = doubt;
-        Note();
-        parts.Save();
+        PendingAttempt = doubt;
+        JournalState();
+        mount.Save();
     }
 
     /// <summary>Copies the uncommitted writes over a buffer of stored data that starts at the given offset.</summary>
@@ -190,39 +191,47 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
 
     public void Dispose()
     {
-        parts.Journal.Remove(Table.Changes, node);
-        parts.Journal.Remove(Table.Ranges, node);
-        parts.Save();
+        mount.Journal.Remove(Table.Changes, node);
+        mount.Journal.Remove(Table.Ranges, node);
+        mount.Save();
         spool.Dispose();
     }
 
-    private void NoteRanges()
+    private void JournalRanges()
     {
-        parts.Journal.Put(Table.Ranges, node, RangesCodec, Written.All);
+        mount.Journal.Put(Table.Ranges, node, RangesCodec, Written.All);
         _appended = 0;
     }
 
-    private void Note()
+    private void JournalState()
     {
-        var row = new Row(spool.Id, parts.Callers.LoginOf(Writer), _length, Kept, _hasOnlyAppends, Modified, Doubt)
+        var row = new Row(
+            spool.Id,
+            mount.Callers.LoginOf(Writer),
+            _length,
+            RetainedLength,
+            _hasOnlyAppends,
+            Modified,
+            PendingAttempt
+        )
         {
-            Emptied = Emptied,
+            EmptiedVersion = EmptiedVersion,
             Settings = Settings,
         };
-        parts.Journal.Put(Table.Changes, node, Row.Codec, row);
+        mount.Journal.Put(Table.Changes, node, Row.Codec, row);
     }
 
     private sealed record Row(
         MessageKind Spool,
         Login Writer,
         long? Length,
-        long? Kept,
+        long? RetainedLength,
         bool AreAppends,
         Instant Modified,
-        Doubt? Doubt
+        CommitAttempt? PendingAttempt
     )
     {
-        public StoredVersion? Emptied { get; init; }
+        public StoredVersion? EmptiedVersion { get; init; }
 
         public FileSettings? Settings { get; init; }
 
@@ -233,15 +242,15 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 w.UInt(1, (ulong)v.Spool);
                 w.Part(2, Login.Codec, v.Writer);
                 w.Optional(3, (ulong?)v.Length);
-                w.Optional(4, (ulong?)v.Kept);
+                w.Optional(4, (ulong?)v.RetainedLength);
                 w.Flag(5, v.AreAppends);
                 w.At(6, v.Modified);
-                w.Optional(7, (ulong?)v.Doubt?.Offset);
-                w.UInt(8, v.Doubt?.Mark ?? 0);
-                w.UInt(9, v.Doubt?.Upload.Value ?? 0);
-                w.Optional(10, v.Emptied?.File);
-                w.UInt(11, v.Emptied?.Size ?? 0);
-                w.At(12, v.Emptied?.Modified ?? Instant.Epoch);
+                w.Optional(7, (ulong?)v.PendingAttempt?.Offset);
+                w.UInt(8, v.PendingAttempt?.Mark ?? 0);
+                w.UInt(9, v.PendingAttempt?.Upload.Value ?? 0);
+                w.Optional(10, v.EmptiedVersion?.File);
+                w.UInt(11, v.EmptiedVersion?.Size ?? 0);
+                w.At(12, v.EmptiedVersion?.Modified ?? Instant.Epoch);
                 w.Part(13, FileSettings.Codec, v.Settings);
             },
             r => new Row(
@@ -251,10 +260,10 @@ internal sealed class Changes(ulong node, MountParts parts, Spool spool, EosClie
                 (long?)r.Optional(4),
                 r.Flag(5),
                 r.At(6),
-                r.Optional(7) is { } offset ? new Doubt((long)offset, r.UInt(8), new FileId(r.UInt(9))) : null
+                r.Optional(7) is { } offset ? new CommitAttempt((long)offset, r.UInt(8), new FileId(r.UInt(9))) : null
             )
             {
-                Emptied = r.Optional(10) is { } file ? new StoredVersion(file, r.UInt(11), r.At(12)) : null,
+                EmptiedVersion = r.Optional(10) is { } file ? new StoredVersion(file, r.UInt(11), r.At(12)) : null,
                 Settings = r.OptionalPart(13, FileSettings.Codec),
             }
         );

@@ -29,7 +29,7 @@ internal sealed class Extents
     }
 
     /// <summary>Removes everything at or beyond the given length.</summary>
-    public void Cut(long length)
+    public void Truncate(long length)
     {
         while (End > length)
         {

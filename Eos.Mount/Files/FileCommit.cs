@@ -12,23 +12,23 @@ namespace Eos.Mount;
 /// Commits the changes of a file: as an upload if no stored data remains, otherwise as an in-place update. Both can be
 /// retried, so a server failure only causes a delay.
 /// </summary>
-internal sealed class FileCommit(OpenFile file, MountParts parts, Changes changes)
+internal sealed class FileCommit(OpenFile file, MountContext mount, Changes changes)
 {
-    private const int PieceSize = 1 << 20;
+    private const int ChunkSize = 1 << 20;
 
     /// <summary>The max number of bytes of holes to upload as zeros. Sparser files are written by an update.</summary>
     private const long MaxZeros = 16 << 20;
 
     private readonly Node _node = file.Node;
     private readonly EosClient _client = changes.Writer;
-    private readonly Retries _retries = new(changes.Writer);
-    private bool _isCarrying;
+    private readonly TransferRetryPolicy _retries = new(changes.Writer);
+    private bool _isSendingInline;
 
     /// <summary>Whether a small file gets its first data. Its inode survives any outcome of the upload.</summary>
     private bool IsSmallAndNew =>
         _node.Stored is { Size: 0, Replicas: 0 }
         && !changes.AreAppends
-        && changes.LengthOver(0) is > 0 and <= Fst.Capability.SmallBytes;
+        && changes.ResultingLength(0) is > 0 and <= Fst.Capability.SmallBytes;
 
     /// <summary>Completes when the changes are on stable storage.</summary>
     /// <returns>Whether the node's entry now comes from the server instead of being computed locally.</returns>
@@ -40,35 +40,35 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         return await _retries.RunAsync(
             async () =>
             {
-                if (isFirst && IsSmallAndNew && parts.Carriage.TakeTurn())
-                    return await CarryAsync(at);
+                if (isFirst && IsSmallAndNew && mount.InlineUploads.ShouldInline())
+                    return await UploadInlineAsync(at);
 
-                await TryAsync(at);
+                await AttemptAsync(at);
                 return false;
             },
             async () =>
             {
-                (isFirst, _isCarrying) = (false, false);
+                (isFirst, _isSendingInline) = (false, false);
                 at = await LocateAsync();
             },
-            isExcused: () => _isCarrying // A data server may have rejected the data; a regular upload tries another.
+            isExcused: () => _isSendingInline // A data server may have rejected the data; a regular upload tries another.
         );
     }
 
     private async Task<Address> LocateAsync()
     {
         var at = await file.Hold.LocateAsync(_client, MountProtocol.Rights.Write);
-        return _node.IsRemoved ? throw NodeTable.Gone() : at;
+        return _node.IsRemoved ? throw NodeTable.StaleError() : at;
     }
 
-    private OpenWrite UploadTo(Address at, Head head, PutOptions options) =>
-        options.ToRequest(Describe(at, mayKeepId: IsSmallAndNew).On(head), at.Path) with
+    private OpenWrite CreateUploadRequest(Address at, Head head, PutOptions options) =>
+        options.ToRequest(WithMetadata(at, mayKeepId: IsSmallAndNew).ApplyTo(head), at.Path) with
         {
             Excluded = _retries.Avoided,
         };
 
     /// <summary>Adds the deferred attributes and the holes to the open handle of an address.</summary>
-    private Address Describe(Address at, bool mayKeepId) =>
+    private Address WithMetadata(Address at, bool mayKeepId) =>
         at.Handle is not { } handle
             ? at
             : at with
@@ -91,37 +91,37 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         };
 
     /// <summary>Sends the data with the open. If the response is lost, an update rewrites the same data.</summary>
-    private async Task<bool> CarryAsync(Address at)
+    private async Task<bool> UploadInlineAsync(Address at)
     {
-        var bytes = new byte[changes.LengthOver(0)];
+        var bytes = new byte[changes.ResultingLength(0)];
         changes.Overlay(0, bytes);
-        _isCarrying = true;
+        _isSendingInline = true;
         var answer = await _client.AskAsync<IFinal>(
-            head => UploadTo(at, head, OptionsFor(bytes.Length)) with { Bytes = bytes },
+            head => CreateUploadRequest(at, head, OptionsFor(bytes.Length)) with { Bytes = bytes },
             default
         );
-        _isCarrying = false;
-        parts.Carriage.Note(wasTaken: answer is not Redirect);
+        _isSendingInline = false;
+        mount.InlineUploads.RecordResult(wasTaken: answer is not Redirect);
         if (answer is Redirect redirect)
             await UploadAsync(redirect, 0, bytes.Length);
         else if (answer is Status stored)
-            parts.Nodes.Learn(_node, stored.Entry, parts.Nodes.Tick());
+            mount.Nodes.Update(_node, stored.Entry, mount.Nodes.Tick());
         else
-            Note(_node.Stored with { Size = (ulong)bytes.Length, Replicas = 1 });
+            CacheResult(_node.Stored with { Size = (ulong)bytes.Length, Replicas = 1 });
         return answer is Status;
     }
 
-    private async Task TryAsync(Address at)
+    private async Task AttemptAsync(Address at)
     {
-        if (changes.Kept == 0 || _node.Stored.Size == 0)
+        if (changes.RetainedLength == 0 || _node.Stored.Size == 0)
         {
             var start = changes.AreAppends ? changes.Written.All[0].Start : 0;
-            var length = changes.LengthOver(0) - start;
+            var length = changes.ResultingLength(0) - start;
             if (length - changes.Written.Bytes > MaxZeros)
                 await TryUploadAsync(at, 0, 0);
             else if (await TryUploadAsync(at, start, length))
                 return;
-            changes.KeepStored();
+            changes.ClearTruncation();
         }
 
         await UpdateAsync(at);
@@ -133,15 +133,17 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         // An update keeps the file id, so only a lookup after the open can detect one. A persisted open cancels earlier
         // updates and is canceled by later ones, but an open with a small size is not persisted.
         var mayBeUpdated =
-            changes.Kept == 0 ? changes.Emptied is not null : _node.Stored.Replicas > 0 || file.Hold.MayBeFilled;
+            changes.RetainedLength == 0
+                ? changes.EmptiedVersion is not null
+                : _node.Stored.Replicas > 0 || file.Hold.MayHaveData;
         var options = OptionsFor(length);
         if (mayBeUpdated && length <= Fst.Capability.SmallBytes)
             options = options with { Size = null };
 
-        var redirect = await _client.OpenWriteAsync(head => UploadTo(at, head, options), default);
+        var redirect = await _client.OpenWriteAsync(head => CreateUploadRequest(at, head, options), default);
         if (mayBeUpdated)
             await LocateAsync();
-        if (mayBeUpdated && _node.Stored.Size > 0 && StoredVersion.Of(_node.Stored) != changes.Emptied)
+        if (mayBeUpdated && _node.Stored.Size > 0 && StoredVersion.Of(_node.Stored) != changes.EmptiedVersion)
             return false;
 
         await UploadAsync(redirect, start, length);
@@ -150,21 +152,29 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
 
     private async Task UploadAsync(Redirect redirect, long start, long length)
     {
-        parts.Nodes.Expect(_node, redirect.File);
+        mount.Nodes.SetSuccessor(_node, redirect.File);
         await SendAsync(
-            new Doubt(0, 0, redirect.File),
+            new CommitAttempt(0, 0, redirect.File),
             to => CopyAsync(start, start + length, (_, piece) => to.WriteAsync(piece)),
             body => _client.DataPorts.PutAsync(redirect, body, (ulong)length, null, default)
         );
         var origin = new FileId(Node.FileInodeOf(_node.Stored));
-        Note(_node.Stored with { Id = redirect.File.Value, Origin = origin, Size = (ulong)length, Replicas = 1 });
+        CacheResult(
+            _node.Stored with
+            {
+                Id = redirect.File.Value,
+                Origin = origin,
+                Size = (ulong)length,
+                Replicas = 1,
+            }
+        );
     }
 
     private async Task UpdateAsync(Address at)
     {
         // After this open, no earlier attempt can be committed.
         var redirect = await _client.AskAsync<Redirect>(
-            head => new OpenUpdate(Describe(at, mayKeepId: false).On(head), at.Path)
+            head => new OpenUpdate(WithMetadata(at, mayKeepId: false).ApplyTo(head), at.Path)
             {
                 Modified = changes.Modified,
                 IsAppend = changes.AreAppends,
@@ -172,22 +182,25 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
             default
         );
         if (redirect.File.Value != _node.Stored.Id)
-            throw NodeTable.Gone();
-        if (changes is { AreAppends: true, Doubt: { } doubt } && WasStored(doubt, redirect, at.Handle is not null))
+            throw NodeTable.StaleError();
+        if (
+            changes is { AreAppends: true, PendingAttempt: { } doubt }
+            && WasStored(doubt, redirect, at.Handle is not null)
+        )
         {
-            Note(_node.Stored with { Size = redirect.Size });
+            CacheResult(_node.Stored with { Size = redirect.Size });
             return;
         }
 
         var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
-        var length = changes.AreAppends ? changes.Written.End + shift : changes.LengthOver(redirect.Size);
-        var attempt = new Doubt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
+        var length = changes.AreAppends ? changes.Written.End + shift : changes.ResultingLength(redirect.Size);
+        var attempt = new CommitAttempt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
         await SendAsync(attempt, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
-        Note(_node.Stored with { Size = (ulong)length });
+        CacheResult(_node.Stored with { Size = (ulong)length });
 
         async Task WriteAsync(Stream to)
         {
-            if (changes.Kept is { } kept && kept < (long)redirect.Size)
+            if (changes.RetainedLength is { } kept && kept < (long)redirect.Size)
                 await UpdateFrames.WriteLengthAsync(to, kept, default);
             foreach (var (start, end) in changes.Written.All)
                 await CopyAsync(start, end, (offset, piece) =>
@@ -199,28 +212,29 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     }
 
     /// <summary>Checks whether appends whose response was lost were stored, to avoid duplicating them.</summary>
-    private bool WasStored(Doubt doubt, Redirect now, bool hasTicket) =>
+    private bool WasStored(CommitAttempt doubt, Redirect now, bool hasTicket) =>
         doubt.Upload != default
             ? doubt.Upload == now.File
-            : AppendMarks.Tell(now.Appends, (ulong)doubt.Offset, doubt.Mark, hasTicket ? parts.Mount : null)
+            : AppendMarks.IsStored(now.Appends, (ulong)doubt.Offset, doubt.Mark, hasTicket ? mount.MountId : null)
                 ?? throw new EosException(
                     Errno.InputOutput,
                     "cannot determine whether the append was stored, because too many other appends followed"
                 );
 
-    private async Task SendAsync(Doubt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
+    private async Task SendAsync(CommitAttempt attempt, Func<Stream, Task> write, Func<Stream, Task> send)
     {
         var pipe = new Pipe(
             new PipeOptions(
-                pauseWriterThreshold: PieceSize,
-                resumeWriterThreshold: PieceSize / 2,
+                pauseWriterThreshold: ChunkSize,
+                resumeWriterThreshold: ChunkSize / 2,
                 minimumSegmentSize: 64 << 10
             )
         );
 
         // The open of a small upload is not persisted, so an earlier upload may still commit and make this one fail.
-        var earlierUpload = attempt.Upload != default && changes.Doubt is { Offset: 0 } ? changes.Doubt : null;
-        changes.SetDoubt(attempt);
+        var earlierUpload =
+            attempt.Upload != default && changes.PendingAttempt is { Offset: 0 } ? changes.PendingAttempt : null;
+        changes.SetPendingAttempt(attempt);
         var writing = WriteAllAsync();
         try
         {
@@ -228,7 +242,7 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
         }
         catch (TransferFault refused) when (refused.Why is Errno.Busy or Errno.Stale)
         {
-            changes.SetDoubt(earlierUpload);
+            changes.SetPendingAttempt(earlierUpload);
             throw;
         }
         finally
@@ -255,10 +269,10 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     /// <summary>Passes a range of the changes to a callback in chunks, with zeros for unwritten bytes.</summary>
     private async Task CopyAsync(long start, long end, Func<long, ReadOnlyMemory<byte>, ValueTask> take)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(PieceSize);
-        for (var at = start; at < end; at += PieceSize)
+        var buffer = ArrayPool<byte>.Shared.Rent(ChunkSize);
+        for (var at = start; at < end; at += ChunkSize)
         {
-            var piece = buffer.AsMemory(0, (int)Math.Min(PieceSize, end - at));
+            var piece = buffer.AsMemory(0, (int)Math.Min(ChunkSize, end - at));
             piece.Span.Clear();
             changes.Overlay(at, piece.Span);
             await take(at, piece);
@@ -268,9 +282,9 @@ internal sealed class FileCommit(OpenFile file, MountParts parts, Changes change
     }
 
     /// <summary>Caches the expected result of the commit until the entry is next fetched.</summary>
-    private void Note(Entry stored)
+    private void CacheResult(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        parts.Nodes.Learn(_node, stored with { Attributes = attributes, SetIds = 0, Holes = "" }, parts.Nodes.Tick());
+        mount.Nodes.Update(_node, stored with { Attributes = attributes, SetIds = 0, Holes = "" }, mount.Nodes.Tick());
     }
 }

@@ -12,7 +12,7 @@ namespace Eos.Mount;
 /// Tracks the server-side state of an open file: a ticket for each user, and the delegation that allows write
 /// buffering. An instance with an older format grants neither, and all writes are buffered.
 /// </summary>
-internal sealed class FileHold(OpenFile file, MountParts parts)
+internal sealed class FileHold(OpenFile file, MountContext mount)
 {
     /// <summary>The delay before the first renewal. Most files are closed sooner and cause no server load.</summary>
     private static readonly TimeSpan FirstRenewal = TimeSpan.FromMilliseconds(500);
@@ -39,22 +39,22 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     private bool _keepsVersions;
 
     /// <summary>Whether this mount created the file and has not yet sent any data for it.</summary>
-    private bool _isUnsent;
+    private bool _awaitsFirstUpload;
 
     /// <summary>The client that must report the close to the server, or null if no report is needed.</summary>
     private EosClient? _holder;
 
     /// <summary>The client that holds the delegation, or null if there is no delegation.</summary>
-    private EosClient? _delegate;
+    private EosClient? _delegationHolder;
 
     /// <summary>The last request that confirmed the delegation, and the directory whose lease covers it.</summary>
-    private (Question Asked, Node? Directory)? _checked;
+    private (RequestStamp Asked, Node? Directory)? _lastCheck;
 
     /// <summary>The creator of a new file, if it may defer <see cref="FileSettings"/> to the first commit.</summary>
     public EosClient? DefersSettings { get; private set; }
 
     /// <summary>Whether an upload may have stored data under the id of the empty file.</summary>
-    public bool MayBeFilled { get; private set; }
+    public bool MayHaveData { get; private set; }
 
     /// <summary>Whether another client has removed the file, whose name the kernel may still cache.</summary>
     public bool IsRemovedElsewhere { get; private set; }
@@ -63,16 +63,16 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     public bool IsUnreported { get; private set; }
 
     public bool WritesThrough =>
-        IsOn && (_delegate is null || (ulong)file.Length + KeptBytes > _granted) && !Node.IsRemoved;
+        IsSupported && (_delegationHolder is null || (ulong)file.Length + VersionedBytes > _granted) && !Node.IsRemoved;
 
-    private bool IsOn => parts.Leases.HasOpenState;
+    private bool IsSupported => mount.Leases.HasOpenState;
 
     private Node Node => file.Node;
 
-    private ulong KeptBytes => _keepsVersions && file.Changes?.Kept == 0 ? Node.Stored.Size : 0;
+    private ulong VersionedBytes => _keepsVersions && file.Changes?.RetainedLength == 0 ? Node.Stored.Size : 0;
 
     /// <summary>Restores the tickets of open files from the previous worker.</summary>
-    public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    public static void Inherit(MountContext parts, Dictionary<ulong, OpenFile> open)
     {
         foreach (var (id, tickets) in parts.Journal.Inherited(Table.Tickets, Ticket.ListCodec))
         {
@@ -88,14 +88,14 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     }
 
     /// <summary>Assumes that the previous worker held a delegation. The next tick confirms or returns it.</summary>
-    public void Reclaim(EosClient writer) => (_delegate, _granted) = (writer, 0);
+    public void Reclaim(EosClient writer) => (_delegationHolder, _granted) = (writer, 0);
 
     /// <summary>Stores the ticket and delegation from a request that both created and opened the file.</summary>
     public void Accept(EosClient client, FileHeld created)
     {
-        _tickets[client] = new(parts.Callers.LoginOf(client), created.Ticket, created.Rights);
-        _delegate = created.IsDelegated ? client : null;
-        (_maxSize, _granted, _isUnsent) = (created.MaxSize, created.Granted, created.IsDelegated);
+        _tickets[client] = new(mount.Callers.LoginOf(client), created.Ticket, created.Rights);
+        _delegationHolder = created.IsDelegated ? client : null;
+        (_maxSize, _granted, _awaitsFirstUpload) = (created.MaxSize, created.Granted, created.IsDelegated);
         DefersSettings = created.TakesSettings ? client : null;
         if (created.Granted is not null)
             SaveTickets();
@@ -108,13 +108,13 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     public void Resume(EosClient client, Ticket ticket) => IsUnreported |= _tickets.TryAdd(client, ticket);
 
     /// <summary>Requests a ticket. If none is granted, the file is accessed by its path.</summary>
-    public Task OpenAsync(EosClient client, Rights rights) => TryAskAsync(client, HoldKind.Open, rights);
+    public Task OpenAsync(EosClient client, Rights rights) => TryHoldAsync(client, HoldKind.Open, rights);
 
     /// <summary>Returns a ticket-based address, or null if the client has no ticket with the given rights.</summary>
     public Address? AddressFor(EosClient client, Rights rights) =>
         _tickets.GetValueOrDefault(client) is { Text.Length: > 0 } ticket && ticket.Rights.HasFlag(rights)
             ? new Address(
-                NodeTable.PathOf(Node) is null ? Address.NumberOf(Node, Node.Stored.Id) : Address.Of(Node).Path,
+                NodeTable.PathOf(Node) is null ? Address.IdPathOf(Node, Node.Stored.Id) : Address.Of(Node).Path,
                 null
             )
             {
@@ -126,8 +126,8 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     public async Task<Address> LocateAsync(EosClient client, Rights rights)
     {
         var isHeld =
-            AddressFor(client, rights) is not null && await TryAskAsync(client, HoldKind.Open, rights) is not null;
-        var path = isHeld ? "" : await parts.Finder.LocateAsync(Node, client);
+            AddressFor(client, rights) is not null && await TryHoldAsync(client, HoldKind.Open, rights) is not null;
+        var path = isHeld ? "" : await mount.Locator.LocateAsync(Node, client);
         return AddressFor(client, rights) ?? new Address(path, null);
     }
 
@@ -135,46 +135,46 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     /// <param name="isWanted">False to give this upload and all later ones a new file id.</param>
     public bool TakeFirstUpload(bool isWanted)
     {
-        (var isFirst, _isUnsent) = (_isUnsent && isWanted, false);
-        MayBeFilled |= isFirst;
+        (var isFirst, _awaitsFirstUpload) = (_awaitsFirstUpload && isWanted, false);
+        MayHaveData |= isFirst;
         return isFirst;
     }
 
     /// <summary>Checks the quota before the file grows to <c>end</c>. Requires the file's mutex.</summary>
     /// <exception cref="EosException">The new size exceeds the quota (EDQUOT).</exception>
-    public async Task AdmitAsync(EosClient writer, Func<long> end)
+    public async Task PrepareWriteAsync(EosClient writer, Func<long> end)
     {
         var asksAgain = Exceeds(_granted) || Exceeds(_maxSize);
         if (Exceeds(_granted))
             await file.CommitAsync();
-        await DelegateAsync(writer, asksAgain);
+        await RequestDelegationAsync(writer, asksAgain);
         if (Exceeds(_maxSize) && QuotaLag - (BootClock.Instance.Now - _committedAt) is { Ticks: > 0 } rest)
         {
             await Task.Delay(rest);
             _committedAt = null;
-            await DelegateAsync(writer, again: true);
+            await RequestDelegationAsync(writer, again: true);
         }
 
         if (Exceeds(_maxSize))
             throw new EosException(Errno.QuotaExceeded, $"the quota limits the file to {_maxSize} bytes");
 
-        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + KeptBytes > limit;
+        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + VersionedBytes > limit;
     }
 
     /// <summary>Requests a delegation before a change, unless one is held. Requires the file's mutex.</summary>
     /// <param name="again">True to send the request in any case, to refresh the quota.</param>
-    private async Task DelegateAsync(EosClient writer, bool again)
+    private async Task RequestDelegationAsync(EosClient writer, bool again)
     {
-        if (Node.IsRemoved || !IsOn || (_delegate is not null && !again))
+        if (Node.IsRemoved || !IsSupported || (_delegationHolder is not null && !again))
             return;
-        var asked = parts.Leases.Ask(writer);
-        var held = await TryAskAsync(writer, HoldKind.Delegate, Rights.Write);
+        var asked = mount.Leases.Stamp(writer);
+        var held = await TryHoldAsync(writer, HoldKind.Delegate, Rights.Write);
         var isLagging = BootClock.Instance.Now - _committedAt < QuotaLag && held?.MaxSize > _maxSize;
         _maxSize = isLagging ? _maxSize : held?.MaxSize;
         _keepsVersions = held is { KeepsVersions: true };
         _granted = file.Changes is not null && _granted > held?.Granted ? _granted : held?.Granted;
         if (held is { IsDelegated: true })
-            _delegate = writer;
+            _delegationHolder = writer;
         if (held is not { IsDelegated: true, IsRemoved: false })
         {
             await CommitAndReturnAsync();
@@ -183,9 +183,9 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
         var directory =
             held is { HasMoved: false, Entry.IsSpread: false } && Node.Names is [.., var name] ? name.Parent : null;
-        _checked = (asked, directory);
+        _lastCheck = (asked, directory);
         if (directory is not null)
-            parts.Leases.Take(directory, asked);
+            mount.Leases.Acquire(directory, asked);
     }
 
     /// <summary>Checks whether a removed file has a name again, as after a restore from the recycle bin.</summary>
@@ -193,55 +193,55 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
     {
         if (
             AddressFor(writer, Rights.Write) is null
-            || await TryAskAsync(writer, HoldKind.Return, Rights.None) is not { IsRemoved: false }
+            || await TryHoldAsync(writer, HoldKind.Return, Rights.None) is not { IsRemoved: false }
         )
             return false;
 
         (Node.IsRemoved, IsRemovedElsewhere) = (false, false);
-        ForgetDelegation();
+        ClearDelegation();
         await file.Locks.PublishAsync();
         return true;
     }
 
     /// <summary>Records a commit, which ends the delegation.</summary>
-    public void NoteCommit()
+    public void OnCommitted()
     {
         _committedAt = BootClock.Instance.Now;
-        ForgetDelegation();
+        ClearDelegation();
     }
 
     /// <summary>Returns the delegation to the server. Requires the file's mutex.</summary>
-    public async Task ReturnAsync()
+    public async Task ReturnDelegationAsync()
     {
-        if (_delegate is not { } writer)
+        if (_delegationHolder is not { } writer)
             return;
-        ForgetDelegation();
-        await TryAskAsync(writer, HoldKind.Return, Rights.None);
+        ClearDelegation();
+        await TryHoldAsync(writer, HoldKind.Return, Rights.None);
     }
 
     /// <summary>Reports that the last descriptor was closed. Requires the file's mutex.</summary>
     public async Task CloseAsync()
     {
         if (_isJournaled)
-            parts.Journal.Remove(Table.Tickets, Node.Id);
-        var client = _delegate ?? _holder;
-        ForgetDelegation();
+            mount.Journal.Remove(Table.Tickets, Node.Id);
+        var client = _delegationHolder ?? _holder;
+        ClearDelegation();
         (_holder, _isJournaled, _renewAt) = (null, false, BootClock.Instance.Now + FirstRenewal);
         if (client is not null)
-            await TryAskAsync(client, HoldKind.Close, Rights.None);
+            await TryHoldAsync(client, HoldKind.Close, Rights.None);
     }
 
-    public bool NeedsRenewal => IsOn && !_isRenewing && BootClock.Instance.Now >= _renewAt;
+    public bool NeedsRenewal => IsSupported && !_isRenewing && BootClock.Instance.Now >= _renewAt;
 
     /// <summary>Whether the delegation is unused or may have been recalled with the directory lease.</summary>
     public bool NeedsCheck =>
-        IsOn
+        IsSupported
         && !_isChecking
-        && _delegate is not null
+        && _delegationHolder is not null
         && (
             file.Changes is null
-            || _checked is not ({ } asked, { } directory)
-            || parts.Leases.LifeOf(directory, asked, asked.Caller) is null
+            || _lastCheck is not ({ } asked, { } directory)
+            || mount.Leases.TtlOf(directory, asked, asked.Caller) is null
         );
 
     /// <summary>Renews the tickets without taking the file's mutex, because a commit may hold it for long.</summary>
@@ -251,7 +251,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         try
         {
             foreach (var (client, rights) in users)
-                if (await TryAskAsync(client, HoldKind.Renew, rights) is not null)
+                if (await TryHoldAsync(client, HoldKind.Renew, rights) is not null)
                     _holder = client;
         }
         finally
@@ -265,16 +265,16 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             SaveTickets();
     }
 
-    public async Task CheckAsync()
+    public async Task CheckDelegationAsync()
     {
         _isChecking = true;
         try
         {
-            using var turn = await file.Turns.TakeAsync();
+            using var turn = await file.Mutex.AcquireAsync();
             if (file.Changes is null || Node.IsRemoved)
-                await ReturnAsync();
-            else if (_delegate is { } writer)
-                await DelegateAsync(writer, again: true);
+                await ReturnDelegationAsync();
+            else if (_delegationHolder is { } writer)
+                await RequestDelegationAsync(writer, again: true);
         }
         finally
         {
@@ -284,16 +284,16 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
 
     private void SaveTickets()
     {
-        parts.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
+        mount.Journal.Put(Table.Tickets, Node.Id, Ticket.ListCodec, [.. _tickets.Values]);
         _isJournaled = true;
     }
 
-    private void ForgetDelegation() => (_delegate, _checked, DefersSettings) = (null, null, null);
+    private void ClearDelegation() => (_delegationHolder, _lastCheck, DefersSettings) = (null, null, null);
 
     /// <summary>Commits, and returns the delegation even on failure so that other clients do not wait.</summary>
     private async Task CommitAndReturnAsync()
     {
-        if (_delegate is null)
+        if (_delegationHolder is null)
             return;
         try
         {
@@ -301,41 +301,43 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
         }
         finally
         {
-            await ReturnAsync();
+            await ReturnDelegationAsync();
         }
     }
 
     /// <returns>The server's response, or null if the file is missing or access is denied.</returns>
     /// <exception cref="EosException">The mount is fenced (EIO), or the file is in a mirror (EROFS).</exception>
-    private async Task<FileHeld?> TryAskAsync(EosClient client, HoldKind kind, Rights needs)
+    private async Task<FileHeld?> TryHoldAsync(EosClient client, HoldKind kind, Rights needs)
     {
-        if (!IsOn)
+        if (!IsSupported)
             return null;
-        var (askedAt, before) = (parts.Nodes.Tick(), _tickets.GetValueOrDefault(client));
+        var (askedAt, before) = (mount.Nodes.Tick(), _tickets.GetValueOrDefault(client));
         try
         {
             var held = await (
-                AddressFor(client, needs) is { } at ? AskAsync(at) : parts.Finder.AtAsync(Node, client, AskAsync)
+                AddressFor(client, needs) is { } at
+                    ? AskAsync(at)
+                    : mount.Locator.WithAddressAsync(Node, client, AskAsync)
             );
 
             // A renewal must not overwrite a ticket that has received a quota grant in the meantime.
             var current = _tickets.GetValueOrDefault(client);
             if (kind == HoldKind.Renew ? current == before : held.Rights.HasFlag(current?.Rights ?? default))
-                _tickets[client] = new(parts.Callers.LoginOf(client), held.Ticket, held.Rights);
+                _tickets[client] = new(mount.Callers.LoginOf(client), held.Ticket, held.Rights);
             if (held.Granted is not null && Node.Open == file)
                 SaveTickets();
-            parts.Nodes.Learn(Node, held.Entry, askedAt);
+            mount.Nodes.Update(Node, held.Entry, askedAt);
             if (held.IsRemoved && !Node.IsRemoved)
             {
                 IsRemovedElsewhere = true;
-                parts.Nodes.MarkRemoved(Node);
-                parts.Channel.ExpireAttributes(Node.Id);
+                mount.Nodes.MarkRemoved(Node);
+                mount.Channel.InvalidateAttributes(Node.Id);
             }
             return held;
         }
         catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)
         {
-            ForgetDelegation();
+            ClearDelegation();
             throw;
         }
         catch (EosException refusal) when (refusal.Why is not (Errno.NoNetwork or Errno.ReadOnly))
@@ -349,7 +351,7 @@ internal sealed class FileHold(OpenFile file, MountParts parts)
             var hasChanges = file.Changes is not null && kind != HoldKind.Close;
             return client.AskAsync<FileHeld>(
                 head => new HoldFile(
-                    (at with { Handle = handle }).On(head),
+                    (at with { Handle = handle }).ApplyTo(head),
                     at.Path,
                     Node.FileInodeOf(Node.Stored),
                     kind,

@@ -30,12 +30,12 @@ internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uin
 /// Manages the locks on an open file. The mount resolves local conflicts and claims the combined locks from the server.
 /// Changes are committed before an unlock, and cached data is revalidated after a lock is acquired.
 /// </summary>
-internal sealed class FileLocks(OpenFile file, MountParts parts)
+internal sealed class FileLocks(OpenFile file, MountContext mount)
 {
-    private readonly Turns _changes = new();
+    private readonly AsyncFifoMutex _changeMutex = new();
 
     /// <summary>Serializes lock claims, so that a renewal cannot undo a change.</summary>
-    private readonly Turns _claims = new();
+    private readonly AsyncFifoMutex _claimMutex = new();
 
     private ImmutableList<LocalLock> _held = [];
     private ImmutableArray<RangeLock> _claimed = [];
@@ -43,13 +43,13 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     private EosClient? _holder;
     private bool _areLost;
 
-    public bool NeedRenewal => _claims.IsFree && IsOld;
+    public bool NeedRenewal => _claimMutex.IsFree && IsRenewalDue;
 
-    private bool IsOld => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Life / 3;
+    private bool IsRenewalDue => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Lifetime / 3;
 
     /// <summary>Restores the locks of open files from the previous worker.</summary>
     /// <returns>The files for which <see cref="ReclaimAsync"/> must be called.</returns>
-    public static List<OpenFile> Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    public static List<OpenFile> Inherit(MountContext parts, Dictionary<ulong, OpenFile> open)
     {
         var locked = new List<OpenFile>();
         foreach (var (id, row) in parts.Journal.Inherited(Table.Locks, Row.Codec))
@@ -73,10 +73,10 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     /// <summary>Resends a claim that the previous worker may not have finished. Throws EIO if it expired.</summary>
     public async Task ReclaimAsync()
     {
-        using var turn = await _claims.TakeAsync();
+        using var turn = await _claimMutex.AcquireAsync();
         if (!_areLost)
-            await SendAsync(_claimed);
-        RefuseIfLost();
+            await SendClaimAsync(_claimed);
+        ThrowIfLost();
     }
 
     /// <summary>Claims the locks of a file that has just received a name, so that they apply to other mounts.</summary>
@@ -87,10 +87,10 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     }
 
     /// <summary>Removes the locks of a closed file from the journal.</summary>
-    public void Forget()
+    public void RemoveFromJournal()
     {
         if (_holder is not null)
-            parts.Journal.Remove(Table.Locks, file.Node.Id);
+            mount.Journal.Remove(Table.Locks, file.Node.Id);
     }
 
     /// <summary>Returns a lock that conflicts with the requested one, or null if there is none.</summary>
@@ -101,16 +101,18 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         if (file.Node.IsRemoved)
             return null;
 
-        var path = await parts.Finder.LocateAsync(file.Node, client);
-        var others = await client.AskAsync<Locks>(head => new ReadLocks(head, path, parts.Mount), default);
-        return others.Held.FirstOrDefault(wanted.Range.Excludes) is { } range ? new LocalLock(range, 0, 0, 0) : null;
+        var path = await mount.Locator.LocateAsync(file.Node, client);
+        var others = await client.AskAsync<Locks>(head => new ReadLocks(head, path, mount.MountId), default);
+        return others.Held.FirstOrDefault(wanted.Range.ConflictsWith) is { } range
+            ? new LocalLock(range, 0, 0, 0)
+            : null;
     }
 
     /// <summary>Acquires a lock. Returns false if a conflicting lock is held.</summary>
-    public async Task<bool> TryTakeAsync(EosClient client, LocalLock wanted)
+    public async Task<bool> TryAcquireAsync(EosClient client, LocalLock wanted)
     {
-        using var turn = await _changes.TakeAsync();
-        RefuseIfLost();
+        using var turn = await _changeMutex.AcquireAsync();
+        ThrowIfLost();
         if (FindLocalConflict(wanted) is not null)
             return false;
 
@@ -131,7 +133,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
             throw;
         }
 
-        Hold(next);
+        SaveLocks(next);
         await RefreshAsync(client);
         return true;
     }
@@ -144,17 +146,17 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     /// <summary>Renews the locks if they are due. Fails with EIO if another mount may have locked the file.</summary>
     public async Task ConfirmAsync()
     {
-        if (IsOld)
+        if (IsRenewalDue)
         {
-            using var turn = await _claims.TakeAsync();
-            if (IsOld)
-                await SendAsync(_claimed);
+            using var turn = await _claimMutex.AcquireAsync();
+            if (IsRenewalDue)
+                await SendClaimAsync(_claimed);
         }
 
-        RefuseIfLost();
+        ThrowIfLost();
     }
 
-    public void RefuseIfLost()
+    public void ThrowIfLost()
     {
         if (_areLost)
             throw new EosException(
@@ -165,10 +167,10 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
 
     private async Task ReleaseAsync(Func<ImmutableList<LocalLock>> rest)
     {
-        if (_held.IsEmpty && _changes.IsFree)
+        if (_held.IsEmpty && _changeMutex.IsFree)
             return;
 
-        using var turn = await _changes.TakeAsync();
+        using var turn = await _changeMutex.AcquireAsync();
         var next = rest();
         if (next.SequenceEqual(_held))
             return;
@@ -179,7 +181,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         }
         finally
         {
-            Hold(next);
+            SaveLocks(next);
             await ClaimAsync(next);
         }
     }
@@ -187,19 +189,19 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     private static ImmutableArray<RangeLock> RangesOf(IEnumerable<LocalLock> locks) =>
         [.. locks.Select(one => one.Range).Distinct()];
 
-    private void Hold(ImmutableList<LocalLock> locks)
+    private void SaveLocks(ImmutableList<LocalLock> locks)
     {
         _held = locks;
-        var row = new Row([.. locks], parts.Callers.LoginOf(_holder!), _areLost);
-        parts.Journal.Put(Table.Locks, file.Node.Id, Row.Codec, row);
-        parts.Save();
+        var row = new Row([.. locks], mount.Callers.LoginOf(_holder!), _areLost);
+        mount.Journal.Put(Table.Locks, file.Node.Id, Row.Codec, row);
+        mount.Save();
     }
 
     private async Task CommitAsync()
     {
-        using var turn = await file.Turns.TakeAsync();
+        using var turn = await file.Mutex.AcquireAsync();
         await file.CommitAsync();
-        await file.Hold.ReturnAsync();
+        await file.Hold.ReturnDelegationAsync();
     }
 
     private async Task RefreshAsync(EosClient client)
@@ -209,12 +211,12 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
             return;
 
         node.Cached = node.Stored;
-        await parts.Channel.ExpireBytesAsync(node.Id);
+        await mount.Channel.InvalidateDataAsync(node.Id);
     }
 
     private async Task ClaimAsync(ImmutableList<LocalLock> locks)
     {
-        using var turn = await _claims.TakeAsync();
+        using var turn = await _claimMutex.AcquireAsync();
         var ranges = RangesOf(locks);
         if (_areLost || ranges.SequenceEqual(_claimed))
             return;
@@ -222,7 +224,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
         var isRelease = ranges.IsEmpty;
         try
         {
-            await SendAsync(ranges);
+            await SendClaimAsync(ranges);
         }
         finally
         {
@@ -230,16 +232,16 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
                 _claimed = []; // If the server did not receive the release, the locks expire.
         }
 
-        RefuseIfLost();
+        ThrowIfLost();
     }
 
     /// <summary>Sends a lock claim. A removed file needs none, because no other mount can lock it.</summary>
-    private async Task SendAsync(ImmutableArray<RangeLock> ranges)
+    private async Task SendClaimAsync(ImmutableArray<RangeLock> ranges)
     {
-        var claim = new LockClaim(parts.Mount, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
+        var claim = new LockClaim(mount.MountId, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
         var sentAt = SystemClock.Instance.Now;
         var path = file.Node.IsRemoved ? null : await PathAsync();
-        var retries = new Retries(_holder!);
+        var retries = new TransferRetryPolicy(_holder!);
         while (path is not null)
         {
             try
@@ -252,14 +254,14 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
             }
             catch (EosException moved) when (moved.Why is Errno.Stale or Errno.NoEntry or Errno.NotADirectory)
             {
-                await retries.AfterAsync(moved);
+                await retries.DelayOrThrowAsync(moved);
                 path = await TryLocateAsync(_holder!);
             }
             catch (EosException late) when (late.Why == Errno.TimedOut)
             {
                 _areLost = true;
                 _claimed = [];
-                Hold(_held);
+                SaveLocks(_held);
                 return;
             }
         }
@@ -275,7 +277,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     {
         try
         {
-            return await parts.Finder.LocateAsync(file.Node, client);
+            return await mount.Locator.LocateAsync(file.Node, client);
         }
         catch (EosException gone) when (gone.Why == Errno.Stale)
         {
@@ -284,7 +286,7 @@ internal sealed class FileLocks(OpenFile file, MountParts parts)
     }
 
     public LocalLock? FindLocalConflict(LocalLock wanted) =>
-        _held.Find(held => held.Owner != wanted.Owner && held.Range.Excludes(wanted.Range));
+        _held.Find(held => held.Owner != wanted.Owner && held.Range.ConflictsWith(wanted.Range));
 
     /// <summary>Returns the held locks, minus the given lock's range for its owner.</summary>
     private ImmutableList<LocalLock> Without(LocalLock cut)

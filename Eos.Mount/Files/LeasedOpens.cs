@@ -8,20 +8,20 @@ namespace Eos.Mount;
 
 /// <summary>Records that the server allowed a caller to read a file in a directory.</summary>
 /// <param name="Ticket">The ticket, or null for a small file that was not held open on the server.</param>
-internal sealed record CheckedOpen(Node Directory, Question Asked, FileHold.Ticket? Ticket);
+internal sealed record CheckedOpen(Node Directory, RequestStamp Stamp, FileHold.Ticket? Ticket);
 
 /// <summary>
 /// Opens files for reading without a request while a binding lease covers an earlier permission check. When programs
 /// open many small files in a row, the following files are checked and prefetched in batches.
 /// </summary>
-internal sealed class LeasedOpens(MountParts parts)
+internal sealed class LeasedOpens(MountContext mount)
 {
     private const int MaxDirectories = 32;
 
     /// <summary>Credits limit speculative work: each prefetched file costs one credit.</summary>
-    private const int FirstCredit = 16,
-        CreditOfMiss = 4,
-        CreditOfHit = 3,
+    private const int InitialCredit = 16,
+        CreditPerMiss = 4,
+        CreditPerHit = 3,
         MinBatch = 24;
 
     private static readonly TimeSpan DownloadTimeout = TimeSpan.FromSeconds(2);
@@ -32,13 +32,13 @@ internal sealed class LeasedOpens(MountParts parts)
     public async Task<bool> TryOpenAsync(Handle handle)
     {
         var node = handle.File.Node;
-        if (handle.Writes || node is not { Place: null, Stored.IsSpread: false, Names: [.., var (directory, name)] })
+        if (handle.Writes || node is not { FullPath: null, Stored.IsSpread: false, Names: [.., var (directory, name)] })
             return false;
 
         if (
-            node.Checked is { } last
+            node.LastOpen is { } last
             && last.Directory == directory
-            && parts.Leases.IsCurrent(directory, last.Asked, handle.Client)
+            && mount.Leases.IsCurrent(directory, last.Stamp, handle.Client)
         )
         {
             if (last.Ticket is { } ticket)
@@ -46,7 +46,7 @@ internal sealed class LeasedOpens(MountParts parts)
             return true;
         }
 
-        if (!parts.Leases.AreBinding || !IsSmall(node.Stored))
+        if (!mount.Leases.AreBinding || !IsSmall(node.Stored))
             return false;
 
         var batch = BatchOf(directory);
@@ -55,11 +55,11 @@ internal sealed class LeasedOpens(MountParts parts)
         if (TryTake())
             return true;
 
-        batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditOfMiss);
+        batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditPerMiss);
         if (
             batch.Credit < MinBatch
-            || directory.Reached is not { } reached
-            || !parts.Leases.IsCurrent(directory, reached, handle.Client)
+            || directory.LastPathRequest is not { } reached
+            || !mount.Leases.IsCurrent(directory, reached, handle.Client)
         )
             return false;
 
@@ -69,36 +69,36 @@ internal sealed class LeasedOpens(MountParts parts)
         bool TryTake()
         {
             if (
-                batch.Asked is not { } asked
-                || !parts.Leases.IsCurrent(directory, asked, handle.Client)
+                batch.Stamp is not { } asked
+                || !mount.Leases.IsCurrent(directory, asked, handle.Client)
                 || !batch.Files.Remove(name, out var file)
                 || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
             )
                 return false;
 
-            batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditOfHit);
-            parts.Nodes.Learn(node, file.Entry!, asked.AskedAt);
-            parts.Leases.Note(node, asked);
-            node.Checked = new CheckedOpen(directory, asked, null);
+            batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditPerHit);
+            mount.Nodes.Update(node, file.Entry!, asked.Tick);
+            mount.Leases.RecordLookup(node, asked);
+            node.LastOpen = new CheckedOpen(directory, asked, null);
             handle.Reader.Adopt(file);
             return true;
         }
     }
 
     /// <summary>Records an open that the server allowed, so that later opens can reuse the check.</summary>
-    public void Note(Handle handle, Question asked)
+    public void RecordOpen(Handle handle, RequestStamp asked)
     {
         var node = handle.File.Node;
         var ticket = handle.File.Hold.TicketOf(handle.Client);
         if (
             handle.Writes
-            || node is not { Place: null, Stored.NeedsOpen: false, Names: [.., var (directory, _)] }
+            || node is not { FullPath: null, Stored.NeedsOpen: false, Names: [.., var (directory, _)] }
             || (ticket is null && node.Stored.Size > Capability.SmallBytes)
         )
             return;
 
-        if (parts.Leases.TakePath(directory, asked, isUrgent: true))
-            node.Checked = new CheckedOpen(directory, asked, ticket);
+        if (mount.Leases.AcquirePath(directory, asked, isUrgent: true))
+            node.LastOpen = new CheckedOpen(directory, asked, ticket);
     }
 
     private static bool IsSmall(Entry entry) =>
@@ -115,22 +115,22 @@ internal sealed class LeasedOpens(MountParts parts)
     {
         try
         {
-            if (!parts.Listings.EntriesOf(directory).Any())
-                await parts.Listings.ReadAsync(directory, "", caller);
+            if (!mount.Listings.EntriesOf(directory).Any())
+                await mount.Listings.ReadAsync(directory, "", caller);
             var names = ChooseNames(directory, first, caller, batch.Credit);
-            var (asked, at) = (parts.Leases.Ask(caller), Address.Of(directory));
+            var (asked, at) = (mount.Leases.Stamp(caller), Address.Of(directory));
             var files =
                 names.Count < 2
                     ? []
                     : (
                         await caller.AskAsync<Prefetched>(
-                            head => new Prefetch(at.On(head), at.Path, [.. names]),
+                            head => new Prefetch(at.ApplyTo(head), at.Path, [.. names]),
                             default
                         )
                     ).Files;
-            batch.Credit -= files.IsEmpty ? MaxFiles * CreditOfMiss : names.Count;
+            batch.Credit -= files.IsEmpty ? MaxFiles * CreditPerMiss : names.Count;
             var whole = await Task.WhenAll(files.Select(file => DownloadAsync(file, caller)));
-            (batch.Asked, batch.Files) = (asked, whole.ToDictionary(file => file.Entry!.Name));
+            (batch.Stamp, batch.Files) = (asked, whole.ToDictionary(file => file.Entry!.Name));
         }
         catch (EosException refused) when (refused.Why != Errno.NoNetwork)
         {
@@ -143,7 +143,7 @@ internal sealed class LeasedOpens(MountParts parts)
     /// </summary>
     private async Task<Redirect> DownloadAsync(Redirect file, EosClient caller)
     {
-        if (!file.Bytes.IsEmpty || Node.IsSameVersion(parts.Nodes.Find(file.Entry!)?.Cached, file.Entry!))
+        if (!file.Bytes.IsEmpty || Node.IsSameVersion(mount.Nodes.Find(file.Entry!)?.Cached, file.Entry!))
             return file;
 
         using var timeout = new CancellationTokenSource(DownloadTimeout);
@@ -173,7 +173,7 @@ internal sealed class LeasedOpens(MountParts parts)
     /// <summary>Selects the given file and the following ones that were not yet opened under the lease.</summary>
     private List<string> ChooseNames(Node directory, string first, EosClient caller, int count)
     {
-        var entries = parts.Listings.EntriesOf(directory).Where(IsSmall).ToList();
+        var entries = mount.Listings.EntriesOf(directory).Where(IsSmall).ToList();
         var start = Math.Max(0, entries.FindIndex(entry => entry.Name == first));
         var room = (long)MaxBytes;
         return
@@ -182,8 +182,8 @@ internal sealed class LeasedOpens(MountParts parts)
                 .Skip(start)
                 .Concat(entries.Take(start))
                 .Where(entry =>
-                    parts.Nodes.Find(entry)?.Checked is not { } last
-                    || !parts.Leases.IsCurrent(directory, last.Asked, caller)
+                    mount.Nodes.Find(entry)?.LastOpen is not { } last
+                    || !mount.Leases.IsCurrent(directory, last.Stamp, caller)
                 )
                 .TakeWhile(entry => (room -= (long)entry.Size) >= 0)
                 .Select(entry => entry.Name)
@@ -196,10 +196,10 @@ internal sealed class LeasedOpens(MountParts parts)
     /// <summary>The most recent prefetch batch of a directory.</summary>
     private sealed class Batch
     {
-        public int Credit { get; set; } = FirstCredit;
+        public int Credit { get; set; } = InitialCredit;
 
         /// <summary>The request that fetched the batch, or null if nothing was fetched yet.</summary>
-        public Question? Asked { get; set; }
+        public RequestStamp? Stamp { get; set; }
 
         public Dictionary<string, Redirect> Files { get; set; } = [];
 

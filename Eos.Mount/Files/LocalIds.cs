@@ -9,13 +9,13 @@ namespace Eos.Mount;
 /// </summary>
 internal sealed record LocalIds(Owner Stored, Owner Local)
 {
-    public static readonly LocalIds Same = new(default, default);
+    public static readonly LocalIds Unmapped = new(default, default);
 
     /// <summary>Reads the mapping. Ids are mapped only for a single-user mount that uses <c>eos login</c>.</summary>
     public static async Task<LocalIds> ReadAsync(Client.EosClient client, bool allowsOthers)
     {
-        if (allowsOthers || !LoginText.IsOne(client.Claim.Token))
-            return Same;
+        if (allowsOthers || !LoginText.IsLogin(client.Claim.Token))
+            return Unmapped;
         var who = (
             await client.AskAsync<Report>(head => new Administer(head, "whoami", "", [], NoOptions), default)
         ).Records[0];
@@ -28,7 +28,7 @@ internal sealed record LocalIds(Owner Stored, Owner Local)
 
     public uint? StoredGid(uint? gid) => gid == Local.Gid ? Stored.Gid : gid;
 
-    public Entry Show(Entry entry)
+    public Entry ToLocal(Entry entry)
     {
         var (uid, gid) = entry.Attributes.Owner;
         var shown = new Owner(uid == Stored.Uid ? Local.Uid : uid, gid == Stored.Gid ? Local.Gid : gid);

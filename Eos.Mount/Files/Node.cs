@@ -24,7 +24,7 @@ internal sealed class Node(ulong id, Entry stored)
     public const uint PermissionBits = 0x3ff;
 
     /// <summary>The first id for unnamed files, far above any id that the server assigns.</summary>
-    public const ulong UnnamedIds = 1ul << 62;
+    public const ulong FirstUnnamedId = 1ul << 62;
 
     public ulong Id => id;
 
@@ -32,31 +32,31 @@ internal sealed class Node(ulong id, Entry stored)
     public Entry Stored { get; set; } = stored;
 
     /// <summary>The <see cref="NodeTable.Tick"/> at which <see cref="Stored"/> was requested.</summary>
-    public long AskedAt { get; set; }
+    public long FetchedAtTick { get; set; }
 
     /// <summary>The logical time at which the kernel was last asked to evict the node.</summary>
-    public long ShedAt { get; set; }
+    public long EvictedAtTick { get; set; }
 
     /// <summary>Whether the node is queued in <see cref="NodeTable.Changed"/>.</summary>
     public bool IsChanged { get; set; }
 
     /// <summary>The last lookup of the node that a lease may cover.</summary>
-    public Sighting? Sighting { get; set; }
+    public NameObservation? LastLookup { get; set; }
 
     /// <summary>For a directory, the last request that resolved it by path.</summary>
-    public Question? Reached { get; set; }
+    public RequestStamp? LastPathRequest { get; set; }
 
     /// <summary>For a directory, the time of the last change that this mount made or was notified of.</summary>
     public Instant? ChangedAt { get; set; }
 
     /// <summary>For a file, the last open for reading that the server allowed.</summary>
-    public CheckedOpen? Checked { get; set; }
+    public CheckedOpen? LastOpen { get; set; }
 
     /// <summary>The rights that <c>access</c> checks have confirmed, and the oldest of those requests.</summary>
-    public (Question Asked, MountProtocol.Rights Rights)? Allowed { get; set; }
+    public (RequestStamp Asked, MountProtocol.Rights Rights)? AllowedAccess { get; set; }
 
     /// <summary>The kernel's lookup count for the node.</summary>
-    public ulong Lookups { get; set; }
+    public ulong LookupCount { get; set; }
 
     /// <summary>The time at which the node was last returned to the kernel.</summary>
     public Instant LookedUpAt { get; set; }
@@ -68,10 +68,10 @@ internal sealed class Node(ulong id, Entry stored)
     public List<(Node Parent, string Name)> Names { get; } = [];
 
     /// <summary>The full path if the node is the mount's root or was located by id, otherwise null.</summary>
-    public string? Place { get; set; }
+    public string? FullPath { get; set; }
 
     /// <summary>The state of a rename by another client, or null if no such rename was detected.</summary>
-    public LostName? LostName { get; set; }
+    public RemoteRename? RemoteRename { get; set; }
 
     /// <summary>The id of the file with which an upload by this mount may have replaced the node.</summary>
     public FileId? Successor { get; set; }
@@ -92,7 +92,7 @@ internal sealed class Node(ulong id, Entry stored)
     public string? CreatedAs { get; set; }
 
     /// <summary>Whether the file was created with O_TMPFILE and exists only in this mount.</summary>
-    public bool IsUnnamed => Stored.Id == UnnamedIds + id;
+    public bool IsUnnamed => Stored.Id == FirstUnnamedId + id;
 
     /// <summary>The attributes to apply when an O_TMPFILE file is linked; null for other or inherited files.</summary>
     public UnnamedFile? Unnamed { get; set; }
@@ -100,7 +100,9 @@ internal sealed class Node(ulong id, Entry stored)
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
     public FuseAttributes Attributes =>
-        Open?.Changes is { } changes ? changes.Over(AttributesOf(Stored, IsRemoved)) : AttributesOf(Stored, IsRemoved);
+        Open?.Changes is { } changes
+            ? changes.ApplyTo(AttributesOf(Stored, IsRemoved))
+            : AttributesOf(Stored, IsRemoved);
 
     /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>

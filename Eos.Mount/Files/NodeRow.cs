@@ -11,7 +11,7 @@ internal sealed record NodeRow(
     Entry Stored,
     ulong Lookups,
     ImmutableArray<(ulong Parent, string Name)> Names,
-    string Place,
+    string FullPath,
     ulong? Successor,
     bool IsRemoved
 )
@@ -33,7 +33,7 @@ internal sealed record NodeRow(
             w.Part(1, GatewayWire.EntryCodec, v.Stored);
             w.UInt(2, v.Lookups);
             w.Parts(3, NameCodec, v.Names);
-            w.Text(4, v.Place);
+            w.Text(4, v.FullPath);
             w.Optional(5, v.Successor);
             w.Flag(6, v.IsRemoved);
         },
@@ -48,7 +48,7 @@ internal sealed record NodeRow(
     );
 
     /// <summary>Adds the nodes that have changed since the last call to the journal.</summary>
-    public static void NoteChanged(NodeTable nodes, Journal journal)
+    public static void JournalChanges(NodeTable nodes, Journal journal)
     {
         while (nodes.Changed.TryDequeue(out var node))
         {
@@ -74,9 +74,9 @@ internal sealed record NodeRow(
     private static NodeRow Of(Node node) =>
         new(
             node.Stored,
-            node.Lookups,
+            node.LookupCount,
             [.. node.Names.Select(name => (name.Parent.Id, name.Name))],
-            node.Place ?? "",
+            node.FullPath ?? "",
             node.Successor?.Value,
             node.IsRemoved
         );
@@ -84,8 +84,8 @@ internal sealed record NodeRow(
     private Node ToNode(ulong id) =>
         new(id, Stored)
         {
-            Lookups = Lookups,
-            Place = Place.Length > 0 ? Place : null,
+            LookupCount = Lookups,
+            FullPath = FullPath.Length > 0 ? FullPath : null,
             Successor = Successor is { } file ? new FileId(file) : null,
             IsRemoved = IsRemoved,
         };

@@ -7,7 +7,7 @@ namespace Eos.Mount;
 /// <summary>Tracks the nodes that the kernel references, with their names and Eos paths.</summary>
 internal sealed class NodeTable
 {
-    public const ulong TopId = 1;
+    public const ulong RootId = 1;
 
     /// <summary>The server's max path depth. It stops cycles that remote renames can create in cached names.</summary>
     private const int MaxDepth = 4096;
@@ -16,10 +16,10 @@ internal sealed class NodeTable
     private readonly Dictionary<ulong, Node> _byInode = [];
     private readonly Dictionary<(Node Parent, string Name), Node> _byName = [];
     private readonly HashSet<Task> _renames = [];
-    private ulong _lastId = TopId;
+    private ulong _lastId = RootId;
     private long _ticks;
 
-    public NodeTable(Status top) => NoteChange(_byId[TopId] = new Node(TopId, top.Entry) { Place = top.Path });
+    public NodeTable(Status top) => MarkChanged(_byId[RootId] = new Node(RootId, top.Entry) { FullPath = top.Path });
 
     /// <param name="nodes">The nodes inherited from the previous worker.</param>
     public NodeTable(IEnumerable<Node> nodes)
@@ -27,14 +27,14 @@ internal sealed class NodeTable
         foreach (var node in nodes.OrderBy(node => node.Id))
         {
             _byId[_lastId = node.Id] = node;
-            if (node.Id != TopId)
+            if (node.Id != RootId)
                 _byInode[Node.InodeOf(node.Stored)] = node;
             foreach (var name in node.Names)
                 _byName[name] = node;
         }
     }
 
-    public LocalIds Ids { get; set; } = LocalIds.Same;
+    public LocalIds Ids { get; set; } = LocalIds.Unmapped;
 
     /// <summary>The nodes whose journal records are out of date.</summary>
     public Queue<Node> Changed { get; } = [];
@@ -42,20 +42,20 @@ internal sealed class NodeTable
     /// <summary>The logical time at which this mount last removed or renamed a name.</summary>
     public long NamesChangedAt { get; private set; }
 
-    public Node Top => _byId[TopId];
+    public Node Root => _byId[RootId];
 
     public IReadOnlyCollection<Node> All => _byId.Values;
 
-    public Node this[ulong id] => Find(id) ?? throw Gone();
+    public Node this[ulong id] => Find(id) ?? throw StaleError();
 
-    public static EosException Gone() => new(Errno.Stale, "the file was removed or replaced");
+    public static EosException StaleError() => new(Errno.Stale, "the file was removed or replaced");
 
     /// <summary>Advances the logical clock, which keeps a late response from overwriting newer state.</summary>
     public long Tick() => ++_ticks;
 
     public Node? Find(ulong id) => _byId.GetValueOrDefault(id);
 
-    public void NoteChange(Node node)
+    public void MarkChanged(Node node)
     {
         if (!node.IsChanged)
             Changed.Enqueue(node);
@@ -63,10 +63,10 @@ internal sealed class NodeTable
     }
 
     /// <summary>Records the id of the file with which an upload by this mount may replace the node.</summary>
-    public void Expect(Node node, FileId? successor)
+    public void SetSuccessor(Node node, FileId? successor)
     {
         node.Successor = successor;
-        NoteChange(node);
+        MarkChanged(node);
     }
 
     public Node? Find(Node parent, string name) => _byName.GetValueOrDefault((parent, name));
@@ -84,8 +84,8 @@ internal sealed class NodeTable
         }
 
         node.IsRemoved = false; // The file may have been restored from the recycle bin.
-        Learn(node, entry, askedAt);
-        Name(node, parent, name);
+        Update(node, entry, askedAt);
+        AddName(node, parent, name);
         CountLookup(node);
         return node;
     }
@@ -93,64 +93,64 @@ internal sealed class NodeTable
     /// <summary>Increments the lookup count of a node that is about to be returned to the kernel.</summary>
     public void CountLookup(Node node)
     {
-        node.Lookups++;
+        node.LookupCount++;
         node.LookedUpAt = BootClock.Instance.Now;
-        NoteChange(node);
+        MarkChanged(node);
     }
 
     /// <summary>Adds a node for an O_TMPFILE file that is about to be returned to the kernel.</summary>
     public Node AddUnnamed(EntryAttributes attributes)
     {
-        var entry = new Entry("", EntryKind.File, Node.UnnamedIds + ++_lastId, attributes, 0, 0, Checksum.None);
-        var node = new Node(_lastId, entry) { IsRemoved = true, Lookups = 1 };
-        NoteChange(_byId[node.Id] = _byInode[Node.InodeOf(entry)] = node);
+        var entry = new Entry("", EntryKind.File, Node.FirstUnnamedId + ++_lastId, attributes, 0, 0, Checksum.None);
+        var node = new Node(_lastId, entry) { IsRemoved = true, LookupCount = 1 };
+        MarkChanged(_byId[node.Id] = _byInode[Node.InodeOf(entry)] = node);
         return node;
     }
 
     public void Forget(ulong id, ulong lookups)
     {
-        if (id == TopId || !_byId.TryGetValue(id, out var node))
+        if (id == RootId || !_byId.TryGetValue(id, out var node))
             return;
 
-        NoteChange(node);
-        node.Lookups -= Math.Min(lookups, node.Lookups);
-        if (node.Lookups > 0)
+        MarkChanged(node);
+        node.LookupCount -= Math.Min(lookups, node.LookupCount);
+        if (node.LookupCount > 0)
             return;
 
         _byId.Remove(id);
-        Unlist(node);
+        RemoveInode(node);
         foreach (var name in node.Names)
             _byName.Remove(name);
     }
 
     /// <summary>Updates a node with an entry from the server, unless its cached entry is newer.</summary>
-    public void Learn(Node node, Entry entry, long askedAt)
+    public void Update(Node node, Entry entry, long askedAt)
     {
-        if (askedAt < node.AskedAt)
+        if (askedAt < node.FetchedAtTick)
             return;
-        entry = Ids.Show(entry);
+        entry = Ids.ToLocal(entry);
 
-        if (Node.InodeOf(entry) != Node.InodeOf(node.Stored) && Unlist(node))
+        if (Node.InodeOf(entry) != Node.InodeOf(node.Stored) && RemoveInode(node))
             _byInode[Node.InodeOf(entry)] = node;
         if (node.Stored != entry)
-            NoteChange(node);
+            MarkChanged(node);
         node.Stored = entry;
-        node.AskedAt = askedAt;
+        node.FetchedAtTick = askedAt;
     }
 
     /// <summary>Records that this mount has removed or replaced a name.</summary>
     public void Remove(Node parent, string name)
     {
         NamesChangedAt = Tick();
-        if (Unname((parent, name)) is not { } node)
+        if (RemoveName((parent, name)) is not { } node)
             return;
 
         if (node.FormerName?.Name == (parent, name))
             node.FormerName = null;
-        node.Place = null;
+        node.FullPath = null;
         node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
         if (!node.IsRemoved)
-            Learn(node, node.Stored with { OtherLinks = node.Stored.OtherLinks - 1 }, Tick());
+            Update(node, node.Stored with { OtherLinks = node.Stored.OtherLinks - 1 }, Tick());
     }
 
     /// <summary>Moves a cached name after the server renames it. Until then, paths through it may be wrong.</summary>
@@ -174,11 +174,11 @@ internal sealed class NodeTable
                 return;
             if (replaced != moved && !exchanges)
                 Remove(to.Parent, to.Name);
-            Unname(from);
-            if (exchanges && Unname(to) is { } other)
-                Name(other, from.Parent, from.Name);
+            RemoveName(from);
+            if (exchanges && RemoveName(to) is { } other)
+                AddName(other, from.Parent, from.Name);
             if (moved is not null)
-                Name(moved, to.Parent, to.Name);
+                AddName(moved, to.Parent, to.Name);
             NamesChangedAt = Tick();
         }
         finally
@@ -195,23 +195,23 @@ internal sealed class NodeTable
     public static string? PathOf(Node node)
     {
         var names = new Stack<string>();
-        for (; node.Place is null; node = node.Names[^1].Parent)
+        for (; node.FullPath is null; node = node.Names[^1].Parent)
         {
             if (node.Names.Count == 0 || names.Count > MaxDepth)
                 return null;
             names.Push(node.Names[^1].Name);
         }
 
-        return names.Count == 0 ? node.Place : Join(node.Place, string.Join('/', names));
+        return names.Count == 0 ? node.FullPath : Join(node.FullPath, string.Join('/', names));
     }
 
     /// <summary>Returns a node's ancestors up to the mount's root, or null if some are unknown.</summary>
     public static List<Node>? AncestorsOf(Node node)
     {
         var above = new List<Node>();
-        for (; node is { Id: not TopId, Place: null, Names.Count: > 0 } && above.Count <= MaxDepth; above.Add(node))
+        for (; node is { Id: not RootId, FullPath: null, Names.Count: > 0 } && above.Count <= MaxDepth; above.Add(node))
             node = node.Names[^1].Parent;
-        return node.Id == TopId ? above : null;
+        return node.Id == RootId ? above : null;
     }
 
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
@@ -219,47 +219,47 @@ internal sealed class NodeTable
     /// <summary>Records that another client has removed or replaced the file.</summary>
     public void MarkRemoved(Node node)
     {
-        NoteFormerName(node);
+        RecordFormerName(node);
         DropNames(node);
-        (node.Place, node.IsRemoved) = (null, true);
+        (node.FullPath, node.IsRemoved) = (null, true);
     }
 
     /// <summary>Replaces a node's cached names with the path at which it was found.</summary>
-    public void Put(Node node, string place)
+    public void Relocate(Node node, string place)
     {
-        NoteFormerName(node);
+        RecordFormerName(node);
         DropNames(node);
-        node.Place = place;
+        node.FullPath = place;
     }
 
     /// <summary>Adds a name to a node as its newest name.</summary>
-    public void Name(Node node, Node parent, string name)
+    public void AddName(Node node, Node parent, string name)
     {
         if (node.Names is [.., var newest] && newest != (parent, name))
-            NoteFormerName(node);
-        Unname((parent, name));
-        NoteChange(node);
+            RecordFormerName(node);
+        RemoveName((parent, name));
+        MarkChanged(node);
         if (node.IsDirectory || node.Stored.OtherLinks == 0)
             DropNames(node);
 
         node.Names.Add((parent, name));
-        node.Place = null;
+        node.FullPath = null;
         if (_byId.ContainsKey(node.Id))
             _byName[(parent, name)] = node;
     }
 
     /// <summary>Removes a name and returns the node that had it, or null if there was none.</summary>
-    public Node? Unname((Node Parent, string Name) name)
+    public Node? RemoveName((Node Parent, string Name) name)
     {
         if (!_byName.Remove(name, out var node))
             return null;
 
         node.Names.Remove(name);
-        NoteChange(node);
+        MarkChanged(node);
         return node;
     }
 
-    private static void NoteFormerName(Node node)
+    private static void RecordFormerName(Node node)
     {
         if (node.Names is [.., var newest])
             node.FormerName = new FormerName(newest, node.LookedUpAt);
@@ -281,12 +281,12 @@ internal sealed class NodeTable
 
     private void DropNames(Node node)
     {
-        NoteChange(node);
+        MarkChanged(node);
         foreach (var name in node.Names.Where(name => Find(name.Parent, name.Name) == node))
             _byName.Remove(name);
         node.Names.Clear();
     }
 
-    private bool Unlist(Node node) =>
+    private bool RemoveInode(Node node) =>
         _byInode.GetValueOrDefault(Node.InodeOf(node.Stored)) == node && _byInode.Remove(Node.InodeOf(node.Stored));
 }

@@ -8,31 +8,31 @@ namespace Eos.Mount;
 
 /// <summary>
 /// Combines the stored data of an open file with its uncommitted changes. All of the mount's descriptors for the file
-/// share one instance. Callers of its methods must hold <see cref="Turns"/>.
+/// share one instance. Callers of its methods must hold <see cref="Mutex"/>.
 /// </summary>
-internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
+internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 {
     /// <summary>The max size, in bytes, of an open file that is copied locally before this mount removes it.</summary>
     private const ulong MaxCopied = 1 << 30;
 
-    private const int PieceSize = 1 << 20;
+    private const int ChunkSize = 1 << 20;
 
-    private static readonly Shape<MessageKind> RemainsCodec = new(
+    private static readonly Shape<MessageKind> LocalCopyCodec = new(
         "mount-remains",
         (v, w) => w.UInt(1, (ulong)v),
         r => (MessageKind)r.UInt(1)
     );
 
     /// <summary>A local copy of the stored data of a removed file.</summary>
-    private Spool? _remains;
+    private Spool? _localCopy;
 
     public Node Node => node;
 
-    public Turns Turns { get; } = new();
+    public AsyncFifoMutex Mutex { get; } = new();
 
-    public FileLocks Locks => field ??= new FileLocks(this, parts);
+    public FileLocks Locks => field ??= new FileLocks(this, mount);
 
-    public FileHold Hold => field ??= new FileHold(this, parts);
+    public FileHold Hold => field ??= new FileHold(this, mount);
 
     /// <summary>The number of descriptors, plus the requests that use the file without one.</summary>
     public int Users { get; set; }
@@ -44,15 +44,15 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public Changes? Changes { get; private set; }
 
     /// <summary>Whether all data is available without the server.</summary>
-    public bool HasAllBytes => _remains is not null || node.Stored.Size == 0 || Changes?.Kept == 0;
+    public bool HasAllBytes => _localCopy is not null || node.Stored.Size == 0 || Changes?.RetainedLength == 0;
 
-    public long Length => Changes?.LengthOver(node.Stored.Size) ?? (long)node.Stored.Size;
+    public long Length => Changes?.ResultingLength(node.Stored.Size) ?? (long)node.Stored.Size;
 
     /// <summary>The offset of the next append.</summary>
     public long End => Changes is { AreAppends: true, Written.End: > 0 and var end } ? end : Length;
 
     /// <summary>Restores the state of open files from the previous worker.</summary>
-    public static void Inherit(MountParts parts, Dictionary<ulong, OpenFile> open)
+    public static void Inherit(MountContext parts, Dictionary<ulong, OpenFile> open)
     {
         foreach (var (id, changes) in Changes.Inherit(parts))
         {
@@ -62,10 +62,10 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
                 changes.Dispose(); // The kernel resends the request that made these changes.
         }
 
-        foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, RemainsCodec))
+        foreach (var (id, spool) in parts.Journal.Inherited(Table.Remains, LocalCopyCodec))
         {
             if (open.TryGetValue(id, out var file))
-                file._remains = parts.Spools.Inherit(spool);
+                file._localCopy = parts.Spools.Inherit(spool);
             else
                 parts.Journal.Remove(Table.Remains, id);
         }
@@ -79,16 +79,16 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
     {
         var count = 0;
-        await RepeatAsync(reader.Client, async retries =>
+        await RetryAsync(reader.Client, async retries =>
         {
             count = (int)Math.Clamp(Length - offset, 0, into.Length);
-            var kept = Math.Min((long)node.Stored.Size, Changes?.Kept ?? long.MaxValue);
+            var kept = Math.Min((long)node.Stored.Size, Changes?.RetainedLength ?? long.MaxValue);
             var stored = (int)Math.Clamp(kept - offset, 0, count);
             var isOverwritten =
                 Changes?.Written.Within(offset, offset + stored).FirstOrDefault() == (offset, offset + stored);
             into.Span[stored..count].Clear();
-            if (_remains is not null && node.IsRemoved)
-                _remains.Read(offset, into.Span[..stored]);
+            if (_localCopy is not null && node.IsRemoved)
+                _localCopy.Read(offset, into.Span[..stored]);
             else if (stored > 0 && !isOverwritten)
                 await reader.ReadAsync(offset, into[..stored], retries);
         });
@@ -98,19 +98,19 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
 
     /// <summary>Starts the download, so that the reader gets this version even if the file is replaced soon.</summary>
     public Task BeginReadingAsync(StoredReader reader) =>
-        RepeatAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
+        RetryAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
 
     /// <summary>Checks the quota and prepares the file for <see cref="Write"/>.</summary>
     /// <param name="offset">The offset of the write, or null for an append.</param>
     /// <exception cref="EosException">The new size exceeds the quota (EDQUOT).</exception>
-    public async Task AdmitAsync(EosClient writer, long? offset, long count)
+    public async Task PrepareWriteAsync(EosClient writer, long? offset, long count)
     {
         // Further appends would make it impossible to recognize those that may already be stored.
-        var areDoubted = Changes is { AreAppends: true, Doubt: not null };
+        var areDoubted = Changes is { AreAppends: true, PendingAttempt: not null };
         if (areDoubted || (Changes is not null && Changes.Writer != writer)) // Commit as each writer.
             await CommitAsync();
 
-        await Hold.AdmitAsync(writer, () => (offset ?? End) + count);
+        await Hold.PrepareWriteAsync(writer, () => (offset ?? End) + count);
     }
 
     public void Write(EosClient writer, long offset, ReadOnlySpan<byte> bytes, bool isAppend) =>
@@ -124,15 +124,15 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     /// <param name="mayWait">Whether a descriptor is open whose <c>close</c> will commit.</param>
     public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
-        await AdmitAsync(writer, length, 0);
+        await PrepareWriteAsync(writer, length, 0);
         var hadChanges = Changes is not null;
         var changes = ChangesOf(writer);
         changes.Truncate(length, StoredVersion.Of(node.Stored), mayWait);
-        if (!mayWait || changes.Kept > 0 || (length > 0 && Hold.WritesThrough))
+        if (!mayWait || changes.RetainedLength > 0 || (length > 0 && Hold.WritesThrough))
             await CommitLastAsync(hadChanges);
     }
 
-    /// <summary>Extends the file to at least the given length. Call <see cref="AdmitAsync"/> first.</summary>
+    /// <summary>Extends the file to at least the given length. Call <see cref="PrepareWriteAsync"/> first.</summary>
     public async Task ExtendAsync(EosClient writer, long length)
     {
         if (length <= Length)
@@ -172,46 +172,46 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         }
 
         await Locks.ConfirmAsync();
-        var commit = new FileCommit(this, parts, changes).RunAsync();
+        var commit = new FileCommit(this, mount, changes).RunAsync();
         try
         {
-            await parts.Leases.ChangingAsync(node, commit);
+            await mount.Leases.TrackChangeAsync(node, commit);
         }
         catch (EosException) when (node.IsRemoved)
         {
             return; // As on a local disk, programs continue to use the unlinked file.
         }
 
-        Hold.NoteCommit();
+        Hold.OnCommitted();
         var isExact = await commit;
         if (isExact)
         {
-            parts.Leases.NoteOwn(node, changes.Writer);
+            mount.Leases.RecordOwnChange(node, changes.Writer);
             (node.Cached, node.IsUnread) = (node.Stored, false); // All data passed through the kernel's cache.
         }
 
         DropChanges();
-        parts.Channel.ExpireAttributes(node.Id);
+        mount.Channel.InvalidateAttributes(node.Id);
         if (changes.Settings is { } settings)
-            await CompleteAsync(changes.Writer, settings, isExact);
+            await ApplySettingsAsync(changes.Writer, settings, isExact);
     }
 
     /// <summary>Copies the stored data locally, so that programs can continue after the last name is removed.</summary>
-    public async Task KeepBytesAsync()
+    public async Task CopyLocallyAsync()
     {
-        DropRemains();
-        if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MaxCopied || Changes?.Kept == 0)
+        DropLocalCopy();
+        if (Readers is not [var first, ..] || node.Stored.Size is 0 or > MaxCopied || Changes?.RetainedLength == 0)
             return;
 
         using var reader = new StoredReader(node, first.Client);
-        var buffer = new byte[Math.Min(PieceSize, node.Stored.Size)];
-        var copy = parts.Spools.Take();
+        var buffer = new byte[Math.Min(ChunkSize, node.Stored.Size)];
+        var copy = mount.Spools.Rent();
         try
         {
             var length = 0;
             for (var at = 0L; at < (long)node.Stored.Size; at += length)
             {
-                await RepeatAsync(reader.Client, retries =>
+                await RetryAsync(reader.Client, retries =>
                 {
                     length = (int)Math.Clamp((long)node.Stored.Size - at, 0, buffer.Length);
                     return reader.ReadAsync(at, buffer.AsMemory(0, length), retries);
@@ -219,12 +219,12 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
                 copy.Write(at, buffer.AsSpan(0, length));
             }
 
-            _remains = copy;
-            parts.Journal.Put(Table.Remains, node.Id, RemainsCodec, copy.Id);
+            _localCopy = copy;
+            mount.Journal.Put(Table.Remains, node.Id, LocalCopyCodec, copy.Id);
         }
         finally
         {
-            if (_remains != copy)
+            if (_localCopy != copy)
                 copy.Dispose();
         }
     }
@@ -234,12 +234,12 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
         if (Changes is not null)
             node.Cached = null;
         DropChanges();
-        DropRemains();
+        DropLocalCopy();
     }
 
-    private Task<bool> RepeatAsync(EosClient client, Func<Retries, Task> attempt)
+    private Task<bool> RetryAsync(EosClient client, Func<TransferRetryPolicy, Task> attempt)
     {
-        var retries = new Retries(client);
+        var retries = new TransferRetryPolicy(client);
         return retries.RunAsync(
             async () =>
             {
@@ -251,37 +251,37 @@ internal sealed class OpenFile(Node node, MountParts parts) : IDisposable
     }
 
     /// <summary>Sends the deferred attributes that the commit did not apply.</summary>
-    private async Task CompleteAsync(EosClient writer, FileSettings settings, bool isKnown)
+    private async Task ApplySettingsAsync(EosClient writer, FileSettings settings, bool isKnown)
     {
         if (!isKnown)
-            await parts.Finder.LocateAsync(node, writer);
+            await mount.Locator.LocateAsync(node, writer);
         if (settings.Mode is { } mode && mode != node.Stored.Attributes.Mode)
-            await parts.Finder.ChangeAsync(node, writer, (head, path) =>
+            await mount.Locator.ChangeAsync(node, writer, (head, path) =>
                 new GatewayProtocol.ChangeMode(head, path, mode)
             );
         if (settings.Accessed is { } accessed && accessed != node.Stored.Accessed)
-            await parts.Finder.ChangeAsync(node, writer, (head, path) =>
+            await mount.Locator.ChangeAsync(node, writer, (head, path) =>
                 new MountProtocol.ChangeTimes(head, path, accessed, null)
             );
     }
 
     private Changes ChangesOf(EosClient writer)
     {
-        Locks.RefuseIfLost();
-        Changes ??= new Changes(node.Id, parts, parts.Spools.Take(), writer);
+        Locks.ThrowIfLost();
+        Changes ??= new Changes(node.Id, mount, mount.Spools.Rent(), writer);
         Changes.Writer = writer;
         return Changes;
     }
 
-    private void DropRemains()
+    private void DropLocalCopy()
     {
-        if (_remains is null)
+        if (_localCopy is null)
             return;
 
-        parts.Journal.Remove(Table.Remains, node.Id);
-        parts.Save();
-        _remains.Dispose();
-        _remains = null;
+        mount.Journal.Remove(Table.Remains, node.Id);
+        mount.Save();
+        _localCopy.Dispose();
+        _localCopy = null;
     }
 
     private void DropChanges()

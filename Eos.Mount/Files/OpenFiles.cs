@@ -14,11 +14,11 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
     public Rights Rights => (File.Readers.Contains(Reader) ? Rights.Read : default) | (Writes ? Rights.Write : default);
 
     /// <summary>Whether the handle is recorded in the journal.</summary>
-    public bool IsNoted { get; set; }
+    public bool IsJournaled { get; set; }
 }
 
 /// <summary>Tracks the open files of a mount, commits old or large changes, and renews locks and tickets.</summary>
-internal sealed class OpenFiles(MountParts parts)
+internal sealed class OpenFiles(MountContext mount)
 {
     /// <summary>The number of spooled bytes above which writers wait for a commit.</summary>
     private const long MaxSpooled = 1 << 30;
@@ -26,7 +26,7 @@ internal sealed class OpenFiles(MountParts parts)
     private const int MaxRanges = 65_536;
 
     /// <summary>The max time before changes are committed, which matches the writeback delay of Linux.</summary>
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxCommitDelay = TimeSpan.FromSeconds(30);
 
     /// <summary>The idle time after which a truncate to 0 is committed, so that other writers see it.</summary>
     private static readonly TimeSpan MaxIdleTruncate = TimeSpan.FromMilliseconds(500);
@@ -48,41 +48,41 @@ internal sealed class OpenFiles(MountParts parts)
     }
 
     /// <summary>Journals a handle that is about to be returned to the kernel.</summary>
-    public void Note(Handle handle)
+    public void JournalHandle(Handle handle)
     {
         var reads = handle.File.Readers.Contains(handle.Reader);
-        var row = new Row(handle.File.Node.Id, parts.Callers.LoginOf(handle.Client), reads, handle.Writes);
-        parts.Journal.Put(Table.Handles, handle.Id, Row.Codec, row);
-        handle.IsNoted = true;
+        var row = new Row(handle.File.Node.Id, mount.Callers.LoginOf(handle.Client), reads, handle.Writes);
+        mount.Journal.Put(Table.Handles, handle.Id, Row.Codec, row);
+        handle.IsJournaled = true;
     }
 
     /// <summary>Reopens the files that the previous worker had open.</summary>
     /// <returns>The tasks that reclaim their locks.</returns>
     public List<Task> Inherit()
     {
-        foreach (var (id, row) in parts.Journal.Inherited(Table.Handles, Row.Codec))
+        foreach (var (id, row) in mount.Journal.Inherited(Table.Handles, Row.Codec))
         {
             _lastId = Math.Max(_lastId, id);
-            if (parts.Nodes.Find(row.Node) is not { } node) // The file was closed in the meantime.
+            if (mount.Nodes.Find(row.Node) is not { } node) // The file was closed in the meantime.
             {
-                parts.Journal.Remove(Table.Handles, id);
+                mount.Journal.Remove(Table.Handles, id);
                 continue;
             }
 
-            Add(id, node, parts.Callers.ClientOf(row.Login), row.Reads, row.Writes).IsNoted = true;
+            Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes).IsJournaled = true;
         }
 
         var open = _files.ToDictionary(file => file.Node.Id);
-        OpenFile.Inherit(parts, open);
+        OpenFile.Inherit(mount, open);
         foreach (var writer in _handles.Values.Where(handle => handle.Writes))
             writer.File.Hold.Reclaim(writer.Client);
-        return [.. FileLocks.Inherit(parts, open).Select(file => LoggedAsync(file, file.Locks.ReclaimAsync))];
+        return [.. FileLocks.Inherit(mount, open).Select(file => RunAndLogErrorsAsync(file, file.Locks.ReclaimAsync))];
     }
 
     /// <summary>
     /// Checks access to a removed file locally: the caller must have it open with that access, or be its only user.
     /// </summary>
-    public void RequireAlikeOpen(OpenFile file, EosClient caller, bool reads, bool writes, Handle? asking = null)
+    public void RequireEquivalentOpen(OpenFile file, EosClient caller, bool reads, bool writes, Handle? asking = null)
     {
         var others = _handles.Values.Where(one => one.File == file && one != asking).ToList();
         var isAllowed =
@@ -110,30 +110,30 @@ internal sealed class OpenFiles(MountParts parts)
         var file = handle.File;
         _handles.Remove(handle.Id);
         file.Readers.Remove(handle.Reader);
-        await LoggedAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
+        await RunAndLogErrorsAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
 
-        using var turn = await file.Turns.TakeAsync();
+        using var turn = await file.Mutex.AcquireAsync();
         handle.Reader.Dispose();
         if (handle.Writes || file.Users == 1)
-            await LoggedAsync(file, file.CommitAsync);
+            await RunAndLogErrorsAsync(file, file.CommitAsync);
         if (file.Users == 1)
-            await LoggedAsync(file, file.Hold.CloseAsync);
-        if (handle.IsNoted)
-            parts.Journal.Remove(Table.Handles, handle.Id);
+            await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
+        if (handle.IsJournaled)
+            mount.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
             return;
 
         if (file.Changes is not null && !file.Node.IsRemoved)
         {
-            parts.Log(
+            mount.Log(
                 $"{NodeTable.PathOf(file.Node)}: the file was closed, and changes that could not be committed are lost"
             );
-            parts.Channel.ExpireAttributes(file.Node.Id);
+            mount.Channel.InvalidateAttributes(file.Node.Id);
         }
 
         _files.Remove(file);
         file.Node.Open = null;
-        file.Locks.Forget();
+        file.Locks.RemoveFromJournal();
         file.Dispose();
     }
 
@@ -143,7 +143,7 @@ internal sealed class OpenFiles(MountParts parts)
         var handle = Add(++_lastId, node, client, reads: false, writes: false);
         try
         {
-            using var turn = await handle.File.Turns.TakeAsync();
+            using var turn = await handle.File.Mutex.AcquireAsync();
             await use(handle.File);
         }
         finally
@@ -153,7 +153,7 @@ internal sealed class OpenFiles(MountParts parts)
     }
 
     /// <summary>Commits before a write if the spool is full, so errors fail that write. Requires the mutex.</summary>
-    public async Task MakeRoomAsync(OpenFile file, int bytes)
+    public async Task EnforceSpoolLimitsAsync(OpenFile file, int bytes)
     {
         if (file.Changes?.Written.All.Count >= MaxRanges)
             await file.CommitAsync();
@@ -169,22 +169,22 @@ internal sealed class OpenFiles(MountParts parts)
     public async Task EmptySpoolAsync(OpenFile file)
     {
         await file.CommitAsync();
-        foreach (var other in _files.ToList().Where(one => one is { Turns.IsFree: true, Changes: not null }))
+        foreach (var other in _files.ToList().Where(one => one is { Mutex.IsFree: true, Changes: not null }))
             await CommitAsync(other);
     }
 
     /// <summary>Starts the periodic commits, renewals and checks that are due.</summary>
-    public IEnumerable<Task> Tend() =>
+    public IEnumerable<Task> StartDueWork() =>
         [
             .. _files
                 .Where(file => file.Locks.NeedRenewal)
                 .ToList()
-                .Select(file => LoggedAsync(file, file.Locks.ConfirmAsync)),
+                .Select(file => RunAndLogErrorsAsync(file, file.Locks.ConfirmAsync)),
             .. _files.Where(IsOverdue).ToList().Select(CommitAsync),
             .. _files
                 .Where(file => file.Hold.NeedsCheck)
                 .ToList()
-                .Select(file => LoggedAsync(file, file.Hold.CheckAsync)),
+                .Select(file => RunAndLogErrorsAsync(file, file.Hold.CheckDelegationAsync)),
             .. RenewHolds(hold => hold.NeedsRenewal),
         ];
 
@@ -195,18 +195,18 @@ internal sealed class OpenFiles(MountParts parts)
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
 
     private static bool IsOverdue(OpenFile file) =>
-        file is { Turns.IsFree: true, Node.IsRemoved: false, Changes: { } changes }
-        && (SystemClock.Instance.Now - changes.WaitingSince > LongestWait || HasIdleTruncate(changes));
+        file is { Mutex.IsFree: true, Node.IsRemoved: false, Changes: { } changes }
+        && (SystemClock.Instance.Now - changes.WaitingSince > MaxCommitDelay || HasIdleTruncate(changes));
 
     /// <summary>Checks whether a deferred truncate is due, unless a commit failed since the last change.</summary>
     private static bool HasIdleTruncate(Changes changes) =>
-        changes.Emptied is not null
+        changes.EmptiedVersion is not null
         && changes.Modified >= changes.WaitingSince
         && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate;
 
     private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes)
     {
-        var file = node.Open ??= new OpenFile(node, parts);
+        var file = node.Open ??= new OpenFile(node, mount);
         _files.Add(file);
         file.Users++;
         var handle = new Handle(id, file, new StoredReader(node, client), writes);
@@ -217,7 +217,7 @@ internal sealed class OpenFiles(MountParts parts)
 
     private IEnumerable<Task> RenewHolds(Predicate<FileHold> isDue) =>
         _handles
-            .Values.Where(handle => handle.IsNoted && isDue(handle.File.Hold))
+            .Values.Where(handle => handle.IsJournaled && isDue(handle.File.Hold))
             .GroupBy(handle => handle.File)
             .ToList()
             .Select(RenewAsync);
@@ -228,16 +228,16 @@ internal sealed class OpenFiles(MountParts parts)
             handle => handle.Client,
             (client, own) => (client, own.Aggregate(Rights.None, (all, one) => all | one.Rights))
         );
-        return LoggedAsync(handles.Key, () => handles.Key.Hold.RenewAsync([.. users]));
+        return RunAndLogErrorsAsync(handles.Key, () => handles.Key.Hold.RenewAsync([.. users]));
     }
 
     private async Task CommitAsync(OpenFile file)
     {
-        using var turn = await file.Turns.TakeAsync();
-        await LoggedAsync(file, file.CommitAsync);
+        using var turn = await file.Mutex.AcquireAsync();
+        await RunAndLogErrorsAsync(file, file.CommitAsync);
     }
 
-    private async Task LoggedAsync(OpenFile file, Func<Task> act)
+    private async Task RunAndLogErrorsAsync(OpenFile file, Func<Task> act)
     {
         try
         {
@@ -245,7 +245,7 @@ internal sealed class OpenFiles(MountParts parts)
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            parts.Log($"{NodeTable.PathOf(file.Node)}: {failure.Message}");
+            mount.Log($"{NodeTable.PathOf(file.Node)}: {failure.Message}");
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class Spools(
     private MessageKind _last = inherited.Keys.Append(MessageKind.FirstSpool).Max();
 
     /// <summary>Creates an unlinked sparse file, which disappears when the mount exits.</summary>
-    public static SafeFileHandle MakeFile(string folder)
+    public static SafeFileHandle CreateFile(string folder)
     {
         var path = Path.Combine(folder, $"eos-mount-{Guid.NewGuid():n}");
         var file = Libc.CreatePrivate(path);
@@ -25,19 +25,21 @@ internal sealed class Spools(
         return file;
     }
 
-    public Spool Take()
+    public Spool Rent()
     {
         if (_free.TryPop(out var used))
             return used;
 
-        var spool = new Spool(this, ++_last, MakeFile(folder));
+        var spool = new Spool(this, ++_last, CreateFile(folder));
         supervisor.Send(spool.Id, spool.Handle);
         return spool;
     }
 
     /// <summary>Returns the inherited spool file that a journal row refers to.</summary>
     public Spool Inherit(MessageKind id) =>
-        inherited.Remove(id, out var file) ? new Spool(this, id, file) : throw new KeyNotFoundException($"spool file {id} was not inherited from the previous worker");
+        inherited.Remove(id, out var file)
+            ? new Spool(this, id, file)
+            : throw new KeyNotFoundException($"spool file {id} was not inherited from the previous worker");
 
     /// <summary>Frees the inherited spool files that no journal row refers to.</summary>
     public void FreeInherited()

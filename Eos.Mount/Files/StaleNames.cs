@@ -25,7 +25,7 @@ internal sealed class StaleNames(TimeSpan cache, IClock clock)
     public bool NeedsLookup(Node file, uint thread) =>
         clock.Now - file.FormerName?.LookedUpAt < 2 * cache && thread != 0 && !_retrying.ContainsKey(thread);
 
-    public void NoteAnswer(FuseRequest request, Errno error)
+    public void OnResponse(FuseRequest request, Errno error)
     {
         if (error == Errno.Stale)
             _retrying[request.Pid] = clock.Now;

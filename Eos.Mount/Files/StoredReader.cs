@@ -24,7 +24,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     private long _end;
 
     /// <summary>The number of bytes read sequentially.</summary>
-    private long _run;
+    private long _sequentialBytes;
 
     public EosClient Client => client;
 
@@ -34,7 +34,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     {
         try
         {
-            var redirect = await OpenAsync(client.Suspects.Now, new Address(Address.Of(node).Path, null));
+            var redirect = await OpenAsync(client.Suspects.Current, new Address(Address.Of(node).Path, null));
             if (redirect.Entry is not { } entry || Node.InodeOf(entry) != Node.InodeOf(node.Stored))
                 return null;
 
@@ -51,13 +51,13 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     public void Adopt(Redirect open) => (_version, _redirect) = (open.Entry, open);
 
     /// <summary>Makes one attempt to start downloading the whole file.</summary>
-    public Task BeginAsync(Retries retries) => RequestAsync(0, (long)node.Stored.Size, retries);
+    public Task BeginAsync(TransferRetryPolicy retries) => RequestAsync(0, (long)node.Stored.Size, retries);
 
     /// <summary>Makes one attempt to read stored data. Fails with ESTALE if the node must be located again.</summary>
-    public async Task ReadAsync(long offset, Memory<byte> into, Retries retries)
+    public async Task ReadAsync(long offset, Memory<byte> into, TransferRetryPolicy retries)
     {
         if (offset != _position)
-            _run = 0;
+            _sequentialBytes = 0;
         if (offset != _position || !Node.IsSameVersion(_version, node.Stored))
             EndDownload();
 
@@ -67,7 +67,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             if (isFresh)
                 await RequestAsync(
                     offset,
-                    Math.Min((long)node.Stored.Size, offset + into.Length + (4 * _run)),
+                    Math.Min((long)node.Stored.Size, offset + into.Length + (4 * _sequentialBytes)),
                     retries
                 );
             if (_body is null)
@@ -79,7 +79,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             var read = await ReceiveAsync(into[..(int)Math.Min(into.Length, _end - offset)], isFresh);
             into = into[read..];
             _position = offset += read;
-            _run += read;
+            _sequentialBytes += read;
             if (_position == _end)
                 EndDownload();
         }
@@ -89,12 +89,12 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 
     private Task<Redirect> OpenAsync(ImmutableArray<FsId> avoided, Address at) =>
         client.AskAsync<Redirect>(
-            head => new OpenRead(at.On(head), at.Path) { Excluded = avoided, TakesBytes = true },
+            head => new OpenRead(at.ApplyTo(head), at.Path) { Excluded = avoided, TakesBytes = true },
             default
         );
 
     /// <summary>Starts a download, unless the open response contains all data.</summary>
-    private async Task RequestAsync(long start, long end, Retries retries)
+    private async Task RequestAsync(long start, long end, TransferRetryPolicy retries)
     {
         var version = node.Stored;
         var known = Node.IsSameVersion(_version, version) ? _redirect : null;
@@ -105,7 +105,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
                 node.Open?.Hold.AddressFor(client, MountProtocol.Rights.Read) ?? new(Address.Of(node).Path, null)
             );
         if (redirect.File.Value != version.Id || redirect.Size < version.Size)
-            throw NodeTable.Gone();
+            throw NodeTable.StaleError();
         if (!redirect.Bytes.IsEmpty)
         {
             (_version, _redirect) = (version, redirect);
@@ -118,7 +118,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         }
         catch (TransferFault old) when (old.Why == Errno.Invalid || (known is not null && old.Why != Errno.TimedOut))
         {
-            throw NodeTable.Gone(); // The file has shrunk, or the capability has expired.
+            throw NodeTable.StaleError(); // The file has shrunk, or the capability has expired.
         }
 
         if (
@@ -128,7 +128,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         )
         {
             EndDownload();
-            throw NodeTable.Gone();
+            throw NodeTable.StaleError();
         }
 
         _body = await _response.Content.ReadAsStreamAsync();

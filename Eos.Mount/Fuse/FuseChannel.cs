@@ -10,7 +10,7 @@ namespace Eos.Mount;
 internal sealed class FuseChannel(SafeFileHandle device)
 {
     /// <summary>The max size of a write request, in bytes: the kernel's limit of 256 pages.</summary>
-    public const int MaxWritten = 1 << 20;
+    public const int MaxWriteSize = 1 << 20;
 
     private const int InvalidateInode = 2,
         InvalidateEntry = 3,
@@ -34,23 +34,24 @@ internal sealed class FuseChannel(SafeFileHandle device)
         | (1 << 22)
         | (1 << 28);
 
-    private static readonly TimeSpan LongestRead = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollTimeout = TimeSpan.FromMilliseconds(250);
 
-    private readonly byte[] _received = new byte[MaxWritten + 4096];
+    private readonly byte[] _received = new byte[MaxWriteSize + 4096];
 
-    public delegate void AnswerWatcher(FuseRequest request, int code, ReadOnlySpan<byte> body);
+    public delegate void ResponseCallback(FuseRequest request, int code, ReadOnlySpan<byte> body);
 
     /// <summary>A callback that runs before each response is sent to the kernel.</summary>
-    public AnswerWatcher? Answering { get; set; }
+    public ResponseCallback? BeforeResponse { get; set; }
 
     /// <summary>Replies to <c>FUSE_INIT</c>, negotiating protocol version 7.33 and its features.</summary>
     public void Initialize()
     {
         const uint backgroundRequests = 64 | (48 << 16);
-        using var request = Receive(null) ?? throw new EosException(Errno.NoDevice, "the file system was unmounted before it was initialized");
+        using var request = Receive(null)
+            ?? throw new EosException(Errno.NoDevice, "the file system was unmounted before it was initialized");
         var readAhead = request.Skip(8).U32();
-        var answer = new FuseAnswer().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
-        request.Answer(answer.U32(backgroundRequests).U32(MaxWritten).U32(1).U32(256).Zeros(32));
+        var answer = new FuseResponse().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
+        request.Respond(answer.U32(backgroundRequests).U32(MaxWriteSize).U32(1).U32(256).Zeros(32));
     }
 
     /// <summary>Blocks until a request arrives. Only one thread may call this method.</summary>
@@ -59,7 +60,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
     {
         while (until is not { IsCompleted: true })
         {
-            if (!Libc.AwaitReadable(device, LongestRead))
+            if (!Libc.AwaitReadable(device, PollTimeout))
                 continue;
 
             var length = (int)Libc.Read(device, _received, _received.Length);
@@ -89,17 +90,17 @@ internal sealed class FuseChannel(SafeFileHandle device)
         Send(
             0,
             Prune,
-            new FuseAnswer().U32((uint)nodes.Length).Zeros(12).Add(MemoryMarshal.AsBytes(nodes.AsSpan())).Bytes
+            new FuseResponse().U32((uint)nodes.Length).Zeros(12).Add(MemoryMarshal.AsBytes(nodes.AsSpan())).Bytes
         );
 
     /// <summary>Invalidates the kernel's cached attributes of a node.</summary>
-    public void ExpireAttributes(ulong node) => Invalidate(node, -1);
+    public void InvalidateAttributes(ulong node) => Invalidate(node, -1);
 
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
-    public Task ExpireBytesAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
+    public Task InvalidateDataAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
 
     /// <summary>Makes the kernel evict names and their nodes. This waits for requests in their directories.</summary>
-    public Task ForgetNamesAsync(List<(ulong Parent, string Name)> names) =>
+    public Task InvalidateEntriesAsync(List<(ulong Parent, string Name)> names) =>
         Task.Run(() =>
         {
             foreach (var (parent, name) in names)
@@ -108,7 +109,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
                 Send(
                     0,
                     InvalidateEntry,
-                    new FuseAnswer().U64(parent).U32((uint)bytes.Length).U32(0).Add(bytes).Zeros(1).Bytes
+                    new FuseResponse().U64(parent).U32((uint)bytes.Length).U32(0).Add(bytes).Zeros(1).Bytes
                 );
             }
         });
@@ -119,11 +120,11 @@ internal sealed class FuseChannel(SafeFileHandle device)
         var header = stackalloc int[4] { 16 + body.Length, code, (int)request, (int)(request >> 32) };
         fixed (byte* bytes = body)
         {
-            var pieces = stackalloc Libc.Piece[2] { new((byte*)header, 16), new(bytes, body.Length) };
+            var pieces = stackalloc Libc.IoVector[2] { new((byte*)header, 16), new(bytes, body.Length) };
             return Libc.Write(device, pieces, 2) > 0;
         }
     }
 
     private void Invalidate(ulong node, long from) =>
-        Send(0, InvalidateInode, new FuseAnswer().U64(node).U64((ulong)from).U64(0).Bytes);
+        Send(0, InvalidateInode, new FuseResponse().U64(node).U64((ulong)from).U64(0).Bytes);
 }

@@ -14,7 +14,7 @@ internal sealed class FuseRequest : IDisposable
     private readonly FuseChannel _channel;
     private readonly byte[] _bytes;
     private readonly int _length;
-    private int _at;
+    private int _position;
 
     /// <param name="bytes">A buffer from the shared array pool, which the request returns when disposed.</param>
     public FuseRequest(FuseChannel channel, byte[] bytes, int length)
@@ -23,7 +23,7 @@ internal sealed class FuseRequest : IDisposable
         _bytes = bytes;
         _length = length;
         Opcode = (Opcode)Skip(4).U32();
-        Number = U64();
+        Id = U64();
         Node = U64();
         Uid = U32();
         Gid = U32();
@@ -33,10 +33,10 @@ internal sealed class FuseRequest : IDisposable
 
     public Opcode Opcode { get; }
 
-    public ulong Number { get; }
+    public ulong Id { get; }
 
     /// <summary>The request id without the bit that marks a resent request.</summary>
-    public ulong FirstNumber => Number & long.MaxValue;
+    public ulong OriginalId => Id & long.MaxValue;
 
     public ulong Node { get; }
 
@@ -78,27 +78,29 @@ internal sealed class FuseRequest : IDisposable
         }
     }
 
-    public uint U32() => MemoryMarshal.Read<uint>(Take(4).Span);
+    public uint U32() => MemoryMarshal.Read<uint>(ReadBytes(4).Span);
 
-    public ulong U64() => MemoryMarshal.Read<ulong>(Take(8).Span);
+    public ulong U64() => MemoryMarshal.Read<ulong>(ReadBytes(8).Span);
 
     public FuseRequest Skip(int count)
     {
-        _at += count;
+        _position += count;
         return this;
     }
 
     /// <summary>Reads the next bytes. The result is valid until the request is disposed.</summary>
-    public ReadOnlyMemory<byte> Take(int count) => _bytes.AsMemory(0, _length).Slice(Skip(count)._at - count, count);
+    public ReadOnlyMemory<byte> ReadBytes(int count) =>
+        _bytes.AsMemory(0, _length).Slice(Skip(count)._position - count, count);
 
-    public string Name() => NameBytes.ToText(Take(_bytes.AsSpan(_at.._length).IndexOf((byte)0) + 1).Span[..^1]);
+    public string ReadName() =>
+        NameBytes.ToText(ReadBytes(_bytes.AsSpan(_position.._length).IndexOf((byte)0) + 1).Span[..^1]);
 
     /// <returns>False if the kernel did not accept the response, so that its contents have no effect.</returns>
-    public bool Answer(ReadOnlySpan<byte> body = default) => Send(0, body);
+    public bool Respond(ReadOnlySpan<byte> body = default) => Send(0, body);
 
-    public bool Answer(FuseAnswer answer) => Send(0, answer.Bytes);
+    public bool Respond(FuseResponse answer) => Send(0, answer.Bytes);
 
-    public void Refuse(Errno why) => Send(-(int)why, default);
+    public void Fail(Errno why) => Send(-(int)why, default);
 
     public void Dispose() => ArrayPool<byte>.Shared.Return(_bytes);
 
@@ -108,7 +110,7 @@ internal sealed class FuseRequest : IDisposable
             return false;
 
         IsAnswered = true;
-        _channel.Answering?.Invoke(this, code, body);
-        return _channel.Send(Number, code, body);
+        _channel.BeforeResponse?.Invoke(this, code, body);
+        return _channel.Send(Id, code, body);
     }
 }

@@ -17,11 +17,11 @@ internal static class Fusermount
     /// <returns>The <c>/dev/fuse</c> descriptor of the mount.</returns>
     public static async Task<SafeFileHandle> MountAsync(string folder, IEnumerable<string> options)
     {
-        if (Libc.TryDirectory(folder) == NotConnected && IsMounted(folder))
+        if (Libc.TryOpenDirectory(folder) == NotConnected && IsMounted(folder))
             await UnmountAsync(folder, isLazy: true);
         if (IsMounted(folder))
             throw new EosException(Errno.Busy, $"{folder} is already mounted");
-        if (Libc.TryDirectory(folder) is not Errno.None and var why)
+        if (Libc.TryOpenDirectory(folder) is not Errno.None and var why)
             throw new EosException(why, $"{folder}: {why.Text()}");
 
         var (own, inherited) = Libc.SocketPair();
@@ -47,7 +47,7 @@ internal static class Fusermount
             : throw new EosException(Errno.Invalid, $"{folder} is not an Eos mount");
 
     /// <summary>Unmounts lazily and logs any error.</summary>
-    public static async Task LeaveAsync(string folder, Action<string> log)
+    public static async Task TryUnmountAsync(string folder, Action<string> log)
     {
         try
         {

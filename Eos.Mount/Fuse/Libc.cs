@@ -12,7 +12,7 @@ internal static unsafe partial class Libc
         SetDescriptorFlags = 2,
         CloseOnExec = 1,
         OpenCloseOnExec = 0x80000,
-        NewForReadWrite = 0xc2,
+        CreateExclusiveReadWrite = 0xc2,
         Readable = 1,
         NoSignal = 0x4000,
         OnlyPath = 0x200000,
@@ -49,7 +49,7 @@ internal static unsafe partial class Libc
     {
         ulong data = 0;
         var control = default(DescriptorMessage);
-        var piece = new Piece((byte*)&data, sizeof(ulong));
+        var piece = new IoVector((byte*)&data, sizeof(ulong));
         var message = new Message(&piece, &control);
         nint length;
         do length = ReceiveMessage(socket, &message, ReceiveCloseOnExec);
@@ -63,7 +63,7 @@ internal static unsafe partial class Libc
     public static void Send(SafeFileHandle socket, ulong data, SafeFileHandle? descriptor)
     {
         var control = new DescriptorMessage((int)(descriptor?.DangerousGetHandle() ?? 0));
-        var piece = new Piece((byte*)&data, sizeof(ulong));
+        var piece = new IoVector((byte*)&data, sizeof(ulong));
         var message = new Message(&piece, descriptor is null ? null : &control);
         nint length;
         do length = SendMessage(socket, &message, NoSignal);
@@ -83,7 +83,7 @@ internal static unsafe partial class Libc
 
     /// <summary>Creates a file that only the current user can open.</summary>
     public static SafeFileHandle CreatePrivate(string path) =>
-        Open(path, NewForReadWrite | OpenCloseOnExec, 0x180) is >= 0 and var file
+        Open(path, CreateExclusiveReadWrite | OpenCloseOnExec, 0x180) is >= 0 and var file
             ? new SafeFileHandle(file, ownsHandle: true)
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());
 
@@ -100,7 +100,7 @@ internal static unsafe partial class Libc
     public static void Log(string text) => SystemLog(28, "%s", text);
 
     /// <summary>Tries to open a directory and returns the error, or <see cref="Errno.None"/> on success.</summary>
-    public static Errno TryDirectory(string path)
+    public static Errno TryOpenDirectory(string path)
     {
         var directory = OpenDirectory(path);
         if (directory == 0)
@@ -110,10 +110,11 @@ internal static unsafe partial class Libc
     }
 
     /// <summary>Opens a path with O_PATH, so no device or pipe is opened. The handle is invalid on failure.</summary>
-    public static SafeFileHandle Pin(string path) => new(Open(path, OnlyPath | OpenCloseOnExec, 0), ownsHandle: true);
+    public static SafeFileHandle OpenPathOnly(string path) =>
+        new(Open(path, OnlyPath | OpenCloseOnExec, 0), ownsHandle: true);
 
     /// <summary>Returns the owner's uid, or null if the file is not a regular file.</summary>
-    public static uint? OwnerOfPlainFile(SafeFileHandle file)
+    public static uint? OwnerOfRegularFile(SafeFileHandle file)
     {
         const int ofDescriptor = 0x1000,
             typeAndOwner = 0x9,
@@ -126,18 +127,18 @@ internal static unsafe partial class Libc
     }
 
     /// <summary>Sets the effective uid of this thread only. The libc wrapper would change all threads.</summary>
-    public static bool TryBecome(uint uid) => SystemCall(IsArm ? 147 : 117, -1, (nint)uid, -1) == 0;
+    public static bool TrySetThreadUid(uint uid) => SystemCall(IsArm ? 147 : 117, -1, (nint)uid, -1) == 0;
 
     /// <summary>Attaches the user's persistent keyring to this thread (<c>KEYCTL_GET_PERSISTENT</c>).</summary>
     public static bool HasPersistentKeyring(uint uid) => SystemCall(IsArm ? 219 : 250, 22, (nint)uid, -1) > 0;
 
-    public static SafeFileHandle FileInMemory() => new(MakeInMemory("eos-mount", CloseOnExec), ownsHandle: true);
+    public static SafeFileHandle CreateMemoryFile() => new(MakeInMemory("eos-mount", CloseOnExec), ownsHandle: true);
 
     [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
     public static partial nint Read(SafeFileHandle file, Span<byte> into, nint length);
 
     [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
-    public static partial nint Write(SafeFileHandle file, Piece* pieces, int count);
+    public static partial nint Write(SafeFileHandle file, IoVector* pieces, int count);
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags, int mode);
@@ -189,7 +190,7 @@ internal static unsafe partial class Libc
 
     /// <summary>`struct iovec`.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    public readonly struct Piece(byte* bytes, int length)
+    public readonly struct IoVector(byte* bytes, int length)
     {
         private readonly byte* _bytes = bytes;
         private readonly nint _length = length;
@@ -197,10 +198,10 @@ internal static unsafe partial class Libc
 
     /// <summary>`struct msghdr`.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 56)]
-    private struct Message(Piece* piece, DescriptorMessage* control)
+    private struct Message(IoVector* piece, DescriptorMessage* control)
     {
         [FieldOffset(16)]
-        public Piece* Pieces = piece;
+        public IoVector* Pieces = piece;
 
         [FieldOffset(24)]
         public nuint PieceCount = 1;

@@ -5,9 +5,9 @@ using Eos.Wire;
 namespace Eos.Mount;
 
 /// <summary>The ids and credentials that determine the identity of a process.</summary>
-/// <param name="Own">The process's own credentials, or null if it has none or they are not used.</param>
-/// <param name="Cache">The contents of the process's Kerberos ticket cache.</param>
-internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache)
+/// <param name="ProcessCredentials">The process's own credentials, or null if it has none or they are not used.</param>
+/// <param name="TicketCache">The contents of the process's Kerberos ticket cache.</param>
+internal sealed record Login(uint Uid, uint Gid, ProcessLogin? ProcessCredentials, byte[] TicketCache)
 {
     public static readonly Shape<Login> Codec = new(
         "mount-login",
@@ -15,11 +15,11 @@ internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache
         {
             w.UInt(1, v.Uid);
             w.UInt(2, v.Gid);
-            w.Flag(3, v.Own is not null);
-            w.Text(4, v.Own?.Token ?? "");
-            w.Text(5, v.Own?.Key ?? "");
-            w.Text(6, v.Own?.CacheSum ?? "");
-            w.Bytes(7, v.Cache);
+            w.Flag(3, v.ProcessCredentials is not null);
+            w.Text(4, v.ProcessCredentials?.Token ?? "");
+            w.Text(5, v.ProcessCredentials?.Key ?? "");
+            w.Text(6, v.ProcessCredentials?.CacheHash ?? "");
+            w.Bytes(7, v.TicketCache);
         },
         r => new Login(
             r.UInt32(1),
@@ -31,10 +31,16 @@ internal sealed record Login(uint Uid, uint Gid, ProcessLogin? Own, byte[] Cache
 }
 
 /// <summary>Selects the client, and thus the identity, that is used for each process.</summary>
-/// <param name="own">The client of the user who created the mount.</param>
+/// <param name="mounterClient">The client of the user who created the mount.</param>
 /// <param name="isTrusted">Whether the instance allows that user to impersonate others.</param>
 /// <param name="logins">The clients for per-process credentials, or null if those are not used.</param>
-internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, OwnLogins? logins, ulong mount)
+internal sealed class Callers(
+    EosClient mounterClient,
+    bool allowsOthers,
+    bool isTrusted,
+    ProcessLoginClients? logins,
+    ulong mount
+)
 {
     private readonly (uint Uid, uint Gid) _mounter = (Libc.Uid, Libc.Gid);
     private readonly Dictionary<(uint Uid, uint Gid), EosClient> _roles = [];
@@ -42,7 +48,7 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
 
     public async ValueTask<EosClient> FindAsync(FuseRequest request)
     {
-        var found = logins is null ? null : await OwnLogins.ReadAsync(request.Pid, request.Uid);
+        var found = logins is null ? null : await ProcessLoginClients.ReadAsync(request.Pid, request.Uid);
         return ClientOf(new Login(request.Uid, request.Gid, found?.Login, found?.Cache ?? []));
     }
 
@@ -57,8 +63,12 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
     /// <summary>Returns a client with a supplementary group as its primary group, as after <c>newgrp</c>.</summary>
     /// <returns>Null if the process is not in the group, or the mount does not impersonate it.</returns>
     public EosClient? InGroup(FuseRequest request, uint? gid) =>
-        allowsOthers && isTrusted && gid is { } group && LoginOf(request.Caller).Own is null && IsIn(request.Pid, group)
-            ? ClientOf(new Login(request.Uid, group, Own: null, []))
+        allowsOthers
+        && isTrusted
+        && gid is { } group
+        && LoginOf(request.Caller).ProcessCredentials is null
+        && IsGroupMember(request.Pid, group)
+            ? ClientOf(new Login(request.Uid, group, ProcessCredentials: null, []))
             : null;
 
     /// <summary>Returns the login from which the next worker can recreate a client.</summary>
@@ -69,7 +79,7 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
 
     public Task CloseUnusedAsync() => logins?.CloseUnusedAsync() ?? Task.CompletedTask;
 
-    private static bool IsIn(uint pid, uint gid)
+    private static bool IsGroupMember(uint pid, uint gid)
     {
         try
         {
@@ -84,16 +94,16 @@ internal sealed class Callers(EosClient own, bool allowsOthers, bool isTrusted, 
 
     private EosClient Choose(Login login)
     {
-        if (logins is not null && login.Own is not null)
-            return logins.ClientOf(login.Own, login.Cache);
+        if (logins is not null && login.ProcessCredentials is not null)
+            return logins.ClientOf(login.ProcessCredentials, login.TicketCache);
 
         var ids = (login.Uid, login.Gid);
         if (!allowsOthers || ids == _mounter)
-            return own;
+            return mounterClient;
         if (!isTrusted && logins is not null)
             return logins.Nobody;
         if (!_roles.TryGetValue(ids, out var client))
-            _roles[ids] = client = own.As(own.Claim with { RoleUid = ids.Uid, RoleGid = ids.Gid });
+            _roles[ids] = client = mounterClient.As(mounterClient.Claim with { RoleUid = ids.Uid, RoleGid = ids.Gid });
         return client;
     }
 }

@@ -8,10 +8,10 @@ internal static unsafe partial class Gssapi
 {
     private const string Library = "libgssapi_krb5.so.2";
 
-    private const int ToInitiate = 1;
+    private const int InitiateUsage = 1;
 
     /// <summary>The error bits of a GSSAPI major status.</summary>
-    private const uint Failures = 0xffff0000;
+    private const uint ErrorMask = 0xffff0000;
 
     private static ReadOnlySpan<byte> Kerberos => [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x12, 1, 2, 2];
 
@@ -23,7 +23,7 @@ internal static unsafe partial class Gssapi
     /// <param name="cache">The contents of a ticket cache file.</param>
     public static byte[]? TicketFor(string host, byte[] cache)
     {
-        using var copy = Libc.FileInMemory();
+        using var copy = Libc.CreateMemoryFile();
         RandomAccess.Write(copy, cache, 0);
         nint credentials = 0,
             target = 0,
@@ -49,9 +49,9 @@ internal static unsafe partial class Gssapi
             var text = new Bytes(service.Length, name);
             var type = new Bytes(ServiceAtHost.Length, nameType);
             var isMade =
-                Acquire(out _, 0, 0, &mechanisms, ToInitiate, &store, &credentials, 0, 0) == 0
+                Acquire(out _, 0, 0, &mechanisms, InitiateUsage, &store, &credentials, 0, 0) == 0
                 && ImportName(out _, &text, &type, &target) == 0
-                && (Begin(out _, credentials, &context, target, &mechanism, 0, 0, 0, 0, 0, &token, 0, 0) & Failures)
+                && (Begin(out _, credentials, &context, target, &mechanism, 0, 0, 0, 0, 0, &token, 0, 0) & ErrorMask)
                     == 0;
             var ticket = isMade ? token.ToArray() : null;
             _ = ReleaseBuffer(out _, &token);

@@ -5,10 +5,10 @@ using Eos.Kernel;
 namespace Eos.Mount;
 
 /// <summary>The credentials of a process. An empty string means that the credential is absent.</summary>
-/// <param name="CacheSum">A hash of the contents of the ticket cache.</param>
-internal sealed record ProcessLogin(uint Uid, string Token, string Key, string CacheSum)
+/// <param name="CacheHash">A hash of the contents of the ticket cache.</param>
+internal sealed record ProcessLogin(uint Uid, string Token, string Key, string CacheHash)
 {
-    private const int LargestCache = 1 << 20;
+    private const int MaxCacheSize = 1 << 20;
 
     /// <summary>The timeout for reading a process's environment, which a page fault on this mount blocks.</summary>
     private static readonly TimeSpan EnvironmentTimeout = TimeSpan.FromSeconds(2);
@@ -28,7 +28,7 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
 
         var cache = Find("KRB5CCNAME") is { } named
             ? ReadCache(named)
-            : ReadCache($"/tmp/krb5cc_{uid}") ?? ReadCache(KeptTickets.DefaultOf(uid) ?? "");
+            : ReadCache($"/tmp/krb5cc_{uid}") ?? ReadCache(KerberosCacheReader.DefaultOf(uid) ?? "");
         return cache is null
             ? null
             : (new ProcessLogin(uid, "", "", Convert.ToHexString(SHA256.HashData(cache))), cache);
@@ -36,7 +36,9 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
         byte[]? ReadCache(string name)
         {
             var path = name.StartsWith("FILE:", StringComparison.Ordinal) ? name["FILE:".Length..] : name;
-            return path.StartsWith('/') ? ReadOwn($"/proc/{pid}/root{path}", uid) : KeptTickets.Read(name, uid);
+            return path.StartsWith('/')
+                ? ReadOwnedFile($"/proc/{pid}/root{path}", uid)
+                : KerberosCacheReader.Read(name, uid);
         }
 
         string? Find(string variable) =>
@@ -74,16 +76,16 @@ internal sealed record ProcessLogin(uint Uid, string Token, string Key, string C
     }
 
     /// <summary>Reads only a regular file that the caller owns, since the mount may be more privileged.</summary>
-    private static byte[]? ReadOwn(string path, uint uid)
+    private static byte[]? ReadOwnedFile(string path, uint uid)
     {
-        using var place = Libc.Pin(path);
-        if (place.IsInvalid || Libc.OwnerOfPlainFile(place) != uid)
+        using var place = Libc.OpenPathOnly(path);
+        if (place.IsInvalid || Libc.OwnerOfRegularFile(place) != uid)
             return null;
 
         try
         {
             using var file = File.OpenHandle($"/proc/self/fd/{place.DangerousGetHandle()}", share: FileShare.ReadWrite);
-            var bytes = new byte[Math.Min(RandomAccess.GetLength(file), LargestCache)];
+            var bytes = new byte[Math.Min(RandomAccess.GetLength(file), MaxCacheSize)];
             return RandomAccess.Read(file, bytes, 0) is > 0 and var length ? bytes[..length] : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -28,9 +28,9 @@ internal enum Table : ushort
 /// </summary>
 internal sealed class Journal
 {
-    private const int LeastToCompact = 4 << 20;
+    private const int MinCompactionSize = 4 << 20;
 
-    private readonly Action<SafeFileHandle> _keep;
+    private readonly Action<SafeFileHandle> _sendToSupervisor;
     private readonly ArrayBufferWriter<byte> _batch = new();
     private Dictionary<(Table Table, ulong Id), ReadOnlyMemory<byte>> _inherited;
     private SafeFileHandle? _file;
@@ -41,13 +41,13 @@ internal sealed class Journal
     /// <param name="keep">Passes a new journal file to the supervisor, replacing the old one.</param>
     public Journal(SafeFileHandle? earlier, Action<SafeFileHandle> keep)
     {
-        _keep = keep;
+        _sendToSupervisor = keep;
         _file = earlier;
         _inherited = earlier is null ? [] : Replay(earlier);
         Rewrite(_inherited);
     }
 
-    private enum Deed : ushort
+    private enum RowOperation : ushort
     {
         Put,
         Append,
@@ -61,15 +61,16 @@ internal sealed class Journal
         _inherited.Where(row => row.Key.Table == table).ToDictionary(row => row.Key.Id, row => codec.Decode(row.Value));
 
     /// <summary>Frees the memory of the inherited rows.</summary>
-    public void ForgetInherited() => _inherited = [];
+    public void ReleaseInherited() => _inherited = [];
 
-    public void Put<T>(Table table, ulong id, Shape<T> codec, T row) => Add(table, id, Deed.Put, codec.Encode(row));
+    public void Put<T>(Table table, ulong id, Shape<T> codec, T row) =>
+        Add(table, id, RowOperation.Put, codec.Encode(row));
 
     /// <summary>Appends to the repeated fields of a row.</summary>
     public void Append<T>(Table table, ulong id, Shape<T> codec, T more) =>
-        Add(table, id, Deed.Append, codec.Encode(more));
+        Add(table, id, RowOperation.Append, codec.Encode(more));
 
-    public void Remove(Table table, ulong id) => Add(table, id, Deed.Remove, default);
+    public void Remove(Table table, ulong id) => Add(table, id, RowOperation.Remove, default);
 
     /// <summary>Writes the pending changes, so that they survive this process.</summary>
     public void Save()
@@ -78,7 +79,7 @@ internal sealed class Journal
             return;
 
         WriteBatch();
-        if (_length > LeastToCompact + (2 * _compacted))
+        if (_length > MinCompactionSize + (2 * _compacted))
             Rewrite(Replay(_file!));
     }
 
@@ -94,7 +95,7 @@ internal sealed class Journal
             for (var batch = rest.Slice(sizeof(int), length); !batch.IsEmpty; )
             {
                 var header = MemoryMarshal.Read<Header>(batch.Span);
-                Apply((header.Table, header.Id), header.Deed, batch.Slice(Header.Size, header.Length));
+                Apply((header.Table, header.Id), header.Operation, batch.Slice(Header.Size, header.Length));
                 batch = batch[(Header.Size + header.Length)..];
             }
 
@@ -103,13 +104,13 @@ internal sealed class Journal
 
         return rows;
 
-        void Apply((Table, ulong) key, Deed deed, ReadOnlyMemory<byte> body)
+        void Apply((Table, ulong) key, RowOperation deed, ReadOnlyMemory<byte> body)
         {
-            if (deed != Deed.Append)
+            if (deed != RowOperation.Append)
             {
                 growing.Remove(key);
                 rows.Remove(key);
-                if (deed == Deed.Put)
+                if (deed == RowOperation.Put)
                     rows[key] = body;
                 return;
             }
@@ -128,21 +129,21 @@ internal sealed class Journal
     private void Rewrite(Dictionary<(Table Table, ulong Id), ReadOnlyMemory<byte>> rows)
     {
         _file?.Dispose();
-        _file = Libc.FileInMemory();
+        _file = Libc.CreateMemoryFile();
         _length = 0;
         foreach (var ((table, id), body) in rows)
         {
-            Add(table, id, Deed.Put, body.Span);
+            Add(table, id, RowOperation.Put, body.Span);
             if (_batch.WrittenCount > 64 << 10)
                 WriteBatch();
         }
 
         WriteBatch();
         _compacted = _length;
-        _keep(_file);
+        _sendToSupervisor(_file);
     }
 
-    private void Add(Table table, ulong id, Deed deed, ReadOnlySpan<byte> body)
+    private void Add(Table table, ulong id, RowOperation deed, ReadOnlySpan<byte> body)
     {
         _batch.Write(MemoryMarshal.AsBytes([new Header(id, body.Length, table, deed)]));
         _batch.Write(body);
@@ -156,7 +157,7 @@ internal sealed class Journal
     }
 
     [StructLayout(LayoutKind.Sequential, Size = Size)]
-    private readonly record struct Header(ulong Id, int Length, Table Table, Deed Deed)
+    private readonly record struct Header(ulong Id, int Length, Table Table, RowOperation Operation)
     {
         public const int Size = 16;
     }

@@ -9,23 +9,23 @@ namespace Eos.Mount;
 /// Keeps a mount alive while its worker is replaced, by holding <c>/dev/fuse</c>, the journal and the spool files open.
 /// It does not interpret their contents.
 /// </summary>
-/// <param name="describe">Returns a worker's start info, given the socket descriptor that it inherits.</param>
+/// <param name="createStartInfo">Returns a worker's start info, given the socket descriptor that it inherits.</param>
 /// <param name="mounted">Called once, when the mount is ready for use.</param>
 internal sealed class Supervisor(
     string folder,
-    Func<nint, ProcessStartInfo> describe,
+    Func<nint, ProcessStartInfo> createStartInfo,
     Action mounted,
     Action<string> log
 )
 {
     private const int MaxFailedStarts = 30;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1),
-        LongestLeaving = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1),
+        HandoverTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<MessageKind, SafeFileHandle> _kept = [];
+    private readonly Dictionary<MessageKind, SafeFileHandle> _descriptors = [];
     private volatile bool _isStopping;
-    private volatile bool _wantsUpgrade;
+    private volatile bool _isUpgradeRequested;
     private bool _isAnnounced;
     private bool _hasEnded;
     private int _failedStarts;
@@ -34,22 +34,22 @@ internal sealed class Supervisor(
     public void Stop() => _isStopping = true;
 
     /// <summary>Starts a new worker that takes over from the current one. This method is thread-safe.</summary>
-    public void Upgrade() => _wantsUpgrade = true;
+    public void Upgrade() => _isUpgradeRequested = true;
 
     /// <returns>The exit code of the last worker.</returns>
     public async Task<int> RunAsync()
     {
-        var worker = Worker.Start(describe);
+        var worker = Worker.Start(createStartInfo);
         if (!worker.AwaitReady())
             return worker.AwaitExit();
 
         while (true)
         {
-            var successor = Follow(worker);
-            if (_hasEnded || !_kept.ContainsKey(MessageKind.Device))
+            var successor = Supervise(worker);
+            if (_hasEnded || !_descriptors.ContainsKey(MessageKind.Device))
             {
                 successor?.Kill();
-                _kept.GetValueOrDefault(MessageKind.Device)?.Dispose();
+                _descriptors.GetValueOrDefault(MessageKind.Device)?.Dispose();
                 return worker.AwaitExit();
             }
 
@@ -62,9 +62,9 @@ internal sealed class Supervisor(
 
     /// <summary>Hands the mount to a worker and stores the descriptors that it sends until it exits.</summary>
     /// <returns>The worker that is waiting to take over, or null if there is none.</returns>
-    private Worker? Follow(Worker worker)
+    private Worker? Supervise(Worker worker)
     {
-        foreach (var (kind, descriptor) in _kept)
+        foreach (var (kind, descriptor) in _descriptors)
             worker.Send(kind, descriptor);
         worker.Send(MessageKind.Begin);
 
@@ -73,19 +73,19 @@ internal sealed class Supervisor(
         var toldToLeaveAt = 0L;
         while (!worker.IsDead)
         {
-            if (worker.Hear() is var (kind, descriptor))
-                Note(kind, descriptor);
+            if (worker.TryReceive() is var (kind, descriptor))
+                HandleMessage(kind, descriptor);
 
             if (_isStopping && !isToldToStop)
             {
                 isToldToStop = true;
                 worker.Send(MessageKind.Stop);
             }
-            else if (successor is not null && Stopwatch.GetElapsedTime(toldToLeaveAt) > LongestLeaving)
+            else if (successor is not null && Stopwatch.GetElapsedTime(toldToLeaveAt) > HandoverTimeout)
             {
                 worker.Kill();
             }
-            else if (successor is null && _wantsUpgrade && _isAnnounced && !_isStopping)
+            else if (successor is null && _isUpgradeRequested && _isAnnounced && !_isStopping)
             {
                 successor = StartSuccessor(worker);
                 toldToLeaveAt = Stopwatch.GetTimestamp();
@@ -95,12 +95,12 @@ internal sealed class Supervisor(
         return successor;
     }
 
-    private void Note(MessageKind kind, SafeFileHandle? descriptor)
+    private void HandleMessage(MessageKind kind, SafeFileHandle? descriptor)
     {
-        if (_kept.Remove(kind, out var before))
+        if (_descriptors.Remove(kind, out var before))
             before.Dispose();
         if (descriptor is not null)
-            _kept[kind] = descriptor;
+            _descriptors[kind] = descriptor;
         _hasEnded |= kind == MessageKind.Ended;
         if (kind != MessageKind.Serving)
             return;
@@ -114,7 +114,7 @@ internal sealed class Supervisor(
     /// <summary>Starts a new worker. If that fails, the old worker keeps running.</summary>
     private Worker? StartSuccessor(Worker old)
     {
-        _wantsUpgrade = false;
+        _isUpgradeRequested = false;
         var successor = TryStart();
         if (successor is not null)
             old.Send(MessageKind.Leave);
@@ -131,13 +131,13 @@ internal sealed class Supervisor(
         while (_failedStarts++ < MaxFailedStarts)
         {
             if (_failedStarts > 1)
-                await Task.Delay(Pause);
+                await Task.Delay(RestartDelay);
             if (TryStart() is { } worker)
                 return worker;
         }
 
-        _kept[MessageKind.Device].Dispose();
-        await Fusermount.LeaveAsync(folder, log);
+        _descriptors[MessageKind.Device].Dispose();
+        await Fusermount.TryUnmountAsync(folder, log);
         throw new EosException(Errno.InputOutput, "cannot start a worker; unsynced data is lost");
     }
 
@@ -145,7 +145,7 @@ internal sealed class Supervisor(
     {
         try
         {
-            var worker = Worker.Start(describe);
+            var worker = Worker.Start(createStartInfo);
             if (worker.AwaitReady())
                 return worker;
             worker.Dispose();

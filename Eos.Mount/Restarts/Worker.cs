@@ -6,8 +6,8 @@ namespace Eos.Mount;
 /// <summary>The supervisor's handle to a worker, the process that serves FUSE requests.</summary>
 internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
 {
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(200),
-        LongestStart = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200),
+        StartTimeout = TimeSpan.FromSeconds(60);
 
     public int Pid => process.Id;
 
@@ -45,7 +45,7 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
     /// <summary>Waits for the worker to start. Returns false if it exited or was killed after a timeout.</summary>
     public bool AwaitReady()
     {
-        if (link.Await(LongestStart))
+        if (link.Await(StartTimeout))
             return link.Receive() is (MessageKind.Ready, _);
 
         Kill();
@@ -55,11 +55,11 @@ internal sealed class Worker(Process process, SupervisorLink link) : IDisposable
     public void Send(MessageKind kind, SafeFileHandle? descriptor = null) => link.Send(kind, descriptor);
 
     /// <summary>Waits briefly for a message. Returns null if none arrives or the worker has died.</summary>
-    public (MessageKind Argument, SafeFileHandle? Descriptor)? Hear()
+    public (MessageKind Argument, SafeFileHandle? Descriptor)? TryReceive()
     {
-        if (!link.Await(Step))
+        if (!link.Await(PollInterval))
         {
-            IsDead = IsZombie && !link.Await(Step);
+            IsDead = IsZombie && !link.Await(PollInterval);
             return null;
         }
 

@@ -13,7 +13,7 @@ internal static class Demo
     /// <summary>Runs the demo. Always stops the nodes and removes all files at the end.</summary>
     public static async Task<int> RunAsync(Home home, IReadOnlyList<string> args)
     {
-        _ = new OwnOptions(home, "demo", args, 0);
+        _ = new LocalCommandOptions(home, "demo", args, 0);
         using var stop = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
@@ -64,7 +64,7 @@ internal static class Demo
         output.Step("Start three nodes in a temporary folder, each with one disk");
         Directory.CreateDirectory(instance.Data);
         await instance.UpAsync(DemoStory.NodeCount, null).WaitAsync(cancel);
-        output.Say(
+        output.Print(
             $"{string.Join(", ", instance.Nodes.Select(node => node.Name))} are up after {watch.Elapsed.TotalSeconds:0} s"
         );
 

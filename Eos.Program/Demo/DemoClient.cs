@@ -20,9 +20,9 @@ internal sealed class DemoClient : IAsyncDisposable
         _options = instance.AsRoot with
         {
             Batch = true,
-            Endpoints = [.. instance.Nodes.Select(node => node.Place)],
-            Sockets = [.. instance.Nodes.Select(node => node.Of("socket")).Where(File.Exists)],
-            MayLeaveSockets = true,
+            Endpoints = [.. instance.Nodes.Select(node => node.RemotingAddress)],
+            Sockets = [.. instance.Nodes.Select(node => node.PathOf("socket")).Where(File.Exists)],
+            AllowsNetworkFallback = true,
         };
         _connection = Connection.Open(_options, notices: _ => { });
     }
@@ -34,7 +34,7 @@ internal sealed class DemoClient : IAsyncDisposable
         using var text = new StringWriter();
         var output = TextWriter.Synchronized(text);
         var terminal = new Terminal(output, output, Stream.Null, Stream.Null, false, false);
-        var session = new Session(terminal, _ => _connection, Names.OfThisMachine) { Standing = _options };
+        var session = new Session(terminal, _ => _connection, Names.Local) { ShellOptions = _options };
         var code = await new CommandLine(session, args[0]).RunAsync(args, inShell: true, cancel);
         return code == 0
             ? text.ToString()

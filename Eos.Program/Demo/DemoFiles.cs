@@ -39,7 +39,7 @@ internal sealed record DemoFiles(string Origin, int SmallCount, string Large, lo
     }
 
     /// <summary>Returns the sorted relative paths of all files in a directory tree, each with its SHA-256.</summary>
-    public static List<string> Sums(string folder) =>
+    public static List<string> ComputeHashes(string folder) =>
         [
             .. Directory
                 .EnumerateFiles(folder, "*", SearchOption.AllDirectories)

@@ -12,7 +12,7 @@ internal sealed class DemoOutput(TextWriter writer, string folder)
         Write("-- ", title);
     }
 
-    public void Say(string text) => Write("   ", text);
+    public void Print(string text) => Write("   ", text);
 
     public void Conclude(string text)
     {

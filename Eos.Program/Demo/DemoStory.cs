@@ -56,22 +56,23 @@ internal sealed class DemoStory(
     private async Task StoreAsync(string large)
     {
         await QueryAsync("mkdir", "-p", Root);
-        await ShowAsync("cp", "-r", _source, First);
-        await ShowAsync("ls", "-lh", First);
+        await RunAndPrintAsync("cp", "-r", _source, First);
+        await RunAndPrintAsync("ls", "-lh", First);
         var disks = ValuesOf("fsid", await QueryAsync("fileinfo", First + large, "-m")).Distinct().Order().ToList();
         if (disks.Count < 2)
             throw Failed($"{large} does not have two replicas");
-        output.Say($"{large} is on disks {string.Join(" and ", disks)}");
+        output.Print($"{large} is on disks {string.Join(" and ", disks)}");
     }
 
     /// <summary>Makes the metadata store's leader the master too, and kills that node during an upload.</summary>
     private async Task<LocalNode> KillLeaderDuringUploadAsync()
     {
         var leader = ValuesOf("ns.qdb.leader", await QueryAsync("ns", "-m")).FirstOrDefault();
-        var victim = instance.Nodes.FirstOrDefault(node => node.Place == leader) ?? throw Failed("the metadata store has no leader");
+        var victim = instance.Nodes.FirstOrDefault(node => node.RemotingAddress == leader)
+            ?? throw Failed("the metadata store has no leader");
         await QueryAsync("ns", "master", victim.Name);
 
-        output.Say($"$ eos cp -r {_source} {Second} &");
+        output.Print($"$ eos cp -r {_source} {Second} &");
         var before = StoredBytes();
         var upload = Task.Run(() => QueryAsync("cp", "-r", _source, Second), cancel);
         while (!upload.IsCompleted && StoredBytes() <= before + (before / 50))
@@ -79,18 +80,18 @@ internal sealed class DemoStory(
         if (upload.IsCompleted)
             throw Failed($"the upload ended before the node was killed: {await upload}");
 
-        output.Say($"$ kill -9 {victim.Pid}     # {victim.Name}: master, and leader of the metadata store");
+        output.Print($"$ kill -9 {victim.Pid}     # {victim.Name}: master, and leader of the metadata store");
         victim.KillNow();
         var watch = Stopwatch.StartNew();
-        output.Say((await upload).TrimEnd().Split('\n')[^1]);
-        output.Say($"the upload finished without an error, {watch.Elapsed.TotalSeconds:0} s after the kill");
+        output.Print((await upload).TrimEnd().Split('\n')[^1]);
+        output.Print($"the upload finished without an error, {watch.Elapsed.TotalSeconds:0} s after the kill");
         return victim;
     }
 
     private long StoredBytes() =>
         instance.Nodes.Sum(node =>
             new FileSystemEnumerable<long>(
-                node.Of("fst"),
+                node.PathOf("fst"),
                 (ref entry) => entry.IsDirectory ? 0 : entry.Length,
                 new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 }
             ).Sum()
@@ -99,27 +100,28 @@ internal sealed class DemoStory(
     private async Task CompareByHttpAsync(LocalNode node, string file)
     {
         var url = new Uri($"http://{node.Status?["http"]}{First}{file}");
-        output.Say($"GET {url}");
+        output.Print($"GET {url}");
         using var http = DirectHttp.Client(Timeout);
         using var redirect = await http.GetAsync(url, cancel);
-        var location = redirect.Headers.Location ?? throw Failed($"expected an HTTP redirect, but the status is {redirect.StatusCode}");
+        var location = redirect.Headers.Location
+            ?? throw Failed($"expected an HTTP redirect, but the status is {redirect.StatusCode}");
         var bytes = await http.GetByteArrayAsync(location, cancel);
         var original = await File.ReadAllBytesAsync(_source + file, cancel);
         if (!bytes.SequenceEqual(original))
             throw Failed($"{file} differs from the original when read over HTTP");
-        output.Say($"all {bytes.Length} bytes match the original");
+        output.Print($"all {bytes.Length} bytes match the original");
     }
 
     private async Task LoseDiskAsync()
     {
-        var disk = instance.Node(3).Of("fst/3");
-        output.Say($"$ rm -r {disk}/0* {disk}/.eospacks");
+        var disk = instance.Node(3).PathOf("fst/3");
+        output.Print($"$ rm -r {disk}/0* {disk}/.eospacks");
         foreach (var data in Directory.GetDirectories(disk, "0*").Concat(Directory.GetDirectories(disk, ".eospacks")))
             Directory.Delete(data, recursive: true);
 
         var watch = Stopwatch.StartNew();
-        await ShowAsync("fs", "config", "3", "configstatus=draindead");
-        await ShowAsync("health");
+        await RunAndPrintAsync("fs", "config", "3", "configstatus=draindead");
+        await RunAndPrintAsync("health");
         await WaitUntilHealthyAsync("the lost replicas are rebuilt on the other disks", watch);
         if (await QueryAsync("health", "files") != "")
             throw Failed("files are still degraded");
@@ -128,16 +130,16 @@ internal sealed class DemoStory(
     private async Task CompareAsync()
     {
         var copy = Path.Combine(folder, "back") + "/";
-        await ShowAsync("cp", "-r", Root, copy);
-        var originals = DemoFiles.Sums(_source);
+        await RunAndPrintAsync("cp", "-r", Root, copy);
+        var originals = DemoFiles.ComputeHashes(_source);
         foreach (var stored in (string[])[First, Second])
         {
-            var copies = DemoFiles.Sums(copy + stored[Root.Length..]);
+            var copies = DemoFiles.ComputeHashes(copy + stored[Root.Length..]);
             if (originals.Except(copies).Concat(copies.Except(originals)).FirstOrDefault() is { } different)
                 throw Failed($"a file in {stored} differs: {different}");
         }
 
-        output.Say("the SHA-256 of every file matches its original");
+        output.Print("the SHA-256 of every file matches its original");
     }
 
     private async Task WaitUntilHealthyAsync(string outcome, Stopwatch watch)
@@ -151,14 +153,14 @@ internal sealed class DemoStory(
             health = await QueryAsync("health");
         }
 
-        output.Say($"after {watch.Elapsed.TotalSeconds:0} s, {outcome}");
-        output.Say($"$ eos health\n{health}");
+        output.Print($"after {watch.Elapsed.TotalSeconds:0} s, {outcome}");
+        output.Print($"$ eos health\n{health}");
     }
 
-    private async Task ShowAsync(params string[] args)
+    private async Task RunAndPrintAsync(params string[] args)
     {
-        output.Say($"$ eos {string.Join(' ', args)}");
-        output.Say(await QueryAsync(args));
+        output.Print($"$ eos {string.Join(' ', args)}");
+        output.Print(await QueryAsync(args));
     }
 
     private Task<string> QueryAsync(params string[] args) => client.RunAsync(args, cancel);

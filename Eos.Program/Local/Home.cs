@@ -10,7 +10,7 @@ internal sealed record Home(string Folder, string? Checkout)
     /// <summary>The data directory of the packaged system service.</summary>
     public const string ServiceData = "/var/lib/eos";
 
-    public static Home OfThisUser { get; } =
+    public static Home ForCurrentUser { get; } =
         Variable("EOS_CHECKOUT") is { } checkout
             ? new(Path.Combine(checkout, ".eos"), checkout)
             : new(Path.Combine(Variable("XDG_STATE_HOME") ?? Path.Combine(UserFolder, ".local", "state"), "eos"), null);

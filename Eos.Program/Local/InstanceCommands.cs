@@ -11,22 +11,24 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     private static readonly TimeSpan LinkTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The writer for informational messages, which <c>EOS_QUIET</c> suppresses.</summary>
-    private readonly TextWriter _tell = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
+    private readonly TextWriter _info = Home.Variable("EOS_QUIET") is null ? output : TextWriter.Null;
 
     public async Task<int> UpAsync(IReadOnlyList<string> args)
     {
-        var options = new OwnOptions(home, "up", args, 0, "--nodes=", "--fs=", "--data=", "--listen");
+        var options = new LocalCommandOptions(home, "up", args, 0, "--nodes=", "--fs=", "--data=", "--listen");
         var (nodes, filesystems) = (options.Count("--nodes"), options.Count("--fs"));
-        var instance = ThisProgram.InstanceIn(MakeFolder(options), listens: options["--listen"] is not null);
+        var instance = ThisProgram.InstanceIn(CreateDataDirectory(options), listens: options["--listen"] is not null);
         if (DataFolder.IsOne(instance.Data))
-            throw options.Invalid($"{instance.Data} is the data directory of a single node; use {home.Command} server --data");
+            throw options.Invalid(
+                $"{instance.Data} is the data directory of a single node; use {home.Command} server --data"
+            );
         await instance.UpAsync(nodes ?? Math.Max(1, instance.Nodes.Count), filesystems);
-        await new Growth(instance, _tell, Console.Error).FinishAsync();
+        await new InstanceExpansion(instance, _info, Console.Error).FinishAsync();
         if (instance.Listens)
             output.WriteLine(
                 "other machines can reach the HTTP, data and Redis ports; unauthenticated clients act as nobody, and Redis needs a password"
             );
-        if (_tell == TextWriter.Null)
+        if (_info == TextWriter.Null)
             return 0;
 
         home.MakeCurrent(instance.Data);
@@ -55,10 +57,10 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
 
     public Task<int> StatusAsync(IReadOnlyList<string> args)
     {
-        var instance = Existing("status", args);
+        var instance = GetExistingInstance("status", args);
         var meansService =
             instance.Nodes.Count == 0 && args.Count == 0 && home.Checkout is null && Directory.Exists(Home.ServiceData);
-        var nodes = meansService ? LocalNode.In(Home.ServiceData) : instance.Nodes;
+        var nodes = meansService ? LocalNode.FindAll(Home.ServiceData) : instance.Nodes;
         var none =
             $"no instance in {instance.Data}{(meansService ? "; for this machine's service, run 'eos health'" : "")}";
         foreach (var line in nodes.Select(node => node.Describe()).DefaultIfEmpty(none))
@@ -68,18 +70,18 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
 
     public async Task<int> DownAsync(IReadOnlyList<string> args)
     {
-        var instance = Existing("down", args);
+        var instance = GetExistingInstance("down", args);
         await instance.DownAsync();
-        _tell.WriteLine($"stopped the instance in {instance.Data}");
+        _info.WriteLine($"stopped the instance in {instance.Data}");
         return 0;
     }
 
     public async Task<int> RestoreAsync(IReadOnlyList<string> args)
     {
-        var options = new OwnOptions(home, "restore", args, 1, "--data=", "--cluster=", "--host=");
+        var options = new LocalCommandOptions(home, "restore", args, 1, "--data=", "--cluster=", "--host=");
         if (options.Operands is not [var from] || options["--cluster"] is not { } cluster)
             throw options.Invalid("specify the directory of a backup or member, and --cluster with a new id");
-        var data = MakeFolder(options);
+        var data = CreateDataDirectory(options);
         var parent = ThisProgram.InstanceIn(Path.GetDirectoryName(data) ?? data);
         var instance = parent.HasFirstNode(data) ? parent : ThisProgram.InstanceIn(data);
         if (instance.Nodes.FirstOrDefault(node => node.Pid is not null) is { } running)
@@ -103,7 +105,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
     /// <summary>Returns a console link, or an error text. It uses the socket, which needs no actor system.</summary>
     private static async Task<string> ConsoleLinkAsync(LocalInstance instance, string origin)
     {
-        var socket = instance.Node(1).Of("socket");
+        var socket = instance.Node(1).PathOf("socket");
         var options = instance.AsRoot with { Sockets = File.Exists(socket) ? [socket] : [], Timeout = LinkTimeout };
         try
         {
@@ -116,15 +118,15 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         }
     }
 
-    private LocalInstance Existing(string command, IReadOnlyList<string> args)
+    private LocalInstance GetExistingInstance(string command, IReadOnlyList<string> args)
     {
-        var data = new OwnOptions(home, command, args, 0, "--data=").Data;
+        var data = new LocalCommandOptions(home, command, args, 0, "--data=").Data;
         return data is null || Directory.Exists(data)
             ? ThisProgram.InstanceIn(data ?? home.CurrentData)
             : throw new EosException(Errno.NoEntry, $"{command}: directory '{data}' does not exist");
     }
 
-    private string MakeFolder(OwnOptions options)
+    private string CreateDataDirectory(LocalCommandOptions options)
     {
         var data = options.Data ?? home.DefaultData;
         try

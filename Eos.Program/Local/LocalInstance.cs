@@ -16,15 +16,15 @@ namespace Eos.Program;
 internal sealed class LocalInstance(string data, IReadOnlyList<string> server, TimeSpan timeout, TextWriter notices)
 {
     /// <summary>The marker file of a node that was added after the first start.</summary>
-    public const string LaterMark = "qdb.later";
+    public const string AddedNodeMarker = "qdb.later";
 
-    private const int DefaultRemoting = 2552;
+    private const int DefaultRemotingPort = 2552;
 
     /// <summary>A shell script that lets a node outlive its terminal and this program, and logs its output.</summary>
-    private const string Detached = "trap '' HUP INT; log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
+    private const string DetachScript = "trap '' HUP INT; log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50),
-        NoticeEvery = TimeSpan.FromSeconds(10),
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50),
+        NoticeInterval = TimeSpan.FromSeconds(10),
         StopTimeout = TimeSpan.FromSeconds(20);
 
     private static readonly (string Argument, string Key, int Default)[] Ports =
@@ -42,10 +42,10 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     public TimeSpan WaitTimeout => timeout;
 
-    public IReadOnlyList<LocalNode> Nodes => LocalNode.In(data);
+    public IReadOnlyList<LocalNode> Nodes => LocalNode.FindAll(data);
 
     /// <summary>Whether the nodes use free ports instead of the default ports.</summary>
-    public bool TakesAnyPorts { get; init; }
+    public bool UsesFreePorts { get; init; }
 
     /// <summary>Whether the started nodes accept connections from other machines.</summary>
     public bool Listens { get; init; }
@@ -54,40 +54,40 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     public IReadOnlyList<string> ExtraSettings { get; set; } = [];
 
     /// <summary>The marker file that exists while files from the single-node phase lack a second replica.</summary>
-    public string ReplicasMark => Of("replicas.later");
+    public string PendingReplicasMarker => PathOf("replicas.later");
 
     /// <summary>The addresses of the nodes that formed the metadata store at the first start.</summary>
-    private string[] Founders => TextFile.Read(Of("qdb.members"))?.Split('\n') ?? [];
+    private string[] Founders => TextFile.Read(PathOf("qdb.members"))?.Split('\n') ?? [];
 
-    public LocalNode Node(int number) => new(Of($"node{number}"));
+    public LocalNode Node(int number) => new(PathOf($"node{number}"));
 
     /// <summary>The client options for connecting as root with the first node's key.</summary>
     public GlobalOptions AsRoot =>
         new()
         {
-            Endpoints = [Node(1).Place],
-            KeyFile = Node(1).Of("keytab"),
+            Endpoints = [Node(1).RemotingAddress],
+            KeyFile = Node(1).PathOf("keytab"),
             Timeout = timeout,
-            Claim = GlobalOptions.ClaimOf("0", "0", "", Names.OfThisMachine),
+            Claim = GlobalOptions.ClaimOf("0", "0", "", Names.Local),
         };
 
     /// <summary>Starts the first <c>count</c> nodes unless they are running, and waits until all are up.</summary>
     public async Task UpAsync(int count, int? filesystems)
     {
         if (filesystems is not null)
-            TextFile.Write(Of("filesystems"), $"{filesystems}");
+            TextFile.Write(PathOf("filesystems"), $"{filesystems}");
         if (count > 1 && Nodes.Count == 1)
-            File.WriteAllText(ReplicasMark, "");
+            File.WriteAllText(PendingReplicasMarker, "");
         var nodes = Enumerable.Range(1, count).Select(Node).ToList();
         nodes.ForEach(Create);
         if (Founders.Length == 0)
-            TextFile.Write(Of("qdb.members"), string.Join('\n', nodes.Select(node => node.Place)));
+            TextFile.Write(PathOf("qdb.members"), string.Join('\n', nodes.Select(node => node.RemotingAddress)));
         if (Listens && nodes.Find(node => node.Pid is not null) is { } running)
             throw new EosException(Errno.Busy, $"{running.Name} is already running: stop the instance first");
 
         foreach (var node in nodes.Where(node => node.Pid is null))
         {
-            if (node != nodes[0] && !File.Exists(node.Of("keytab")))
+            if (node != nodes[0] && !File.Exists(node.PathOf("keytab")))
                 await ShareKeyAsync(nodes[0], node);
             await StartAsync(node);
         }
@@ -101,16 +101,16 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         var nodes = Nodes;
         var watch = Stopwatch.StartNew();
         foreach (var node in nodes)
-            node.AskToStop();
+            node.RequestStop();
         foreach (var node in nodes)
         {
             while (node.Pid is not null)
             {
                 if (watch.Elapsed > StopTimeout)
                     node.KillNow();
-                await Task.Delay(Look);
+                await Task.Delay(PollInterval);
             }
-            node.NoteStopped();
+            node.MarkStopped();
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             "--data",
             first.Folder,
             "--member",
-            first.Place,
+            first.RemotingAddress,
             "--set",
             $"eos.qdb.cluster={cluster}",
         ]);
@@ -140,12 +140,12 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     public void RecordRestore(string cluster)
     {
         foreach (var node in Nodes)
-            File.Delete(node.Of(LaterMark));
-        TextFile.Write(Of("qdb.members"), Node(1).Place);
-        TextFile.Write(Of("qdb.cluster"), cluster);
+            File.Delete(node.PathOf(AddedNodeMarker));
+        TextFile.Write(PathOf("qdb.members"), Node(1).RemotingAddress);
+        TextFile.Write(PathOf("qdb.cluster"), cluster);
     }
 
-    private string Of(string file) => Path.Combine(data, file);
+    private string PathOf(string file) => Path.Combine(data, file);
 
     /// <summary>Creates a node's directory. The remoting port is fixed, as it is part of the member name.</summary>
     private void Create(LocalNode node)
@@ -153,19 +153,19 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         var isLater = !Directory.Exists(node.Folder) && Founders.Length > 0;
         Directory.CreateDirectory(node.Folder);
         if (isLater)
-            File.WriteAllText(node.Of(LaterMark), "");
-        if (TextFile.Read(node.Of("remoting.port")) is not null)
+            File.WriteAllText(node.PathOf(AddedNodeMarker), "");
+        if (TextFile.Read(node.PathOf("remoting.port")) is not null)
             return;
         var port = StatusLine.Read(node.Folder, "node.ports")?.PortOf("remoting")
             ?? FounderPortOf(node)
             ?? ChooseRemotingPort(node);
-        TextFile.Write(node.Of("remoting.port"), $"{port}");
+        TextFile.Write(node.PathOf("remoting.port"), $"{port}");
     }
 
     /// <summary>Returns a founding node's port, or null if it lost its metadata and can rejoin as a new node.</summary>
     private int? FounderPortOf(LocalNode node)
     {
-        if (!Directory.Exists(node.Of("qdb")) && Nodes.Any(other => Directory.Exists(other.Of("qdb"))))
+        if (!Directory.Exists(node.PathOf("qdb")) && Nodes.Any(other => Directory.Exists(other.PathOf("qdb"))))
             return null;
         var place = Founders.Where((_, index) => Node(index + 1).Folder == node.Folder).FirstOrDefault("");
         return int.TryParse(place.Split(':')[^1], out var port) ? port : null;
@@ -173,8 +173,8 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private int ChooseRemotingPort(LocalNode node)
     {
-        var port = TakesAnyPorts || node != Node(1) ? AnyPort() : DefaultRemoting;
-        while (IsTaken(port) || Nodes.Any(other => other.Place == $"127.0.0.1:{port}"))
+        var port = UsesFreePorts || node != Node(1) ? AnyPort() : DefaultRemotingPort;
+        while (IsTaken(port) || Nodes.Any(other => other.RemotingAddress == $"127.0.0.1:{port}"))
             port = AnyPort();
         return port;
 
@@ -183,31 +183,34 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
 
     private async Task ShareKeyAsync(LocalNode first, LocalNode other)
     {
-        for (var watch = Stopwatch.StartNew(); !File.Exists(first.Of("keytab")); await Task.Delay(Look))
+        for (var watch = Stopwatch.StartNew(); !File.Exists(first.PathOf("keytab")); await Task.Delay(PollInterval))
             if (watch.Elapsed > timeout || first.Pid is null)
-                throw NotUp(first);
-        File.Copy(first.Of("keytab"), other.Of("keytab"));
+                throw StartFailure(first);
+        File.Copy(first.PathOf("keytab"), other.PathOf("keytab"));
     }
 
     /// <summary>Starts a node and waits until its process is recognized as the node or has exited.</summary>
     private async Task StartAsync(LocalNode node)
     {
-        File.Delete(node.Of(StatusLine.FileName));
-        var start = new ProcessStartInfo("/bin/sh", ["-c", Detached, "sh", node.Log, .. server, .. OptionsOf(node)]);
+        File.Delete(node.PathOf(StatusLine.FileName));
+        var start = new ProcessStartInfo(
+            "/bin/sh",
+            ["-c", DetachScript, "sh", node.Log, .. server, .. OptionsOf(node)]
+        );
 
         // Profiling compiles each hot method twice, which pays off only in a long-running node.
         start.Environment.TryAdd("DOTNET_TieredPGO", "0");
         using var process = Process.Start(start)!;
-        await File.WriteAllTextAsync(node.Of(FolderFiles.ProcessFile), $"{process.Id}\n");
+        await File.WriteAllTextAsync(node.PathOf(FolderFiles.ProcessFile), $"{process.Id}\n");
         while (node.Pid is null && !process.HasExited)
-            await Task.Delay(Look);
+            await Task.Delay(PollInterval);
     }
 
     private IEnumerable<string> OptionsOf(LocalNode node)
     {
         List<string> settings =
         [
-            $"{NodeSetup.PortKey}={TextFile.Read(node.Of("remoting.port"))}",
+            $"{NodeSetup.PortKey}={TextFile.Read(node.PathOf("remoting.port"))}",
             .. Ports.Select(port => $"{port.Key}={PortFor(node, port.Argument, port.Default)}"),
             "eos.http.port-fallback=on",
             "eos.resp.port-fallback=on",
@@ -216,13 +219,13 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         ];
         if (Nodes.Count == 1)
             settings.Add("eos.gateway.one-replica-alone=on");
-        if (TextFile.Read(Of("filesystems")) is { } filesystems)
+        if (TextFile.Read(PathOf("filesystems")) is { } filesystems)
             settings.Add($"eos.fst.filesystems={filesystems}");
-        if (TextFile.Read(Of("qdb.cluster")) is { } cluster)
+        if (TextFile.Read(PathOf("qdb.cluster")) is { } cluster)
             settings.Add($"{NodeSetup.ClusterKey}={cluster}");
         if (Listens)
             settings.AddRange(["eos.http.bind=0.0.0.0", "eos.resp.bind=0.0.0.0"]);
-        var isMember = Founders.Contains(node.Place) || File.Exists(node.Of(LaterMark));
+        var isMember = Founders.Contains(node.RemotingAddress) || File.Exists(node.PathOf(AddedNodeMarker));
         return
         [
             .. (string[])["--data", node.Folder, "--name", node.Name, "--no-token"],
@@ -237,10 +240,12 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
     private IEnumerable<string> MembersFor(LocalNode node) =>
         Founders switch
         {
-            [var only] when only == node.Place => [],
-            var founders when founders.Contains(node.Place) => founders,
+            [var only] when only == node.RemotingAddress => [],
+            var founders when founders.Contains(node.RemotingAddress) => founders,
             var founders => founders.Concat(
-                Nodes.Where(other => other != node && File.Exists(other.Of(LaterMark))).Select(other => other.Place)
+                Nodes
+                    .Where(other => other != node && File.Exists(other.PathOf(AddedNodeMarker)))
+                    .Select(other => other.RemotingAddress)
             ),
         };
 
@@ -253,7 +258,7 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
         var had = before?.PortOf(name);
         if (name == "rootfst" && had == before?.PortOf("fst"))
             had = null; // Older releases used one data port for both protocols.
-        had ??= !TakesAnyPorts && node == Node(1) ? defaultPort : null;
+        had ??= !UsesFreePorts && node == Node(1) ? defaultPort : null;
         return had is { } port && !IsTaken(port) ? port : 0;
     }
 
@@ -283,27 +288,27 @@ internal sealed class LocalInstance(string data, IReadOnlyList<string> server, T
             if (seen.Add((state, applied)))
                 stalled.Restart();
             if (node.Pid is null || stalled.Elapsed > timeout)
-                throw NotUp(node);
+                throw StartFailure(node);
             // The logs of the exited nodes explain why there is no majority.
             if (
                 state == "waiting-for-group"
                 && started.FindAll(other => other.Pid is null) is var exited
                 && 2 * exited.Count > started.Count
             )
-                throw NotUp(exited[0]);
-            if (silent.Elapsed > NoticeEvery)
+                throw StartFailure(exited[0]);
+            if (silent.Elapsed > NoticeInterval)
             {
                 notices.WriteLine(
                     $"waiting for {node.Name}: {state ?? "starting"}{(applied is null ? "" : $", {applied} log entries applied")}"
                 );
                 silent.Restart();
             }
-            await Task.Delay(Look);
+            await Task.Delay(PollInterval);
         }
-        File.Copy(node.Of(StatusLine.FileName), node.Of("node.ports"), overwrite: true);
+        File.Copy(node.PathOf(StatusLine.FileName), node.PathOf("node.ports"), overwrite: true);
     }
 
-    private EosException NotUp(LocalNode node)
+    private EosException StartFailure(LocalNode node)
     {
         // Print the errors last, because the actor system keeps logging during shutdown.
         var last = File.Exists(node.Log) ? File.ReadLines(node.Log).TakeLast(40) : [];

@@ -15,14 +15,14 @@ internal sealed partial record LocalNode(string Folder)
 
     public StatusLine? Status => StatusLine.Read(Folder);
 
-    public string Log => Of("host.log");
+    public string Log => PathOf("host.log");
 
     /// <summary>The remoting address that <c>eos up</c> chose for the node.</summary>
-    public string Place => $"127.0.0.1:{TextFile.Read(Of("remoting.port"))}";
+    public string RemotingAddress => $"127.0.0.1:{TextFile.Read(PathOf("remoting.port"))}";
 
     /// <summary>The process id, or null if the process has exited or is no longer this node.</summary>
     public int? Pid =>
-        int.TryParse(TextFile.Read(Of(FolderFiles.ProcessFile)), CultureInfo.InvariantCulture, out var pid)
+        int.TryParse(TextFile.Read(PathOf(FolderFiles.ProcessFile)), CultureInfo.InvariantCulture, out var pid)
         && pid > 1
         && Signal(pid, 0) == 0
         && (!OperatingSystem.IsLinux() || IsNode(pid))
@@ -30,7 +30,7 @@ internal sealed partial record LocalNode(string Folder)
             : null;
 
     /// <summary>Returns an instance's nodes in numeric order, or the one node that owns the directory.</summary>
-    public static IReadOnlyList<LocalNode> In(string data)
+    public static IReadOnlyList<LocalNode> FindAll(string data)
     {
         if (File.Exists(Path.Combine(data, StatusLine.FileName)))
             return [new LocalNode(data)];
@@ -51,7 +51,7 @@ internal sealed partial record LocalNode(string Folder)
         }
     }
 
-    public string Of(string file) => Path.Combine(Folder, file);
+    public string PathOf(string file) => Path.Combine(Folder, file);
 
     /// <summary>Returns the node's line in the output of <c>eos status</c>.</summary>
     public string Describe()
@@ -63,16 +63,16 @@ internal sealed partial record LocalNode(string Folder)
             : $"{Name} pid=- {AsDown(args ?? "state=")}";
     }
 
-    public void AskToStop() => Send(Terminate);
+    public void RequestStop() => Send(Terminate);
 
     public void KillNow() => Send(Kill);
 
     /// <summary>Records that the node's process has exited.</summary>
-    public void NoteStopped()
+    public void MarkStopped()
     {
-        File.Delete(Of(FolderFiles.ProcessFile));
+        File.Delete(PathOf(FolderFiles.ProcessFile));
         if (Status is { } status && status["state"] != "down")
-            File.WriteAllText(Of(StatusLine.FileName), AsDown(status.Text) + "\n");
+            File.WriteAllText(PathOf(StatusLine.FileName), AsDown(status.Text) + "\n");
     }
 
     private void Send(int signal)
@@ -88,12 +88,12 @@ internal sealed partial record LocalNode(string Folder)
     {
         var args = ProcessArguments.Of(pid);
         if (Array.LastIndexOf(args, "--data") is not (>= 0 and var at) || at + 1 == args.Length)
-            return args.Contains("server") && File.Exists(Of("lock")) && Holds(pid, Of("lock"));
+            return args.Contains("server") && File.Exists(PathOf("lock")) && HasFileOpen(pid, PathOf("lock"));
         var from = Path.IsPathRooted(args[at + 1]) ? "/" : new FileInfo($"/proc/{pid}/cwd").LinkTarget ?? "/";
         return Path.TrimEndingDirectorySeparator(Path.GetFullPath(args[at + 1], from)) == Folder;
     }
 
-    private static bool Holds(int pid, string file)
+    private static bool HasFileOpen(int pid, string file)
     {
         try
         {

@@ -13,18 +13,18 @@ namespace Eos.Program;
 internal static class MountCommands
 {
     /// <summary>The environment variable that marks a background process whose parent is waiting for it.</summary>
-    private const string Background = "EOS_MOUNT_IN_BACKGROUND";
+    private const string BackgroundVariable = "EOS_MOUNT_IN_BACKGROUND";
 
     /// <summary>The environment variable that marks a worker process. Its value is <c>SOCKET:FOLDER</c>.</summary>
-    private const string OfWorker = "EOS_MOUNT_WORKER";
+    private const string WorkerVariable = "EOS_MOUNT_WORKER";
 
     private const string Mounted = "mounted";
 
-    private static readonly string[] OfConnection = ["--mgm", "--socket", "--key", "--timeout"];
+    private static readonly string[] ConnectionOptions = ["--mgm", "--socket", "--key", "--timeout"];
 
     public static async Task<int> MountAsync(Home home, string[] args)
     {
-        var given = new OwnOptions(
+        var given = new LocalCommandOptions(
             home,
             "mount",
             args,
@@ -39,16 +39,16 @@ internal static class MountCommands
                 "--read-only",
                 "--noexec",
                 "--foreground",
-                .. OfConnection.Select(option => $"{option}="),
+                .. ConnectionOptions.Select(option => $"{option}="),
             ]
         );
-        var ofWorker = Home.Variable(OfWorker)?.Split(':', 2);
+        var ofWorker = Home.Variable(WorkerVariable)?.Split(':', 2);
         var options = new MountOptions(ofWorker?[1] ?? FolderOf(given))
         {
             AllowsOthers = given["--allow-other"] is not null,
             ChecksModes = given["--check-modes"] is not null,
             IsReadOnly = given["--read-only"] is not null,
-            ForbidsPrograms = given["--noexec"] is not null,
+            NoExec = given["--noexec"] is not null,
         };
         options = options with
         {
@@ -62,17 +62,22 @@ internal static class MountCommands
         if (ofWorker is null)
             Encryption.RequireNoSecret();
 
-        var messages = new Messages(options.Folder);
+        var messages = new MountLog(options.Folder);
         if (given["--foreground"] is null && !messages.IsInBackground)
             return await StartAsync(args);
 
         try
         {
             if (ofWorker is not null)
-                return await WorkAsync(options, given, int.Parse(ofWorker[0], CultureInfo.InvariantCulture), messages);
+                return await RunWorkerAsync(
+                    options,
+                    given,
+                    int.Parse(ofWorker[0], CultureInfo.InvariantCulture),
+                    messages
+                );
 
             // All workers inherit the instance that is selected now.
-            ClientPointer.Point(home);
+            LocalInstanceDiscovery.ConfigureClient(home);
             Connection.RequireInstance(ConnectionOf(given));
             return await SuperviseAsync(options.Folder, args, messages);
         }
@@ -85,12 +90,12 @@ internal static class MountCommands
 
     public static async Task<int> UnmountAsync(Home home, string[] args)
     {
-        var given = new OwnOptions(home, "umount", args, 1, "--lazy");
+        var given = new LocalCommandOptions(home, "umount", args, 1, "--lazy");
         await Fusermount.UnmountAsync(FolderOf(given), given["--lazy"] is not null);
         return 0;
     }
 
-    private static string FolderOf(OwnOptions given)
+    private static string FolderOf(LocalCommandOptions given)
     {
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
             throw new EosException(Errno.NotSupported, "mounting requires 64-bit Linux");
@@ -99,7 +104,7 @@ internal static class MountCommands
             : throw given.Invalid("specify the mount point");
     }
 
-    private static TimeSpan? CacheOf(OwnOptions given)
+    private static TimeSpan? CacheOf(LocalCommandOptions given)
     {
         if (given["--cache"] is not { } text)
             return null;
@@ -110,27 +115,27 @@ internal static class MountCommands
             : throw given.Invalid($"--cache must be 0 to 3600 seconds, but is '{text}'");
     }
 
-    private static OwnLogins? LoginsOf(OwnOptions given, GlobalOptions connection)
+    private static ProcessLoginClients? LoginsOf(LocalCommandOptions given, GlobalOptions connection)
     {
         if (given["--own-logins"] is null)
             return null;
         return connection.Urls.Count > 0
-            ? new OwnLogins(connection.Urls, connection.Claim.App, connection.Timeout)
+            ? new ProcessLoginClients(connection.Urls, connection.Claim.App, connection.Timeout)
             : throw given.Invalid("--own-logins requires --mgm with addresses of the form https://host");
     }
 
     /// <summary>Parses connection options. Paths are made absolute, since the mount changes directory.</summary>
-    private static GlobalOptions ConnectionOf(OwnOptions given)
+    private static GlobalOptions ConnectionOf(LocalCommandOptions given)
     {
         var arguments = new GlobalArguments();
         var root = new RootCommand();
         arguments.AddTo(root);
-        var args = OfConnection
+        var args = ConnectionOptions
             .Where(option => given[option] is not null)
             .Select(option => $"{option}={given[option]}");
         var parsed = root.Parse([.. args]);
         var options = arguments.Read(parsed, new GlobalOptions(), inShell: false);
-        options = arguments.WithRole(parsed, options, inShell: false, Names.OfThisMachine);
+        options = arguments.WithRole(parsed, options, inShell: false, Names.Local);
         return options with
         {
             Claim = options.Claim with { App = options.Claim.App.Length > 0 ? options.Claim.App : "fuse" },
@@ -147,7 +152,7 @@ internal static class MountCommands
             RedirectStandardOutput = true,
             RedirectStandardError = true, // Otherwise the child would keep the caller's pipe open.
         };
-        start.Environment[Background] = "1";
+        start.Environment[BackgroundVariable] = "1";
         using var server = Process.Start(start)!;
         var relaying = server.StandardError.BaseStream.CopyToAsync(Console.OpenStandardError());
         if (await server.StandardOutput.ReadLineAsync() == Mounted)
@@ -159,7 +164,7 @@ internal static class MountCommands
     }
 
     /// <summary>Runs the supervisor. SIGHUP replaces the worker with a newly started one.</summary>
-    private static async Task<int> SuperviseAsync(string folder, string[] args, Messages messages)
+    private static async Task<int> SuperviseAsync(string folder, string[] args, MountLog messages)
     {
         var program = ThisProgram.Arguments;
         var began = Environment.CurrentDirectory;
@@ -183,11 +188,16 @@ internal static class MountCommands
             new(program[0], [.. program.Skip(1), "mount", .. args])
             {
                 WorkingDirectory = Directory.Exists(began) ? began : "/",
-                Environment = { [OfWorker] = $"{socket}:{folder}" },
+                Environment = { [WorkerVariable] = $"{socket}:{folder}" },
             };
     }
 
-    private static async Task<int> WorkAsync(MountOptions options, OwnOptions given, int socket, Messages messages)
+    private static async Task<int> RunWorkerAsync(
+        MountOptions options,
+        LocalCommandOptions given,
+        int socket,
+        MountLog messages
+    )
     {
         var connection = ConnectionOf(given);
         var client = Connection.Open(connection, messages.Log);
@@ -208,14 +218,14 @@ internal static class MountCommands
         });
 
     /// <summary>Logs errors to standard error, or to the system log once the process has detached.</summary>
-    private sealed class Messages(string folder)
+    private sealed class MountLog(string folder)
     {
         /// <summary>The variable value that indicates to later workers that the supervisor has detached.</summary>
         private const string Detached = "detached";
 
-        public bool IsInBackground { get; } = Home.Variable(Background) is not null;
+        public bool IsInBackground { get; } = Home.Variable(BackgroundVariable) is not null;
 
-        public bool IsDetached { get; private set; } = Home.Variable(Background) == Detached;
+        public bool IsDetached { get; private set; } = Home.Variable(BackgroundVariable) == Detached;
 
         /// <summary>Changes to the root directory, and detaches a background process from its terminal.</summary>
         public void Detach()
@@ -225,7 +235,7 @@ internal static class MountCommands
                 return;
 
             Libc.Detach();
-            Environment.SetEnvironmentVariable(Background, Detached);
+            Environment.SetEnvironmentVariable(BackgroundVariable, Detached);
             IsDetached = true;
         }
 

@@ -15,7 +15,7 @@ internal static class ThisProgram
         var seconds = int.TryParse(Home.Variable("EOS_UP_TIMEOUT"), out var given) && given > 0 ? given : 60;
         return new LocalInstance(data, [.. Arguments, "server"], TimeSpan.FromSeconds(seconds), Console.Error)
         {
-            TakesAnyPorts = anyPorts || Home.Variable("EOS_ANY_PORTS") == "1",
+            UsesFreePorts = anyPorts || Home.Variable("EOS_ANY_PORTS") == "1",
             Listens = listens,
         };
     }

@@ -24,10 +24,10 @@ internal static class ManPage
             ".SH OPTIONS",
             .. Options(client),
             ".SH COMMANDS",
-            .. Below(client, "eos"),
+            .. DescribeSubcommands(client, "eos"),
         ];
 
-    private static IEnumerable<string> Below(Command above, string name) =>
+    private static IEnumerable<string> DescribeSubcommands(Command above, string name) =>
         above
             .Subcommands.Where(command => !command.Hidden)
             .OrderBy(command => command.Name, StringComparer.Ordinal)
@@ -41,7 +41,7 @@ internal static class ManPage
             ".RS",
             .. Options(command),
             ".RE",
-            .. Below(command, name),
+            .. DescribeSubcommands(command, name),
         ];
 
     private static IEnumerable<string> Options(Command command) =>

@@ -8,7 +8,7 @@ namespace Eos.Tests.Architecture;
 /// </summary>
 public class CommandFilesTests
 {
-    private static readonly Regex NamesOfFileTag = new(@"\b(TagPlace\w*|PlaceTagged|WithPlace|TagAsync)\b");
+    private static readonly Regex NamesOfFileTag = new(@"\b(TagPlace\w*|PlaceTagged|WithLocationTag|TagAsync)\b");
 
     /// <summary>The files of other commands that send the same request.</summary>
     private static readonly string[] Users =

@@ -33,7 +33,7 @@ public class DeployTests
         using var folder = new TemporaryFolder();
         File.WriteAllText(folder.Of("eos.conf"), File.ReadAllText(RepositoryFile.Path(file)).Replace("# eos.", "eos."));
         Assert.Empty(
-            SettingsCheck.Mistakes(HostOptions.Parse(["--data", folder.Path, "--config", folder.Of("eos.conf")]))
+            SettingsCheck.FindErrors(HostOptions.Parse(["--data", folder.Path, "--config", folder.Of("eos.conf")]))
         );
     }
 

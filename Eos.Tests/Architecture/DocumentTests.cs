@@ -106,7 +106,7 @@ public sealed partial class DocumentTests
             from page in (string[])
                 ["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
             from code in CodeOf(Pages[page])
-            where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !EndingOfFiles().IsMatch(code)
+            where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !FileSuffixPattern().IsMatch(code)
             where !names.Contains(code)
             select $"{page}: {code}";
         Assert.Empty(missing);
@@ -159,13 +159,13 @@ public sealed partial class DocumentTests
         File.ReadLines(Path.Combine(SourceTree.Root, file))
             .Where(line => line.StartsWith('#'))
             .Select(line => line.TrimStart('#', ' ').ToLowerInvariant())
-            .Select(heading => NoneOfLinks().Replace(heading, "").Replace(' ', '-'));
+            .Select(heading => NonAnchorCharacter().Replace(heading, "").Replace(' ', '-'));
 
     [GeneratedRegex(@"\]\((?!http)(?<path>[^)#]*)(#(?<heading>[^)]+))?\)")]
     private static partial Regex Link();
 
     [GeneratedRegex(@"[^\w\- ]")]
-    private static partial Regex NoneOfLinks();
+    private static partial Regex NonAnchorCharacter();
 
     [GeneratedRegex(@"(?<![`\\])`([^`\n]+)`")]
     private static partial Regex InlineCode();
@@ -186,7 +186,7 @@ public sealed partial class DocumentTests
     private static partial Regex TypeName();
 
     [GeneratedRegex("^X[A-Z]")]
-    private static partial Regex EndingOfFiles();
+    private static partial Regex FileSuffixPattern();
 
     [GeneratedRegex(@"\b[A-Z]\w+\b")]
     private static partial Regex Identifier();

@@ -33,7 +33,7 @@ internal sealed class FolderGraph
             .Select(file => CSharpSyntaxTree.ParseText(file.Text, options, file.Path))
             .ToList();
         _sources = CSharpCompilation.Create("folders", trees);
-        var declared = trees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsAroundMembers)).ToList();
+        var declared = trees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsMemberContainer)).ToList();
         _types = declared
             .Where(node => node is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax)
             .ToLookup(NameOf, FolderOf, StringComparer.Ordinal);
@@ -53,7 +53,7 @@ internal sealed class FolderGraph
     /// <summary>The declarations of each top-level type that is split over several files.</summary>
     public IEnumerable<IGrouping<string, TypeDeclarationSyntax>> PartialTypes =>
         _sources
-            .SyntaxTrees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsAroundMembers))
+            .SyntaxTrees.SelectMany(tree => tree.GetRoot().DescendantNodes(IsMemberContainer))
             .OfType<TypeDeclarationSyntax>()
             .Where(type =>
                 type.Parent is BaseNamespaceDeclarationSyntax && type.Modifiers.Any(SyntaxKind.PartialKeyword)
@@ -78,19 +78,19 @@ internal sealed class FolderGraph
                 if (
                     _extensions.TryGetValue(text, out var method)
                     && FolderOf(method) != here
-                    && Sees(model, name, method)
+                    && IsInScope(model, name, method)
                 )
                     yield return new FolderUse(here, tree.FilePath, text, FolderOf(method));
                 continue;
             }
-            if (!IsLookedUp(name))
+            if (!NeedsLookup(name))
                 continue;
             var isType = SyntaxFacts.IsInTypeOnlyContext(name);
             var key = (ScopeOf(name), text, isType);
             if (!known.TryGetValue(key, out var symbol))
                 known[key] = symbol = Find(model, key.Item1, text, isType);
             if (symbol is INamespaceSymbol space)
-                symbol = Follow(space, name);
+                symbol = ResolveQualifiedName(space, name);
             if (symbol is not INamedTypeSymbol type || type.DeclaringSyntaxReferences.IsEmpty)
                 continue;
             var folders = type.DeclaringSyntaxReferences.Select(part => FolderOf(part.SyntaxTree.FilePath)).ToList();
@@ -103,7 +103,7 @@ internal sealed class FolderGraph
     }
 
     /// <summary>Checks whether the class of an extension method is in scope at the call site.</summary>
-    private static bool Sees(SemanticModel model, SyntaxNode name, MethodDeclarationSyntax method) =>
+    private static bool IsInScope(SemanticModel model, SyntaxNode name, MethodDeclarationSyntax method) =>
         Find(model, ScopeOf(name), NameOf(method.Parent!), isType: true) is not null;
 
     private static ISymbol? Find(SemanticModel model, int scope, string text, bool isType)
@@ -117,10 +117,10 @@ internal sealed class FolderGraph
     }
 
     /// <summary>Resolves a namespace-qualified name, such as <c>Kv.SystemProtocol</c>, to its type.</summary>
-    private static INamespaceOrTypeSymbol? Follow(INamespaceSymbol space, SyntaxNode name)
+    private static INamespaceOrTypeSymbol? ResolveQualifiedName(INamespaceSymbol space, SyntaxNode name)
     {
         INamespaceOrTypeSymbol? at = space;
-        while (at is INamespaceSymbol && Behind(name) is { } next)
+        while (at is INamespaceSymbol && NameAfterDot(name) is { } next)
         {
             at = at.GetMembers(next.Identifier.ValueText).OfType<INamespaceOrTypeSymbol>().FirstOrDefault();
             name = name.Parent!;
@@ -129,7 +129,7 @@ internal sealed class FolderGraph
     }
 
     /// <summary>Returns the identifier after the dot that follows a name, or null if no dot follows.</summary>
-    private static SimpleNameSyntax? Behind(SyntaxNode name) =>
+    private static SimpleNameSyntax? NameAfterDot(SyntaxNode name) =>
         name.Parent switch
         {
             QualifiedNameSyntax qualified when qualified.Left == name => qualified.Right,
@@ -145,7 +145,7 @@ internal sealed class FolderGraph
     {
         if (type.DeclaringSyntaxReferences.Length == 1)
             return null;
-        if (Behind(name) is not { } nested)
+        if (NameAfterDot(name) is not { } nested)
             return name.FirstAncestorOrSelf<UsingDirectiveSyntax>() is null ? null : [];
         return type.GetMembers(nested.Identifier.ValueText)
             .SelectMany(member => member.DeclaringSyntaxReferences)
@@ -154,7 +154,7 @@ internal sealed class FolderGraph
     }
 
     /// <summary>Checks whether a name may refer to a type or namespace and so must be resolved.</summary>
-    private bool IsLookedUp(SimpleNameSyntax name) =>
+    private bool NeedsLookup(SimpleNameSyntax name) =>
         name.Parent switch
         {
             QualifiedNameSyntax qualified => qualified.Left == name,
@@ -179,7 +179,7 @@ internal sealed class FolderGraph
             : type.Identifier.SpanStart;
     }
 
-    private static bool IsAroundMembers(SyntaxNode node) =>
+    private static bool IsMemberContainer(SyntaxNode node) =>
         node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax;
 
     private static bool IsExtension(MethodDeclarationSyntax method) =>

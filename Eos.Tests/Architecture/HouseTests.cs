@@ -28,12 +28,12 @@ public class HouseTests
             from file in SourceTree.Of([.. Product, "Eos.Tests"])
             from line in file.Text.Split('\n').Select((text, index) => (Text: text, Number: index + 1))
             where line.Text.Length > 120 && !Regex.IsMatch(line.Text, @"^ *public async Task \w+\(\)$")
-            where !IsInText(file.Text, line.Number)
+            where !IsLimitInsideLiteral(file.Text, line.Number)
             select $"{file.Path}:{line.Number}: {line.Text.Length}"
         );
 
     /// <summary>Checks whether column 120 of a line falls inside a literal, which is never wrapped.</summary>
-    private static bool IsInText(string source, int line)
+    private static bool IsLimitInsideLiteral(string source, int line)
     {
         var tree = CSharpSyntaxTree.ParseText(source);
         var limit = tree.GetText().Lines[line - 1].Start + 120;
@@ -61,7 +61,7 @@ public class HouseTests
                     ),
                     "Eos.Actors"
                 )
-                .Where(l => !IsShell(l))
+                .Where(l => !IsInKernelOrClient(l))
                 .ToList()
         );
 
@@ -129,7 +129,7 @@ public class HouseTests
         );
 
     /// <summary>Checks whether a line is in the kernel or the client, which may use the clock and block.</summary>
-    private static bool IsShell(string line) =>
+    private static bool IsInKernelOrClient(string line) =>
         line.StartsWith("Eos.Actors/Kernel/", StringComparison.Ordinal)
         || line.StartsWith("Eos.Actors/Client/", StringComparison.Ordinal);
 

@@ -17,7 +17,7 @@ public class SettingsTests
     [Fact]
     public void Every_key_is_read_and_every_setting_that_is_read_has_a_key()
     {
-        Assert.Empty(SettingsCheck.OfValues(Config.Empty, _reads));
+        Assert.Empty(SettingsCheck.FindValueErrors(Config.Empty, _reads));
         string[] readAtStart = ["eos.instance", "eos.namespace.shards", "eos.namespace.role"];
         var keys = Keys().Select(k => k.Key).Except(readAtStart).Order(StringComparer.Ordinal).ToList();
         Assert.Equal(keys, keys.Where(_reads.Contains).ToList());
@@ -86,7 +86,7 @@ public class SettingsTests
 
         var accepted = outside.Where(setting =>
             !SettingsCheck
-                .OfValues(ConfigurationFactory.ParseString($"{setting.Key} = {setting.Value}"), null)
+                .FindValueErrors(ConfigurationFactory.ParseString($"{setting.Key} = {setting.Value}"), null)
                 .Any(error => error.Contains($"{setting.Key} must be", StringComparison.Ordinal))
         );
         Assert.True(outside.Count > 100);

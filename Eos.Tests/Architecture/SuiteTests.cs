@@ -53,7 +53,11 @@ public sealed class SuiteTests
     [InlineData(nameof(SkippedTests.NeedsProgram), false, false)]
     [InlineData(nameof(SkippedTests.NeedsProgram), true, true)]
     [InlineData(nameof(SkippedTests.NeedsProcessor), true, false)]
-    public async Task A_strict_run_fails_a_test_that_is_skipped_for_a_missing_program(string method, bool isStrict, bool fails)
+    public async Task A_strict_run_fails_a_test_that_is_skipped_for_a_missing_program(
+        string method,
+        bool isStrict,
+        bool fails
+    )
     {
         var assembly = Reflector.Wrap(typeof(SuiteTests).Assembly);
         var sink = new NullMessageSink();

@@ -31,14 +31,14 @@ public sealed class ClusterLinkTests : IDisposable
                         new Report(
                             m.Head.Op,
                             [],
-                            [$"{m.Head.Claim.Uid}", $"{m.Head.Claim.Gid}", m.Head.Claim.Name, node, WayOf(Sender)]
+                            [$"{m.Head.Claim.Uid}", $"{m.Head.Claim.Gid}", m.Head.Claim.Name, node, RouteOf(Sender)]
                         )
                     );
             });
     }
 
     /// <summary>Returns a message's route. Cluster client messages come from the node's receptionist.</summary>
-    private static string WayOf(IActorRef sender) =>
+    private static string RouteOf(IActorRef sender) =>
         sender.Path.ToString().Contains("/receptionist/", StringComparison.Ordinal) ? "receptionist" : "direct";
 
     private async Task<LoopbackCluster> Nodes(int count, bool isForgetful = true)
@@ -141,7 +141,7 @@ public sealed class ClusterLinkTests : IDisposable
         await using var client = Client(cluster, _folder.Of("keytab"), TimeSpan.FromSeconds(60), out var system, 0);
         using (system)
         {
-            var endpoint = DirectLanes.PlaceOf(Peers.AddressOf(system));
+            var endpoint = DirectLanes.HostPortOf(Peers.AddressOf(system));
             for (var i = 0; i < 3; i++)
             {
                 await Eventually.Is(async () => (await AskAsync(client))[4], way => way == "direct", "it is connected");

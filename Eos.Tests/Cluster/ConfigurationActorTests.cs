@@ -23,7 +23,7 @@ public sealed class ConfigurationActorTests : IDisposable
     [InlineData(130)] // a snapshot, followed by more changes
     public async Task Configuration_changes_survive_a_restart(int changes)
     {
-        await In(
+        await RunWithTwoNodesAsync(
             async (instance, _) =>
             {
                 await instance.Ask<Changed>(Set("gone", "x"), Timeout);
@@ -32,7 +32,7 @@ public sealed class ConfigurationActorTests : IDisposable
                 await instance.Ask<Changed>(new Change(_ops.Next(), _ => Revision.Remove("test", "gone")), Timeout);
             }
         );
-        await In(
+        await RunWithTwoNodesAsync(
             async (instance, _) =>
             {
                 var state = (await instance.Ask<Changed>(new Change(_ops.Next(), now => Revision.None), Timeout)).State;
@@ -51,7 +51,7 @@ public sealed class ConfigurationActorTests : IDisposable
 
     [Fact]
     public async Task A_change_computed_from_a_stale_state_is_retried() =>
-        await In(
+        await RunWithTwoNodesAsync(
             async (instance, other) =>
             {
                 await Task.WhenAll(
@@ -80,7 +80,7 @@ public sealed class ConfigurationActorTests : IDisposable
 
     private Change Set(string key, string value) => new(_ops.Next(), _ => Revision.Set("test", key, value));
 
-    private async Task In(Func<IActorRef, IActorRef, Task> does)
+    private async Task RunWithTwoNodesAsync(Func<IActorRef, IActorRef, Task> does)
     {
         var system = ActorSystem.Create(
             "kept",

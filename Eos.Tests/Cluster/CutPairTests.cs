@@ -21,7 +21,11 @@ public sealed class CutPairTests
                 "eos.formation.partition-polls=3",
             ]
         );
-        await Eventually.Is(() => SeenAsync(nodes), seen => seen.All(members => members.Count == 3), "all are members");
+        await Eventually.Is(
+            () => MemberViewsAsync(nodes),
+            seen => seen.All(members => members.Count == 3),
+            "all are members"
+        );
 
         var leader = await nodes.LeaderAsync();
         var a = (leader + 1) % 3;
@@ -29,7 +33,7 @@ public sealed class CutPairTests
         nodes.Links[a, b].Cut();
         nodes.Links[b, a].Cut();
         await Eventually.Is(
-            () => SeenAsync(nodes),
+            () => MemberViewsAsync(nodes),
             seen =>
                 seen[leader].Count == 2
                 && (seen[a].SequenceEqual(seen[leader]) || seen[b].SequenceEqual(seen[leader]))
@@ -39,12 +43,12 @@ public sealed class CutPairTests
 
         nodes.Links.Heal();
         await Eventually.Is(
-            () => SeenAsync(nodes),
+            () => MemberViewsAsync(nodes),
             seen => seen.All(members => members.Count == 3),
             "all are members again"
         );
     }
 
-    private static Task<List<IReadOnlyList<string>>> SeenAsync(HostedNodes nodes) =>
+    private static Task<List<IReadOnlyList<string>>> MemberViewsAsync(HostedNodes nodes) =>
         Task.FromResult(Enumerable.Range(0, nodes.Count).Select(nodes.Up).ToList());
 }

@@ -22,11 +22,11 @@ public sealed class DirectLaneTests : IAsyncDisposable
     {
         var here = Start("here");
         var there = Start("there");
-        var echo = Peers.Seen(here, there, there.ActorOf(Props.Create(() => new Echo())));
+        var echo = Peers.ResolveRemote(here, there, there.ActorOf(Props.Create(() => new Echo())));
         // Opens the connection. Strings are sent through Akka.Remote.
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
+        Assert.Equal("hello", await echo.Ask<string>("hello", ProbeReader.Timeout));
 
-        var (ear, heard) = Hearing.In(here);
+        var (ear, heard) = ProbeReader.In(here);
         const int count = 1000;
         for (var i = 1; i <= count; i++)
             echo.Tell(Numbered(i), ear);
@@ -43,20 +43,20 @@ public sealed class DirectLaneTests : IAsyncDisposable
     {
         var here = Start("here");
         var there = Start("there");
-        var echo = Peers.Seen(here, there, there.ActorOf(Props.Create(() => new Echo())));
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
+        var echo = Peers.ResolveRemote(here, there, there.ActorOf(Props.Create(() => new Echo())));
+        Assert.Equal("hello", await echo.Ask<string>("hello", ProbeReader.Timeout));
         var letters = Peers.Events<DeadLetter>(there);
         var errors = Peers.Events<Error>(there);
 
         echo.Tell(new Refused(default, Errno.Invalid, new string('x', 1_000_000)));
-        var (gone, _) = Hearing.In(there);
-        await gone.GracefulStop(Hearing.Timeout);
-        Peers.Seen(here, there, gone).Tell(Numbered(7));
+        var (gone, _) = ProbeReader.In(there);
+        await gone.GracefulStop(ProbeReader.Timeout);
+        Peers.ResolveRemote(here, there, gone).Tell(Numbered(7));
         Assert.Equal(Numbered(7), (await letters.Next<DeadLetter>("a dead letter")).Message);
         DirectLanes.Find(there).Deliver([0x7f, 255, 255, 0, 0, 0, 1, 2, 3]);
         await errors.Next<Error>("an error in the log");
 
-        Assert.Equal(Numbered(8), await echo.Ask<Done>(Numbered(8), Hearing.Timeout));
+        Assert.Equal(Numbered(8), await echo.Ask<Done>(Numbered(8), ProbeReader.Timeout));
     }
 
     [Fact]
@@ -64,8 +64,8 @@ public sealed class DirectLaneTests : IAsyncDisposable
     {
         var here = Start("here");
         var there = Start("there");
-        var (ear, heard) = Hearing.In(there);
-        var receiver = Peers.Seen(here, there, ear);
+        var (ear, heard) = ProbeReader.In(there);
+        var receiver = Peers.ResolveRemote(here, there, ear);
 
         var sent = 0;
         while (sent < 5000)
@@ -107,8 +107,8 @@ public sealed class DirectLaneTests : IAsyncDisposable
     {
         var here = Start("here");
         var there = Start("there");
-        var (ear, heard) = Hearing.In(there);
-        var receiver = Peers.Seen(here, there, ear);
+        var (ear, heard) = ProbeReader.In(there);
+        var receiver = Peers.ResolveRemote(here, there, ear);
         var ends = Peers.Events<DisassociatedEvent>(here);
         var refusals = Peers.Events<ThisActorSystemQuarantinedEvent>(here);
         await SendUntilAsync(() => receiver.Tell(Numbered(1)), () => DirectLanes.Find(there).Delivered > 0);
@@ -132,7 +132,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     public async Task A_connection_closed_by_Akka_Remote_delivers_no_further_messages()
     {
         var there = Start("there");
-        var (engine, told) = Hearing.In(there);
+        var (engine, told) = ProbeReader.In(there);
         var (listening, dialling) = (TransportOf(there), TransportOf(Start("here")));
         var (address, listener) = await listening.Listen();
         listener.SetResult(new ActorAssociationEventListener(engine));
@@ -159,7 +159,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     public async Task A_connection_is_closed_if_Akka_Remote_at_the_peer_reads_nothing()
     {
         var (here, there) = (Start("here"), Start("there"));
-        var (engine, told) = Hearing.In(there);
+        var (engine, told) = ProbeReader.In(there);
         var listening = TransportOf(there);
         var (address, listener) = await listening.Listen();
         listener.SetResult(new ActorAssociationEventListener(engine));
@@ -168,12 +168,12 @@ public sealed class DirectLaneTests : IAsyncDisposable
         var sending = (TlsLink)await dialling.Associate(address);
         var receiving = (TlsLink)(await told.Next<InboundAssociation>("a connection")).Association;
         receiving.ReadHandlerSource.SetResult(new ActorHandleEventListener(engine));
-        sending.ReadHandlerSource.SetResult(new ActorHandleEventListener(Hearing.In(here).Item1));
+        sending.ReadHandlerSource.SetResult(new ActorHandleEventListener(ProbeReader.In(here).Item1));
         var deaf = ((ExtendedActorSystem)here).Provider.ResolveActorRef($"akka.{address}/user/deaf");
 
         deaf.Tell(Numbered(1));
 
-        await sending.Closed.WaitAsync(Hearing.Timeout);
+        await sending.Closed.WaitAsync(ProbeReader.Timeout);
         await Task.WhenAll(listening.Shutdown(), dialling.Shutdown());
     }
 
@@ -183,7 +183,7 @@ public sealed class DirectLaneTests : IAsyncDisposable
     /// <summary>Sends a few messages each millisecond.</summary>
     private static async Task SendUntilAsync(Action send, Func<bool> isEnough)
     {
-        using var timeout = new CancellationTokenSource(Hearing.Timeout);
+        using var timeout = new CancellationTokenSource(ProbeReader.Timeout);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(1));
         while (!isEnough() && await timer.WaitForNextTickAsync(timeout.Token))
             for (var i = 0; i < 5; i++)
@@ -191,12 +191,12 @@ public sealed class DirectLaneTests : IAsyncDisposable
     }
 
     /// <summary>Starts a test receiver in another actor system, and sends it a first Eos message.</summary>
-    private async Task<(IActorRef Receiver, Hearing Heard)> ConnectAsync()
+    private async Task<(IActorRef Receiver, ProbeReader Heard)> ConnectAsync()
     {
         var here = Start("here");
         var there = Start("there");
-        var (ear, heard) = Hearing.In(there);
-        var receiver = Peers.Seen(here, there, ear);
+        var (ear, heard) = ProbeReader.In(there);
+        var receiver = Peers.ResolveRemote(here, there, ear);
         foreach (var greeting in new object[] { "hello", Numbered(0) })
         {
             receiver.Tell(greeting);

@@ -30,7 +30,7 @@ public sealed class IndexReaderTests : ActorTest
         )
     {
         var settings = new UplinkSettings(TimeSpan.FromHours(1), 3, 3);
-        var hub = new HubParts(
+        var hub = new HubDependencies(
             settings,
             () => [],
             _ => Task.FromResult<ClusterPicture?>(null),
@@ -41,9 +41,9 @@ public sealed class IndexReaderTests : ActorTest
         );
         Sys.ActorOf(HubActor.Props(hub), UplinkProtocol.HubName);
 
-        var place = DirectLanes.PlaceOf(((ExtendedActorSystem)Sys).Provider.DefaultAddress);
+        var place = DirectLanes.HostPortOf(((ExtendedActorSystem)Sys).Provider.DefaultAddress);
         var gateways = new GatewayList([place], HasOld: false);
-        var node = new UplinkParts(
+        var node = new UplinkDependencies(
             new Incarnation(place, 1),
             settings,
             settings.Interval,

@@ -35,7 +35,7 @@ public sealed class KeyRingTests : IAsyncDisposable
         var address = Peers.AddressOf(_peers.Start("node", $"{Keys(node)}\n{NodeTransport.Hocon}"));
 
         var probe = new NodeProbe(ConfigurationFactory.ParseString(Keys(caller)));
-        var found = await probe.AskAsync($"{address.Host}:{address.Port}", CancellationToken.None);
+        var found = await probe.ProbeAsync($"{address.Host}:{address.Port}", CancellationToken.None);
 
         Assert.Equal((connects, !connects), (found.Name is not null, found.IsRefused));
     }
@@ -85,7 +85,7 @@ public sealed class KeyRingTests : IAsyncDisposable
             await using var stream = await credentials.ConnectAsync(client.GetStream(), name, isNode: false, default);
             try
             {
-                await stream.WriteAsync(EarlierVersion.Question);
+                await stream.WriteAsync(EarlierVersion.VersionProbe);
                 return await stream.ReadAsync(new byte[1]) > 0;
             }
             catch (IOException)
@@ -111,7 +111,7 @@ public sealed class KeyRingTests : IAsyncDisposable
             await secure.AuthenticateAsServerAsync(
                 new SslServerAuthenticationOptions { ServerCertificateContext = certificate }
             );
-            await secure.ReadExactlyAsync(new byte[EarlierVersion.Question.Length]);
+            await secure.ReadExactlyAsync(new byte[EarlierVersion.VersionProbe.Length]);
         }
 
         Assert.Equal([places[1]], await found);

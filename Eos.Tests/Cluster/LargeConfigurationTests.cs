@@ -28,7 +28,11 @@ public sealed class LargeConfigurationTests
         // The first and the last disk change together, after the first page is read.
         var pages = 0;
         var answer = new TaskCompletionSource<IAnswer>();
-        new ConfigurationReading(new(Prefix, null), (page, take) => _ = AskAsync(page, take), answer.SetResult).Begin();
+        new PagedConfigurationReader(
+            new(Prefix, null),
+            (page, take) => _ = AskAsync(page, take),
+            answer.SetResult
+        ).Begin();
         var read = Assert.IsType<ConfigurationRead>(await answer.Task.WaitAsync(Soon));
         Assert.Equal(("new", "new", Disks), (read.Values![KeyOf(1)], read.Values[KeyOf(9_999)], read.Values.Count));
         Assert.Equal(picture!.Version + 1, read.Version);
@@ -57,7 +61,7 @@ public sealed class LargeConfigurationTests
     {
         var (version, answer) = (0ul, default(IAnswer));
         var rows = ImmutableSortedDictionary<string, string>.Empty.Add("a", "b");
-        new ConfigurationReading(
+        new PagedConfigurationReader(
             new("", null),
             (_, take) => take(new ConfigurationRead(++version, rows) { Last = "a" }),
             last => answer = last

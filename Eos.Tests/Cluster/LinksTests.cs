@@ -30,7 +30,7 @@ public sealed class LinksTests : IAsyncLifetime
                     )
                 )
             );
-            _nodes[node].ActorOf(Props.Create(() => new Parrot()), "parrot");
+            _nodes[node].ActorOf(Props.Create(() => new RecordingEcho()), "parrot");
         }
         return Task.CompletedTask;
     }
@@ -44,11 +44,11 @@ public sealed class LinksTests : IAsyncLifetime
     }
 
     /// <summary>Echoes each message and remembers the last one.</summary>
-    private sealed class Parrot : ReceiveActor
+    private sealed class RecordingEcho : ReceiveActor
     {
         private string _last = "";
 
-        public Parrot()
+        public RecordingEcho()
         {
             Receive<string>(m => m == "last", _ => Sender.Tell(_last));
             Receive<string>(m =>
@@ -59,11 +59,11 @@ public sealed class LinksTests : IAsyncLifetime
         }
     }
 
-    private ActorSelection ParrotOf(int node, int seenFrom) =>
+    private ActorSelection EchoOf(int node, int seenFrom) =>
         _nodes[seenFrom].ActorSelection($"akka.tcp://links@{_links.AddressOf(node)}/user/parrot");
 
     private Task<string> Ask(int from, int to, string what, TimeSpan? within = null) =>
-        ParrotOf(to, from).Ask<string>(what, within ?? Timeout);
+        EchoOf(to, from).Ask<string>(what, within ?? Timeout);
 
     /// <summary>Returns the last message that a node's echo actor received, bypassing the network.</summary>
     private Task<string> Last(int node) => _nodes[node].ActorSelection("/user/parrot").Ask<string>("last", Timeout);

@@ -68,15 +68,15 @@ public sealed class ManyNodesTests : IAsyncLifetime
             Assert.Equal(BitConverter.GetBytes(i), got.ToArray());
         }
 
-        await GoneAsync(2, _cluster.Leave);
+        await RemoveNodeAsync(2, _cluster.Leave);
         await EverythingIsThereAsync("left");
-        await GoneAsync(0, _cluster.Crash);
+        await RemoveNodeAsync(0, _cluster.Crash);
         await EverythingIsThereAsync("crashed");
     }
 
     private EosClient Client(int i) => _members[i % _members.Count].Client;
 
-    private async Task GoneAsync(int index, Func<ActorSystem, Task> how)
+    private async Task RemoveNodeAsync(int index, Func<ActorSystem, Task> how)
     {
         var member = _members[index];
         _members.RemoveAt(index);

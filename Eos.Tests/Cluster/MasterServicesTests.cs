@@ -12,10 +12,10 @@ namespace Eos.Tests.Cluster;
 public sealed class MasterServicesTests
 {
     private static readonly string Master = $"/user/{MasterProtocol.Name}";
-    private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdentifyTimeout = TimeSpan.FromSeconds(1);
 
     // Long timeouts, so that a busy machine does not cause a change of master.
-    private static readonly string[] Calm =
+    private static readonly string[] LongTimeouts =
     [
         .. RelaxedRaftTimeouts.Settings,
         "eos.journal.session.duration=60s",
@@ -27,7 +27,7 @@ public sealed class MasterServicesTests
     [Fact]
     public async Task The_sweep_service_stops_on_the_old_master_before_it_starts_on_the_new_one()
     {
-        await using var nodes = await HostedNodes.StartedAsync(2, "qdb,mgm", Calm);
+        await using var nodes = await HostedNodes.StartedAsync(2, "qdb,mgm", LongTimeouts);
         var (at, orders) = await OrdersAsync(nodes);
         for (var round = 0; round < 3; round++)
         {
@@ -69,7 +69,7 @@ public sealed class MasterServicesTests
             return (
                 await system
                     .ActorSelection($"{Master}/services-*/{SweepOrders.Name}")
-                    .Ask<ActorIdentity>(new Identify("orders"), Look)
+                    .Ask<ActorIdentity>(new Identify("orders"), IdentifyTimeout)
             ).Subject;
         }
         catch (AskTimeoutException)

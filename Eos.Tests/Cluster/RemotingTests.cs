@@ -35,36 +35,39 @@ public sealed class RemotingTests : IAsyncDisposable
         var clientKey = whole.Split('\n').Single(line => line.Contains("client-key", StringComparison.Ordinal));
         var node = Start("node", whole);
         var other = Start("other", clientKey);
-        var echo = Peers.Seen(other, node, node.ActorOf(Props.Create(() => new Echo())));
+        var echo = Peers.ResolveRemote(other, node, node.ActorOf(Props.Create(() => new Echo())));
 
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
+        Assert.Equal("hello", await echo.Ask<string>("hello", ProbeReader.Timeout));
         var large = new byte[100_000];
         new Random(1).NextBytes(large);
-        Assert.Equal(large, await echo.Ask<byte[]>(large, Hearing.Timeout));
+        Assert.Equal(large, await echo.Ask<byte[]>(large, ProbeReader.Timeout));
     }
 
     [Theory]
     [InlineData("", "this system has no key")]
     [InlineData(Key + "\"other\"", "it has another key")]
-    public async Task A_peer_without_the_right_key_is_rejected_and_both_sides_log_why_and_keep_running(string theirs, string atTheOther)
+    public async Task A_peer_without_the_right_key_is_rejected_and_both_sides_log_why_and_keep_running(
+        string theirs,
+        string atTheOther
+    )
     {
         const string OrAtLeast = "does not accept this system's certificate"; // either side may reject first
         var node = Start("node", Key + "\"right\"");
         var stranger = Start("stranger", theirs);
         var heardHere = Peers.Events<Warning>(node);
         var heardThere = Peers.Events<Warning>(stranger);
-        var (ear, heard) = Hearing.In(node);
+        var (ear, heard) = ProbeReader.In(node);
 
-        Peers.Seen(stranger, node, ear).Tell("let me in");
-        await Line(
+        Peers.ResolveRemote(stranger, node, ear).Tell("let me in");
+        await ExpectWarning(
             heardHere,
             $"no connection with 127.0.0.1:{Peers.AddressOf(stranger).Port} (127.0.0.1), which has called"
         );
-        await Line(heardThere, atTheOther, OrAtLeast);
+        await ExpectWarning(heardThere, atTheOther, OrAtLeast);
         // Outgoing connections are authenticated too.
-        var (strangersEar, strangerHeard) = Hearing.In(stranger);
+        var (strangersEar, strangerHeard) = ProbeReader.In(stranger);
         var errors = Peers.Events<AssociationErrorEvent>(node);
-        Peers.Seen(node, stranger, strangersEar).Tell("a secret");
+        Peers.ResolveRemote(node, stranger, strangersEar).Tell("a secret");
         await errors.Next("the node is refused, or refuses");
 
         Assert.True(heard.IsEmpty && strangerHeard.IsEmpty);
@@ -83,11 +86,14 @@ public sealed class RemotingTests : IAsyncDisposable
         var refusals = Peers.Events<Warning>(node);
         var echo = node.ActorOf(Props.Create(() => new Echo()));
 
-        Assert.Equal("hello", await Peers.Seen(colleague, node, echo).Ask<string>("hello", Hearing.Timeout));
-        Peers.Seen(stranger, node, echo).Tell("hello");
-        await Line(refusals, "no authority in");
-        Peers.Seen(holderOfTheKey, node, echo).Tell("hello");
-        await Line(refusals, "does not accept this system's certificate", "no authority in");
+        Assert.Equal(
+            "hello",
+            await Peers.ResolveRemote(colleague, node, echo).Ask<string>("hello", ProbeReader.Timeout)
+        );
+        Peers.ResolveRemote(stranger, node, echo).Tell("hello");
+        await ExpectWarning(refusals, "no authority in");
+        Peers.ResolveRemote(holderOfTheKey, node, echo).Tell("hello");
+        await ExpectWarning(refusals, "does not accept this system's certificate", "no authority in");
     }
 
     [Fact]
@@ -100,8 +106,8 @@ public sealed class RemotingTests : IAsyncDisposable
             Key + "\"any\"\n" + Certificate("ann", authority, authority)
         );
         using var client = ActorSystem.Create("client", ClusterLink.Configuration(_folder.Of("admin.key")));
-        var echo = Peers.Seen(client, node, node.ActorOf(Props.Create(() => new Echo())));
-        Assert.Equal("hello", await echo.Ask<string>("hello", Hearing.Timeout));
+        var echo = Peers.ResolveRemote(client, node, node.ActorOf(Props.Create(() => new Echo())));
+        Assert.Equal("hello", await echo.Ask<string>("hello", ProbeReader.Timeout));
         await client.Terminate();
     }
 
@@ -123,7 +129,7 @@ public sealed class RemotingTests : IAsyncDisposable
             Encoding.UTF8.GetString(answer.ToArray()),
             StringComparison.Ordinal
         );
-        await Line(refusals, "earlier version");
+        await ExpectWarning(refusals, "earlier version");
     }
 
     /// <summary>Akka.Remote leaks a connection if its owner stops while the connection is being opened.</summary>
@@ -135,7 +141,7 @@ public sealed class RemotingTests : IAsyncDisposable
         var transport = new TlsTransport(caller, caller.Settings.Config.GetConfig("akka.remote.dot-netty.tcp"));
         await transport.Listen();
         var link = Assert.IsType<TlsLink>(await transport.Associate(Peers.AddressOf(node)));
-        await link.Closed.WaitAsync(Hearing.Timeout);
+        await link.Closed.WaitAsync(ProbeReader.Timeout);
         await transport.Shutdown();
     }
 
@@ -151,7 +157,7 @@ public sealed class RemotingTests : IAsyncDisposable
         var config = ConfigurationFactory.ParseString(Key + "\"right\"");
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var asked = new NodeProbe(config).AskAsync($"{listener.LocalEndpoint}", CancellationToken.None);
+        var asked = new NodeProbe(config).ProbeAsync($"{listener.LocalEndpoint}", CancellationToken.None);
         using (var socket = await listener.AcceptSocketAsync())
         {
             if (afterHandshake)
@@ -166,7 +172,7 @@ public sealed class RemotingTests : IAsyncDisposable
 
     private ActorSystem Start(string name, string settings) => _peers.Start(name, $"{settings}\n{NodeTransport.Hocon}");
 
-    private static async Task Line(Hearing heard, params string[] oneOf)
+    private static async Task ExpectWarning(ProbeReader heard, params string[] oneOf)
     {
         while (true)
         {

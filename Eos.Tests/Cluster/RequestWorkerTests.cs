@@ -38,8 +38,8 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         var asked = ExpectMsg<DirectoryProtocol.IQuery>();
         foreach (var pause in new[] { 1, 1, 1.5, 2.25, 3.375, 4, 4 })
         {
-            Pass(worker, Reference.RetryInterval * pause - TimeSpan.FromMilliseconds(100));
-            Pass(worker, TimeSpan.FromMilliseconds(100), asked);
+            AdvanceAndExpect(worker, Reference.RetryInterval * pause - TimeSpan.FromMilliseconds(100));
+            AdvanceAndExpect(worker, TimeSpan.FromMilliseconds(100), asked);
         }
     }
 
@@ -50,10 +50,10 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         var worker = Worker();
         var asked = ExpectMsg<DirectoryProtocol.IQuery>();
         foreach (var pause in new[] { 1, 1, 1.5 })
-            Pass(worker, Reference.RetryInterval * pause, asked);
+            AdvanceAndExpect(worker, Reference.RetryInterval * pause, asked);
         worker.Tell(new GatewaySignals.NodeGone());
-        Pass(worker, TimeSpan.Zero, asked);
-        Pass(worker, Reference.RetryInterval, asked);
+        AdvanceAndExpect(worker, TimeSpan.Zero, asked);
+        AdvanceAndExpect(worker, Reference.RetryInterval, asked);
     }
 
     /// <summary>An access rule can redirect to another instance, which may have what this one lacks.</summary>
@@ -131,7 +131,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         worker.Tell(new DirectoryProtocol.Unborn(first.Directory, first.Op));
         ExpectMsg(gone);
         var second = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, TimeSpan.Zero);
+        AdvanceAndExpect(worker, TimeSpan.Zero);
         worker.Tell(new DirectoryProtocol.Gone(second.Directory, second.Op));
         ExpectMsg<DirectoryProtocol.Gone>();
         ExpectMsg<Done>();
@@ -147,13 +147,13 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             await context.AskDirectoryAsync(Lookup("b"));
         });
         var asked = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, TimeSpan.Zero); // the worker starts its timer after sending
-        Pass(worker, Reference.PathPatience - TimeSpan.FromMilliseconds(1));
+        AdvanceAndExpect(worker, TimeSpan.Zero); // the worker starts its timer after sending
+        AdvanceAndExpect(worker, Reference.PathPatience - TimeSpan.FromMilliseconds(1));
         Time.Advance(TimeSpan.FromMilliseconds(1));
         ExpectMsg("no answer");
         ExpectMsg<DirectoryProtocol.Lookup>();
         worker.Tell(new DirectoryProtocol.Gone(asked.Directory, asked.Op));
-        Pass(worker, TimeSpan.Zero);
+        AdvanceAndExpect(worker, TimeSpan.Zero);
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         worker.Tell(next);
         var second = ExpectMsg<DirectoryProtocol.Lookup>();
         worker.Tell(new DirectoryProtocol.Gone(first.Directory, first.Op));
-        Pass(worker, TimeSpan.Zero);
+        AdvanceAndExpect(worker, TimeSpan.Zero);
         worker.Tell(new DirectoryProtocol.Gone(second.Directory, second.Op));
         Assert.Equal(next.Op, ExpectMsg<Done>().Op);
     }
@@ -189,8 +189,8 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
         var first = ExpectMsg<DirectoryProtocol.Lookup>();
         for (var i = 0; i < repeats; i++)
-            Pass(worker, Reference.RetryInterval, first);
-        Pass(worker, moment);
+            AdvanceAndExpect(worker, Reference.RetryInterval, first);
+        AdvanceAndExpect(worker, moment);
         worker.Tell(new DirectoryProtocol.Gone(first.Directory, first.Op));
         ExpectMsg<Done>();
 
@@ -198,8 +198,8 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             Request(TestActor, _ => null, (head, who, facts) => new StatOperation(new Stat(head, "/b"), who, facts))
         );
         var second = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, Reference.RetryInterval - moment);
-        Pass(worker, moment, second);
+        AdvanceAndExpect(worker, Reference.RetryInterval - moment);
+        AdvanceAndExpect(worker, moment, second);
     }
 
     [Fact]
@@ -208,7 +208,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
         var moment = TimeSpan.FromMilliseconds(100);
         var worker = Worker(context => context.AskDirectoryAsync(Lookup("a")));
         var asked = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, Reference.RequestDeadline - moment, asked);
+        AdvanceAndExpect(worker, Reference.RequestDeadline - moment, asked);
         Time.Advance(moment);
         ExpectMsg<Unknown>();
     }
@@ -224,10 +224,10 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
             await context.AskDirectoryAsync(Lookup("b"));
         });
         var first = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, Reference.RequestDeadline - moment, first);
+        AdvanceAndExpect(worker, Reference.RequestDeadline - moment, first);
         worker.Tell(new DirectoryProtocol.Gone(first.Directory, first.Op));
         var second = ExpectMsg<DirectoryProtocol.Lookup>();
-        Pass(worker, Reference.RequestDeadline - moment, second);
+        AdvanceAndExpect(worker, Reference.RequestDeadline - moment, second);
         Time.Advance(moment);
         ExpectMsg<Unknown>();
     }
@@ -249,7 +249,7 @@ public sealed class RequestWorkerTests() : ActorTest(TestConfigs.TestSchedulerCo
     /// <summary>
     /// Advances the clock, waits until the worker is idle, and checks that it sent exactly <c>says</c>.
     /// </summary>
-    private void Pass(IActorRef worker, TimeSpan time, params object[] says)
+    private void AdvanceAndExpect(IActorRef worker, TimeSpan time, params object[] says)
     {
         Time.Advance(time);
         foreach (var one in says)

@@ -35,13 +35,13 @@ public sealed class RouteTests : ActorTest
         var second = $"127.0.0.1:1096:{two.Port}";
         await _eos.Client.AdministerAsync("route", "link", ["/eos/far/", $"{lost},{first},{second}"]);
         await Listed($"_{lost},{first},*{second}");
-        Assert.Equal(1096, await Sent());
+        Assert.Equal(1096, await RedirectPort());
         two.Health = Endpoints.Of("waits for the group", "here");
         await Listed($"_{lost},{first},_{second}");
-        Assert.Equal(1095, await Sent());
+        Assert.Equal(1095, await RedirectPort());
         one.Health = two.Health = Endpoints.Of("waits for the group", "elsewhere");
         await Listed($"_{lost},_{first},_{second}");
-        Assert.Equal(1094, await Sent());
+        Assert.Equal(1094, await RedirectPort());
         await _eos.Client.AdministerAsync("route", "unlink", ["/eos/far/"]);
         Assert.Empty((await _eos.Client.AdministerAsync("route", "ls", [])).Lines);
     }
@@ -53,7 +53,7 @@ public sealed class RouteTests : ActorTest
             "the list says so"
         );
 
-    private async Task<int> Sent() =>
+    private async Task<int> RedirectPort() =>
         (await Assert.ThrowsAsync<RoutedException>(() => _eos.Client.StatAsync("/eos/far/x"))).To.Port;
 
     /// <summary>Simulates the HTTP port of a node in another instance.</summary>

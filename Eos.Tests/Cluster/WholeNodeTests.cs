@@ -41,7 +41,10 @@ public sealed class WholeNodeTests : IAsyncLifetime
         _data = await HttpDoors.StartAsync(
             DataPort.Settings,
             null,
-            new DataParts(_gates.GetValueOrDefault, () => Keys, clock) { Carried = Transfers.CarriedFiles.Of(_system) },
+            new DataParts(_gates.GetValueOrDefault, () => Keys, clock)
+            {
+                Carried = Transfers.InlineFileTransfers.Of(_system),
+            },
             () => health,
             null,
             CancellationToken.None

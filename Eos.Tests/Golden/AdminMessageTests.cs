@@ -34,7 +34,7 @@ public sealed class AdminMessageTests
     public void Types_and_fields_keep_their_names()
     {
         var lines =
-            from type in AdminMessages.All.Concat(AdminMessages.Parts)
+            from type in AdminMessages.All.Concat(AdminMessages.FieldTypes)
             where type.Assembly == typeof(AdminMessages).Assembly
             let fields = type.GetConstructors().SelectMany(create => create.GetParameters())
             orderby type.FullName

@@ -25,7 +25,7 @@ public sealed class AdminEncodingTests
             var log = peers
                 .Start("eos", keyed + serializer)
                 .ActorSelection($"akka.tcp://eos@{node.Status.Remoting}/user/{LogProtocol.Name}");
-            var level = await log.Ask<LogProtocol.Level>(new LogProtocol.AskLevel("*"), Hearing.Timeout);
+            var level = await log.Ask<LogProtocol.Level>(new LogProtocol.AskLevel("*"), ProbeReader.Timeout);
             Assert.Equal(node.Name, level.Name);
         }
     }

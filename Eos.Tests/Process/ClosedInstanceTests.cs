@@ -11,7 +11,7 @@ namespace Eos.Tests.Processes;
 [SupportedOSPlatform("linux")]
 public sealed class ClosedInstanceTests
 {
-    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private static readonly string[] Reachable =
     [
@@ -28,8 +28,8 @@ public sealed class ClosedInstanceTests
     {
         await using var node = await EosProcess.StartedAsync(Reachable);
 
-        Assert.Equal(OfOwner, File.GetUnixFileMode(node.Data));
-        await MustWantAsync(node, Keytab.Read(node.Keytab).GetString("eos.resp.password"));
+        Assert.Equal(OwnerOnly, File.GetUnixFileMode(node.Data));
+        await AssertRequiresPasswordAsync(node, Keytab.Read(node.Keytab).GetString("eos.resp.password"));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ClosedInstanceTests
         Keytab.OpenOrCreate(node.Keytab);
         await node.StartAsync(Reachable);
 
-        Assert.Equal(OfOwner, File.GetUnixFileMode(node.Data));
+        Assert.Equal(OwnerOnly, File.GetUnixFileMode(node.Data));
         using (var redis = await ConnectAsync(node))
             Assert.Equal("+OK", await redis.AskAsync("set a b"));
         var health = await Eventually.Is(
@@ -54,10 +54,10 @@ public sealed class ClosedInstanceTests
         await File.AppendAllTextAsync(node.Keytab, line + "\n");
         await node.KillAsync();
         await node.StartAsync(Reachable);
-        await MustWantAsync(node, password);
+        await AssertRequiresPasswordAsync(node, password);
     }
 
-    private static async Task MustWantAsync(EosProcess node, string password)
+    private static async Task AssertRequiresPasswordAsync(EosProcess node, string password)
     {
         using var redis = await ConnectAsync(node);
         Assert.StartsWith("-NOAUTH", await redis.AskAsync("raft-remove-member 127.0.0.1:1"));

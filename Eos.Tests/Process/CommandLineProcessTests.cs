@@ -20,13 +20,14 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
 {
     private EosProcess Node => one.Node;
 
-    private async Task<string> Cli(int code, params string[] args) => Told(await Node.CliAsync(args), code, args);
+    private async Task<string> Cli(int code, params string[] args) =>
+        CheckedOutput(await Node.CliAsync(args), code, args);
 
     /// <summary>Runs a command in a separate process, for tests that depend on process behavior.</summary>
     private async Task<string> Program(int code, params string[] args) =>
-        Told(await Node.ProgramAsync(args), code, args);
+        CheckedOutput(await Node.ProgramAsync(args), code, args);
 
-    private string Told(Outcome outcome, int code, string[] args)
+    private string CheckedOutput(Outcome outcome, int code, string[] args)
     {
         Assert.True(
             outcome.Code == code,

@@ -22,7 +22,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     private readonly TemporaryFolder _folder = new();
     private readonly int[] _ports = FreePort.Take(5);
     private readonly List<(EosProcess Process, string Roles)> _nodes = [];
-    private string[] _more = [];
+    private string[] _extraSettings = [];
 
     private EosProcess First => _nodes[0].Process;
 
@@ -46,9 +46,9 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         await Task.WhenAll(gateways.Concat(disks).Select(StartAsync));
         await SeeOnlineAsync(gateways, 2);
 
-        await AreNoMembersAsync(disks);
+        await AssertNotClusterMembersAsync(disks);
         await TrafficDoesNotGrowAsync(disks[0], gateways);
-        await AreAdministeredAsync(disks[0]);
+        await AssertAdminCommandsWorkAsync(disks[0]);
         await ServeWhileAGatewayIsKilledAsync(disks[0], gateways);
 
         await disks[0].KillAsync();
@@ -67,7 +67,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     {
         using var programs = new TemporaryFolder();
         var (_, disk, old) = (Add("qdb,mgm"), Add("fst"), Add("mgm"));
-        var earlier = Levels.OfThisBuild with { Messages = new LevelRange(1, UplinkProtocol.Level - 1) };
+        var earlier = Levels.Current with { Messages = new LevelRange(1, UplinkProtocol.Level - 1) };
         old.Program = NextBuild.Create(programs, earlier);
         await Task.WhenAll(StartAsync(First), StartAsync(disk));
         Assert.Equal("uplink", await HealthAsync(disk, "cluster"));
@@ -87,7 +87,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     public async Task Stripes_on_a_disk_only_node_are_repaired_and_survive_a_restart_of_its_only_gateway()
     {
         var (_, disk) = (Add("qdb,mgm"), Add("fst"));
-        _more = ["eos.fst.filesystems=6", "eos.namespace.stripe-interval=1s"];
+        _extraSettings = ["eos.fst.filesystems=6", "eos.namespace.stripe-interval=1s"];
         await Task.WhenAll(StartAsync(First), StartAsync(disk));
         await SeeOnlineAsync([First], 6);
         await SucceedsAsync("mkdir /eos/dev/e");
@@ -105,7 +105,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         await Eventually.Is(() => SucceedsAsync("cat /eos/dev/e/f"), text => text == "in stripes", "it is read");
     }
 
-    private async Task AreNoMembersAsync(EosProcess[] disks)
+    private async Task AssertNotClusterMembersAsync(EosProcess[] disks)
     {
         using var system = MadeUpNode.ToGroup(First.Keytab, [First.Status.Remoting]);
         var picture = (await new ClusterLook(KvGroup.Get(system).Client).TakeAsync(Eventually.Timeout))!;
@@ -140,7 +140,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
         await SeeOnlineAsync(gateways, 2);
     }
 
-    private async Task AreAdministeredAsync(EosProcess disk)
+    private async Task AssertAdminCommandsWorkAsync(EosProcess disk)
     {
         await SucceedsAsync("fs config 4 headroom=123M");
         await SucceedsAsync("key rotate");
@@ -203,7 +203,7 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
             "eos.gateway.replicas=2",
             "eos.fst.report-interval=500ms",
             "eos.journal.session.duration=5s",
-            .. _more,
+            .. _extraSettings,
         ];
         return node.StartAsync([
             "--roles",

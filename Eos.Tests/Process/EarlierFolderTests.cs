@@ -13,7 +13,7 @@ public sealed class EarlierFolderTests
 {
     private const string Folder = "Eos.Tests/Golden/node-of-format-";
 
-    private static readonly string[] Questions =
+    private static readonly string[] Commands =
     [
         "find --count /eos/dev/me",
         "attr ls /eos/dev/me/docs",
@@ -38,14 +38,16 @@ public sealed class EarlierFolderTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(4)]
-    public async Task An_older_folder_keeps_its_files_attributes_quota_and_keys_and_uses_packs_after_the_upgrade(int format)
+    public async Task An_older_folder_keeps_its_files_attributes_quota_and_keys_and_uses_packs_after_the_upgrade(
+        int format
+    )
     {
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, format);
 
         var seen = new StringBuilder();
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
-        foreach (var question in Questions)
+        foreach (var question in Commands)
         {
             var (code, output, error) = await line.RunAsync(question.Split(' '));
             seen.Append($"$ eos {question}\n{output}{error}= {code}\n");

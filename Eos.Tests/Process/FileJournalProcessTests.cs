@@ -21,15 +21,15 @@ public sealed class FileJournalProcessTests : IDisposable
         {
             await using var writer = Start(file);
             for (var i = 0; i < 300; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+                await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             await writer.Kill();
-            Assert.DoesNotContain(writer.Said, l => l.StartsWith("FAIL", StringComparison.Ordinal));
-            foreach (var (actor, last) in Told(writer))
+            Assert.DoesNotContain(writer.OutputLines, l => l.StartsWith("FAIL", StringComparison.Ordinal));
+            foreach (var (actor, last) in LastAcknowledged(writer))
                 told[actor] = last;
         }
 
         Assert.Equal(Actors, told.Count);
-        Has(file, told);
+        AssertStored(file, told);
     }
 
     /// <summary>As for filesystems, an actor whose write fails stops and recovers from its stored events.</summary>
@@ -40,47 +40,47 @@ public sealed class FileJournalProcessTests : IDisposable
         var file = Path.Combine(disk.Path, "journal.db");
         await using (var writer = Start(file))
         {
-            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
-            disk.Starve();
-            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "the disk refuses");
+            await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+            disk.FillBackingStore();
+            await writer.WaitForLine(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "the disk refuses");
             await writer.Kill();
-            Has(file, Told(writer));
+            AssertStored(file, LastAcknowledged(writer));
         }
-        disk.Feed();
+        disk.FreeBackingStore();
         await using var next = Start(file);
-        await next.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "it stores again");
+        await next.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "it stores again");
     }
 
     [CompilerFact]
     public async Task No_event_is_acknowledged_when_fsync_fails()
     {
-        using var faults = await SyncFaults.MadeAsync();
+        using var faults = await SyncFaults.CreateAsync();
         var file = _folder.Of("journal.db");
         await using var writer = NodeProcess.StartSelf(
             "writer",
             faults.Environment,
             ["journal-writer", file, "actor", Actors.ToString()]
         );
-        await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+        await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
         faults.Fail(Errno.InputOutput, "/journal.db");
         for (var i = 0; i < Actors; i++)
-            await writer.Heard(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "each actor stops");
+            await writer.WaitForLine(l => l.StartsWith("FAIL ", StringComparison.Ordinal), Timeout, "each actor stops");
         await writer.Kill();
-        Has(file, Told(writer));
+        AssertStored(file, LastAcknowledged(writer));
     }
 
     private static NodeProcess Start(string file) =>
         NodeProcess.StartSelf("writer", "journal-writer", file, "actor", Actors.ToString());
 
     /// <summary>Returns the sequence number of each actor's last acknowledged event.</summary>
-    private static Dictionary<string, long> Told(NodeProcess writer) =>
+    private static Dictionary<string, long> LastAcknowledged(NodeProcess writer) =>
         writer
-            .Said.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))
+            .OutputLines.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))
             .Select(l => l.Split(' '))
             .GroupBy(args => args[1], args => long.Parse(args[2]))
             .ToDictionary(actor => actor.Key, actor => actor.Max());
 
-    private static void Has(string file, Dictionary<string, long> told)
+    private static void AssertStored(string file, Dictionary<string, long> told)
     {
         using var stored = SqliteFile.Open(file, create: false, Timeout);
         foreach (var (actor, last) in told)

@@ -24,11 +24,11 @@ public class InterruptTests
             "--set",
             "eos.gateway.walk-pause=10ms"
         );
-        await Good(node, "mkdir", "/eos/dev/w");
+        await MustSucceedAsync(node, "mkdir", "/eos/dev/w");
         var commands = node.Scratch("make.eos");
         await File.WriteAllTextAsync(commands, "cd /eos/dev/w\ntest mkdir 120\n");
-        await Good(node, commands);
-        Assert.Equal("nfiles=0 ndirectories=1212\n", await Good(node, "find", "--count", "/eos/dev/w"));
+        await MustSucceedAsync(node, commands);
+        Assert.Equal("nfiles=0 ndirectories=1212\n", await MustSucceedAsync(node, "find", "--count", "/eos/dev/w"));
 
         var cli = Child.PathOf("eos-cli.dll");
         using var terminal = Child.Start(
@@ -52,18 +52,18 @@ public class InterruptTests
 
         // Wait until this query is the only request running in the gateway.
         await Eventually.Is(
-            () => Good(node, "ns", "-m"),
+            () => MustSucceedAsync(node, "ns", "-m"),
             figures => figures.Contains("ns.requests.running=0\n", StringComparison.Ordinal),
             "the walk has ended"
         );
-        var left = await Good(node, "find", "--count", "/eos/dev/w");
+        var left = await MustSucceedAsync(node, "find", "--count", "/eos/dev/w");
         Assert.NotEqual("nfiles=0 ndirectories=0\n", left);
-        Assert.Equal(left, await Good(node, "find", "--count", "/eos/dev/w"));
-        await Good(node, "rm", "-r", "/eos/dev/w");
+        Assert.Equal(left, await MustSucceedAsync(node, "find", "--count", "/eos/dev/w"));
+        await MustSucceedAsync(node, "rm", "-r", "/eos/dev/w");
         Assert.Equal(14, (await node.CliAsync("stat", "/eos/dev/w")).Code);
     }
 
-    private static async Task<string> Good(EosProcess node, params string[] args)
+    private static async Task<string> MustSucceedAsync(EosProcess node, params string[] args)
     {
         var outcome = await node.CliAsync(args);
         Assert.True(

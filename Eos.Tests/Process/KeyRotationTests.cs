@@ -16,7 +16,7 @@ public sealed class KeyRotationTests
         await using var bySocket = new CommandLineInProcess(SocketLink.To(Path.Combine(nodes[0].Data, "socket")));
         var oldCopy = nodes[0].Scratch("old.keytab");
         File.Copy(nodes[0].Keytab, oldCopy);
-        await using var stays = new CommandLineInProcess([nodes.Place(0)], oldCopy);
+        await using var stays = new CommandLineInProcess([nodes.AddressOf(0)], oldCopy);
         await using var users = await SteadyUsers.StartAsync(nodes, alsoByHttp: false);
         var oldToken = await IssueTokenAsync(bySocket);
 
@@ -37,21 +37,21 @@ public sealed class KeyRotationTests
 
         users.Phase = "node3 gets the keys, and is away again when the old ones end";
         await nodes.StartAsync(2);
-        await users.GoOnAsync();
+        await users.WaitForProgressAsync();
         await open.WriteAsync("opened before the rotation"u8.ToArray(), 0);
         await open.DisposeAsync();
         await nodes[2].StopAsync();
-        await using (var administrator = new CommandLineInProcess([nodes.Place(1)], newCopy))
+        await using (var administrator = new CommandLineInProcess([nodes.AddressOf(1)], newCopy))
             (await administrator.RunAsync(["key", "retire"])).MustBe(Errno.None, "only the new keys count");
         (await bySocket.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
         Assert.Equal(HttpStatusCode.Forbidden, await ListAsync(nodes[1], oldToken));
         Assert.Equal(HttpStatusCode.OK, await ListAsync(nodes[1], newToken));
-        await using (var late = new CommandLineInProcess([nodes.Place(1)], oldCopy))
+        await using (var late = new CommandLineInProcess([nodes.AddressOf(1)], oldCopy))
             (await late.RunAsync(["whoami"])).MustBe(Errno.NoNetwork, "has another key");
 
         users.Phase = "node3 returns with both keys";
         await nodes.StartAsync(2);
-        await users.GoOnAsync();
+        await users.WaitForProgressAsync();
         var faults = await users.FinishAsync();
         Assert.True(faults.Length == 0, string.Join('\n', faults));
         Assert.Single(nodes.All.Select(node => File.ReadAllText(node.Keytab)).Distinct());

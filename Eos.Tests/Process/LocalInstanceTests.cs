@@ -53,9 +53,9 @@ public sealed class LocalInstanceTests : IAsyncLifetime
         const string Life = "says up remoting=127.0.0.1:$(cat $folder/remoting.port); idles";
         await UpAsync(Life);
         var node = _instance!.Node(1);
-        var place = node.Place;
+        var place = node.RemotingAddress;
         await _instance.DownAsync();
-        File.Delete(node.Of("remoting.port"));
+        File.Delete(node.PathOf("remoting.port"));
 
         await UpAsync(Life);
 
@@ -73,7 +73,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
             """
         );
         var node = _instance!.Node(1);
-        var starts = new FileInfo(node.Of("starts"));
+        var starts = new FileInfo(node.PathOf("starts"));
 
         for (; !starts.Exists || starts.Length < 200; starts.Refresh())
             Assert.NotNull(node.Pid);
@@ -99,7 +99,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
         var made = await Child.RunAsync("cc", ["-pthread", "-o", _folder.Of("life"), _folder.Of("life.c")]);
         Assert.True(made.Code == 0, $"{made}");
         await UpAsync("""cd $folder; exec ../life "$@" """);
-        var mark = _instance!.Node(1).Of("lingers");
+        var mark = _instance!.Node(1).PathOf("lingers");
         Assert.True(File.Exists(mark));
 
         await _instance.DownAsync();
@@ -123,7 +123,7 @@ public sealed class LocalInstanceTests : IAsyncLifetime
             _notices
         )
         {
-            TakesAnyPorts = true,
+            UsesFreePorts = true,
         };
         return _instance.UpAsync(1, null);
     }

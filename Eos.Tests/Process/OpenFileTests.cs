@@ -43,7 +43,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
 
         Assert.Equal(("abc", "another"), (await CatAsync(second), await CatAsync(first)));
         Assert.Equal(0x180u, Assert.IsType<GatewayProtocol.FileInformation>(await _root.InfoAsync(second)).File.Mode);
-        Assert.Equal(Errno.Exists, await WhyAsync(_root.OpenAsync(second, OpenIntent.Create)));
+        Assert.Equal(Errno.Exists, await ErrnoOfAsync(_root.OpenAsync(second, OpenIntent.Create)));
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
         Assert.Equal("newer", await CatAsync(path));
 
         await _root.RemoveAsync(path);
-        Assert.Equal(Errno.Stale, await WhyAsync(file.WriteAsync("x"u8.ToArray(), 0)));
+        Assert.Equal(Errno.Stale, await ErrnoOfAsync(file.WriteAsync("x"u8.ToArray(), 0)));
     }
 
     [Fact]
@@ -75,22 +75,26 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
             await file.WriteAsync("b"u8.ToArray(), 1);
         }
         Assert.Equal("ab", await CatAsync($"{folder}/f"));
-        Assert.Equal(Errno.NotPermitted, await WhyAsync(user.OpenAsync($"{folder}/f", OpenIntent.Update)));
+        Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(user.OpenAsync($"{folder}/f", OpenIntent.Update)));
 
         var ofRoot = await _root.OpenUpdateAsync($"{folder}/f", GatewayProtocol.Opening.Handle, default);
         var ofUpload = await user.OpenWriteAsync($"{folder}/g", new PutOptions());
         foreach (var capability in new[] { ofRoot.Capability, ofUpload.Capability, "none" })
-            Assert.Equal(Errno.NotPermitted, await WhyAsync(user.UpdateHeldAsync(capability, default)));
+            Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(user.UpdateHeldAsync(capability, default)));
         Assert.Equal(
             Errno.NotPermitted,
-            await WhyAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", default))
+            await ErrnoOfAsync(_root.UpdateHeldAsync(ofRoot.Capability[..^3] + "AAA", default))
         );
     }
 
     [Theory]
     [InlineData("immutable", 1235u, "attr set sys.acl=z:i /eos/dev/immutable")]
     [InlineData("banned", 1236u, "access ban user 1236")]
-    public async Task A_running_upload_is_not_committed_after_its_permission_is_revoked(string name, uint uid, string command)
+    public async Task A_running_upload_is_not_committed_after_its_permission_is_revoked(
+        string name,
+        uint uid,
+        string command
+    )
     {
         var path = $"{await FolderAsync(name)}/f";
         var bytes = new Pipe();
@@ -107,11 +111,12 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
         await bytes.Writer.WriteAsync("b"u8.ToArray());
         await bytes.Writer.CompleteAsync();
 
-        Assert.Equal(Errno.NotPermitted, await WhyAsync(upload));
-        Assert.Equal(Errno.NoEntry, await WhyAsync(_root.StatAsync(path)));
+        Assert.Equal(Errno.NotPermitted, await ErrnoOfAsync(upload));
+        Assert.Equal(Errno.NoEntry, await ErrnoOfAsync(_root.StatAsync(path)));
     }
 
-    private static async Task<Errno> WhyAsync(Task call) => (await Assert.ThrowsAsync<EosException>(() => call)).Why;
+    private static async Task<Errno> ErrnoOfAsync(Task call) =>
+        (await Assert.ThrowsAsync<EosException>(() => call)).Why;
 
     private EosClient As(uint uid) => _root.As(new GatewayProtocol.Claim(uid, uid, $"u{uid}", "here", "test"));
 

@@ -20,39 +20,45 @@ public sealed class RaftLogProcessTests : IDisposable
         {
             await using var writer = NodeProcess.StartSelf("writer", "raft-log", _folder.Of("log.db"));
             for (var i = 0; i < 300; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+                await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             await writer.Kill();
             acknowledged = Math.Max(
                 acknowledged,
-                writer.Said.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal)).Max(l => ulong.Parse(l[4..]))
+                writer
+                    .OutputLines.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))
+                    .Max(l => ulong.Parse(l[4..]))
             );
         }
-        await HasAsync(_folder.Of("log.db"), acknowledged);
+        await AssertStoredAsync(_folder.Of("log.db"), acknowledged);
     }
 
     [CompilerFact]
     public async Task Entries_acknowledged_after_an_fsync_failure_also_survive()
     {
-        using var faults = await SyncFaults.MadeAsync();
+        using var faults = await SyncFaults.CreateAsync();
         await using (
             var writer = NodeProcess.StartSelf("writer", faults.Environment, ["raft-log", _folder.Of("log.db")])
         )
         {
             foreach (var why in new[] { Errno.InputOutput, Errno.NoSpace })
             {
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+                await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
                 faults.Fail(why, "/log.db");
-                await writer.Heard(l => l.StartsWith("DISK ", StringComparison.Ordinal), Timeout, "the disk refuses");
+                await writer.WaitForLine(
+                    l => l.StartsWith("DISK ", StringComparison.Ordinal),
+                    Timeout,
+                    "the disk refuses"
+                );
                 await faults.FailsAgainAsync();
                 faults.Heal();
-                await writer.Heard(l => l == "DISK works", Timeout, "the disk works again");
+                await writer.WaitForLine(l => l == "DISK works", Timeout, "the disk works again");
             }
             for (var i = 0; i < 100; i++)
-                await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+                await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
             faults.Fail(Errno.InputOutput, "/log.db");
             await faults.FailsAgainAsync();
             await writer.Kill();
-            await HasToldAsync(writer, _folder.Of("log.db"));
+            await AssertAcknowledgedStoredAsync(writer, _folder.Of("log.db"));
         }
     }
 
@@ -64,31 +70,37 @@ public sealed class RaftLogProcessTests : IDisposable
         await using var writer = NodeProcess.StartSelf("writer", "raft-log", file);
         for (var turn = 0; turn < 2; turn++)
         {
-            await writer.Heard(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
-            disk.Starve();
-            await writer.Heard(l => l.StartsWith("DISK SQLite", StringComparison.Ordinal), Timeout, "the disk refuses");
-            disk.Feed();
-            await writer.Heard(l => l == "DISK works", Timeout, "the disk works again");
+            await writer.WaitForLine(l => l.StartsWith("ACK ", StringComparison.Ordinal), Timeout, "storing");
+            disk.FillBackingStore();
+            await writer.WaitForLine(
+                l => l.StartsWith("DISK SQLite", StringComparison.Ordinal),
+                Timeout,
+                "the disk refuses"
+            );
+            disk.FreeBackingStore();
+            await writer.WaitForLine(l => l == "DISK works", Timeout, "the disk works again");
         }
-        var last = writer.Said.Count;
-        await Eventually.True(() => writer.Said.Count > last + 5000, "it goes on");
+        var last = writer.OutputLines.Count;
+        await Eventually.True(() => writer.OutputLines.Count > last + 5000, "it goes on");
         await writer.Kill();
         disk.Remount();
-        await HasToldAsync(writer, file);
+        await AssertAcknowledgedStoredAsync(writer, file);
     }
 
-    private static Task HasToldAsync(NodeProcess writer, string file)
+    private static Task AssertAcknowledgedStoredAsync(NodeProcess writer, string file)
     {
         ulong[] told =
         [
-            .. writer.Said.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal)).Select(l => ulong.Parse(l[4..])),
+            .. writer
+                .OutputLines.Where(l => l.StartsWith("ACK ", StringComparison.Ordinal))
+                .Select(l => ulong.Parse(l[4..])),
         ];
         Assert.Equal(Enumerable.Range(1, told.Length).Select(i => (ulong)i), told);
-        return HasAsync(file, told[^1]);
+        return AssertStoredAsync(file, told[^1]);
     }
 
     /// <summary>Asserts that the log contains every entry up to the last acknowledged one, unchanged.</summary>
-    private static async Task HasAsync(string file, ulong acknowledged)
+    private static async Task AssertStoredAsync(string file, ulong acknowledged)
     {
         var found = new TaskCompletionSource<RaftLogSlice>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = RaftLogs.Open(file, create: false, trouble => found.TrySetException(trouble!));

@@ -15,12 +15,12 @@ public sealed class SmallFileTests
     private const string Xrdcp = "xrd.appname=xrdcp&xrd.rn=v5.5.3";
 
     /// <summary>The max background commits per second, for sessions, leases and parent directory totals.</summary>
-    private const int OwnCommitsASecond = 30;
+    private const int BackgroundCommitsPerSecond = 30;
 
     [CompilerFact]
     public async Task A_file_takes_one_commit_and_two_syncs_and_concurrent_files_share_syncs()
     {
-        using var syncs = await SyncFaults.MadeAsync();
+        using var syncs = await SyncFaults.CreateAsync();
         await using var node = new EosProcess { Environment = syncs.Environment };
         await node.StartAsync();
         using var http = OwnHttp.Client($"http://{node.Status.Values["dav"]}", follows: false);
@@ -42,14 +42,14 @@ public sealed class SmallFileTests
                 Assert.Equal(HttpStatusCode.Created, await PutAsync(http, $"{before}-{i}"))
             );
             var seconds = (SystemClock.Instance.Now - begun).TotalSeconds;
-            return (syncs.Count - before, Math.Min(files / 2, (long)(OwnCommitsASecond * (1 + seconds))));
+            return (syncs.Count - before, Math.Min(files / 2, (long)(BackgroundCommitsPerSecond * (1 + seconds))));
         }
     }
 
     [CompilerFact]
     public async Task A_file_whose_sync_fails_is_not_acknowledged_and_all_others_survive_a_kill()
     {
-        using var faults = await SyncFaults.MadeAsync();
+        using var faults = await SyncFaults.CreateAsync();
         await using var node = new EosProcess { Environment = faults.Environment };
         await node.StartAsync();
         using var http = OwnHttp.Client($"http://{node.Status.Values["dav"]}");

@@ -23,11 +23,13 @@ public sealed class StateProcessTests : IDisposable
             await using var feeder = NodeProcess.StartSelf("feeder", "state", _folder.Of("state.db"));
             for (var i = 0; i < 5; i++)
                 reached = ulong.Parse(
-                    (await feeder.Heard(l => l.StartsWith("AT ", StringComparison.Ordinal), Timeout, "applying"))[3..]
+                    (await feeder.WaitForLine(l => l.StartsWith("AT ", StringComparison.Ordinal), Timeout, "applying"))[
+                        3..
+                    ]
                 );
             await feeder.Kill();
         }
-        await HasEachOnceAsync(_folder.Of("state.db"), atLeast: Math.Max(1001, reached) - 1000);
+        await AssertAppliedOnceAsync(_folder.Of("state.db"), atLeast: Math.Max(1001, reached) - 1000);
     }
 
     [ThinDiskFact]
@@ -39,31 +41,34 @@ public sealed class StateProcessTests : IDisposable
         for (var turn = 0; turn < 3; turn++)
         {
             await Hears("KEPT ");
-            disk.Starve();
+            disk.FillBackingStore();
             await Hears("DISK ");
-            disk.Feed();
+            disk.FreeBackingStore();
             await Hears("DISK works");
         }
-        var said = feeder.Said.Count;
+        var said = feeder.OutputLines.Count;
         await Eventually.True(
-            () => feeder.Said.Skip(said).Count(line => line.StartsWith("KEPT ", StringComparison.Ordinal)) > 5,
+            () => feeder.OutputLines.Skip(said).Count(line => line.StartsWith("KEPT ", StringComparison.Ordinal)) > 5,
             "it goes on"
         );
         await feeder.Kill();
-        Assert.DoesNotContain(feeder.Said, line => line.StartsWith("FAILED", StringComparison.Ordinal));
+        Assert.DoesNotContain(feeder.OutputLines, line => line.StartsWith("FAILED", StringComparison.Ordinal));
         disk.Remount();
-        await HasEachOnceAsync(
+        await AssertAppliedOnceAsync(
             file,
-            atLeast: ulong.Parse(feeder.Said.Last(line => line.StartsWith("KEPT ", StringComparison.Ordinal))[5..])
+            atLeast: ulong.Parse(
+                feeder.OutputLines.Last(line => line.StartsWith("KEPT ", StringComparison.Ordinal))[5..]
+            )
         );
 
-        Task Hears(string arg) => feeder.Heard(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
+        Task Hears(string arg) =>
+            feeder.WaitForLine(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
     }
 
     /// <summary>Asserts that the state matches a prefix of the feeder's log, also after further entries.</summary>
-    private static async Task HasEachOnceAsync(string file, ulong atLeast)
+    private static async Task AssertAppliedOnceAsync(string file, ulong atLeast)
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(file, ear);
         var opened = engine.Opened.Position.Index;
         Assert.True(opened.Value >= atLeast, $"the file says {opened} instead of {atLeast}");

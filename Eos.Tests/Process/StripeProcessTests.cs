@@ -73,7 +73,7 @@ public sealed class StripeProcessTests
             "eos.namespace.tick-interval=1s"
         );
         await using var client = new EosClient(
-            ClusterLink.To(nodes.Places, nodes[0].Keytab),
+            ClusterLink.To(nodes.Addresses, nodes[0].Keytab),
             new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
             TimeSpan.FromMinutes(2)
         );

@@ -64,11 +64,11 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
             var moved = await nodes.CliAsync("ns", "master", nodes[to].Name);
             Assert.True(moved.Code == 0, $"{moved}");
             for (var node = 0; node < 3; node++)
-                await IsMaster(nodes, node, id => id == nodes.Place(to), $"node {node} knows the master");
+                await IsMaster(nodes, node, id => id == nodes.AddressOf(to), $"node {node} knows the master");
         }
         Assert.Equal((int)Errno.Invalid, (await nodes.CliAsync("ns", "master", "nobody")).Code);
         var log = (await nodes.CliAsync("ns", "master", "--log")).Output;
-        Assert.Contains($"{nodes.Place(2)} takes the role with token", log);
+        Assert.Contains($"{nodes.AddressOf(2)} takes the role with token", log);
         Assert.Equal(0, (await nodes.CliAsync("ns", "master", "--log-clear")).Code);
         Assert.Equal("", (await nodes.CliAsync("ns", "master")).Output);
         foreach (var (noun, atLeast) in new[] { ("fs", 3), ("node", 3), ("group", 1), ("space", 1) })
@@ -103,7 +103,7 @@ public sealed class ThreeNodesTests(ITestOutputHelper output)
         var next = await IsMaster(
             nodes,
             0,
-            id => id == nodes.Place(0) || id == nodes.Place(1),
+            id => id == nodes.AddressOf(0) || id == nodes.AddressOf(1),
             "one of the others takes the role"
         );
         await IsMaster(nodes, 1, id => id == next, "both know the same master");

@@ -40,8 +40,8 @@ public class AccessTextProperties
         {
             var (pattern, text) = (Text(random, "ab/*?"), Text(random, "ab/"));
             var fits = Regex.IsMatch(text, $"^{pattern.Replace("?", ".").Replace("*", ".*")}$");
-            Assert.Equal(fits, PolicyPattern.Fits(pattern, text));
-            Assert.True(!fits || PolicyPattern.MayFitBelow(pattern, text[..random.Next(text.Length + 1)]));
+            Assert.Equal(fits, PolicyPattern.IsMatch(pattern, text));
+            Assert.True(!fits || PolicyPattern.CanMatchWithPrefix(pattern, text[..random.Next(text.Length + 1)]));
         });
 
     [Fact]
@@ -57,7 +57,11 @@ public class AccessTextProperties
     [InlineData("ann", "10.1.2.3", true)]
     [InlineData("ann", "11.1.2.3", false)]
     [InlineData("bob", "10.1.2.3", false)]
-    public void A_statement_applies_only_if_its_principal_and_conditions_match(string user, string address, bool isAllowed) =>
+    public void A_statement_applies_only_if_its_principal_and_conditions_match(
+        string user,
+        string address,
+        bool isAllowed
+    ) =>
         Assert.Equal(
             isAllowed ? PolicyEffect.Allow : PolicyEffect.None,
             PolicyParser.Parse(Policy, "b").Evaluate(Ann with { Name = user }, Get("k", address))

@@ -22,7 +22,7 @@ public class ClearProperties
             using var folder = new TemporaryFolder();
             using var file = StateFiles.Open(
                 folder.Of("state.db"),
-                StateFiles.Knobs("cache-size = 2000, behind-size = 64 KiB")
+                StateFiles.CreateSettings("cache-size = 2000, behind-size = 64 KiB")
             );
             var one = new KvMachine(new MemoryStore());
             var two = new KvMachine(new MemoryStore());
@@ -51,7 +51,7 @@ public class ClearProperties
                     bytes == Unbounded ? (long)rows + 2 : 203
                 );
                 foreach (var key in new[] { "hash", "set", "deque", "local", "versions" })
-                    MustBeWhole(two, key);
+                    AssertConsistent(two, key);
             }
             Assert.Equal(one.Mark.Digest, two.Mark.Digest);
             Assert.Equal("$kept", Ask(two, "config-get c"));
@@ -100,7 +100,7 @@ public class ClearProperties
     }
 
     /// <summary>Asserts that a collection's length matches its contents and that every item can be read.</summary>
-    private static void MustBeWhole(KvMachine machine, string key)
+    private static void AssertConsistent(KvMachine machine, string key)
     {
         var (size, items) = key switch
         {
@@ -134,7 +134,7 @@ public class ClearProperties
     private static void Rest(StateFile file, ulong index)
     {
         file.Seal(index);
-        file.Rest();
+        file.FlushIfDue();
     }
 
     private static Reply Answer(KvMachine machine, string question) =>

@@ -65,7 +65,7 @@ public sealed class GridProperties
                     ? Fuzz.Damage(text, chance)
                     : Base64Url.EncodeToString(Fuzz.Damage(Base64Url.DecodeFromChars(text), chance));
 
-            var allowed = Macaroon.IsOne(damaged) ? Allowed(damaged) : [];
+            var allowed = Macaroon.IsMacaroon(damaged) ? Allowed(damaged) : [];
 
             Assert.True(allowed.SequenceEqual(genuine) || allowed.All(left => left == Activities.None), damaged);
         }
@@ -107,9 +107,9 @@ public sealed class GridProperties
             );
             IsReadOrRefused(() =>
             {
-                var order = CopyRequest.IsOne(request) ? CopyRequest.Read(request) : null;
+                var order = CopyRequest.IsThirdPartyCopy(request) ? CopyRequest.Read(request) : null;
                 Assert.StartsWith("http", order!.Remote.Scheme);
-                Assert.DoesNotContain(order.Delegated, header => header.Value.Any(char.IsControl));
+                Assert.DoesNotContain(order.ForwardedHeaders, header => header.Value.Any(char.IsControl));
             });
         }
     }

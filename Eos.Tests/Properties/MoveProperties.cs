@@ -16,14 +16,14 @@ public class MoveProperties
 
     [Fact]
     public void Interrupted_and_interleaved_renames_lose_nothing_and_create_no_cycle() =>
-        Seeds.ForAll(200, random => Law(random));
+        Seeds.ForAll(200, random => CheckRandomRenames(random));
 
     /// <summary>When the recycle bin keeps replaced files, no file ever disappears.</summary>
     [Fact]
     public void Files_that_are_replaced_are_in_the_recycle_bin() =>
-        Seeds.ForAll(100, random => Law(random, replace: true));
+        Seeds.ForAll(100, random => CheckRandomRenames(random, replace: true));
 
-    private static void Law(Random random, bool replace = false)
+    private static void CheckRandomRenames(Random random, bool replace = false)
     {
         var eos = new NamespaceInMemory();
         if (replace)
@@ -47,7 +47,7 @@ public class MoveProperties
             if (random.Next(60) == 0)
                 eos.CrashMover();
             if (random.Next(6) == 0)
-                Late(eos, random);
+                RedeliverOldMessage(eos, random);
             if (random.Next(20) == 0)
                 eos.Now += TimeSpan.FromSeconds(random.Next(9));
             var one = running[random.Next(running.Count)];
@@ -88,10 +88,10 @@ public class MoveProperties
     }
 
     /// <summary>Delivers an earlier message again.</summary>
-    private static void Late(NamespaceInMemory eos, Random random)
+    private static void RedeliverOldMessage(NamespaceInMemory eos, Random random)
     {
         var old = eos
-            .Told.TakeLast(200)
+            .SentMessages.TakeLast(200)
             .OfType<DirectoryProtocol.ICommand>()
             .Where(c => c is DirectoryProtocol.IMove)
             .ToList();

@@ -75,9 +75,9 @@ public class PackRecoveryProperties
         {
             var pack = Pick(_bench.Packs);
             var bytes = File.ReadAllBytes(pack);
-            var page = choosePage(bytes.Length / PackFiles.Page);
+            var page = choosePage(bytes.Length / PackFiles.PageSize);
             Tell($"zero page {page} of", pack);
-            bytes.AsSpan(page * PackFiles.Page, PackFiles.Page).Clear();
+            bytes.AsSpan(page * PackFiles.PageSize, PackFiles.PageSize).Clear();
             File.WriteAllBytes(pack, bytes);
         }
 

@@ -50,7 +50,7 @@ public class PageProperties
             foreach (var bytes in requests)
             {
                 var request = (await reader.ReadAsync())!;
-                Assert.Equal(bytes, request.Head.ToArray().Concat(request.Payload.ToArray()));
+                Assert.Equal(bytes, request.Header.ToArray().Concat(request.Payload.ToArray()));
             }
             Assert.Null(await reader.ReadAsync());
             await writing;
@@ -70,7 +70,7 @@ public class PageProperties
             try
             {
                 while (await reader.ReadAsync() is { } request)
-                    Assert.Equal(Eos.Host.XRootD.Request.HeadLength, request.Head.Length);
+                    Assert.Equal(Eos.Host.XRootD.Request.HeaderLength, request.Header.Length);
             }
             catch (InvalidDataException)
             {
@@ -91,11 +91,11 @@ public class PageProperties
 
     private static byte[] Request(Random random)
     {
-        var bytes = new byte[Eos.Host.XRootD.Request.HeadLength + random.Next(300)];
+        var bytes = new byte[Eos.Host.XRootD.Request.HeaderLength + random.Next(300)];
         random.NextBytes(bytes);
         var code = (ushort)RequestCode.Open;
         (bytes[2], bytes[3]) = ((byte)(code >> 8), (byte)code);
-        var length = bytes.Length - Eos.Host.XRootD.Request.HeadLength;
+        var length = bytes.Length - Eos.Host.XRootD.Request.HeaderLength;
         (bytes[20], bytes[21], bytes[22], bytes[23]) = (0, 0, (byte)(length >> 8), (byte)length);
         return bytes;
     }

@@ -15,7 +15,7 @@ namespace Eos.Tests.Properties;
 /// </summary>
 public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
 {
-    private const int Films = 30;
+    private const int RunCount = 30;
 
     [Fact]
     public async Task A_paged_directory_that_crashes_at_any_point_replies_like_an_in_memory_one()
@@ -24,9 +24,9 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         var reads = 0;
         var faults = new Collector(Sys);
         Sys.EventStream.Subscribe(faults.Ref, typeof(Akka.Event.Error));
-        foreach (var seed in Seeds.Range(Films, first: 0))
+        foreach (var seed in Seeds.Range(RunCount, first: 0))
         {
-            var film = new Film(Sys, seed);
+            var film = new PagedDirectoryRun(Sys, seed);
             try
             {
                 await film.Run();
@@ -39,14 +39,14 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
                     e
                 );
             }
-            deaths = deaths + film.Deaths;
+            deaths = deaths + film.Crashes;
             reads = reads + film.Reads;
         }
         // With too few crashes and page reads, the runs would prove nothing.
-        Assert.True(deaths > 2 * Films && reads > 20 * Films, $"{deaths} deaths, {reads} pages read");
+        Assert.True(deaths > 2 * RunCount && reads > 20 * RunCount, $"{deaths} deaths, {reads} pages read");
     }
 
-    private sealed class Film : IClock
+    private sealed class PagedDirectoryRun : IClock
     {
         private static readonly ImmutableSortedDictionary<string, string> Heavy = ImmutableSortedDictionary<
             string,
@@ -74,7 +74,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         private Collector _answers;
         private IActorRef _directory = ActorRefs.Nobody;
 
-        public Film(ActorSystem system, int seed)
+        public PagedDirectoryRun(ActorSystem system, int seed)
         {
             _system = system;
             _random = new Random(seed);
@@ -88,7 +88,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
 
         public int Steps { get; private set; }
 
-        public int Deaths { get; private set; }
+        public int Crashes { get; private set; }
 
         public int Reads => _pages.Reads;
 
@@ -96,7 +96,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         {
             await Start(int.MaxValue);
             var attributes = _random.Next(4) == 0 ? ImmutableSortedDictionary<string, string>.Empty : Heavy;
-            await Say(
+            await SendAndCompare(
                 new Begin(
                     DirectoryModel.Id,
                     _model.Call(),
@@ -107,11 +107,13 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             {
                 _model.Now += TimeSpan.FromSeconds(_random.Next(100));
                 if (_random.Next(15) == 0)
-                    await Start(Fuse());
+                    await Start(NextOperationsUntilCrash());
                 if (_random.Next(10) == 0)
-                    await Say([.. Enumerable.Range(0, _random.Next(2, 12)).Select(i => Make($"b{Steps}-{i}"))]);
+                    await SendAndCompare([
+                        .. Enumerable.Range(0, _random.Next(2, 12)).Select(i => Make($"b{Steps}-{i}")),
+                    ]);
                 else
-                    await Say(Next());
+                    await SendAndCompare(Next());
                 if (_random.Next(8) == 0)
                     await Peek();
             }
@@ -128,13 +130,13 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         {
             for (var after = ""; ; )
             {
-                var page = await Say(new ReadPage(DirectoryModel.Id, _model.Call().Op, after, 50)) as Page;
+                var page = await SendAndCompare(new ReadPage(DirectoryModel.Id, _model.Call().Op, after, 50)) as Page;
                 if (!page!.More)
                     break;
                 after = page.Entries[^1].Name;
             }
             for (var i = 0; i < 300 && _disk.Manifests.Count > 0; i++)
-                await Say(
+                await SendAndCompare(
                     new RemoveChild(DirectoryModel.Id, _model.Call(), "none", new DirectoryId(1)),
                     Make($"last-{i:d3}")
                 );
@@ -145,7 +147,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             );
         }
 
-        private int Fuse() => _random.Next(6) == 0 ? int.MaxValue : _random.Next(1, 50);
+        private int NextOperationsUntilCrash() => _random.Next(6) == 0 ? int.MaxValue : _random.Next(1, 50);
 
         private MakeChild Make(string name) =>
             new(DirectoryModel.Id, _model.Call(), name, new DirectoryId((ulong)_random.Next(1, 1 << 30)), null);
@@ -300,7 +302,7 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         /// <summary>
         /// Sends the messages together, resends them after each crash, and compares the replies with the model's.
         /// </summary>
-        private async Task<object?> Say(params IForDirectory[] messages)
+        private async Task<object?> SendAndCompare(params IForDirectory[] messages)
         {
             var expected = messages.Select(m => _model.Tell(m).Reply).ToList();
             object? answer = null;
@@ -321,8 +323,8 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
                 }
                 if (answered == messages.Length)
                     break;
-                Deaths++;
-                await Start(Fuse());
+                Crashes++;
+                await Start(NextOperationsUntilCrash());
             }
             return answer;
         }

@@ -125,7 +125,11 @@ public sealed class S3Properties
                     .ToList()
             );
             await ReadOrRefusedAsync(() =>
-                GrantList.In(new Dictionary<string, string> { ["x-amz-grant-read"] = Damaged("id=\"12\", id=7") }, 1, 1)
+                GrantList.FromHeaders(
+                    new Dictionary<string, string> { ["x-amz-grant-read"] = Damaged("id=\"12\", id=7") },
+                    1,
+                    1
+                )
             );
             await ReadOrRefusedAsync(() => TagList.Of(Damaged("a=b%20c&d=")));
             await ReadOrRefusedAsync(() => ObjectLock.Xml(Damaged("GOVERNANCE,Years,10")));
@@ -192,7 +196,7 @@ public sealed class S3Properties
                     (long)part.Length
                 )
             );
-            Assert.Equal(ofAllDigits, sum.Over([.. parts]).Value);
+            Assert.Equal(ofAllDigits, sum.Combine([.. parts]).Value);
         }
     }
 
@@ -200,7 +204,12 @@ public sealed class S3Properties
     [InlineData("photos.s3.example.org:8003", "/a/b", "photos", "a/b")]
     [InlineData("s3.example.org", "/photos//a+b%2B", "photos", "/a+b+")]
     [InlineData("127.0.0.1:8003", "/photos/", "photos", "")]
-    public void The_bucket_is_taken_from_the_host_or_from_the_path(string host, string target, string bucket, string key)
+    public void The_bucket_is_taken_from_the_host_or_from_the_path(
+        string host,
+        string target,
+        string bucket,
+        string key
+    )
     {
         var request = new S3Request("GET", target, [("Host", host)], ["s3.example.org", "example.org"]);
 
@@ -223,7 +232,7 @@ public sealed class S3Properties
     {
         var pieces = new StreamPipeReaderOptions(bufferSize: chance.Next(1, 64), minimumReadSize: 1);
         var chunks = new AwsChunks(PipeReader.Create(new MemoryStream(body), pieces), null);
-        var terms = PayloadTerms.Of(new Dictionary<string, string> { ["x-amz-trailer"] = "x-amz-checksum-sha1" });
+        var terms = PayloadOptions.Of(new Dictionary<string, string> { ["x-amz-trailer"] = "x-amz-checksum-sha1" });
         await using var payload = new Payload(chunks, terms with { Length = length, Trailers = chunks.Trailers });
         var bytes = new MemoryStream();
         await payload.CopyToAsync(bytes);

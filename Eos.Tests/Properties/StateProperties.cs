@@ -18,11 +18,11 @@ public class StateProperties
         ForAllSeeds(random =>
         {
             using var folder = new TemporaryFolder();
-            var knobs = StateFiles.Knobs($"cache-size = {random.Next(2) * 2000}, behind-size = 64 KiB");
+            var knobs = StateFiles.CreateSettings($"cache-size = {random.Next(2) * 2000}, behind-size = 64 KiB");
             var model = new MemoryStore();
             var state = StateFiles.Open(folder.Of("state.db"), knobs);
-            var expected = new Rows(model);
-            var actual = new Rows(state);
+            var expected = new DigestTrackingStore(model);
+            var actual = new DigestTrackingStore(state);
             for (var index = 1ul; index <= 60; index++)
             {
                 for (var change = random.Next(4); change > 0; change--)
@@ -30,14 +30,14 @@ public class StateProperties
                 Assert.Equal(Random(model, random, out var key, out var range), Random(state, key, range));
                 Commit(index, model, expected, state, actual);
                 if (random.Next(3) == 0)
-                    state.Rest();
+                    state.FlushIfDue();
                 if (random.Next(15) > 0)
                     continue;
                 state.Close();
                 if (random.Next(2) == 0)
                     StateFiles.MakeOld(folder.Of("state.db")); // The file is converted while it is in use.
                 state = StateFiles.Open(folder.Of("state.db"), knobs);
-                actual = new Rows(state);
+                actual = new DigestTrackingStore(state);
                 Assert.Equal(model.Mark, state.Mark);
             }
             Assert.Equal(model.All(), state.All());
@@ -50,19 +50,19 @@ public class StateProperties
         {
             using var folder = new TemporaryFolder();
             // Prevent checkpoints, or a copy of the two files would differ from what a crash leaves.
-            var knobs = StateFiles.Knobs("checkpoint-after = 1 GiB");
+            var knobs = StateFiles.CreateSettings("checkpoint-after = 1 GiB");
             var model = new MemoryStore();
             var history = new Dictionary<ulong, List<(string, string)>> { [0] = [] };
             using var state = StateFiles.Open(folder.Of("state.db"), knobs);
-            var expected = new Rows(model);
-            var actual = new Rows(state);
+            var expected = new DigestTrackingStore(model);
+            var actual = new DigestTrackingStore(state);
             for (var index = 1ul; index <= 30; index++)
             {
                 for (var change = random.Next(4); change > 0; change--)
                     Change(random, expected, actual);
                 Commit(index, model, expected, state, actual);
                 history[index] = model.All();
-                state.Rest();
+                state.FlushIfDue();
                 if (random.Next(6) > 0)
                     continue;
                 var crashed = folder.Of($"{index}.db");
@@ -74,7 +74,7 @@ public class StateProperties
             }
         });
 
-    private static void Change(Random random, Rows expected, Rows actual)
+    private static void Change(Random random, DigestTrackingStore expected, DigestTrackingStore actual)
     {
         var key = Key(random);
         if (random.Next(3) == 0)
@@ -91,7 +91,13 @@ public class StateProperties
         expected.Put(key, value);
     }
 
-    private static void Commit(ulong index, MemoryStore model, Rows expected, StateFile state, Rows actual)
+    private static void Commit(
+        ulong index,
+        MemoryStore model,
+        DigestTrackingStore expected,
+        StateFile state,
+        DigestTrackingStore actual
+    )
     {
         model.Commit(new KvMark(new LogIndex(index), TimeSpan.FromMilliseconds(index), expected.Digest));
         state.Commit(new KvMark(new LogIndex(index), TimeSpan.FromMilliseconds(index), actual.Digest));

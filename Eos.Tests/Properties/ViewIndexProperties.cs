@@ -13,7 +13,7 @@ public sealed class ViewIndexProperties
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(60);
 
-    private readonly NodePulse[] _pulses = [.. Enumerable.Range(0, 5).Select(node => PulseOf($"node{node}"))];
+    private readonly NodeLiveness[] _pulses = [.. Enumerable.Range(0, 5).Select(node => PulseOf($"node{node}"))];
     private ViewState _view = ViewState.Empty;
     private Instant _now = new(1_700_000_000_000_000_000);
     private ulong _reports;
@@ -25,21 +25,21 @@ public sealed class ViewIndexProperties
     public void Indexes_match_a_full_scan_after_any_reports_losses_and_timeouts(int seed)
     {
         var random = new Random(seed);
-        var absences = new Absences([], (_, _) => { });
+        var absences = new OfflineFilesystems([], (_, _) => { });
         for (var step = 0; step < 1_500; step++)
         {
             Change(random);
-            var places = new Places(_view, _now, Silence, ImmutableHashSet<FsId>.Empty);
+            var places = new LocationEvaluator(_view, _now, Silence, ImmutableHashSet<FsId>.Empty);
             var all = _view.Filesystems;
 
             var away = all.Keys.Where(fs => places.PresenceOf(fs) != Presence.Online);
             Assert.Equal(away, absences.Update(places).Keys.Order());
-            Assert.Empty(all.Keys.Where(fs => !places.Of(fs).IsWritable).Except(places.Doubtful));
+            Assert.Empty(all.Keys.Where(fs => !places.Of(fs).IsWritable).Except(places.PossiblyUnavailable));
             Assert.Equal(
                 all.Keys.Where(fs => all[fs].Report.Health is { Swept: false, Boot: BootStatus.Booted }),
                 ViewRules.Unswept(_view)
             );
-            Assert.Empty(all.Values.Where(fs => !fs.Report.Missing.IsEmpty).Except(_view.Unusual));
+            Assert.Empty(all.Values.Where(fs => !fs.Report.Missing.IsEmpty).Except(_view.NeedingAttention));
             Assert.Equal(
                 ViewRules.Nodes(_view, _now, Silence).Select(node => node.ClockProblem).OfType<string>(),
                 ClockWatch.Differences(_view, _now, Silence).Select(clock => clock.Value)
@@ -55,12 +55,12 @@ public sealed class ViewIndexProperties
             pulse.Renew(_now, TimeSpan.Zero, FsSystem.None);
         for (var fs = 1u; fs <= 100; fs++)
             _view = _view.Apply(ReportOf(fs), _pulses[fs % 5]);
-        Assert.Empty(new Places(_view, _now, Silence, ImmutableHashSet<FsId>.Empty).Doubtful);
+        Assert.Empty(new LocationEvaluator(_view, _now, Silence, ImmutableHashSet<FsId>.Empty).PossiblyUnavailable);
     }
 
-    private static NodePulse PulseOf(string node) => new(node, new(Instant.Epoch, default, default, FsSystem.None));
+    private static NodeLiveness PulseOf(string node) => new(node, new(Instant.Epoch, default, default, FsSystem.None));
 
-    private void CompareGroups(Places places)
+    private void CompareGroups(LocationEvaluator places)
     {
         var rules = new CandidateRules(_view.Configuration, _now, Silence);
         var groups = _view.Spaces.Values.SelectMany(space => space.ByGroup).OrderBy(group => group.Key).ToList();
@@ -74,7 +74,7 @@ public sealed class ViewIndexProperties
                 .OrderBy(fs => fs.Group)
                 .Select(fs => (fs.Fs, fs.Node, fs.IsWritable, _view.Filesystems[fs.Fs].Report.Usage.Free)),
             groups
-                .SelectMany(group => group.Value.Seats.Select(seat => rules.Of(seat, "default", group.Key)))
+                .SelectMany(group => group.Value.Entries.Select(seat => rules.Of(seat, "default", group.Key)))
                 .Select(fs => (fs.Fs, fs.Node, fs.Writable, fs.Free))
         );
     }

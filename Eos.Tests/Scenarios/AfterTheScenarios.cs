@@ -10,7 +10,8 @@ public sealed class AfterTheScenarios
     public Task The_namespace_is_consistent_after_the_scenarios() => HasNoDifferencesAsync(new ScenarioInstance());
 
     [Fact]
-    public Task The_namespace_is_consistent_after_the_scenarios_with_one_node_lost() => HasNoDifferencesAsync(new ScenarioInstanceWithoutOne());
+    public Task The_namespace_is_consistent_after_the_scenarios_with_one_node_lost() =>
+        HasNoDifferencesAsync(new ScenarioInstanceWithoutOne());
 
     /// <summary>Asserts that no differences were found. Starts the instance if it ran no scenarios.</summary>
     private static async Task HasNoDifferencesAsync(ScenarioInstance instance)

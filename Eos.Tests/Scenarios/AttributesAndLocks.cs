@@ -71,8 +71,7 @@ public sealed class AttributesAndLocks(ScenarioInstance instance) : Scenario(ins
     }
 
     [Fact]
-    public async Task C49_A_malformed_ACL_is_rejected() =>
-        await Fails(Errno.Invalid, $"attr set sys.acl=illegal {D}");
+    public async Task C49_A_malformed_ACL_is_rejected() => await Fails(Errno.Invalid, $"attr set sys.acl=illegal {D}");
 
     [Fact]
     public async Task C51_A_lock_allows_access_only_to_its_holder()

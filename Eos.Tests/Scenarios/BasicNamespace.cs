@@ -107,21 +107,21 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
         foreach (var name in new[] { "f", "g" })
         {
             await Up(OneK, $"{D}/{name}");
-            await Ok($"file tag {D}/{name} +{Silent}");
+            await Ok($"file tag {D}/{name} +{MissingFsid}");
             ids.Add(await Info($"{D}/{name}", "fxid"));
             await Ok($"rm -F {D}/{name}");
             await Fails($"stat {D}/{name}");
             Assert.Contains("status=pending_deletion", await Ok($"fileinfo fxid:{ids[^1]} -m"));
             await Ok($"rm fxid:{ids[^1]}");
-            Assert.Contains($"(undeleted) $ {Silent}", await Ok($"fileinfo fxid:{ids[^1]}"));
+            Assert.Contains($"(undeleted) $ {MissingFsid}", await Ok($"fileinfo fxid:{ids[^1]}"));
         }
         await Fails(Errno.AccessDenied, $"{Nobody} rm -F fxid:{ids[0]}");
         await Ok($"rm -F fxid:{ids[0]}");
         Assert.Contains("tombstone", await Fails($"fileinfo fxid:{ids[0]}"));
         await Fails(Errno.NoEntry, $"rm fxid:{ids[0]}");
 
-        await Fails(Errno.NotPermitted, $"{Nobody} fs dropdeletion {Silent}");
-        await Ok($"fs dropdeletion {Silent}");
+        await Fails(Errno.NotPermitted, $"{Nobody} fs dropdeletion {MissingFsid}");
+        await Ok($"fs dropdeletion {MissingFsid}");
         await IsGone(ids[1]);
     }
 
@@ -140,7 +140,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     public async Task A27_Fileinfo_shows_a_removed_file_as_detached()
     {
         await Up(OneK, $"{D}/f");
-        await Ok($"file tag {D}/f +{Silent}");
+        await Ok($"file tag {D}/f +{MissingFsid}");
         var fid = await Info($"{D}/f", "fid");
         await Ok($"rm -F {D}/f");
         var line = await Ok($"fileinfo fid:{fid} -m");
@@ -148,7 +148,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
             ("1", "f", "0", "1024"),
             (Value(line, "detached"), Value(line, "file"), Value(line, "pid"), Value(line, "size"))
         );
-        Assert.Contains($"fsdel={Silent}", line);
+        Assert.Contains($"fsdel={MissingFsid}", line);
         using var json = System.Text.Json.JsonDocument.Parse(await Ok($"fileinfo fid:{fid} -j"));
         Assert.True(json.RootElement.GetProperty("detached").GetBoolean());
         Assert.DoesNotContain($"{D}/f", await Ok($"find -f {D}"));
@@ -157,7 +157,7 @@ public abstract class BasicNamespace(ScenarioInstance instance) : Scenario(insta
     }
 
     /// <summary>The id of a filesystem that does not exist and therefore never confirms a deletion.</summary>
-    private const uint Silent = 60000;
+    private const uint MissingFsid = 60000;
 
     /// <summary>Waits until the file record is removed, which happens when its last replica is deleted.</summary>
     private Task IsGone(string fxid) =>

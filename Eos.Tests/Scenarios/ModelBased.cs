@@ -19,7 +19,7 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
     [Fact]
     public void The_namespace_matches_an_in_memory_tree() =>
         Seeds.Check(
-            Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shorter), RunAsync),
+            Prop.ForAll(Arb.From(Gen.ArrayOf(TreeCommand.Any, Commands), Shrink), RunAsync),
             Config.QuickThrowOnFailure.WithMaxTest(Sequences).WithStartSize(Commands).WithEndSize(Commands)
         );
 
@@ -38,11 +38,11 @@ public abstract class ModelBased(ScenarioInstance instance) : Scenario(instance)
             new(TreeVerb.ChangeOwner, 4007, "/b/c", "", "4007"),
             new(TreeVerb.Touch, 4007, "/b/c", "", ""),
             new(TreeVerb.List, 4007, "/b/c", "", ""),
-            new(TreeVerb.Look, 4007, "/b/c", "", ""),
+            new(TreeVerb.Stat, 4007, "/b/c", "", ""),
         ]);
 
     /// <summary>Shrinks a failing sequence by omitting one command at a time.</summary>
-    private static IEnumerable<TreeCommand[]> Shorter(TreeCommand[] commands) =>
+    private static IEnumerable<TreeCommand[]> Shrink(TreeCommand[] commands) =>
         Enumerable
             .Range(0, commands.Length)
             .Reverse()

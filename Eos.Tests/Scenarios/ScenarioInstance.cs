@@ -30,7 +30,7 @@ public class ScenarioInstance : IAsyncLifetime
             "--set",
             "eos.gateway.recycle-interval=500ms"
         );
-        _line = new CommandLineInProcess(_nodes.Places, _nodes[0].Keytab);
+        _line = new CommandLineInProcess(_nodes.Addresses, _nodes[0].Keytab);
         await Eventually.Is(
             async () => (await RunAsync("fs ls -m")).Output,
             rows => Count(rows, "configstatus=rw") >= 9,

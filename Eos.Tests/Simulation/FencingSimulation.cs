@@ -17,7 +17,7 @@ public class FencingSimulation
         var roles = 0;
         for (ulong seed = 1; seed <= 60; seed++)
         {
-            var writers = Show(seed, Forgotten.Nothing);
+            var writers = RunSimulation(seed, DisabledSafetyRule.Nothing);
             activations = activations + writers.Activations;
             fenced = fenced + writers.Fenced;
             acknowledged = acknowledged + writers.Answered;
@@ -34,21 +34,21 @@ public class FencingSimulation
     public void The_simulation_detects_a_disabled_fencing_rule(int forgotten)
     {
         for (ulong seed = 1; seed <= 100; seed++)
-            if (Record.Exception(() => Show(seed, (Forgotten)forgotten)) is Violation)
+            if (Record.Exception(() => RunSimulation(seed, (DisabledSafetyRule)forgotten)) is Violation)
                 return;
-        Assert.Fail($"a hundred films without {(Forgotten)forgotten} showed no violation");
+        Assert.Fail($"a hundred films without {(DisabledSafetyRule)forgotten} showed no violation");
     }
 
-    private static Writers Show(ulong seed, Forgotten forgotten) =>
+    private static Writers RunSimulation(ulong seed, DisabledSafetyRule forgotten) =>
         (Writers)
             (
-                Film.Of(seed) with
+                RaftScenario.Of(seed) with
                 {
-                    Plot = seed % 4 == 0 ? Plot.HandOvers : Plot.Users,
+                    Profile = seed % 4 == 0 ? FaultProfile.HandOvers : FaultProfile.Users,
                     Voters = 3 + (int)(seed % 3),
                     Users = world => new Writers(world, forgotten),
                 }
             )
-                .Show()
+                .Run()
                 .Clients;
 }

@@ -198,7 +198,7 @@ public sealed class FormationSimulation
                 );
                 if (isOnItsWay)
                     return;
-                node.Inbox.Enqueue(Look(node));
+                node.Inbox.Enqueue(Poll(node));
                 node.Seen = null;
             }
             var (state, effects) = FormationRules.Next(node.State, node.Inbox.Dequeue(), node.Self, _now, Settings);
@@ -208,7 +208,7 @@ public sealed class FormationSimulation
                     return;
         }
 
-        private FormationInput.Looked Look(Node node) =>
+        private FormationInput.Looked Poll(Node node) =>
             new(
                 node.Seen!.Value.Roll,
                 node.Seen.Value.Sessions,
@@ -216,14 +216,14 @@ public sealed class FormationSimulation
                     : node.Engine is null ? Admission.None
                     : Admission.Welcomed,
                 node.Engine is null ? [] : [.. node.Engine.Where(m => m != node.Self.Node)],
-                See(node),
+                ProbeMembers(node),
                 null
             );
 
         /// <summary>
         /// Probes all members that the node knows. Every running, reachable one replies before the next poll.
         /// </summary>
-        private LinksSeen See(Node node)
+        private LinksSeen ProbeMembers(Node node)
         {
             var roll = ClusterRoll.FromValues(_version, _configuration);
             var living = _sessions.Where(s => s.Value > _now).Select(s => s.Key).ToHashSet();
@@ -244,12 +244,12 @@ public sealed class FormationSimulation
                 ]
             );
             node.Contacts = node.Contacts.Ask(asked.Select(m => m.Place).Distinct());
-            foreach (var place in node.Contacts.Places.Keys.Where(place => Hears(node, place)))
+            foreach (var place in node.Contacts.Places.Keys.Where(place => CanReach(node, place)))
                 node.Contacts = node.Contacts.Hear(place);
             return seen;
         }
 
-        private bool Hears(Node node, string place)
+        private bool CanReach(Node node, string place)
         {
             var from = Array.IndexOf(_nodes, node);
             var to = Array.FindIndex(_nodes, n => n is { IsPaused: false } && n.Self.Node.Place == place);

@@ -39,14 +39,14 @@ public class LinearizabilityTests
         var wrong = 0;
         for (ulong seed = 1; seed <= 20_000; seed++)
         {
-            var chances = new Chances(seed);
+            var chances = new SimRandom(seed);
             var calls = new List<Call>();
             var spread = 2 + chances.Below(12);
             var writes = 1 + chances.Below(4);
             for (var value = 1; value <= writes; value++)
             {
                 var start = chances.Below(20);
-                calls.Add(Write(value, start, chances.Of(0.2) ? long.MaxValue : start + chances.Below(spread)));
+                calls.Add(Write(value, start, chances.Chance(0.2) ? long.MaxValue : start + chances.Below(spread)));
             }
             for (var reads = chances.Below(5); reads > 0; reads--)
             {

@@ -27,7 +27,8 @@ public class OpenFilesSimulation
     [InlineData(1378ul)] // A rename replaces a file under update with one that needs repair.
     [InlineData(2509ul)] // A write begins while the draft is being committed for another writer.
     [InlineData(2585ul)] // A crash leaves a copy beside an item; the file is deleted before the sweep.
-    public void Seeds_that_hit_rare_races_run_without_a_violation(ulong seed) => Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
+    public void Seeds_that_hit_rare_races_run_without_a_violation(ulong seed) =>
+        Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
 
     [Fact]
     public void The_same_seed_produces_the_same_trace()
@@ -37,6 +38,6 @@ public class OpenFilesSimulation
 
         // Open ids are cut off because an update gives its later opens random ids.
         static List<string> Tell(ulong seed) =>
-            [.. OpenFilesFilm.Show(seed).World.Story.Select(line => line.Split(" of open ")[0])];
+            [.. OpenFilesFilm.Show(seed).World.TraceLines.Select(line => line.Split(" of open ")[0])];
     }
 }

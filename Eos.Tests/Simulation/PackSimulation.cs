@@ -37,7 +37,7 @@ public class PackSimulation
         private static readonly PackLimits Limits = new(64 << 10);
         private static readonly byte[] Noise = HttpFiles.Bytes(1, 4 * ItemBytes);
 
-        private readonly Chances _chances;
+        private readonly SimRandom _chances;
         private readonly SimDisk _medium;
 
         /// <summary>The expected state, as a directory would record it: the contents of each committed file.</summary>
@@ -50,7 +50,7 @@ public class PackSimulation
 
         public Run(ulong seed)
         {
-            _chances = new Chances(seed);
+            _chances = new SimRandom(seed);
             _medium = new SimDisk(_chances, SystemClock.Instance);
         }
 
@@ -64,16 +64,25 @@ public class PackSimulation
             Start();
             for (var step = 0; step < 200; step++)
             {
-                Strike();
+                InjectFault();
                 try
                 {
-                    _chances.Pick<Action>([Upload, Upload, Upload, Replace, Change, Delete, Disk.Tend, Disk.Tend])();
+                    _chances.Pick<Action>([
+                        Upload,
+                        Upload,
+                        Upload,
+                        Replace,
+                        Change,
+                        Delete,
+                        Disk.RunMaintenance,
+                        Disk.RunMaintenance,
+                    ])();
                 }
                 catch (DiskFault fault)
                 {
                     Story.Add($"fails: {fault.Message}");
                 }
-                Calm();
+                ClearFaults();
                 if (_volume.IsDead)
                     Start();
                 _packs.UnionWith(Packs);
@@ -82,8 +91,8 @@ public class PackSimulation
 
             Start();
             for (var turn = 0; turn < 60; turn++)
-                Disk.Tend();
-            CheckIsAll(DiskInspector.Of(SimDisk.Root, _volume));
+                Disk.RunMaintenance();
+            CheckExactContents(DiskInspector.Of(SimDisk.Root, _volume));
             var living = _files.Values.Sum(file => file.Bytes.Length + 400);
             var used = Packs.Sum(pack => _medium.Names[pack]!.Length);
             Assert.InRange(used, 0, (2 * living) + Limits.PackBytes / 2);
@@ -95,46 +104,46 @@ public class PackSimulation
             Start(new PackLimits(1 << 20));
             while (Packs.Count() < 3)
                 Upload();
-            Disk.Tend();
+            Disk.RunMaintenance();
             Disk.Delete([.. _files.Keys.Where(file => _disk.Locate(file) is null)]);
-            _medium.Leave(0);
+            _medium.LimitFreeSpace(0);
             Assert.Throws<DiskFault>(() => Enumerable.Range(0, 100).ToList().ForEach(_ => Upload()));
 
             foreach (var some in _files.Keys.Chunk(_files.Count / 4))
                 Disk.Delete(some);
             for (var turn = 0; turn < 10; turn++)
-                Disk.Tend();
+                Disk.RunMaintenance();
             Assert.Empty(Packs);
         }
 
         private IEnumerable<string> Packs =>
             _medium.Names.Keys.Where(path => PackName.Parse(Path.GetFileName(path)) is not null);
 
-        private void Strike()
+        private void InjectFault()
         {
-            if (!_chances.Of(0.2))
+            if (!_chances.Chance(0.2))
                 return;
             _chances.Pick<Action>([
-                () => _volume.Fuse = 1 + _chances.Below(40),
-                () => _volume.Fuse = 1 + _chances.Below(40),
-                () => _medium.Failing = 0.1,
+                () => _volume.CallsUntilCrash = 1 + _chances.Below(40),
+                () => _volume.CallsUntilCrash = 1 + _chances.Below(40),
+                () => _medium.FailureProbability = 0.1,
                 () => _medium.FailsSyncOf = PackFiles.FolderName,
-                () => _medium.Leave(_chances.Pick([0, 4096, 20_000])),
+                () => _medium.LimitFreeSpace(_chances.Pick([0, 4096, 20_000])),
             ])();
         }
 
-        private void Calm()
+        private void ClearFaults()
         {
-            _volume.Fuse = 0;
-            _medium.Failing = 0;
+            _volume.CallsUntilCrash = 0;
+            _medium.FailureProbability = 0;
             _medium.FailsSyncOf = null;
-            _medium.Leave(null);
+            _medium.LimitFreeSpace(null);
         }
 
         private void Die()
         {
             _volume.IsDead = true;
-            var losesPower = _chances.Of(0.6);
+            var losesPower = _chances.Chance(0.6);
             Story.Add(losesPower ? "power cut" : "kill");
             if (losesPower)
                 _medium.CutPower();
@@ -145,7 +154,7 @@ public class PackSimulation
         {
             _volume?.IsDead = true;
             var index = $"{SimDisk.Root}/{PackFiles.FolderName}/index";
-            if (_medium.Names.ContainsKey(index) && _chances.Of(0.2))
+            if (_medium.Names.ContainsKey(index) && _chances.Chance(0.2))
                 _medium.Remove(index);
             _volume = new SimVolume(_medium, Die);
             _disk = new PackedDisk(
@@ -167,7 +176,7 @@ public class PackSimulation
                     else
                         Disk.Discard(record.File, record.Open);
             }
-            CheckIsAll(Disk);
+            CheckExactContents(Disk);
         }
 
         private void Upload() => Store(new FileId(1 + (++_opens * 1234 % 30_011)));
@@ -177,7 +186,7 @@ public class PackSimulation
         {
             if (PickSettled() is not { } file)
                 return;
-            if (_chances.Of(0.5))
+            if (_chances.Chance(0.5))
             {
                 Store(file);
                 return;
@@ -195,10 +204,15 @@ public class PackSimulation
             var bytes = Noise.AsSpan(_chances.Below(ItemBytes), _chances.Pick([0, 1, 300, 4096, 5000, 7000])).ToArray();
             Story.Add($"store {file} as {open}: {bytes.Length} bytes");
             using (
-                var upload = Disk.Begin(file, open, _chances.Of(0.5) ? 0 : (ulong)bytes.Length, ChecksumType.Adler32)
+                var upload = Disk.Begin(
+                    file,
+                    open,
+                    _chances.Chance(0.5) ? 0 : (ulong)bytes.Length,
+                    ChecksumType.Adler32
+                )
             )
                 Complete(upload, file, open, bytes);
-            if (_chances.Of(0.1))
+            if (_chances.Chance(0.1))
             {
                 Disk.Discard(file, open);
                 return;
@@ -227,7 +241,7 @@ public class PackSimulation
 
         private void Delete()
         {
-            var some = _files.Keys.Where(_ => _chances.Of(0.3)).ToList();
+            var some = _files.Keys.Where(_ => _chances.Chance(0.3)).ToList();
             Story.Add($"delete {string.Join(' ', some)}");
             some.ForEach(file => _files.Remove(file));
             _deleting.UnionWith(some);
@@ -280,7 +294,7 @@ public class PackSimulation
             }
         }
 
-        private void CheckIsAll(IDisk disk)
+        private void CheckExactContents(IDisk disk)
         {
             CheckFiles(disk);
             var wanted = _files.Select(file => (file.Key.Value, file.Value.Open)).OrderBy(file => file.Value);

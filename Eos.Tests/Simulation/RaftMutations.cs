@@ -29,7 +29,7 @@ public class RaftMutations
         public override RaftState Boot(RaftState s) => s with { Vote = null };
     }
 
-    private sealed class ARestartOwesNoLease : Rules
+    private sealed class RestartIgnoresLeaderLease : Rules
     {
         public override RaftState Boot(RaftState s) => s with { HeardLeader = Never };
     }
@@ -89,7 +89,7 @@ public class RaftMutations
             );
     }
 
-    private sealed class LeaseFromTheAnswer : Rules
+    private sealed class LeaseStartsAtResponseTime : Rules
     {
         public override IPeerMessage Deliver(IPeerMessage message, Instant now) =>
             message switch
@@ -119,17 +119,17 @@ public class RaftMutations
         public override bool Holds(RaftState s, Instant now) => s.Lead is { } lead && s.Committed >= lead.ServesFrom;
     }
 
-    private sealed class LeaseTakesAllClocksForEqual : Rules
+    private sealed class LeaseIgnoresClockDrift : Rules
     {
-        public override Func<ulong, Film> Film => Support.Raft.Film.OfClocks;
+        public override Func<ulong, RaftScenario> CreateScenario => Support.Raft.RaftScenario.OfClocks;
 
         public override bool Holds(RaftState s, Instant now) =>
             Lease.Holds(s with { Settings = s.Settings with { ClockDrift = 0 } }, now);
     }
 
-    private sealed class TheOnlyVoterSpeaksBeforeItsMarkerIsStored : Rules
+    private sealed class SoleVoterSendsBeforeMarkerIsStored : Rules
     {
-        public override Func<ulong, Film> Film => Support.Raft.Film.Alone;
+        public override Func<ulong, RaftScenario> CreateScenario => Support.Raft.RaftScenario.Alone;
 
         public override Step Next(RaftState s, IInput input)
         {
@@ -221,7 +221,7 @@ public class RaftMutations
         }
     }
 
-    private sealed class AnOldAnswerConfirmsAReading : Rules
+    private sealed class StaleResponseConfirmsRead : Rules
     {
         public override Step Next(RaftState s, IInput input)
         {
@@ -253,11 +253,11 @@ public class RaftMutations
     public void The_simulator_detects_a_disabled_safety_rule(string mutation)
     {
         var type = typeof(RaftMutations).GetNestedType(mutation, System.Reflection.BindingFlags.NonPublic)!;
-        var film = Double().Film;
-        var seeds = film == Film.Of ? RaftSimulation.Seeds : RaftSimulation.SeedsOfAPlot;
-        var noticed = Films.Show(Films.Seeds(1, seeds), rules: Double, of: film);
+        var film = Double().CreateScenario;
+        var seeds = film == RaftScenario.Of ? RaftSimulation.Seeds : RaftSimulation.SeedsPerScenario;
+        var noticed = RaftScenarios.Run(RaftScenarios.Seeds(1, seeds), rules: Double, of: film);
         Assert.True(noticed is not null, $"{mutation}: {seeds} films without a violation");
-        Assert.True(noticed.Why is Violation, noticed.ToString());
+        Assert.True(noticed.Error is Violation, noticed.ToString());
 
         Rules Double() => (Rules)Activator.CreateInstance(type, nonPublic: true)!;
     }

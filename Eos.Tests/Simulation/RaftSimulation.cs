@@ -8,26 +8,26 @@ public class RaftSimulation
     public const ulong Seeds = 1000;
 
     /// <summary>The number of seeds per special scenario, each aimed at a rarely exercised rule.</summary>
-    public const ulong SeedsOfAPlot = 300;
+    public const ulong SeedsPerScenario = 300;
 
     [Fact]
-    public void Five_members_stay_safe() => Assert.Null(Films.Show(Films.Seeds(1, Seeds)));
+    public void Five_members_stay_safe() => Assert.Null(RaftScenarios.Run(RaftScenarios.Seeds(1, Seeds)));
 
     [Fact]
     public void A_group_with_one_voter_stays_safe() =>
-        Assert.Null(Films.Show(Films.Seeds(1, SeedsOfAPlot), of: Film.Alone));
+        Assert.Null(RaftScenarios.Run(RaftScenarios.Seeds(1, SeedsPerScenario), of: RaftScenario.Alone));
 
     [Fact]
     public void A_group_with_large_clock_drift_stays_safe() =>
-        Assert.Null(Films.Show(Films.Seeds(1, SeedsOfAPlot), of: Film.OfClocks));
+        Assert.Null(RaftScenarios.Run(RaftScenarios.Seeds(1, SeedsPerScenario), of: RaftScenario.OfClocks));
 
     [Fact]
     public void The_group_makes_progress_between_faults()
     {
         var answered = Enumerable
             .Range(1, 20)
-            .Select(seed => Film.Of((ulong)seed) with { Plot = Plot.Anything })
-            .Select(f => f.Show().Clients.Answered)
+            .Select(seed => RaftScenario.Of((ulong)seed) with { Profile = FaultProfile.Anything })
+            .Select(f => f.Run().Clients.Answered)
             .Order()
             .ToList();
         Assert.True(answered[10] > 100, $"median of answered operations in a film: {answered[10]}");
@@ -38,7 +38,7 @@ public class RaftSimulation
     {
         for (ulong seed = 1; seed <= 50; seed++)
         {
-            var world = (Film.Of(seed) with { Drops = 0 }).Show();
+            var world = (RaftScenario.Of(seed) with { Drops = 0 }).Run();
             var voters = world.Members.Where(m => m.State.Lead is not null).ToList();
             Assert.True(
                 voters.Count == 1,

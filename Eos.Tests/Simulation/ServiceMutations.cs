@@ -15,30 +15,30 @@ public class ServiceMutations(ITestOutputHelper output)
 
     [Fact]
     public void Dropping_a_copy_without_verifying_the_remaining_ones_is_detected() =>
-        Notices("good copies of", firstSeed: 530, message =>
+        AssertDetected("good copies of", firstSeed: 530, message =>
             message is ReplicaOrder { Kind: OrderKind.Verify } order ? order with { Kind = OrderKind.Look } : message
         );
 
     [Fact]
     public void Attaching_a_copy_regardless_of_changes_by_other_masters_is_detected() =>
-        Notices("twice", firstSeed: 514, message =>
+        AssertDetected("twice", firstSeed: 514, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Condition = null } : message
         );
 
     [Fact]
     public void Accepting_a_late_attachment_after_a_drop_is_detected() =>
-        Notices("has not the bytes", firstSeed: 294, message =>
+        AssertDetected("has not the bytes", firstSeed: 294, message =>
             message is FstProtocol.AttachReplica copy ? copy with { Drops = null } : message
         );
 
     [Fact]
     public void A_removal_that_ignores_concurrent_writes_is_detected() =>
-        Notices("undoes a write", firstSeed: 442, message =>
+        AssertDetected("undoes a write", firstSeed: 442, message =>
             message is DirectoryProtocol.RemoveFile removal ? removal with { Unwritten = null } : message
         );
 
     /// <param name="firstSeed">A seed that detects the fault. If it no longer does, the output names the next.</param>
-    private void Notices(string fault, ulong firstSeed, Func<object, object> tamper)
+    private void AssertDetected(string fault, ulong firstSeed, Func<object, object> tamper)
     {
         for (var seed = firstSeed; seed <= firstSeed + MaxSeeds; seed += 4)
         {

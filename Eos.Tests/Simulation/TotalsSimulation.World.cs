@@ -20,9 +20,9 @@ public sealed partial class TotalsSimulation
             DirectoryId,
             (DirectoryState State, PendingReports Pending, bool IsAwake, Instant? Due)
         > _directories = [];
-        private readonly List<(IForDirectory Message, Instant Due)> _under = [];
-        private readonly Dictionary<DirectoryId, int> _heard = [];
-        private bool _isRough;
+        private readonly List<(IForDirectory Message, Instant Due)> _inFlight = [];
+        private readonly Dictionary<DirectoryId, int> _totalsEvents = [];
+        private bool _injectsFaults;
         private ulong _number;
 
         public World(int seed)
@@ -51,11 +51,11 @@ public sealed partial class TotalsSimulation
                 d.IsAwake && TotalsRules.TimeToNextTick(d.Pending, d.State, Settings, Now) is not null
             );
 
-        public int Heard(DirectoryId id) => _heard.GetValueOrDefault(id);
+        public int TotalsEventCount(DirectoryId id) => _totalsEvents.GetValueOrDefault(id);
 
         public void Run(int changes, bool isRough)
         {
-            _isRough = isRough;
+            _injectsFaults = isRough;
             for (var i = 0; i < changes; i++)
             {
                 Change();
@@ -63,14 +63,14 @@ public sealed partial class TotalsSimulation
                 if (isRough && _random.Next(6) == 0)
                     Crash();
             }
-            _isRough = false;
+            _injectsFaults = false;
         }
 
         public void Grow(int width)
         {
             for (var i = 0; i < width; i++)
                 MakeChild(DirectoryId.Root);
-            Quieten();
+            Settle();
         }
 
         public void PutSomewhere()
@@ -82,7 +82,7 @@ public sealed partial class TotalsSimulation
         /// <summary>
         /// Lets the totals settle. Like the master, periodically wakes idle directories that have a report due.
         /// </summary>
-        public void Quieten()
+        public void Settle()
         {
             for (var i = 0; i < 100; i++)
             {
@@ -215,13 +215,13 @@ public sealed partial class TotalsSimulation
             if (_directories[to].State.Life != Life.Live)
                 return;
             Follow(from, Decision.Accept(new ChildRemoved(Stamp(), child.Name, child.Id), null));
-            if (_isRough)
+            if (_injectsFaults)
                 Pass(TimeSpan.FromMilliseconds(_random.Next(1500)));
             Follow(
                 to,
                 Decision.Accept(new ChildAdded(Stamp(), $"m{++_number}", child.Seed with { Parent = to }), null)
             );
-            if (_isRough)
+            if (_injectsFaults)
                 Pass(TimeSpan.FromMilliseconds(_random.Next(1500)));
             Wake(child.Id);
             var (state, pending, _, due) = _directories[child.Id];
@@ -271,16 +271,16 @@ public sealed partial class TotalsSimulation
             foreach (var e in decision.Events)
             {
                 if (e is TotalsHeard)
-                    _heard[id] = Heard(id) + 1;
+                    _totalsEvents[id] = TotalsEventCount(id) + 1;
                 state = state.Apply(e);
             }
             _directories[id] = (state, pending, true, due);
             foreach (var pass in decision.Effects.OfType<Effect.SendTotals>())
                 Send(pass.Message);
-            Wind(id);
+            ScheduleTick(id);
         }
 
-        private void Wind(DirectoryId id)
+        private void ScheduleTick(DirectoryId id)
         {
             var (state, pending, _, due) = _directories[id];
             if (TotalsRules.TimeToNextTick(pending, state, Settings, Now) is { } wait && !(due <= Now + wait))
@@ -296,7 +296,7 @@ public sealed partial class TotalsSimulation
             if (isAwake)
                 return;
             _directories[id] = (state, pending, true, null);
-            Wind(id);
+            ScheduleTick(id);
         }
 
         private void Crash()
@@ -310,7 +310,7 @@ public sealed partial class TotalsSimulation
             if (message is ReportTotals)
                 Reports++;
             for (
-                var copies = !_isRough
+                var copies = !_injectsFaults
                     ? 1
                     : _random.Next(10) switch
                     {
@@ -321,12 +321,12 @@ public sealed partial class TotalsSimulation
                 copies > 0;
                 copies--
             )
-                _under.Add(
+                _inFlight.Add(
                     (
                         message,
                         Now
                             + TimeSpan.FromMilliseconds(
-                                !_isRough ? 50 : _random.Next(_random.Next(5) == 0 ? 20_000 : 400)
+                                !_injectsFaults ? 50 : _random.Next(_random.Next(5) == 0 ? 20_000 : 400)
                             )
                     )
                 );
@@ -348,18 +348,18 @@ public sealed partial class TotalsSimulation
                     _directories[id] = (state, next, true, null);
                     Follow(id, decision);
                 }
-                for (var i = _under.Count - 1; i >= 0; i--)
+                for (var i = _inFlight.Count - 1; i >= 0; i--)
                 {
-                    var (message, due) = _under[i];
+                    var (message, due) = _inFlight[i];
                     if (due > Now)
                         continue;
-                    _under.RemoveAt(i);
-                    Hear(message);
+                    _inFlight.RemoveAt(i);
+                    Deliver(message);
                 }
             }
         }
 
-        private void Hear(IForDirectory message)
+        private void Deliver(IForDirectory message)
         {
             Wake(message.Directory);
             var (state, pending, _, due) = _directories[message.Directory];

@@ -22,7 +22,7 @@ public sealed partial class TotalsSimulation
         {
             var world = new World(seed);
             world.Run(changes: 150, isRough: true);
-            world.Quieten();
+            world.Settle();
             world.Check();
         }
     }
@@ -33,15 +33,15 @@ public sealed partial class TotalsSimulation
     {
         var world = new World(7);
         world.Grow(width: 200);
-        var events = world.Heard(DirectoryId.Root);
+        var events = world.TotalsEventCount(DirectoryId.Root);
         var reports = world.Reports;
         var begun = world.Now;
         for (var i = 0; i < 2000; i++)
             world.PutSomewhere();
         var intervals = (world.Now - begun) / Settings.Interval + 2;
-        Assert.InRange(world.Heard(DirectoryId.Root) - events, 1, intervals);
+        Assert.InRange(world.TotalsEventCount(DirectoryId.Root) - events, 1, intervals);
         Assert.InRange(world.Reports - reports, 1, 200 * intervals);
-        world.Quieten();
+        world.Settle();
         world.Check();
         Assert.Equal(0, world.Timers); // An idle directory whose report is acknowledged needs no timer.
     }

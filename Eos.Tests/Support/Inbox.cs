@@ -12,7 +12,7 @@ public sealed class Inbox
     public Inbox(ActorSystem system, string? name = null)
     {
         var queue = seen;
-        Ref = system.ActorOf(Props.Create(() => new Keeper(queue)), name);
+        Ref = system.ActorOf(Props.Create(() => new Receiver(queue)), name);
     }
 
     public IActorRef Ref { get; }
@@ -41,7 +41,7 @@ public sealed class Inbox
         return text;
     }
 
-    private sealed class Keeper(ConcurrentQueue<(string, IActorRef)> seen) : UntypedActor
+    private sealed class Receiver(ConcurrentQueue<(string, IActorRef)> seen) : UntypedActor
     {
         protected override void OnReceive(object message) => seen.Enqueue(((string)message, Sender));
     }

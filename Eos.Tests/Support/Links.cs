@@ -14,13 +14,13 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal sealed class Links : IDisposable
 {
-    private sealed record Place(string Host, TcpListener Listener, int Behind)
+    private sealed record ProxyEndpoint(string Host, TcpListener Listener, int Behind)
     {
         public int Port => ((IPEndPoint)Listener.LocalEndpoint).Port;
     }
 
     private const int Pieces = 256;
-    private readonly List<Place> _places = [];
+    private readonly List<ProxyEndpoint> _places = [];
     private readonly ConcurrentDictionary<(int From, int To), Link> _links = new();
     private readonly ConcurrentDictionary<Socket, bool> _open = new();
     private readonly CancellationTokenSource _end = new();
@@ -32,7 +32,7 @@ internal sealed class Links : IDisposable
     public int Join(int behind)
     {
         // All host addresses have the same length, so that none is a prefix of another.
-        var place = new Place(
+        var place = new ProxyEndpoint(
             $"127.0.0.{11 + _places.Count}",
             new TcpListener(IPAddress.Parse($"127.0.0.{11 + _places.Count}"), 0),
             behind

@@ -44,15 +44,15 @@ public sealed class Peers : IAsyncDisposable
     public static Address AddressOf(ActorSystem system) => ((ExtendedActorSystem)system).Provider.DefaultAddress;
 
     /// <summary>Resolves a remote reference in the system <c>from</c> to an actor in the system <c>at</c>.</summary>
-    public static IActorRef Seen(ActorSystem from, ActorSystem at, IActorRef actor) =>
+    public static IActorRef ResolveRemote(ActorSystem from, ActorSystem at, IActorRef actor) =>
         ((ExtendedActorSystem)from).Provider.ResolveActorRef(
             actor.Path.ToSerializationFormatWithAddress(AddressOf(at))
         );
 
     /// <summary>Subscribes a probe to events of type T on the system's event stream.</summary>
-    public static Hearing Events<T>(ActorSystem system)
+    public static ProbeReader Events<T>(ActorSystem system)
     {
-        var (ear, heard) = Hearing.In(system);
+        var (ear, heard) = ProbeReader.In(system);
         system.EventStream.Subscribe(ear, typeof(T));
         return heard;
     }

@@ -45,7 +45,7 @@ public sealed class ScriptedActor : UntypedPersistentActor, IWithTimers
 
     public static Props Make(Settings settings) => Props.Create(() => new ScriptedActor(settings));
 
-    public void Say(object what) => _settings.Report.Tell(what, Self);
+    public void Report(object what) => _settings.Report.Tell(what, Self);
 
     public void WatchIt(IActorRef subject) => Context.Watch(subject);
 
@@ -62,10 +62,10 @@ public sealed class ScriptedActor : UntypedPersistentActor, IWithTimers
                 RunTask(() => m.Action(this));
                 break;
             case Terminated m:
-                Say($"ended {m.ActorRef.Path.Name}");
+                Report($"ended {m.ActorRef.Path.Name}");
                 break;
             default:
-                Say(message);
+                Report(message);
                 break;
         }
     }
@@ -77,7 +77,7 @@ public sealed class ScriptedActor : UntypedPersistentActor, IWithTimers
             State.Add(e);
         if (_settings.Quiet)
             return;
-        Say(
+        Report(
             message switch
             {
                 SnapshotOffer offer => $"offered {offer.Snapshot} at {offer.Metadata.SequenceNr}",
@@ -88,17 +88,17 @@ public sealed class ScriptedActor : UntypedPersistentActor, IWithTimers
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Say($"failed {@event} at {sequenceNr}");
+        Report($"failed {@event} at {sequenceNr}");
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        Say($"rejected {@event} at {sequenceNr}");
+        Report($"rejected {@event} at {sequenceNr}");
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        Say($"recovery failed: {reason.GetType().Name}");
+        Report($"recovery failed: {reason.GetType().Name}");
 
     protected override void PreRestart(Exception reason, object message)
     {
-        Say($"restarting after {reason.GetType().Name}");
+        Report($"restarting after {reason.GetType().Name}");
         base.PreRestart(reason, message);
     }
 }

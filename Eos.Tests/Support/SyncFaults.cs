@@ -16,7 +16,7 @@ internal sealed class SyncFaults : IDisposable
 
     private SyncFaults() { }
 
-    public static async Task<SyncFaults> MadeAsync()
+    public static async Task<SyncFaults> CreateAsync()
     {
         var faults = new SyncFaults();
         var made = await Child.RunAsync(

@@ -12,6 +12,6 @@ public sealed class Unanswered
 
     public void Remove(OpId op) => _open.Remove(op);
 
-    public void MayCome(DirectoryProtocol.Call call) =>
+    public void AssertNoneMarkedAnswered(DirectoryProtocol.Call call) =>
         Assert.DoesNotContain(_open, op => op.Client == call.Op.Client && op.Number < call.AnsweredBelow);
 }

@@ -8,7 +8,7 @@ namespace Eos.Tests.Unit;
 /// <summary>Tests how a client acknowledges the responses that it has received.</summary>
 public class ClientLaneTests
 {
-    private readonly DeafLink _link = new();
+    private readonly SwitchableLink _link = new();
 
     [Fact]
     public async Task Each_operation_acknowledges_the_previous_response_even_under_another_identity()
@@ -42,7 +42,7 @@ public class ClientLaneTests
     }
 
     /// <summary>A gateway link that can be set to never respond.</summary>
-    private sealed class DeafLink : IGatewayLink
+    private sealed class SwitchableLink : IGatewayLink
     {
         public bool Answers { get; set; } = true;
 

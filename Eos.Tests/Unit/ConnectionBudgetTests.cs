@@ -17,14 +17,14 @@ public sealed class ConnectionBudgetTests
         var budget = new ConnectionBudget(16);
 
         Assert.Equal([8, 4, 2, 1, 1, 0], "abcdef".Select(caller => Fill(budget, $"{caller}").Count));
-        Assert.Equal("too many connections: this node takes 16", budget.Admit("g")!.Refusal);
+        Assert.Equal("too many connections: this node takes 16", budget.Admit("g")!.Rejection);
     }
 
     [Fact]
     public void Ports_share_the_node_budget_and_closed_connections_are_returned_to_it()
     {
         var node = new ConnectionBudget(16);
-        var atPort = Fill(new ConnectionBudget(6, within: node), "a");
+        var atPort = Fill(new ConnectionBudget(6, parent: node), "a");
 
         Assert.Equal((3, 5), (atPort.Count, Fill(node, "a").Count));
         atPort.ForEach(lease => lease.Dispose());
@@ -43,15 +43,15 @@ public sealed class ConnectionBudgetTests
             leases[^1].MoveTo(ann);
         }
 
-        Assert.Equal([true, true, true, true, false], leases.Select(lease => lease.Refusal is null));
-        Assert.Null(budget.Admit("a")!.Refusal);
+        Assert.Equal([true, true, true, true, false], leases.Select(lease => lease.Rejection is null));
+        Assert.Null(budget.Admit("a")!.Rejection);
     }
 
     [Fact]
     public void Only_a_limited_number_of_rejected_connections_stay_open()
     {
         var budget = new ConnectionBudget(0);
-        var refused = Enumerable.Range(0, ConnectionBudget.MaxRefusals).Select(_ => budget.Admit("a")!).ToList();
+        var refused = Enumerable.Range(0, ConnectionBudget.MaxRejected).Select(_ => budget.Admit("a")!).ToList();
 
         Assert.Null(budget.Admit("a"));
         refused[0].Dispose();
@@ -95,14 +95,14 @@ public sealed class ConnectionBudgetTests
         ValueTask<Socket> Accept(CancellationToken _) =>
             failures-- > 0 ? throw new SocketException((int)SocketError.TooManyOpenSockets) : new(client);
 
-        Assert.Same(client, await Accepting.NextAsync(Accept, warnings.Add, CancellationToken.None));
+        Assert.Same(client, await AcceptRetry.AcceptAsync(Accept, warnings.Add, CancellationToken.None));
         Assert.Single(warnings);
     }
 
     private static List<ConnectionBudget.Lease> Fill(ConnectionBudget budget, string caller)
     {
         var leases = new List<ConnectionBudget.Lease>();
-        while (budget.Admit(caller) is { Refusal: null } lease)
+        while (budget.Admit(caller) is { Rejection: null } lease)
             leases.Add(lease);
         return leases;
     }

@@ -17,7 +17,11 @@ public sealed class DataFolderTests : IDisposable
     [Theory]
     [InlineData("755", "700", true)]
     [InlineData("1777", "1777", false)]
-    public void A_data_folder_is_made_private_unless_it_is_a_shared_sticky_directory(string before, string after, bool isPrivate)
+    public void A_data_folder_is_made_private_unless_it_is_a_shared_sticky_directory(
+        string before,
+        string after,
+        bool isPrivate
+    )
     {
         SetMode(before);
 

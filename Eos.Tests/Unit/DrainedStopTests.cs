@@ -54,7 +54,7 @@ public sealed class DrainedStopTests : IAsyncLifetime
         var gateway = new Collector(_system);
         var settings = ClientSettings.From(new Settings(Settings.Reference, "eos.client"));
         var client = new EosClient(GatewayLink.To(_system, gateway.Ref, settings), Claim.Nobody);
-        DrainedStop.AnswerFirst(_system, client, () => isDrained);
+        DrainedStop.WaitForPendingRequests(_system, client, () => isDrained);
         return (gateway, client.MakeDirectoryAsync("/eos/dev/a"));
     }
 

@@ -45,7 +45,7 @@ public sealed class EncryptionTests
         var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, "/eos/dev"))).Directory;
         var stored = directory with { Attributes = directory.Attributes.Add(key, "1") };
         _eos.Damage(directory.Id, state => state with { Self = stored });
-        _eos.ForgetWays();
+        _eos.ClearPathCache();
 
         Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/g", 1, true, null)));
         Assert.Equal(Errno.NotSupported, _eos.Refusal(h => new OpenUpdate(h, "/eos/dev/f")));

@@ -149,7 +149,7 @@ public sealed class ErrorTextTests : IDisposable
         );
         using var report = new SyncReport(session, listsChanges: false);
 
-        report.Note(SyncAction.Create, "f", 4);
+        report.Record(SyncAction.Create, "f", 4);
         report.PrintSummary();
 
         Assert.Contains("0 failed; 4 B copied", output.ToString());

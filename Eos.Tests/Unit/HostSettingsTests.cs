@@ -11,11 +11,8 @@ public class HostSettingsTests
     [InlineData("node3", 3, new uint[] { 3, 103, 203 })]
     [InlineData("atlas", 2, new uint[] { 1, 101 })]
     [InlineData("fst2026", 1, new uint[] { 2026 })]
-    public void Filesystem_ids_increase_in_steps_from_the_node_number(
-        string node,
-        int count,
-        uint[] expected
-    ) => Assert.Equal(expected, Of("").FilesystemsOf(node, count));
+    public void Filesystem_ids_increase_in_steps_from_the_node_number(string node, int count, uint[] expected) =>
+        Assert.Equal(expected, Of("").FilesystemsOf(node, count));
 
     [Fact]
     public void Filesystem_ids_that_could_collide_with_those_of_other_nodes_are_rejected()

@@ -18,7 +18,7 @@ public sealed class ListeningTests : IDisposable
     /// </summary>
     private const string All = "*";
 
-    private const string FirstOffered = """
+    private const string FirstReleasedConfig = """
         eos {
           instance = prod
           node {
@@ -48,7 +48,7 @@ public sealed class ListeningTests : IDisposable
     [InlineData("eos.node.host = 192.0.2.1", All, All, All)]
     [InlineData("eos.node.host = 127.0.1.1", "127.0.1.1", "0.0.0.0", "0.0.0.0")]
     [InlineData("eos { node.host = host1, http.bind = 127.0.0.1 }", All, "127.0.0.1", All)]
-    [InlineData(FirstOffered, All, All, All)]
+    [InlineData(FirstReleasedConfig, All, All, All)]
     public void A_node_listens_on_external_interfaces_once_its_host_name_is_set(
         string text,
         string remoting,

@@ -53,7 +53,7 @@ public sealed class LostGatewayTests : ActorTest
             var done = await _client.FindAsync("/eos/dev/t", FindQuery.Everything, Add(found)).WaitAsync(Limit);
             Assert.Equal(all, found);
             Assert.Equal((320ul, 73ul), (done.Files, done.Directories));
-            Assert.Equal(0, _gateways.Left);
+            Assert.Equal(0, _gateways.PendingFailures);
         }
     }
 
@@ -89,7 +89,7 @@ public sealed class LostGatewayTests : ActorTest
         using var stop = new CancellationTokenSource();
         _gateways.Lose([.. Enumerable.Repeat(0, 1000)]);
         var removing = _client.RemoveTreeAsync("/eos/dev/t", cancel: stop.Token);
-        await Eventually.True(() => _gateways.Left < 1000, "the gateway is asked");
+        await Eventually.True(() => _gateways.PendingFailures < 1000, "the gateway is asked");
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => removing.WaitAsync(Limit));
         await Eventually.True(() => _gateways.Abandoned == 1, "the gateway hears that nobody waits any more");
@@ -112,7 +112,7 @@ public sealed class LostGatewayTests : ActorTest
         public int Abandoned => Volatile.Read(ref _abandoned);
 
         /// <summary>The number of gateway failures that are still scheduled.</summary>
-        public int Left
+        public int PendingFailures
         {
             get
             {
@@ -129,7 +129,7 @@ public sealed class LostGatewayTests : ActorTest
                     _lost.Enqueue(count);
         }
 
-        public IEnumerable<IReply> Hear(IRequest request)
+        public IEnumerable<IReply> Handle(IRequest request)
         {
             lock (_lost)
             {
@@ -155,7 +155,7 @@ public sealed class LostGatewayTests : ActorTest
         {
             Receive<IRequest>(request =>
             {
-                foreach (var reply in gateways.Hear(request))
+                foreach (var reply in gateways.Handle(request))
                     Sender.Tell(reply);
             });
             Receive<Abandon>(_ => gateways.GiveUp());

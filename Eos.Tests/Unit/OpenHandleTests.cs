@@ -18,7 +18,7 @@ public sealed class OpenHandleTests : IDisposable
     private const string Path = $"{Folder}/f";
     private const uint User = 8;
 
-    private readonly SimServers _servers = new(new Chances(1), nodes: 1);
+    private readonly SimServers _servers = new(new SimRandom(1), nodes: 1);
     private OpenHandles _handles;
     private string _capability = "";
 
@@ -42,7 +42,10 @@ public sealed class OpenHandleTests : IDisposable
     [InlineData("sys.acl", "u:8:rwx!u")]
     [InlineData("sys.acl", "u:8:rwox")]
     [InlineData("sys.forced.minsize", "3")]
-    public async Task The_creator_of_a_file_can_keep_writing_despite_write_once_ACLs_or_a_min_size(string key, string value)
+    public async Task The_creator_of_a_file_can_keep_writing_despite_write_once_ACLs_or_a_min_size(
+        string key,
+        string value
+    )
     {
         Set(key, value);
         var file = await CreateAsync("he");
@@ -150,7 +153,7 @@ public sealed class OpenHandleTests : IDisposable
         }
         Assert.Null(await file.BeginCheckpointAsync());
         await WriteAsync(file, 0, "d");
-        await _handles.LeaveAsync(file);
+        await _handles.DisconnectAsync(file);
 
         Assert.Equal("ac", Stored());
     }
@@ -158,7 +161,7 @@ public sealed class OpenHandleTests : IDisposable
     [Fact]
     public async Task An_abandoned_all_or_nothing_upload_is_discarded_after_the_resume_timeout()
     {
-        await _handles.LeaveAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
+        await _handles.DisconnectAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
         await _handles.SweepAsync(Gate);
         Assert.Single(Gate.Drafts.List());
         await PauseAsync(2 * SimProcess.ResumeTimeout);
@@ -179,10 +182,10 @@ public sealed class OpenHandleTests : IDisposable
     {
         var file = await CreateAsync("a");
         _servers.Loss = why;
-        _servers.Losing = 1;
-        await _handles.LeaveAsync(file);
+        _servers.LossProbability = 1;
+        await _handles.DisconnectAsync(file);
         Assert.Equal("", Stored());
-        _servers.Losing = 0;
+        _servers.LossProbability = 0;
         Node.Process.Report();
 
         await _handles.SweepAsync(Gate);
@@ -220,11 +223,11 @@ public sealed class OpenHandleTests : IDisposable
     {
         await CreateAsync("a");
         var restarted = new OpenHandles(Node.Process.Parts, SimProcess.ResumeTimeout);
-        Node.Disk.Failing = 0.3;
-        _servers.Losing = 1;
+        Node.Disk.FailureProbability = 0.3;
+        _servers.LossProbability = 1;
         for (var sweeps = 0; sweeps < 100; sweeps++)
             await TransferStep.Run(restarted.SweepAsync(Gate));
-        Node.Disk.Failing = _servers.Losing = 0;
+        Node.Disk.FailureProbability = _servers.LossProbability = 0;
         Node.Process.Report();
 
         await restarted.SweepAsync(Gate);

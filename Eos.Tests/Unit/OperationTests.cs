@@ -359,9 +359,9 @@ public class OperationTests
             _eos.Silent.Add(Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, path))).Directory.Id);
         _eos.Now += TimeSpan.FromMinutes(90);
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/a/g", false, null));
-        var asked = _eos.Told.Count(m => _eos.Silent.Contains(m.Directory));
+        var asked = _eos.SentMessages.Count(m => _eos.Silent.Contains(m.Directory));
         Assert.Equal(["f", "g"], _eos.Ls("/eos/dev/a"));
-        Assert.Equal(asked, _eos.Told.Count(m => _eos.Silent.Contains(m.Directory)));
+        Assert.Equal(asked, _eos.SentMessages.Count(m => _eos.Silent.Contains(m.Directory)));
 
         _eos.Now += TimeSpan.FromMinutes(90); // The cached data has expired, so the directory must respond.
         _eos.Must(h => new Rename(h, "/eos/dev/a", "/eos/dev/b", false));

@@ -17,7 +17,7 @@ public class SilenceTests
         var clock = new StoppedClock();
         var questions = 0;
         var told = new List<string>();
-        var watch = new SilenceWatch(
+        var watch = new LinkWatchdog(
             () => questions++,
             _ => ValueTask.FromResult<LinkProblem?>(new LinkProblem("nobody listens")),
             p => told.Add(p.Text),
@@ -43,9 +43,9 @@ public class SilenceTests
     public void A_slow_gateway_that_answers_liveness_probes_is_not_reported_as_unresponsive()
     {
         var clock = new StoppedClock();
-        SilenceWatch watch = null!;
-        watch = new SilenceWatch(
-            () => watch.HandleSign(),
+        LinkWatchdog watch = null!;
+        watch = new LinkWatchdog(
+            () => watch.RecordActivity(),
             _ => throw new InvalidOperationException("looked for a reason"),
             _ => { },
             clock
@@ -60,7 +60,7 @@ public class SilenceTests
     [Fact]
     public async Task A_permanent_connection_error_fails_pending_and_later_requests()
     {
-        await using var link = Link(new DeafTransport(new LinkProblem("h:1 refuses this key", IsFinal: true)));
+        await using var link = Link(new UnresponsiveTransport(new LinkProblem("h:1 refuses this key", IsFinal: true)));
         await using var client = new EosClient(link, Claim.Nobody);
         var first = await Assert.ThrowsAsync<EosException>(() => client.MakeDirectoryAsync("/a").WaitAsync(Limit));
         Assert.Equal((Errno.NoNetwork, "h:1 refuses this key"), (first.Why, first.Message));
@@ -72,7 +72,7 @@ public class SilenceTests
     public async Task A_transient_connection_error_is_reported_while_the_request_keeps_waiting()
     {
         var told = new TaskCompletionSource<string>();
-        var transport = new DeafTransport(new LinkProblem("h:1: Connection refused"));
+        var transport = new UnresponsiveTransport(new LinkProblem("h:1: Connection refused"));
         await using var link = Link(transport, told);
         await using var client = new EosClient(link, Claim.Nobody);
         var making = client.MakeDirectoryAsync("/a");
@@ -85,7 +85,7 @@ public class SilenceTests
     public async Task A_stalled_caller_is_notified_and_waits_but_a_banned_caller_gets_an_error()
     {
         var told = new TaskCompletionSource<string>();
-        var transport = new DeafTransport(null)
+        var transport = new UnresponsiveTransport(null)
         {
             Answers = true,
             Stall = new Stalled(default, TimeSpan.FromMilliseconds(10), "writing is stalled by a rule"),
@@ -103,7 +103,7 @@ public class SilenceTests
     [Fact]
     public async Task A_timeout_names_an_unresponsive_mount_as_a_possible_cause()
     {
-        await using var link = Link(new DeafTransport(null));
+        await using var link = Link(new UnresponsiveTransport(null));
         await using var client = new EosClient(link, Claim.Nobody, TimeSpan.FromMilliseconds(10));
 
         var error = await Assert.ThrowsAsync<EosException>(() => client.MakeDirectoryAsync("/a").WaitAsync(Limit));
@@ -119,16 +119,16 @@ public class SilenceTests
         };
 
     /// <summary>A transport that does not reply until <c>Answers</c> is set, and diagnoses the given problem.</summary>
-    private sealed class DeafTransport(LinkProblem? problem) : IGatewayTransport
+    private sealed class UnresponsiveTransport(LinkProblem? problem) : IGatewayTransport
     {
-        private ITransportUser _user = null!;
+        private ITransportListener _user = null!;
 
         public bool Answers { get; set; }
 
         /// <summary>A stall notice that is sent once, before the response.</summary>
         public Stalled? Stall { get; set; }
 
-        public void Start(ITransportUser user) => _user = user;
+        public void Start(ITransportListener user) => _user = user;
 
         public void Send(object message)
         {

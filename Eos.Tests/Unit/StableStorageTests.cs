@@ -42,13 +42,13 @@ public sealed class StableStorageTests : IDisposable
         var path = Path.Combine(disk.Path, "file");
         var bytes = HttpFiles.Bytes(1, 16384);
         StableStorage.WriteFile(path, bytes);
-        disk.Starve();
+        disk.FillBackingStore();
         using (var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write))
         {
             RandomAccess.Write(file, bytes, bytes.Length);
             Assert.Throws<IOException>(() => StableStorage.FlushFile(file, path));
         }
-        disk.Feed();
+        disk.FreeBackingStore();
         StableStorage.Forget(path);
         Assert.Equal([.. bytes, .. new byte[bytes.Length]], File.ReadAllBytes(path));
     }

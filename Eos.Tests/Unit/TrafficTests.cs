@@ -70,8 +70,10 @@ public class TrafficTests
     [InlineData("::1", "localhost")]
     [InlineData("192.0.2.77", "192.0.2.0/24")]
     [InlineData("2001:db8:1:2:3::4", "2001:db8:1:2::/64")]
-    public void The_client_domain_is_the_DNS_domain_of_a_name_or_the_network_of_an_address(string host, string domain) =>
-        Assert.Equal(domain, new TransferClient("", host, "", "").Domain);
+    public void The_client_domain_is_the_DNS_domain_of_a_name_or_the_network_of_an_address(
+        string host,
+        string domain
+    ) => Assert.Equal(domain, new TransferClient("", host, "", "").Domain);
 
     [Fact]
     public void Nodes_share_a_rate_limit_in_proportion_to_their_transfers()
@@ -123,7 +125,12 @@ public class TrafficTests
     [InlineData("shaping.reservations", "off", true, 0)]
     [InlineData("shaping.controller-min-limit", "9000000", true, 9)]
     [InlineData("shaping.io-pressure-threshold", "0.9", true, 0)]
-    public void The_shaping_settings_determine_which_flows_are_throttled(string key, string value, bool isLimited, int ofOthers)
+    public void The_shaping_settings_determine_which_flows_are_throttled(
+        string key,
+        string value,
+        bool isLimited,
+        int ofOthers
+    )
     {
         var policy = ShapingPolicy.None with { ReadLimit = 90_000_000, ReadReserve = 60_000_000 };
         var configuration = new IoConfiguration(
@@ -135,7 +142,13 @@ public class TrafficTests
         var others = Flow.Unreserved(isWrite: false);
         var loads = Loads((Reads, new(1, 1e6, 0.8)), (others, new(9, 10e6, 9)));
 
-        var plan = ShapingRules.Plan(configuration.InForce, loads, _ => 0, ShapingPlan.None, configuration.Yielding);
+        var plan = ShapingRules.Plan(
+            configuration.EffectivePolicies,
+            loads,
+            _ => 0,
+            ShapingPlan.None,
+            configuration.Thresholds
+        );
 
         Assert.Equal(isLimited, plan.Rates.ContainsKey(Reads));
         Assert.Equal(ofOthers * 1e6, plan.Rates.GetValueOrDefault(others), tolerance: 1);
@@ -146,17 +159,18 @@ public class TrafficTests
     {
         var shaper = new Shaper(TimeProvider.System);
         var plan = new ShapingPlan(ImmutableDictionary<Flow, double>.Empty.Add(Reads, Mega), []);
-        shaper.Follow(plan);
+        shaper.ApplyPlan(plan);
         shaper.Take(Facts("/f"), isWrite: false, 15_000_000);
-        shaper.Follow(plan);
+        shaper.ApplyPlan(plan);
 
         Assert.InRange(shaper.Take(Facts("/f"), isWrite: false, 1).TotalSeconds, 5, 15);
         Assert.Equal(TimeSpan.Zero, shaper.Take(Facts("/f"), isWrite: true, 15_000_000));
     }
 
-    private static Yielding Default => new IoConfiguration(ImmutableSortedDictionary<string, string>.Empty).Yielding;
+    private static ThrottleThresholds Default =>
+        new IoConfiguration(ImmutableSortedDictionary<string, string>.Empty).Thresholds;
 
-    private static TransferFacts Facts(string path) =>
+    private static TransferContext Facts(string path) =>
         new(
             new TransferClient("u", "h", "unix", Batch.Name),
             7,

@@ -73,9 +73,9 @@ public class UpdateOperationTests
         _eos.Put(Path);
         _eos.AddFilesystem(2);
         var request = new OpenUpdate(_eos.HeadOfAnother(), Path);
-        _eos.Told.Clear();
+        _eos.SentMessages.Clear();
         using var steps = _eos.Walk(request).GetEnumerator();
-        while (!_eos.Told.Exists(told => told is Eos.Namespace.DirectoryProtocol.Lookup { Name: "f" }))
+        while (!_eos.SentMessages.Exists(told => told is Eos.Namespace.DirectoryProtocol.Lookup { Name: "f" }))
             steps.MoveNext();
 
         var file = Info();
@@ -162,14 +162,14 @@ public class UpdateOperationTests
         _eos.Put(Path);
         var open = Open();
         var update = new FstProtocol.Held(open.File, open.Open) { IsUpdate = true };
-        Assert.Equal(FstProtocol.Ownership.Wait, Judge(update));
+        Assert.Equal(FstProtocol.Ownership.Wait, QueryOwnership(update));
         _eos.Commit(open, 4);
-        Assert.Equal(FstProtocol.Ownership.Keep, Judge(update));
+        Assert.Equal(FstProtocol.Ownership.Keep, QueryOwnership(update));
 
         var next = Open();
         _eos.Commit(next, 5);
-        Assert.Equal(FstProtocol.Ownership.GivenUp, Judge(update));
-        Assert.Equal(FstProtocol.Ownership.Keep, Judge(new FstProtocol.Held(next.File, next.Open)));
+        Assert.Equal(FstProtocol.Ownership.GivenUp, QueryOwnership(update));
+        Assert.Equal(FstProtocol.Ownership.Keep, QueryOwnership(new FstProtocol.Held(next.File, next.Open)));
     }
 
     [Fact]
@@ -260,7 +260,7 @@ public class UpdateOperationTests
 
     private DirectoryId Parent() => Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, Path))).Parent;
 
-    private FstProtocol.Ownership Judge(FstProtocol.Held held)
+    private FstProtocol.Ownership QueryOwnership(FstProtocol.Held held)
     {
         var question = new FstProtocol.WhoOwns(Parent(), default, new FsId(1), [held]);
         return Assert.Single(Assert.IsType<FstProtocol.Owned>(_eos.Tell(question)).Verdicts);

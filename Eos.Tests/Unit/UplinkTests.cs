@@ -15,7 +15,7 @@ public sealed class UplinkTests
     private static readonly Incarnation Node = new("host:2552", 7);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    private readonly OwnDisks _disks = new(Node, Interval);
+    private readonly LocalDiskTracker _disks = new(Node, Interval);
     private Instant _now = Instant.Epoch;
     private ulong _sequence;
 
@@ -37,12 +37,12 @@ public sealed class UplinkTests
     [Fact]
     public void Only_changed_filesystems_are_sent_and_only_health_changes_are_urgent()
     {
-        Assert.True(Hear(1) & Hear(2) & Hear(3));
-        var known = _disks.Ledger.Last;
+        Assert.True(ReceiveReport(1) & ReceiveReport(2) & ReceiveReport(3));
+        var known = _disks.Ledger.LastChange;
         _now += Interval;
 
-        Assert.False(Hear(1) | Hear(2, free: 99));
-        Assert.True(Hear(3, boot: BootStatus.OperationError));
+        Assert.False(ReceiveReport(1) | ReceiveReport(2, free: 99));
+        Assert.True(ReceiveReport(3, boot: BootStatus.OperationError));
 
         var report = _disks.Ledger.Since(known, _now);
         Assert.Equal([2u, 3u], report.Changed.Select(fs => fs.Identity.Id.Value));
@@ -53,10 +53,10 @@ public sealed class UplinkTests
     [Fact]
     public void A_drained_node_sends_reports_even_if_they_are_unchanged()
     {
-        Hear(1);
-        var known = _disks.Ledger.Last;
+        ReceiveReport(1);
+        var known = _disks.Ledger.LastChange;
 
-        _disks.Hear(ReportOf(1, 9), ActorRefs.Nobody, _now, isWanted: true);
+        _disks.RecordReport(ReportOf(1, 9), ActorRefs.Nobody, _now, isWanted: true);
 
         Assert.Equal(9ul, Assert.Single(_disks.Ledger.Since(known, _now).Changed).Sequence);
     }
@@ -64,14 +64,14 @@ public sealed class UplinkTests
     [Fact]
     public void A_hung_filesystem_is_listed_as_silent_until_it_reports_again()
     {
-        Hear(1);
+        ReceiveReport(1);
         _now += 4 * Interval;
-        Hear(2);
+        ReceiveReport(2);
 
-        _disks.NoteSilent(_now);
+        _disks.MarkUnresponsive(_now);
 
         Assert.Equal([new FsId(1)], _disks.Ledger.Since(0, _now).Silent.ToArray());
-        Assert.True(Hear(1));
+        Assert.True(ReceiveReport(1));
         Assert.Empty(_disks.Ledger.Since(0, _now).Silent);
     }
 
@@ -87,10 +87,10 @@ public sealed class UplinkTests
             var fs = (uint)random.Next(8);
             if (random.Next(5) == 0)
                 all[0].Set(new FsId(fs), random.Next(6) == 0 ? null : ReportOf(fs, step));
-            sent.Add(all[random.Next(4)].Since(all[random.Next(4)].Last, _now));
+            sent.Add(all[random.Next(4)].Since(all[random.Next(4)].LastChange, _now));
 
             var copy = all[random.Next(1, 4)];
-            if (!copy.Apply(sent[^random.Next(1, Math.Min(sent.Count, 4) + 1)]) || copy.Last != all[0].Last)
+            if (!copy.Apply(sent[^random.Next(1, Math.Min(sent.Count, 4) + 1)]) || copy.LastChange != all[0].LastChange)
                 continue;
             compared++;
             Assert.All(all[0].Filesystems, id => Assert.Same(all[0].Find(id), copy.Find(id)));
@@ -103,7 +103,7 @@ public sealed class UplinkTests
     {
         var chosen = Enumerable.Range(0, 1000).SelectMany(node => ChoiceOf($"disks{node}:2552").Chosen);
 
-        Assert.All(chosen.CountBy(gateway => gateway.Place), share => Assert.InRange(share.Value, 430, 570));
+        Assert.All(chosen.CountBy(gateway => gateway.Address), share => Assert.InRange(share.Value, 430, 570));
     }
 
     [Fact]
@@ -121,19 +121,19 @@ public sealed class UplinkTests
 
         Beat(second);
         Assert.Equal(2, choice.Chosen.Length);
-        Assert.DoesNotContain(first.Place, choice.Chosen.Select(gateway => gateway.Place));
+        Assert.DoesNotContain(first.Address, choice.Chosen.Select(gateway => gateway.Address));
 
-        void Beat(params GatewayChoice.Gateway[] answering)
+        void Beat(params GatewaySelector.Gateway[] answering)
         {
             choice.Tick();
-            Array.ForEach(answering, gateway => choice.Answered(gateway.Place));
+            Array.ForEach(answering, gateway => choice.RecordReceipt(gateway.Address));
         }
     }
 
     [Fact]
     public void A_node_receives_only_shared_rows_and_its_own_and_other_rows_do_not_change_its_digest()
     {
-        Hear(1);
+        ReceiveReport(1);
         string[] wanted =
         [
             "capability.keys",
@@ -157,7 +157,7 @@ public sealed class UplinkTests
             Assert.NotEqual(rows.Digest, SharesOf(wanted.Except([key])).DigestFor(_disks.Ledger))
         );
 
-        static RowShares SharesOf(IEnumerable<string> keys) =>
+        static NodeRowPartitioner SharesOf(IEnumerable<string> keys) =>
             new(
                 new ClusterPicture(1, keys.ToImmutableSortedDictionary(key => key, _ => "1"), [], null),
                 new GatewayList(["a:1"], HasOld: false)
@@ -168,14 +168,14 @@ public sealed class UplinkTests
     public void A_node_receives_the_summed_demand_of_the_other_nodes_until_their_reports_expire()
     {
         var sums = new DemandSums();
-        sums.Hear(DemandOf("a", 1), _now);
-        sums.Hear(DemandOf("b", 9), _now);
+        sums.Update(DemandOf("a", 1), _now);
+        sums.Update(DemandOf("b", 9), _now);
         _now += TimeSpan.FromSeconds(2);
-        sums.Hear(DemandOf("b", 2), _now);
-        sums.Hear(DemandOf("c", 4), _now);
+        sums.Update(DemandOf("b", 2), _now);
+        sums.Update(DemandOf("c", 4), _now);
         Assert.Equal(3ul, Assert.Single(sums.Without("c")).Values[0]);
 
-        sums.ForgetSilent(_now + TimeSpan.FromSeconds(2));
+        sums.RemoveExpired(_now + TimeSpan.FromSeconds(2));
 
         Assert.Equal(6ul, Assert.Single(sums.Without("a")).Values[0]);
 
@@ -186,25 +186,25 @@ public sealed class UplinkTests
     [Fact]
     public void A_newly_started_gateway_does_not_report_uplink_nodes_as_offline()
     {
-        var info = NodeInfo.Parse($"{new NodeInfo(Node, "disks", "", Levels.OfThisBuild) { HasUplink = true }}")!;
+        var info = NodeInfo.Parse($"{new NodeInfo(Node, "disks", "", Levels.Current) { HasUplink = true }}")!;
         var roster = new RosterState(1, [info], []);
         var linked = new LinkedNodes();
-        Assert.Empty(linked.AddTo(roster).Away);
+        Assert.Empty(linked.AddTo(roster).Offline);
 
         linked.Complete();
-        Assert.Single(linked.AddTo(roster).Away);
+        Assert.Single(linked.AddTo(roster).Offline);
 
         linked.Add(Node, Address.AllSystems);
-        Assert.Empty(linked.AddTo(roster).Away);
+        Assert.Empty(linked.AddTo(roster).Offline);
     }
 
-    private static GatewayChoice ChoiceOf(string node)
+    private static GatewaySelector ChoiceOf(string node)
     {
-        var choice = new GatewayChoice(node);
-        choice.Know(["a:2552", "b:2552", "c:2552", "d:2552"]);
+        var choice = new GatewaySelector(node);
+        choice.SetKnownGateways(["a:2552", "b:2552", "c:2552", "d:2552"]);
         return choice;
     }
 
-    private bool Hear(uint fs, ulong free = 100, BootStatus boot = BootStatus.Booted) =>
-        _disks.Hear(ReportOf(fs, ++_sequence, free, boot), ActorRefs.Nobody, _now, isWanted: false);
+    private bool ReceiveReport(uint fs, ulong free = 100, BootStatus boot = BootStatus.Booted) =>
+        _disks.RecordReport(ReportOf(fs, ++_sequence, free, boot), ActorRefs.Nobody, _now, isWanted: false);
 }

@@ -41,7 +41,7 @@ public class WorkQueueTests
         {
             for (var i = 0; i < questions; i++)
             {
-                var turn = new Turn();
+                var turn = new ContextProbe();
                 queue.Add(turn);
                 Assert.Null(await turn.Task);
                 Assert.Same(context, SynchronizationContext.Current);
@@ -68,13 +68,13 @@ public class WorkQueueTests
     [Fact]
     public async Task Other_work_runs_immediately_while_a_thread_waits_for_the_disk()
     {
-        var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
+        var queue = new WorkQueue(mostThreads: 1) { WatchdogInterval = Timeout.InfiniteTimeSpan };
         for (var round = 0; round < 100; round++) // A wrong thread count would stall the next round.
         {
             await queue.Yield();
-            var (before, meanwhile) = (new Turn(), new Turn());
+            var (before, meanwhile) = (new ContextProbe(), new ContextProbe());
             queue.Add(before);
-            using (WorkQueue.StepAside())
+            using (WorkQueue.EnterBlockingSection())
             {
                 Assert.True(((IAsyncResult)before.Task).AsyncWaitHandle.WaitOne(Eventually.Timeout));
                 queue.Add(meanwhile);
@@ -115,7 +115,7 @@ public class WorkQueueTests
     [Fact]
     public async Task RunLaterAsync_starts_after_the_current_work_item_and_returns_its_result_or_exception()
     {
-        var queue = new WorkQueue(mostThreads: 1) { LookInterval = Timeout.InfiniteTimeSpan };
+        var queue = new WorkQueue(mostThreads: 1) { WatchdogInterval = Timeout.InfiniteTimeSpan };
         var context = new OneThreadContext(queue);
         await queue.Yield();
         using var isInTurn = new ThreadLocal<bool> { Value = true };
@@ -156,7 +156,7 @@ public class WorkQueueTests
     }
 
     /// <summary>A work item that completes with the synchronization context in which it ran.</summary>
-    private sealed class Turn()
+    private sealed class ContextProbe()
         : TaskCompletionSource<SynchronizationContext?>(TaskCreationOptions.RunContinuationsAsynchronously),
             IThreadPoolWorkItem
     {

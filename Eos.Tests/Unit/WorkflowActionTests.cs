@@ -57,7 +57,7 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("<eos::wfe::base64:cxattr:k><eos::wfe::cxattr:base64:k>", "dg==dg==")]
     [InlineData("<eos::wfe::size> <eos::wfe::fxattr:k> <eos::wfe::other>", "UNDEF UNDEF <eos::wfe::other>")]
     public void Placeholders_are_expanded_only_once(string text, string filled) =>
-        Assert.Equal(filled, Job("proto").Fill(text));
+        Assert.Equal(filled, Job("proto").ExpandPlaceholders(text));
 
     [Theory]
     [InlineData("bash:x", 0, 0, "", "d")]
@@ -67,7 +67,13 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("bash:x", 1, 0, "2", "f")]
     [InlineData("proto", 1, 24, "", "e")]
     [InlineData("proto", 1, 25, "", "f")]
-    public void Failed_actions_are_retried_up_to_the_limit_set_on_the_directory(string action, int code, uint retries, string max, string queue)
+    public void Failed_actions_are_retried_up_to_the_limit_set_on_the_directory(
+        string action,
+        int code,
+        uint retries,
+        string max,
+        string queue
+    )
     {
         var attributes = GatewayProtocol.NoOptions.SetItem($"{Key}.retry.max", max);
         Assert.Equal(queue, RetryRules.After(new WorkflowOutcome(code, ""), action, retries, Key, attributes).Queue);
@@ -81,11 +87,16 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("activemq|127.0.0.1|{0}|events|60000", "CONNECTED\n\n\0RECEIPT\n\n\0", "destination:/queue/events", 0)]
     [InlineData("http|http://127.0.0.1/hook|{0}||60000", "HTTP/1.1 204 No Content\r\n\r\n", "POST /hook", 0)]
     [InlineData("http|http://127.0.0.1:{0}/|||60000", "HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n", "POST /", 11)]
-    public async Task A_notification_succeeds_only_if_the_receiver_accepts_it(string notice, string answer, string expected, int code)
+    public async Task A_notification_succeeds_only_if_the_receiver_accepts_it(
+        string notice,
+        string answer,
+        string expected,
+        int code
+    )
     {
         var run = RunAsync("notify:" + notice.Replace("{0}", $"{Port}"));
         using var peer = await _server.AcceptTcpClientAsync();
-        var heard = await HearAsync(peer, until: "\"cxattr\":{\"k\":\"v\"}}");
+        var heard = await ReceiveUntilAsync(peer, until: "\"cxattr\":{\"k\":\"v\"}}");
         await peer.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer));
 
         Assert.Equal(code, (await run).Code);
@@ -124,7 +135,10 @@ public sealed class WorkflowActionTests : IDisposable
     [InlineData("<eos::wfe::vpath::fxattr:sys.x>1", false)]
     [InlineData(@"a\n\0074eos::wfe::path::\0146x\141\x74\u0074r\072sys.x>1", false)]
     [InlineData("<a>\n\\2024", true)]
-    public void Program_output_sets_attributes_only_if_user_input_could_not_have_injected_the_line(string text, bool isSet)
+    public void Program_output_sets_attributes_only_if_user_input_could_not_have_injected_the_line(
+        string text,
+        bool isSet
+    )
     {
         var plain = Job("proto").Event;
         plain = plain with { Attributes = plain.Attributes.Add(Key, "bash:x:<eos::wfe::fxattr:k>") };
@@ -151,7 +165,7 @@ public sealed class WorkflowActionTests : IDisposable
         Assert.All(events, cause =>
         {
             var outcome = WorkflowOutcome.OfProgram(0, "", "indexing\n<eos::wfe::path::fxattr:sys.x>1\n", cause);
-            Assert.Equal(isSet ? (0, 1) : ((int)Errno.Invalid, 0), (outcome.Code, outcome.OfFile.Count));
+            Assert.Equal(isSet ? (0, 1) : ((int)Errno.Invalid, 0), (outcome.Code, outcome.FileAttributes.Count));
             Assert.Equal(0, WorkflowOutcome.OfProgram(0, "", "indexed\n", cause).Code);
         });
     }
@@ -179,7 +193,7 @@ public sealed class WorkflowActionTests : IDisposable
         )
         {
             await peer.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{answer} ok\r\n"));
-            heard += await HearAsync(peer, until);
+            heard += await ReceiveUntilAsync(peer, until);
         }
         peer.Client.Shutdown(SocketShutdown.Send);
 
@@ -188,7 +202,7 @@ public sealed class WorkflowActionTests : IDisposable
         Assert.Contains("file 0000002a", heard);
     }
 
-    private static async Task<string> HearAsync(TcpClient peer, string until)
+    private static async Task<string> ReceiveUntilAsync(TcpClient peer, string until)
     {
         var (heard, buffer) = ("", new byte[4096]);
         while (

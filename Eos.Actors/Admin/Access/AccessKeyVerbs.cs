@@ -53,9 +53,15 @@ internal static class AccessKeyVerbs
     {
         var (id, secret) = (f.Option("id"), f.Option("secret"));
         if (id.Length is < 3 or > 128 || !id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            return Refuse(Errno.Invalid, "a key id must consist of 3 to 128 letters, digits, dots, dashes and underscores");
+            return Refuse(
+                Errno.Invalid,
+                "a key id must consist of 3 to 128 letters, digits, dots, dashes and underscores"
+            );
         if (secret.Length is < 16 or > 128 || !secret.All(c => c is > ' ' and <= '~'))
-            return Refuse(Errno.Invalid, "a secret must consist of 16 to 128 printable ASCII characters, without spaces");
+            return Refuse(
+                Errno.Invalid,
+                "a secret must consist of 16 to 128 printable ASCII characters, without spaces"
+            );
         if ((f.Has("user") ? f.Users.Uid(f.Option("user")) : f.Who.Uid) is not { } uid)
             return Refuse(Errno.Invalid, $"no such user: '{f.Option("user")}'");
         var defaultGid = uid == f.Who.Uid ? f.Who.Gid : f.Users.PrimaryGroupOf(uid);
@@ -65,7 +71,7 @@ internal static class AccessKeyVerbs
             return Refuse(Errno.NotPermitted, "only root can create keys for other users and groups");
 
         if (f.Who.IsRoleOfUser)
-            return CredentialRules.NotInRole("key");
+            return CredentialRules.RejectInAssumedRole("key");
         if (KeyScope.Read(f.Request.Options, f.Now) is not { } scope)
             return Refuse(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future");
         if (scope != KeyScope.Unlimited && f.RequireAccounts() is { } tooEarly)
@@ -73,14 +79,16 @@ internal static class AccessKeyVerbs
 
         var key = new AccessKey(id, uid, gid, f.Now.Seconds, secret) { Scope = scope };
         if (known.FirstOrDefault(other => other.Id == id) is { } there)
-            return there with { Made = key.Made } == key ? Show(f, there) : Refuse(Errno.Exists, $"key {id} already exists");
+            return there with { Made = key.Made } == key
+                ? Show(f, there)
+                : Refuse(Errno.Exists, $"key {id} already exists");
         if (known.Count(other => other.Uid == uid) >= MaxPerUser)
             return Refuse(Errno.QuotaExceeded, $"a user can have at most {MaxPerUser} keys");
         var note = $"add s3 key {id} of uid {uid}";
         var added = Revision.None.AndRow(Rows + id, key.Text) with { Note = note };
         return Change(
             _ => CredentialRules.Record(added, CredentialIds.AccessKey + id, CredentialRules.OriginOf(f, uid)),
-            Lines(key)
+            EnvironmentLines(key)
         );
     }
 
@@ -97,7 +105,10 @@ internal static class AccessKeyVerbs
     }
 
     private static AdminVerdict Show(AdminFacts f, AccessKey key) =>
-        AdminVerdict.Rows([RecordOf(f, key).Add("secret", key.Secret).Add("scope", key.Scope.Write())], Lines(key));
+        AdminVerdict.Rows(
+            [RecordOf(f, key).Add("secret", key.Secret).Add("scope", key.Scope.Write())],
+            EnvironmentLines(key)
+        );
 
     private static AdminVerdict Remove(AccessKey key) =>
         Change(
@@ -130,6 +141,6 @@ internal static class AccessKeyVerbs
             .Add("limits", $"{key.Scope}");
 
     /// <summary>Formats the key as environment variables, for <c>export</c> or <c>env</c>.</summary>
-    private static string[] Lines(AccessKey key) =>
+    private static string[] EnvironmentLines(AccessKey key) =>
         [$"AWS_ACCESS_KEY_ID={key.Id}", $"AWS_SECRET_ACCESS_KEY={key.Secret}"];
 }

@@ -15,22 +15,22 @@ internal static class AccessVerbs
 
     public static readonly AdminVerb[] All =
     [
-        new("access", "ban", AdminRight.Administrator, f => List(f, "ban", isAdded: true)),
-        new("access", "unban", AdminRight.Administrator, f => List(f, "ban", isAdded: false)),
-        new("access", "allow", AdminRight.Administrator, f => List(f, "allow", isAdded: true)),
-        new("access", "unallow", AdminRight.Administrator, f => List(f, "allow", isAdded: false)),
+        new("access", "ban", AdminRight.Administrator, f => UpdateList(f, "ban", isAdded: true)),
+        new("access", "unban", AdminRight.Administrator, f => UpdateList(f, "ban", isAdded: false)),
+        new("access", "allow", AdminRight.Administrator, f => UpdateList(f, "allow", isAdded: true)),
+        new("access", "unallow", AdminRight.Administrator, f => UpdateList(f, "allow", isAdded: false)),
         new("access", "set", AdminRight.Administrator, Set),
         new("access", "rm", AdminRight.Administrator, Remove),
         new("access", "stallhosts", AdminRight.Administrator, StallHosts),
         new("access", "ls", AdminRight.Administrator, Ls),
     ];
 
-    private static AdminVerdict List(AdminFacts f, string list, bool isAdded)
+    private static AdminVerdict UpdateList(AdminFacts f, string list, bool isAdded)
     {
         var kind = f.Word(0);
         var typed = f.Word(1);
         if (!AccessBook.Kinds.Contains(kind) || typed.Length == 0 || f.Request.Arguments.Length != 2)
-            return Bad($"usage: access {f.Request.Verb} {string.Join('|', AccessBook.Kinds)} <name>");
+            return InvalidArgument($"usage: access {f.Request.Verb} {string.Join('|', AccessBook.Kinds)} <name>");
         var name = kind switch
         {
             "user" => f.Users.Uid(typed)?.ToString(CultureInfo.InvariantCulture),
@@ -38,7 +38,7 @@ internal static class AccessVerbs
             _ => typed,
         };
         if (name is null)
-            return Bad($"no such {kind}: '{typed}'");
+            return InvalidArgument($"no such {kind}: '{typed}'");
         var key = $"{list}:{kind}:{name}";
         return Change(
             now =>
@@ -76,7 +76,7 @@ internal static class AccessVerbs
                     $"success: setting limit {type} to {value}"
                 );
             default:
-                return Bad(
+                return InvalidArgument(
                     "usage: access set redirect <host[:port[:ms]]> [r|w|ENOENT|ENONET|ENETUNREACH] | stall <seconds> [type] | limit <n> rate:{user,group}:<name>:<counter>|threads:<name>"
                 );
         }
@@ -91,7 +91,7 @@ internal static class AccessVerbs
             : what == "limit" && which.Length > 0 ? $"limit:{which}"
             : null;
         return key is null
-            ? Bad("usage: access rm redirect [type] | stall [type] | limit <key>")
+            ? InvalidArgument("usage: access rm redirect [type] | stall [type] | limit <key>")
             : Change(
                 now =>
                     now[Section, key] is null
@@ -107,7 +107,7 @@ internal static class AccessVerbs
         var list = f.Word(1);
         var host = f.Word(2);
         if (verb is not ("add" or "remove") || list is not ("stall" or "nostall") || host.Length == 0)
-            return Bad("usage: access stallhosts add|remove stall|nostall <host pattern>");
+            return InvalidArgument("usage: access stallhosts add|remove stall|nostall <host pattern>");
         var key = $"stallhosts:{list}:{host}";
         return Change(
             now =>
@@ -230,5 +230,5 @@ internal static class AccessVerbs
             _ => false,
         };
 
-    private static AdminVerdict Bad(string text) => Refuse(Errno.Invalid, text);
+    private static AdminVerdict InvalidArgument(string text) => Refuse(Errno.Invalid, text);
 }

@@ -12,19 +12,22 @@ namespace Eos.Admin;
 internal static class ConsoleVerbs
 {
     private const int MaxPerUser = 100;
-    private const string UsedLink = "this link was used already or is older than ten minutes; run 'eos console' to get a new one";
+    private const string LinkUsedMessage =
+        "this link was used already or is older than ten minutes; run 'eos console' to get a new one";
 
     public static readonly AdminVerb[] All =
     [
-        new("console", "link", AdminRight.Everybody, f => WithFacts(f, Link)),
+        new("console", "link", AdminRight.Everybody, f => WithOperationContext(f, Link)),
         // The HTTP endpoint sends this as root, because access rules may block anonymous callers.
-        new("console", "login", AdminRight.Root, f => WithFacts(f, LogIn)),
+        new("console", "login", AdminRight.Root, f => WithOperationContext(f, LogIn)),
         new("console", "logout", AdminRight.Everybody, LogOut),
-        new("console", "status", AdminRight.Everybody, f => WithFacts(f, Status)),
+        new("console", "status", AdminRight.Everybody, f => WithOperationContext(f, Status)),
     ];
 
-    private static AdminVerdict WithFacts(AdminFacts f, Func<AdminFacts, OperationFacts, AdminVerdict> decide) =>
-        Run(facts => new AdminOperation(f.Request, decide(f, facts), f.Who, facts));
+    private static AdminVerdict WithOperationContext(
+        AdminFacts f,
+        Func<AdminFacts, OperationFacts, AdminVerdict> decide
+    ) => Run(facts => new AdminOperation(f.Request, decide(f, facts), f.Who, facts));
 
     /// <summary>Requires a full login, so that a leaked token or password cannot be used to obtain one.</summary>
     private static AdminVerdict? ValidateCaller(AdminFacts f) =>
@@ -41,7 +44,10 @@ internal static class ConsoleVerbs
             return Refuse(Errno.NotSupported, "this instance has no keys for signing login links");
 
         if (f.Who.IsRoleOfUser)
-            return Refuse(Errno.NotPermitted, "only root can create a login link while acting as another user, because the session would outlast the right to that role");
+            return Refuse(
+                Errno.NotPermitted,
+                "only root can create a login link while acting as another user, because the session would outlast the right to that role"
+            );
 
         var ends = SessionOf(f)?.Ends ?? f.Now.Seconds + ConsoleSession.LifeSeconds;
         var expires = Math.Min(ends, f.Now.Seconds + ConsoleLink.LifeSeconds);
@@ -61,9 +67,12 @@ internal static class ConsoleVerbs
     private static AdminVerdict LogIn(AdminFacts f, OperationFacts facts)
     {
         if (facts.SigningKeys() is not { } keys || ConsoleLink.Open(f.Option("code"), keys) is not { } link)
-            return Refuse(Errno.AccessDenied, "this link is not valid for this instance; run 'eos console' to get a new one");
+            return Refuse(
+                Errno.AccessDenied,
+                "this link is not valid for this instance; run 'eos console' to get a new one"
+            );
         if (link.Expires <= f.Now.Seconds)
-            return Refuse(Errno.KeyExpired, UsedLink);
+            return Refuse(Errno.KeyExpired, LinkUsedMessage);
 
         var session = new ConsoleSession(link.Uid, link.Gid, link.Ends, f.Option("digest"));
         var note = $"console: {f.Users.User(link.Uid)} has logged in from {f.Option("host")}";
@@ -82,7 +91,7 @@ internal static class ConsoleVerbs
         if (Lineage.Validate(origin.Length > 0 ? origin : Lineage.OfUser(session.Uid), instance) is { } revoked)
             return Revision.Refuse(revoked.Why, revoked.Text);
         if (In(instance).Any(row => row.Id == id || (row.Session.IsLoggedOut && FamilyOf(row.Id) == FamilyOf(id))))
-            return Revision.Refuse(Errno.KeyExpired, UsedLink);
+            return Revision.Refuse(Errno.KeyExpired, LinkUsedMessage);
 
         // Keep expired sessions for a while: a node with a slow clock would accept their links again.
         var isOver = In(instance).ToLookup(row => row.Session.Ends + ConsoleLink.LifeSeconds <= now.Seconds);
@@ -150,9 +159,9 @@ internal static class ConsoleVerbs
     internal static IEnumerable<AdminRecord> NodesOf(OperationFacts facts) =>
         facts.Roster() is { } roster
             ? roster.NodeInfos.Select(info =>
-                RosterAnswers
+                RosterResponses
                     .RecordOf(roster, info)
-                    .Add("data", info.DataPlace)
+                    .Add("data", info.DataAddress)
                     .Add("console", info.ConsoleUrl)
                     .Add("root", info.RootAddresses)
                     .Add("authority", info.Authority)

@@ -13,7 +13,7 @@ namespace Eos.Admin;
 internal static class PasswordVerbs
 {
     private const int MaxPerUser = 16;
-    private const int LongestLabel = 64;
+    private const int MaxLabelLength = 64;
     private const int DigestLength = 64;
 
     public static readonly AdminVerb[] All =
@@ -37,12 +37,12 @@ internal static class PasswordVerbs
         if (uid != f.Who.Uid && !f.Who.IsRoot)
             return Refuse(Errno.NotPermitted, "only root can create passwords for other users");
         if (f.Who.IsRoleOfUser)
-            return CredentialRules.NotInRole("password");
+            return CredentialRules.RejectInAssumedRole("password");
         if (uid is 0 or VirtualIdentity.NobodyId)
             return Refuse(Errno.Invalid, "the users root and nobody cannot have passwords; specify a user with --user");
         var label = f.Word(0);
-        if (label.Length is 0 or > LongestLabel || label.Any(char.IsControl))
-            return Refuse(Errno.Invalid, $"a label must be a single line of 1 to {LongestLabel} characters");
+        if (label.Length is 0 or > MaxLabelLength || label.Any(char.IsControl))
+            return Refuse(Errno.Invalid, $"a label must be a single line of 1 to {MaxLabelLength} characters");
 
         var id = f.Option("id");
         var digest = f.Option("digest");
@@ -78,7 +78,7 @@ internal static class PasswordVerbs
     private static AdminVerdict List(AdminFacts f) =>
         Rows(
             from one in RowsOf(f.Instance)
-            where IsOf(f.Who, one.Row)
+            where MayManage(f.Who, one.Row)
             let made = Instant.Epoch + TimeSpan.FromSeconds(one.Row.Made)
             select AdminRecord
                 .Empty.Add("id", one.Id)
@@ -90,7 +90,7 @@ internal static class PasswordVerbs
     private static AdminVerdict Remove(AdminFacts f) =>
         Change(
             now =>
-                RowsOf(now).Any(one => one.Id == f.Word(0) && IsOf(f.Who, one.Row))
+                RowsOf(now).Any(one => one.Id == f.Word(0) && MayManage(f.Who, one.Row))
                     ? CredentialRules.Remove(Revision.None, now, CredentialIds.Password + f.Word(0), f.Now) with
                     {
                         Note = $"remove password {f.Word(0)}",
@@ -99,7 +99,7 @@ internal static class PasswordVerbs
             $"success: removed password {f.Word(0)}"
         );
 
-    private static bool IsOf(VirtualIdentity who, PasswordRow row) => who.IsRoot || who.Uid == row.Uid;
+    private static bool MayManage(VirtualIdentity who, PasswordRow row) => who.IsRoot || who.Uid == row.Uid;
 
     internal static IEnumerable<(string Id, PasswordRow Row)> RowsOf(InstanceState state) =>
         from pair in state.Section(PasswordRow.Section)

@@ -16,10 +16,12 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
 {
     public static readonly AdminVerb[] Verbs =
     [
-        UserVerbs.Managing("permissions", "preview", f =>
+        UserVerbs.ManagementVerb("permissions", "preview", f =>
             AdminVerdict.Run(facts => new PermissionsOperation(f, facts))
         ),
-        UserVerbs.Managing("permissions", "posix", f => AdminVerdict.Run(facts => new PermissionsOperation(f, facts))),
+        UserVerbs.ManagementVerb("permissions", "posix", f =>
+            AdminVerdict.Run(facts => new PermissionsOperation(f, facts))
+        ),
     ];
 
     protected override async Task<IFinal> RunAsync()
@@ -47,7 +49,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
     private sealed class AccessChanges(UserBook users, Func<Caller> root) : ITreeVisitor
     {
         /// <summary>A placeholder id for a user or group that no owner or ACL entry refers to.</summary>
-        private const uint Anybody = uint.MaxValue - 1;
+        private const uint UnlistedId = uint.MaxValue - 1;
 
         private readonly SortedDictionary<string, (string Who, string Change, ulong Files, string Example)> _counts =
             new(StringComparer.Ordinal);
@@ -72,7 +74,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
         public void File(TreeNode directory, FileEntry file)
         {
             var before = directory.Self!;
-            if (before.IsPosix() || file.File.IsLink || directory.IsOfVersions)
+            if (before.IsPosix() || file.File.IsLink || directory.IsVersionDirectory)
                 return;
             var after = before with { Attributes = before.Attributes.SetItem(PosixRules.Key, PosixRules.Posix) };
             foreach (var (who, caller) in CallersOf(before, file.File))
@@ -102,7 +104,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
             var named = new[] { EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.OwnerKey }
                 .SelectMany(key => AclText.Parse(directory.Attributes.GetValueOrDefault(key, ""), isUser: false).Rules)
                 .ToLookup(rule => rule.Subject, rule => rule.Id);
-            var others = new TokenIssuer(Anybody, Anybody, [], []);
+            var others = new TokenIssuer(UnlistedId, UnlistedId, [], []);
             IEnumerable<(string Who, TokenIssuer User)> all =
             [
                 .. named[AclSubject.User]

@@ -50,7 +50,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         {
             Lineage = Lineage.Join(Lineage.Derive(Who, uid, Facts.Instance()), IssuedToken.IdOf(token)),
         };
-        if (Facts.Format >= Levels.OfAccounts && !await IssuedToken.RecordAsync(Context, uid, token, Facts.Now))
+        if (Facts.Format >= Levels.AccountsFormat && !await IssuedToken.RecordAsync(Context, uid, token, Facts.Now))
             return new Unknown(Op, "the token could not be recorded: the metadata store does not respond");
         return new Report(Op, [], [SignedToken.Sign(token, Facts.TokenKey())]);
     }
@@ -67,7 +67,10 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             var isDirectory = text.EndsWith('/') || path.IsRoot;
             var traced = await tracer.TraceAsync(isDirectory ? path : path.Parent);
             if (traced.ForeignLink is { } link)
-                return Refuse(Errno.NotPermitted, $"{link}: is a symbolic link of another user; specify its target instead");
+                return Refuse(
+                    Errno.NotPermitted,
+                    $"{link}: is a symbolic link of another user; specify its target instead"
+                );
             real.Add(isDirectory ? $"{traced.Real}".TrimEnd('/') + "/" : $"{traced.Real.Child(path.Name)}");
             owners.Add(OwnerOf(traced));
         }
@@ -97,7 +100,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         var permission = Option("permission") is { Length: > 0 } given ? given : DefaultPermission;
         ImmutableArray<string> paths =
         [
-            .. Option("path").Split("://:", StringSplitOptions.RemoveEmptyEntries).Select(Normal),
+            .. Option("path").Split("://:", StringSplitOptions.RemoveEmptyEntries).Select(Normalize),
         ];
         var origins = Option("origin").Split('\n', StringSplitOptions.RemoveEmptyEntries).ToImmutableArray();
         var generation = TokenRules.GenerationOf(Facts.View().Configuration);
@@ -128,7 +131,10 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         if (AclText.ParseFlags(permission, isUser: false) is null)
             return No(Errno.Invalid, $"'{permission}' is not a valid set of ACL flags");
         if (origins.FirstOrDefault(o => !SignedToken.IsOrigin(o)) is { } origin)
-            return No(Errno.Invalid, $"'{origin}' is not a valid origin; use three regular expressions in the form host#name#protocol");
+            return No(
+                Errno.Invalid,
+                $"'{origin}' is not a valid origin; use three regular expressions in the form host#name#protocol"
+            );
         return (draft with { Expires = expires }, null);
 
         (EosToken, Refusal?) No(Errno why, string text) => (draft, new Refusal(why, text));
@@ -158,7 +164,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
     }
 
     /// <summary>Normalizes a path to the form in which request paths are compared with it.</summary>
-    private static string Normal(string text)
+    private static string Normalize(string text)
     {
         if (EosPath.Parse(text).Path is not { IsRoot: false } path)
             return text;

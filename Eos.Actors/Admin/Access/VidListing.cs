@@ -8,7 +8,7 @@ namespace Eos.Admin;
 /// <summary>Implements <c>vid ls</c>, which prints all mapping rules or those that the options select.</summary>
 internal static class VidListing
 {
-    private const string Gateways = "tident";
+    private const string GatewayProtocolName = "tident";
 
     public static AdminVerdict List(VidBook book, AdminFacts f)
     {
@@ -33,14 +33,16 @@ internal static class VidListing
             lines.AddRange(
                 rules
                     .Where(r => r.Value.Uid is not null)
-                    .Select(r => $"{r.Key.Protocol}:\"{r.Key.Pattern}\":uid => {Half(r.Key, User(r.Value.Uid!.Value))}")
+                    .Select(r =>
+                        $"{r.Key.Protocol}:\"{r.Key.Pattern}\":uid => {FormatTarget(r.Key, User(r.Value.Uid!.Value))}"
+                    )
             );
         if (all || f.Has("G"))
             lines.AddRange(
                 rules
                     .Where(r => r.Value.Gid is not null)
                     .Select(r =>
-                        $"{r.Key.Protocol}:\"{r.Key.Pattern}\":gid => {Half(r.Key, Group(r.Value.Gid!.Value))}"
+                        $"{r.Key.Protocol}:\"{r.Key.Pattern}\":gid => {FormatTarget(r.Key, Group(r.Value.Gid!.Value))}"
                     )
             );
         if (all || f.Has("N"))
@@ -50,7 +52,7 @@ internal static class VidListing
         if (all)
             lines.Add($"tokensudo              => {book.TokenSudo.ToString().ToLowerInvariant()}");
         if (f.Has("y"))
-            lines.AddRange(rules.Where(r => r.Key.Protocol == Gateways).Select(r => Gateway(r.Key)));
+            lines.AddRange(rules.Where(r => r.Key.Protocol == GatewayProtocolName).Select(r => Gateway(r.Key)));
         if (f.Has("a"))
             lines.AddRange(
                 new[] { "sss", "unix", "https", "krb5", "gsi", "grpc", "ztn" }
@@ -71,8 +73,8 @@ internal static class VidListing
     }
 
     /// <summary>Returns the id to print, or a placeholder if the rule maps each user by their own name.</summary>
-    private static string Half(MapRule rule, string id) =>
-        rule.Pattern == MapRule.ByName || rule.Protocol == Gateways ? "<pwd>" : id;
+    private static string FormatTarget(MapRule rule, string id) =>
+        rule.Pattern == MapRule.ByName || rule.Protocol == GatewayProtocolName ? "<pwd>" : id;
 
     private static string Gateway(MapRule rule) =>
         rule.Pattern.Split('@', 2) is [var protocol, var host]

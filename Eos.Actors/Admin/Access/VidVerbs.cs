@@ -42,29 +42,29 @@ internal static class VidVerbs
                 "membership" => Membership(f),
                 "map" => Map(f),
                 "geotag" => Geotag(f),
-                var other => Bad($"unknown subcommand 'vid set {other}'; use membership, map or geotag"),
+                var other => InvalidArgument($"unknown subcommand 'vid set {other}'; use membership, map or geotag"),
             }),
         new("vid", "rm", AdminRight.Root, Remove),
-        new("vid", "enable", AdminRight.Root, f => Switch(f, isOn: true)),
-        new("vid", "disable", AdminRight.Root, f => Switch(f, isOn: false)),
+        new("vid", "enable", AdminRight.Root, f => SetEnabled(f, isOn: true)),
+        new("vid", "disable", AdminRight.Root, f => SetEnabled(f, isOn: false)),
         new("vid", "add", AdminRight.Root, f => Gateway(f, isAdded: true)),
         new("vid", "remove", AdminRight.Root, f => Gateway(f, isAdded: false)),
         new("vid", "publicaccesslevel", AdminRight.Root, f =>
             uint.TryParse(f.Word(0), NumberStyles.None, CultureInfo.InvariantCulture, out var level)
             && level <= VidBook.UsualPublicAccessLevel
                 ? Set("publicaccesslevel", f.Word(0))
-                : Bad($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
+                : InvalidArgument($"'{f.Word(0)}' is not a level from 0 to {VidBook.UsualPublicAccessLevel}")
         ),
         new("vid", "anonymous", AdminRight.Root, f => f.Word(0) switch
             {
                 "on" => Set(VidBook.AnonymousKey, null),
                 "off" => f.RequireAccounts() ?? Set(VidBook.AnonymousKey, "off"),
-                var other => Bad($"vid anonymous takes on or off, not '{other}'"),
+                var other => InvalidArgument($"vid anonymous takes on or off, not '{other}'"),
             }),
         new("vid", "tokensudo", AdminRight.Root, f =>
             Enum.TryParse<TokenSudo>(f.Word(0), ignoreCase: true, out var sudo) && Enum.IsDefined(sudo)
                 ? Set("tokensudo", sudo.ToString().ToLowerInvariant())
-                : Bad($"vid tokensudo takes always, encrypted, strong or never, not '{f.Word(0)}'")
+                : InvalidArgument($"vid tokensudo takes always, encrypted, strong or never, not '{f.Word(0)}'")
         ),
     ];
 
@@ -72,7 +72,7 @@ internal static class VidVerbs
     private static AdminVerdict Membership(AdminFacts f)
     {
         if (f.Users.Uid(f.Word(1)) is not { } uid)
-            return Bad($"no such user: '{f.Word(1)}'");
+            return InvalidArgument($"no such user: '{f.Word(1)}'");
         switch (f.Word(2))
         {
             case "+sudo":
@@ -85,10 +85,10 @@ internal static class VidVerbs
                     .Select(w => f.Word(2) == "-uids" ? f.Users.Uid(w) : f.Users.Gid(w))
                     .ToList();
                 return ids.Count == 0 || ids.Contains(null)
-                    ? Bad($"'{f.Word(3)}' is not a list of known users or groups")
+                    ? InvalidArgument($"'{f.Word(3)}' is not a list of known users or groups")
                     : Set($"{uid}:{f.Word(2)[1..]}", string.Join(',', ids));
             default:
-                return Bad("vid set membership USER needs -uids, -gids, +sudo or -sudo");
+                return InvalidArgument("vid set membership USER needs -uids, -gids, +sudo or -sudo");
         }
     }
 
@@ -98,7 +98,7 @@ internal static class VidVerbs
         var protocol = f.Word(1).TrimStart('-');
         var pattern = f.Word(2).Trim('"');
         if (!Protocols.Contains(protocol) || pattern.Length == 0 || pattern.Contains('"'))
-            return Bad($"usage: vid set map -{string.Join("|-", Protocols)} PATTERN [vuid:UID] [vgid:GID]");
+            return InvalidArgument($"usage: vid set map -{string.Join("|-", Protocols)} PATTERN [vuid:UID] [vgid:GID]");
         var changes = new Dictionary<string, string?>();
         foreach (var arg in f.Request.Arguments.Skip(3))
         {
@@ -111,10 +111,10 @@ internal static class VidVerbs
                 : half == "gid" ? f.Users.Gid(arg[5..])
                 : null;
             if (id is null)
-                return Bad($"'{arg}' is neither vuid:<user> nor vgid:<group>");
+                return InvalidArgument($"'{arg}' is neither vuid:<user> nor vgid:<group>");
             changes[$"{protocol}:\"{pattern}\":{half}"] = id.Value.ToString(CultureInfo.InvariantCulture);
         }
-        return changes.Count == 0 ? Bad("vid set map needs vuid:, vgid: or both") : Set(changes);
+        return changes.Count == 0 ? InvalidArgument("vid set map needs vuid:, vgid: or both") : Set(changes);
     }
 
     private static AdminVerdict Geotag(AdminFacts f) =>
@@ -122,7 +122,9 @@ internal static class VidVerbs
         && f.Word(1).Length > 0
         && f.Word(2).Split("::").All(t => t.Length is > 0 and <= 8)
             ? Set($"geotag:{f.Word(1)}", f.Word(2))
-            : Bad("usage: vid set geotag ADDRESS-PREFIX TAG, where each ::-separated part of TAG has 1 to 8 characters");
+            : InvalidArgument(
+                "usage: vid set geotag ADDRESS-PREFIX TAG, where each ::-separated part of TAG has 1 to 8 characters"
+            );
 
     /// <summary>
     /// Handles <c>vid rm membership uid</c> and <c>vid rm key</c>, with a key as <c>vid ls</c> prints it.
@@ -146,11 +148,13 @@ internal static class VidVerbs
         );
     }
 
-    private static AdminVerdict Switch(AdminFacts f, bool isOn)
+    private static AdminVerdict SetEnabled(AdminFacts f, bool isOn)
     {
         var protocol = f.Word(0);
         if (!Protocols.Contains(protocol))
-            return Bad($"unknown authentication method '{protocol}'; use one of {string.Join(' ', Protocols)}");
+            return InvalidArgument(
+                $"unknown authentication method '{protocol}'; use one of {string.Join(' ', Protocols)}"
+            );
         var isEnabledByDefault = VidBook.Usual.IsEnabled(protocol);
         var value = isOn
             ? isEnabledByDefault
@@ -177,7 +181,9 @@ internal static class VidVerbs
             || host.Contains('"')
             || (protocol != "*" && !Protocols.Contains(protocol))
         )
-            return Bad($"usage: vid {(isAdded ? "add" : "remove")} gateway HOST [{string.Join('|', Protocols)}]");
+            return InvalidArgument(
+                $"usage: vid {(isAdded ? "add" : "remove")} gateway HOST [{string.Join('|', Protocols)}]"
+            );
         var value = isAdded ? "0" : null;
         return Set(
             new() { [$"tident:\"{protocol}@{host}\":uid"] = value, [$"tident:\"{protocol}@{host}\":gid"] = value }
@@ -192,5 +198,5 @@ internal static class VidVerbs
             [.. changes.Select(c => $"success: {(c.Value is null ? "removed" : "set")} vid [ {c.Key} ]")]
         );
 
-    private static AdminVerdict Bad(string text) => Refuse(Errno.Invalid, text);
+    private static AdminVerdict InvalidArgument(string text) => Refuse(Errno.Invalid, text);
 }

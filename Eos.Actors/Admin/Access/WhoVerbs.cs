@@ -16,7 +16,9 @@ internal static class WhoVerbs
     public static readonly AdminVerb[] All =
     [
         new("who", "", AdminRight.Everybody, f =>
-            f.Who.Uid == VirtualIdentity.NobodyId ? Refuse(Errno.NotPermitted, "who: this command requires a login") : Who(f)
+            f.Who.Uid == VirtualIdentity.NobodyId
+                ? Refuse(Errno.NotPermitted, "who: this command requires a login")
+                : Who(f)
         ),
         new("whoami", "", AdminRight.Everybody, WhoAmI),
         new("member", "", AdminRight.Everybody, Member),

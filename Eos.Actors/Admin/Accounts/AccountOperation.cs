@@ -21,9 +21,9 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     private const string DefaultQuota = "100G",
         DefaultFiles = "1M";
 
-    private const uint Private = 0x1c0, // 0700
-        OfTeam = 0x1f8, // 0770
-        Public = 0x1ed; // 0755
+    private const uint PrivateMode = 0x1c0, // 0700
+        TeamMode = 0x1f8, // 0770
+        PublicMode = 0x1ed; // 0755
 
     /// <summary>The path of the directory to create, or null if the command creates none.</summary>
     public string? Directory { get; init; }
@@ -47,7 +47,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             var (changed, error) = await StoreAsync("");
             return error ?? Describe(changed, []);
         }
-        if (Limit("quota", DefaultQuota) is not { } volume || Limit("files", DefaultFiles) is not { } files)
+        if (ParseLimit("quota", DefaultQuota) is not { } volume || ParseLimit("files", DefaultFiles) is not { } files)
             return Refuse(Errno.Invalid, "--quota and --files take a size above 0, such as 100G and 1M");
         var (path, end) = await ParseAsync(Directory);
         if (end is not null)
@@ -62,7 +62,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         if (end is not null)
             return end;
         var owner = OwnerIn(instance)!.Value;
-        if (found is null && await MakeAsync(path, owner) is { } failed)
+        if (found is null && await CreateDirectoryAsync(path, owner) is { } failed)
             return failed;
         if (found is not FoundDirectory { Record.IsQuotaNode: true })
         {
@@ -78,12 +78,12 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             );
             if (limited is not Done)
                 return limited;
-            ForgetWay(path, path.Names.Length);
+            InvalidateCachedPath(path, path.Names.Length);
         }
         return Describe(instance, found is null ? [] : [$"{path} already exists and keeps its permissions"]);
     }
 
-    private ulong? Limit(string option, string defaultValue) =>
+    private ulong? ParseLimit(string option, string defaultValue) =>
         ByteCount.Parse(admin.Has(option) ? admin.Option(option) : defaultValue) is > 0 and var value ? value : null;
 
     private Refused? ValidateExisting(FoundEntry found)
@@ -100,7 +100,9 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
                     + (admin.Request.Noun == "user" ? "--home" : "--directory")
             );
         var isRepeated = admin.Instance.Recent.Contains($"{Op}");
-        return Exists && record.IsQuotaNode && !isRepeated ? Refuse(Errno.Exists, $"{admin.Word(0)} already exists") : null;
+        return Exists && record.IsQuotaNode && !isRepeated
+            ? Refuse(Errno.Exists, $"{admin.Word(0)} already exists")
+            : null;
     }
 
     private async Task<Result<InstanceState>> StoreAsync(string path) =>
@@ -112,11 +114,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         };
 
     /// <summary>Creates the directory, private from the start regardless of its parent's permissions.</summary>
-    private async Task<IFinal?> MakeAsync(EosPath path, Owner owner)
+    private async Task<IFinal?> CreateDirectoryAsync(EosPath path, Owner owner)
     {
         var made = await WithOwnIdAsync(call =>
             new MakeDirectoryOperation(
-                new MakeDirectory(HeadOf(call), $"{path.Parent}", Parents: true, Public),
+                new MakeDirectory(HeadOf(call), $"{path.Parent}", Parents: true, PublicMode),
                 Who,
                 Facts
             ).RunAsync(Context)
@@ -149,7 +151,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             default,
             default,
             owner,
-            (isTeam ? OfTeam : Private) | Permission.Inherit,
+            (isTeam ? TeamMode : PrivateMode) | Permission.Inherit,
             Times.At(Facts.Now),
             attributes
         )

@@ -19,10 +19,13 @@ internal static class CredentialRules
 {
     /// <summary>Returns the lineage for a new credential, or "" if the storage format records none.</summary>
     public static string OriginOf(AdminFacts f, uint uid) =>
-        f.Format >= Levels.OfAccounts ? Lineage.Derive(f.Who, uid, f.Instance) : "";
+        f.Format >= Levels.AccountsFormat ? Lineage.Derive(f.Who, uid, f.Instance) : "";
 
-    public static AdminVerdict NotInRole(string credential) =>
-        Refuse(Errno.NotPermitted, $"only root can create a {credential} while acting as another user, because it would outlast the right to that role");
+    public static AdminVerdict RejectInAssumedRole(string credential) =>
+        Refuse(
+            Errno.NotPermitted,
+            $"only root can create a {credential} while acting as another user, because it would outlast the right to that role"
+        );
 
     public static Revision Record(Revision revision, string id, string origin) =>
         origin.Length == 0 ? revision : revision.And(Lineage.OriginSection, id, origin);

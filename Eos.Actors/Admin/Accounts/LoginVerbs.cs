@@ -59,7 +59,7 @@ internal static class LoginVerbs
         OperationFacts facts,
         Func<InstanceState, Account?> find
     ) =>
-        Storing(
+        CreateStoreOperation(
             f,
             facts,
             now =>
@@ -109,7 +109,7 @@ internal static class LoginVerbs
     private static AccountOperation Bind(AdminFacts f, OperationFacts facts)
     {
         var (subject, email) = (f.Option("subject"), f.Option("email").ToLowerInvariant());
-        return Storing(f, facts, Revise, user => user.Subject == subject ? user.SubjectId() : null);
+        return CreateStoreOperation(f, facts, Revise, user => user.Subject == subject ? user.SubjectId() : null);
 
         Revision Revise(InstanceState now)
         {
@@ -143,7 +143,7 @@ internal static class LoginVerbs
     }
 
     /// <param name="credentialOf">Returns the presented credential's id for its user, and null for others.</param>
-    private static AccountOperation Storing(
+    private static AccountOperation CreateStoreOperation(
         AdminFacts f,
         OperationFacts facts,
         Func<InstanceState, Revision> revise,

@@ -16,17 +16,17 @@ internal static class TeamVerbs
 {
     public static readonly AdminVerb[] All =
     [
-        UserVerbs.Managing("team", "add", f =>
+        UserVerbs.ManagementVerb("team", "add", f =>
             UserVerbs.ValidateName(f.Word(0)) ?? WithMembers(f, members => Add(f, members))
         ),
-        UserVerbs.Managing("team", "join", f =>
+        UserVerbs.ManagementVerb("team", "join", f =>
             WithMembers(f, members => Update(f, team => team with { Members = [.. team.Members.Union(members)] }))
         ),
-        UserVerbs.Managing("team", "leave", f =>
+        UserVerbs.ManagementVerb("team", "leave", f =>
             WithMembers(f, members => Update(f, team => team with { Members = team.Members.RemoveRange(members) }))
         ),
-        UserVerbs.Managing("team", "rm", f => Update(f, team => team with { Members = [], IsRemoved = true })),
-        UserVerbs.Reading("team", "ls", f => Rows(f.Users.Accounts.Teams.Select(team => RecordOf(f, team)))),
+        UserVerbs.ManagementVerb("team", "rm", f => Update(f, team => team with { Members = [], IsRemoved = true })),
+        UserVerbs.ReadOnlyVerb("team", "ls", f => Rows(f.Users.Accounts.Teams.Select(team => RecordOf(f, team)))),
     ];
 
     private static AdminVerdict WithMembers(AdminFacts f, Func<ImmutableArray<uint>, AdminVerdict> decide)
@@ -61,7 +61,7 @@ internal static class TeamVerbs
             return Revision.None;
         if (book.User(name) is not null || f.Users.Gid(name) is not null)
             return Revision.Refuse(Errno.Exists, $"{name} is already the name of a user or system group");
-        if (UserVerbs.RefuseUsedName(f, book) is { } used)
+        if (UserVerbs.RejectUsedName(f, book) is { } used)
             return used;
         if (book.Count >= UserVerbs.MaxAccounts)
             return Revision.Refuse(
@@ -79,10 +79,7 @@ internal static class TeamVerbs
             now =>
                 AccountTable.Of(now).Team(f.Word(0)) is { } team
                     ? AccountTable.Store(Revision.None with { Note = note }, change(team))
-                    : Revision.Refuse(
-                        Errno.NoEntry,
-                        $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams"
-                    ),
+                    : Revision.Refuse(Errno.NoEntry, $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams"),
             $"success: {note}"
         );
     }

@@ -25,29 +25,29 @@ internal static class UserVerbs
 
     public static readonly AdminVerb[] All =
     [
-        Managing("user", "add", Add),
-        Managing("user", "invite", f => WithUser(f, user => Invite(f, user))),
-        Managing("user", "disable", f => Update(f, user => user with { IsDisabled = true })),
-        Managing("user", "enable", f => Update(f, user => user with { IsDisabled = false })),
-        Managing("user", "rm", f =>
+        ManagementVerb("user", "add", Add),
+        ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
+        ManagementVerb("user", "disable", f => Update(f, user => user with { IsDisabled = true })),
+        ManagementVerb("user", "enable", f => Update(f, user => user with { IsDisabled = false })),
+        ManagementVerb("user", "rm", f =>
             WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
         ),
-        Reading("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
-        Reading("user", "show", f => WithUser(f, user => Show(f, user))),
-        Reading("user", "names", Names),
+        ReadOnlyVerb("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
+        ReadOnlyVerb("user", "show", f => WithUser(f, user => Show(f, user))),
+        ReadOnlyVerb("user", "names", Names),
     ];
 
     /// <summary>
     /// Defines a command that only root and sudoers may run, because an invitation can take over an account.
     /// </summary>
-    public static AdminVerb Managing(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
+    public static AdminVerb ManagementVerb(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
         new(noun, verb, AdminRight.Administrator, f =>
             f.Who.IsSudoer && f.Who.IsLoggedIn
                 ? f.RequireAccounts() ?? decide(f)
                 : Refuse(Errno.NotPermitted, $"{noun} {verb}: this command requires a login as root or a sudoer")
         );
 
-    public static AdminVerb Reading(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
+    public static AdminVerb ReadOnlyVerb(string noun, string verb, Func<AdminFacts, AdminVerdict> decide) =>
         new(noun, verb, AdminRight.Everybody, f =>
             f.Who.Uid == VirtualIdentity.NobodyId
                 ? Refuse(Errno.NotPermitted, $"{noun} {verb}: this command requires a login")
@@ -70,7 +70,7 @@ internal static class UserVerbs
     /// Rejects the name of a removed user or team, because policies and mapping rules that use the name would apply to
     /// the new one.
     /// </summary>
-    public static Revision? RefuseUsedName(AdminFacts f, AccountTable book) =>
+    public static Revision? RejectUsedName(AdminFacts f, AccountTable book) =>
         book.WasUsed(f.Word(0)) && !f.Has("reuse-name")
             ? Revision.Refuse(
                 Errno.Exists,
@@ -110,7 +110,7 @@ internal static class UserVerbs
                 : null,
             Exists = f.Users.Accounts.User(name) is not null,
             Revise = (now, path) => Create(f, now, uid, path),
-            Describe = (now, lines) => Invited(f, facts, AccountTable.Of(now).User(name)!, lines),
+            Describe = (now, lines) => InvitationReport(f, facts, AccountTable.Of(now).User(name)!, lines),
         });
     }
 
@@ -121,7 +121,7 @@ internal static class UserVerbs
             return Revision.None;
         if (book.Team(name) is not null)
             return Revision.Refuse(Errno.Exists, $"{name} is already the name of a team");
-        if (RefuseUsedName(f, book) is { } used)
+        if (RejectUsedName(f, book) is { } used)
             return used;
         if (book.Count >= MaxAccounts)
             return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {MaxAccounts} users and teams");
@@ -181,11 +181,16 @@ internal static class UserVerbs
                         f.Has("email") ? one with { Email = f.Option("email").ToLowerInvariant(), Subject = "" } : one
                     )
                 ),
-            Describe = (now, lines) => Invited(f, facts, AccountTable.Of(now).User(user.Uid)!, lines),
+            Describe = (now, lines) => InvitationReport(f, facts, AccountTable.Of(now).User(user.Uid)!, lines),
         });
 
     /// <summary>Reports the user and the invitation code, then the nodes whose consoles accept it.</summary>
-    private static Report Invited(AdminFacts f, OperationFacts facts, Account user, ImmutableArray<string> lines)
+    private static Report InvitationReport(
+        AdminFacts f,
+        OperationFacts facts,
+        Account user,
+        ImmutableArray<string> lines
+    )
     {
         var code =
             user.Invitation.Length > 0 && facts.SigningKeys() is { } keys ? InvitationCode.Of(user, keys.Current) : "";
@@ -202,7 +207,7 @@ internal static class UserVerbs
     private static Revision Revise(AdminFacts f, InstanceState now, Func<Account, Account> change) =>
         AccountTable.Of(now).User(f.Word(0)) is { } user
             ? AccountTable.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
-            : Revision.Refuse(Errno.NoEntry, Missing(f));
+            : Revision.Refuse(Errno.NoEntry, NoSuchUserMessage(f));
 
     private static AdminVerdict Remove(AdminFacts f, Account user, ImmutableArray<CredentialVerbs.Credential> all) =>
         Change(
@@ -265,9 +270,9 @@ internal static class UserVerbs
         )
             is { } user
             ? decide(user)
-            : Refuse(Errno.NoEntry, Missing(f));
+            : Refuse(Errno.NoEntry, NoSuchUserMessage(f));
 
-    private static string Missing(AdminFacts f) =>
+    private static string NoSuchUserMessage(AdminFacts f) =>
         $"no such user: '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}'; 'eos user ls' lists the users";
 
     private static AdminRecord RecordOf(AdminFacts f, Account user) =>

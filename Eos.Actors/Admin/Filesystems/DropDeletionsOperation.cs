@@ -31,12 +31,12 @@ internal sealed class DropDeletionsOperation(
         {
             var read = await Context.ReadRowsAsync(NamespaceIndex.Unlinked, NamespaceIndex.Key(fs), after, PageSize);
             if (read is null)
-                return Refuse(
-                    Errno.NotSupported,
-                    "cannot list pending deletions: this instance has no indexes"
-                );
+                return Refuse(Errno.NotSupported, "cannot list pending deletions: this instance has no indexes");
             if (!isKnown && read.Rows.IsEmpty && request.From == 0)
-                return Refuse(Errno.NoEntry, $"there is no filesystem '{fs}', and no deletions are pending for that id");
+                return Refuse(
+                    Errno.NoEntry,
+                    $"there is no filesystem '{fs}', and no deletions are pending for that id"
+                );
             var files = read.Rows.GroupBy(
                 row => NamespaceIndex.DirectoryOf(row.Value.Span),
                 row => NamespaceIndex.FileOf(row.Key.Span)

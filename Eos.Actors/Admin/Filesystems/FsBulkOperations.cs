@@ -97,9 +97,7 @@ internal sealed class FsDropFilesOperation(
         ];
         var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, jobs, []);
         if (!jobs.IsEmpty && !await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience))
-            Lines.Add(
-                $"error: the master did not respond; {jobs.Length} files lack a copy until the next repair pass"
-            );
+            Lines.Add($"error: the master did not respond; {jobs.Length} files lack a copy until the next repair pass");
     }
 
     /// <summary>Returns the files that stay readable without this filesystem, and reports the others.</summary>
@@ -112,7 +110,7 @@ internal sealed class FsDropFilesOperation(
         var readable = new Dictionary<FileId, DirectoryProtocol.VerifiedReplicas>();
         foreach (var (file, drop, verified) in files.Zip(drops, await guard.VerifyAsync(drops)))
         {
-            var refusal = ReplicaRules.WhyNeeded(drop.File, file.Name, Fs)
+            var refusal = ReplicaRules.ValidateRedundancy(drop.File, file.Name, Fs)
                 ?? guard.RefuseOrRepair(drop, verified, drop.File.Content.Layout.Needed);
             if (refusal is not null)
                 Lines.Add($"error: {file.Path}: {refusal.Text}");

@@ -56,7 +56,7 @@ internal static class FsFiles
         var places = facts.Places;
         var judged = files
             .Where(file => file.Record is not null)
-            .Select(file => (file.Path, places.Judge(file.Record!.Content, file.Findings).State))
+            .Select(file => (file.Path, places.Evaluate(file.Record!.Content, file.Findings).State))
             .ToList();
         var record = AdminRecord
             .Empty.Add("files", (ulong)judged.Count)
@@ -88,7 +88,7 @@ internal static class FsFiles
                 $"id={file.Id.Value}&cid={file.Parent.Value}&uid={record.Owner.Uid}&gid={record.Owner.Gid}"
                     + $"&size={content.Size}&ctime={record.Times.Changed.Seconds}&mtime={record.Times.Modified.Seconds}"
                     + $"&lid={content.Layout.Value}&location={locations}&checksum={content.Checksum.Hex}"
-                    + $"&name={Sealed(Last(file.Path))}&container={Sealed(Parent(file.Path))}"
+                    + $"&name={EscapeName(FileNameOf(file.Path))}&container={EscapeName(Parent(file.Path))}"
             );
         }
         var isAll = !(f.Has("path") || f.Has("fid") || f.Has("fxid") || f.Has("size"));
@@ -106,10 +106,10 @@ internal static class FsFiles
     }
 
     /// <summary>Escapes a name for an ampersand-separated list, as EOS does.</summary>
-    private static string Sealed(string name) =>
+    private static string EscapeName(string name) =>
         PlainText.OneLine(name).Replace("&", "#AND#", StringComparison.Ordinal);
 
-    private static string Last(string path) => path[(path.LastIndexOf('/') + 1)..];
+    private static string FileNameOf(string path) => path[(path.LastIndexOf('/') + 1)..];
 
     private static string Parent(string path) => path[..(path.LastIndexOf('/') + 1)];
 }

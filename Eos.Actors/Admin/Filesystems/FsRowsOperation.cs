@@ -32,7 +32,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
 {
     /// <summary>The number of rows per page, and the max number of files per report.</summary>
     private const int PageSize = 1000,
-        FilesOfReport = 300;
+        MaxFilesPerReport = 300;
 
     /// <summary>The max lookups per file. A file renamed during all of them is treated as a ghost entry.</summary>
     private const int MaxLookups = 3;
@@ -47,7 +47,12 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
     protected override async Task<IFinal> RunAsync()
     {
         var after = request.From == 0 ? default : NamespaceIndex.Key(fs, new FileId(request.From)).AsMemory();
-        var page = await Context.ReadRowsAsync(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), after, FilesOfReport);
+        var page = await Context.ReadRowsAsync(
+            NamespaceIndex.Replicas,
+            NamespaceIndex.Key(fs),
+            after,
+            MaxFilesPerReport
+        );
         if (page is null)
             return Refuse(Errno.NotSupported, "cannot list the files of a filesystem: this instance has no indexes");
         var files = new List<FsFile>();
@@ -98,7 +103,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
     {
         for (var lookups = 1; ; lookups++)
         {
-            var file = await LookAsync(id, directory);
+            var file = await LookupFileAsync(id, directory);
             if (file.Record is not null)
                 return file;
             if (await ReadRowAsync(id) is not { } current)
@@ -109,7 +114,7 @@ internal abstract class FsRowsOperation(Administer request, FsId fs, VirtualIden
         }
     }
 
-    private async Task<FsFile> LookAsync(FileId file, DirectoryId directory)
+    private async Task<FsFile> LookupFileAsync(FileId file, DirectoryId directory)
     {
         var spot = await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file));
         var name = spot?.Directory == directory ? spot.Value.Name : "";

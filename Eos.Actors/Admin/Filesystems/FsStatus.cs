@@ -17,7 +17,7 @@ internal static class FsStatus
         var values = ValuesOf(f, fs);
         return Rows(
             [values.Aggregate(AdminRecord.Empty, (record, v) => record.Add(v.Key, v.Value))],
-            ConfiguredThings.Banner("FileSystem Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
+            ViewConfigHelpers.Banner("FileSystem Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
         );
     }
 

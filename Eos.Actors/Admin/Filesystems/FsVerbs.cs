@@ -21,9 +21,9 @@ internal static class FsVerbs
         new("fs", "rm", AdminRight.Root, Remove),
         new("fs", "mv", AdminRight.Root, Move),
         new("fs", "status", AdminRight.Administrator, FsStatus.Describe),
-        new("fs", "dumpmd", AdminRight.Root, f => Files(f, (files, _, _) => FsFiles.Dump(f, files))),
+        new("fs", "dumpmd", AdminRight.Root, f => ReportFiles(f, (files, _, _) => FsFiles.Dump(f, files))),
         new("fs", "risk", AdminRight.Administrator, f =>
-            Files(f, (files, facts, waiting) => FsFiles.Risk(f, files, facts, waiting))
+            ReportFiles(f, (files, facts, waiting) => FsFiles.Risk(f, files, facts, waiting))
         ),
         new("fs", "clone", AdminRight.Root, FsBulkVerbs.Clone),
         new("fs", "dropfiles", AdminRight.Root, FsBulkVerbs.DropFiles),
@@ -41,20 +41,23 @@ internal static class FsVerbs
     {
         if (f.Request.Arguments.Length == 2)
             return f.Has("m") || !f.Word(1).StartsWith('/')
-                ? Refuse(Errno.Invalid, "fs add takes a node and an absolute path, or a uuid, a host and an absolute path")
-                : NodeAdminVerbs.PassOn(f, Errno.NoEntry, $"no node '{f.Word(0)}' with the role fst responded");
+                ? Refuse(
+                    Errno.Invalid,
+                    "fs add takes a node and an absolute path, or a uuid, a host and an absolute path"
+                )
+                : NodeAdminVerbs.Forward(f, Errno.NoEntry, $"no node '{f.Word(0)}' with the role fst responded");
         var uuid = f.Word(0);
         var host = f.Word(1);
         var mount = f.Word(2);
         var target = f.Word(3) is { Length: > 0 } space ? space : Scheduling.LayoutPolicy.DefaultSpace;
         var status = f.Word(4) is { Length: > 0 } arg ? arg : "off";
-        if (!ConfiguredThings.IsName(uuid) || !ConfiguredThings.IsName(host) || !mount.StartsWith('/'))
+        if (!ViewConfigHelpers.IsName(uuid) || !ViewConfigHelpers.IsName(host) || !mount.StartsWith('/'))
             return Refuse(Errno.Invalid, "fs add takes a uuid, a host and an absolute path");
         if (FsConfiguration.Parse(status) is null)
             return Refuse(Errno.Invalid, $"'{status}' is not a valid filesystem status");
         if (f.View.Filesystems.Values.FirstOrDefault(h => h.Report.Identity.Uuid == uuid) is { } there)
             return Refuse(Errno.Exists, $"'{uuid}' is already registered as filesystem {there.Report.Identity.Id}");
-        var (id, refusal) = NumberFor(f, uuid);
+        var (id, refusal) = ChooseId(f, uuid);
         if (refusal is not null)
             return Refuse(refusal.Why, refusal.Text);
         var reported =
@@ -69,7 +72,7 @@ internal static class FsVerbs
                 now[FsConfiguration.Section, FsConfiguration.KeyOf(id, FsConfiguration.UuidKey)] is { } other
                 && other != uuid
                     ? Revision.Refuse(Errno.Exists, $"filesystem {id} already has the uuid '{other}'")
-                    : OfSpace(f, id, group)
+                    : ApplySpaceDefaults(f, id, group)
                         .Named(identity with { Group = group })
                         .And(FsConfiguration.Section, FsConfiguration.KeyOf(id, FsConfiguration.HostKey), node)
                         .And(FsConfiguration.Section, FsConfiguration.KeyOf(id, FsConfiguration.StatusKey), status)
@@ -79,7 +82,7 @@ internal static class FsVerbs
     }
 
     /// <summary>Returns the uuid's previous fsid, else the requested one, else the first free one.</summary>
-    private static (FsId Id, Refusal? Refusal) NumberFor(AdminFacts f, string uuid)
+    private static (FsId Id, Refusal? Refusal) ChooseId(AdminFacts f, string uuid)
     {
         var configured = f.View.Configuration.Filesystems;
         var reported = f.View.Reported;
@@ -96,7 +99,10 @@ internal static class FsVerbs
             )
                 return (
                     default,
-                    new Refusal(Errno.Invalid, $"'{f.Option("m")}' is not a valid filesystem id; use 1 to {MaxFilesystems}")
+                    new Refusal(
+                        Errno.Invalid,
+                        $"'{f.Option("m")}' is not a valid filesystem id; use 1 to {MaxFilesystems}"
+                    )
                 );
             var id = new FsId(wanted);
             if (had is { } other && other != id)
@@ -113,7 +119,7 @@ internal static class FsVerbs
         return (default, new Refusal(Errno.NoSpace, "all filesystem ids are in use"));
     }
 
-    private static AdminVerdict Files(
+    private static AdminVerdict ReportFiles(
         AdminFacts f,
         Func<IReadOnlyList<FsFile>, OperationFacts, ulong, (IEnumerable<AdminRecord>, IEnumerable<string>)> report
     ) =>
@@ -158,7 +164,10 @@ internal static class FsVerbs
         if (f.Has("syncmgm") && f.Has("syncdisk"))
             return Refuse(Errno.Invalid, "fs boot takes --syncmgm or --syncdisk, but not both");
         if (f.Has("replaced") && (f.Word(0) == "*" || f.Has("syncmgm")))
-            return Refuse(Errno.Invalid, "fs boot --replaced takes one filesystem and cannot be combined with --syncmgm");
+            return Refuse(
+                Errno.Invalid,
+                "fs boot --replaced takes one filesystem and cannot be combined with --syncmgm"
+            );
         if (f.Has("syncmgm"))
             return all is [{ Report.Identity: var fs }]
                 ? Run(facts => new FsResyncOperation(f.Request, fs, f.Who, facts))
@@ -220,7 +229,9 @@ internal static class FsVerbs
                 return Refuse(refusal.Why, refusal.Text);
             revision = revision.Join(
                 (
-                    ViewConfiguration.SpaceOf(group) == identity.Space ? Revision.None : OfSpace(f, identity.Id, group)
+                    ViewConfiguration.SpaceOf(group) == identity.Space
+                        ? Revision.None
+                        : ApplySpaceDefaults(f, identity.Id, group)
                 ).Named(identity with { Group = group })
             );
             view = view with
@@ -245,7 +256,7 @@ internal static class FsVerbs
     /// Copies a space's defaults to a filesystem that joins it. Later changes to the defaults do not affect the
     /// filesystem.
     /// </summary>
-    private static Revision OfSpace(AdminFacts f, FsId id, string group) =>
+    private static Revision ApplySpaceDefaults(AdminFacts f, FsId id, string group) =>
         SpaceDefaults
             .ForFilesystem(f.View.Configuration.SpaceKeys(ViewConfiguration.SpaceOf(group)))
             .Aggregate(Revision.None, (r, v) =>

@@ -19,7 +19,7 @@ internal static class GroupVerbs
     {
         var name = f.Word(0);
         var status = f.Word(1);
-        if (!ConfiguredThings.IsName(name))
+        if (!ViewConfigHelpers.IsName(name))
             return Refuse(Errno.Invalid, $"'{name}' is not a valid group name");
         return status is "on" or "off" or "drain"
             ? Change(_ => WithStatus(f, name, status), $"success: group '{name}' is {status}")
@@ -39,7 +39,7 @@ internal static class GroupVerbs
                     )
             )
             .Aggregate(
-                ConfiguredThings.Set(
+                ViewConfigHelpers.Set(
                     f,
                     f.Instance,
                     ViewConfiguration.Group,
@@ -57,7 +57,7 @@ internal static class GroupVerbs
             return Refuse(Errno.Busy, $"group '{name}' still has filesystems");
         return f.View.Configuration.Groups.ContainsKey(name)
             ? Change(
-                now => ConfiguredThings.Clear(f, now, ViewConfiguration.Group, name),
+                now => ViewConfigHelpers.Clear(f, now, ViewConfiguration.Group, name),
                 $"success: removed group '{name}'"
             )
             : Refuse(Errno.NoEntry, $"there is no group '{name}'");

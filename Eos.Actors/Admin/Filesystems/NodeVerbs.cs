@@ -17,10 +17,10 @@ internal static class NodeVerbs
         new("node", "rm", AdminRight.Root, Remove),
         new("node", "config", AdminRight.Root, Configure),
         new("node", "status", AdminRight.Administrator, Status),
-        new("node", "txgw", AdminRight.Root, Gateway),
-        new("node", "proxygroupadd", AdminRight.Root, f => Proxies(f, (groups, name) => groups.Add(name))),
-        new("node", "proxygrouprm", AdminRight.Root, f => Proxies(f, (groups, name) => groups.Remove(name))),
-        new("node", "proxygroupclear", AdminRight.Root, f => Proxies(f, (groups, _) => groups.Clear())),
+        new("node", "txgw", AdminRight.Root, SetTransferGateway),
+        new("node", "proxygroupadd", AdminRight.Root, f => UpdateProxyGroups(f, (groups, name) => groups.Add(name))),
+        new("node", "proxygrouprm", AdminRight.Root, f => UpdateProxyGroups(f, (groups, name) => groups.Remove(name))),
+        new("node", "proxygroupclear", AdminRight.Root, f => UpdateProxyGroups(f, (groups, _) => groups.Clear())),
     ];
 
     private const string ProxiesKey = "proxygroups";
@@ -29,7 +29,7 @@ internal static class NodeVerbs
     {
         var name = NameOf(f);
         var status = f.Word(1);
-        if (!ConfiguredThings.IsName(name))
+        if (!ViewConfigHelpers.IsName(name))
             return Refuse(Errno.Invalid, $"'{name}' is not a valid node name");
         return status is "on" or "off"
             ? Change(_ => Put(f, name, ViewConfiguration.StatusKey, status), $"success: node '{name}' is {status}")
@@ -39,11 +39,11 @@ internal static class NodeVerbs
     private static AdminVerdict Remove(AdminFacts f)
     {
         var name = NameOf(f);
-        if (Members(f, name).Count > 0)
+        if (FilesystemsOf(f, name).Count > 0)
             return Refuse(Errno.Busy, $"node '{name}' still has filesystems");
         return f.View.Configuration.Nodes.ContainsKey(name)
             ? Change(
-                now => ConfiguredThings.Clear(f, now, ViewConfiguration.Node, name),
+                now => ViewConfigHelpers.Clear(f, now, ViewConfiguration.Node, name),
                 $"success: removed node '{name}'"
             )
             : Unknown(name);
@@ -56,11 +56,11 @@ internal static class NodeVerbs
         var args = f.Word(1).Split('=', 2);
         if (args is not [{ Length: > 0 } key, var value])
             return Refuse(Errno.Invalid, "node config takes a node and KEY=VALUE");
-        var members = Members(f, name);
+        var members = FilesystemsOf(f, name);
         if (!IsKnown(f, name))
             return Unknown(name);
         if (!FsKeys.IsKey(key))
-            return ConfiguredThings.IsName(key)
+            return ViewConfigHelpers.IsName(key)
                 ? Change(_ => Put(f, name, key, value), $"success: defining node {name} as {key}='{value}'")
                 : Refuse(Errno.Invalid, $"'{key}' is not a valid key");
         foreach (var member in members)
@@ -73,7 +73,7 @@ internal static class NodeVerbs
     }
 
     /// <summary>Stores whether the node is a transfer gateway. The EOS setting is kept, but has no effect.</summary>
-    private static AdminVerdict Gateway(AdminFacts f)
+    private static AdminVerdict SetTransferGateway(AdminFacts f)
     {
         var name = NameOf(f);
         var status = f.Word(1);
@@ -85,14 +85,14 @@ internal static class NodeVerbs
     }
 
     /// <summary>Updates the node's proxy groups, stored as in EOS: a sorted, comma-separated list.</summary>
-    private static AdminVerdict Proxies(
+    private static AdminVerdict UpdateProxyGroups(
         AdminFacts f,
         Func<ImmutableSortedSet<string>, string, ImmutableSortedSet<string>> change
     )
     {
         var isClear = f.Request.Verb == "proxygroupclear";
         var (group, name) = isClear ? ("", NameOf(f)) : (f.Word(0), NameOf(f.Word(1)));
-        if (!isClear && !ConfiguredThings.IsName(group))
+        if (!isClear && !ViewConfigHelpers.IsName(group))
             return Refuse(Errno.Invalid, $"'{group}' is not a valid proxy group name");
         if (!IsKnown(f, name))
             return Unknown(name);
@@ -136,7 +136,7 @@ internal static class NodeVerbs
             .SetItem("heartbeatdelta", $"{(long)node.HeartbeatAge.TotalSeconds}");
         return Rows(
             [values.Aggregate(AdminRecord.Empty, (record, v) => record.Add(v.Key, v.Value))],
-            ConfiguredThings.Banner("Node Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
+            ViewConfigHelpers.Banner("Node Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
         );
     }
 
@@ -152,14 +152,14 @@ internal static class NodeVerbs
         return name.EndsWith("/fst", StringComparison.Ordinal) ? name[..^"/fst".Length] : name;
     }
 
-    private static List<ViewState.Heard> Members(AdminFacts f, string node) =>
+    private static List<ViewState.Heard> FilesystemsOf(AdminFacts f, string node) =>
         [.. f.View.Filesystems.Values.Where(h => h.Report.Identity.Node == node)];
 
     private static bool IsKnown(AdminFacts f, string node) =>
-        f.View.Configuration.Nodes.ContainsKey(node) || Members(f, node).Count > 0;
+        f.View.Configuration.Nodes.ContainsKey(node) || FilesystemsOf(f, node).Count > 0;
 
     private static string KeyOf(AdminFacts f, string node, string key) =>
-        ConfiguredThings.Key(f, ViewConfiguration.Node, node, key);
+        ViewConfigHelpers.Key(f, ViewConfiguration.Node, node, key);
 
     private static Revision Put(AdminFacts f, string node, string key, string value) =>
         Revision.Set(ViewConfiguration.Section, KeyOf(f, node, key), value);

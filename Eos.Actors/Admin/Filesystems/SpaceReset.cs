@@ -9,20 +9,23 @@ namespace Eos.Admin;
 /// </summary>
 internal static class SpaceReset
 {
-    private static readonly string[] Namespace = ["ns", "nsfilesystemview", "nsfilemap", "nsdirectorymap"];
+    private static readonly string[] NamespaceOptions = ["ns", "nsfilesystemview", "nsfilemap", "nsdirectorymap"];
 
-    private static readonly string[] Drains = ["drain", "scheduledrain", "schedulebalance"];
+    private static readonly string[] DrainOptions = ["drain", "scheduledrain", "schedulebalance"];
 
     public static AdminVerdict Decide(AdminFacts f)
     {
         var name = f.Word(0);
         if (!SpaceVerbs.Exists(f, name))
             return SpaceVerbs.Unknown(name);
-        if (Drains.FirstOrDefault(f.Has) is { } drain)
-            return Refuse(Errno.NotSupported, $"space reset --{drain}: not supported, because services have no state that needs a reset");
+        if (DrainOptions.FirstOrDefault(f.Has) is { } drain)
+            return Refuse(
+                Errno.NotSupported,
+                $"space reset --{drain}: not supported, because services have no state that needs a reset"
+            );
         if (f.Has("egroup"))
             return Refuse(Errno.NotSupported, "space reset --egroup: not supported, because Eos has no e-group cache");
-        var names = Namespace.Any(f.Has);
+        var names = NamespaceOptions.Any(f.Has);
         var users = f.Has("mapping");
         if (!names && !users)
         {
@@ -30,11 +33,11 @@ internal static class SpaceReset
             users = true;
         }
         return names
-            ? Broadcast(new UpkeepProtocol.Forget(default), forgot => users ? Users(forgot) : Say(forgot))
-            : Users();
+            ? Broadcast(new UpkeepProtocol.Forget(default), forgot => users ? ReloadUsers(forgot) : Say(forgot))
+            : ReloadUsers();
     }
 
-    private static AdminVerdict Users(params string[] before) =>
+    private static AdminVerdict ReloadUsers(params string[] before) =>
         Broadcast(new UpkeepProtocol.ReadUsers(), read => Say([.. before, read]));
 
     private static AdminVerdict Broadcast(UpkeepProtocol.IToGateway message, Func<string, AdminVerdict> go) =>

@@ -34,7 +34,7 @@ internal static class SpaceVerbs
         var name = f.Word(0);
         var size = f.Word(1);
         var mod = f.Word(2);
-        if (!ConfiguredThings.IsName(name) || name.Contains('.', StringComparison.Ordinal))
+        if (!ViewConfigHelpers.IsName(name) || name.Contains('.', StringComparison.Ordinal))
             return Refuse(Errno.Invalid, $"'{name}' is not a valid space name; use letters, digits, '-' and '_'");
         if (!IsCount(size) || !IsCount(mod))
             return Refuse(Errno.Invalid, $"groupsize and groupmod must be numbers from 0 to {MaxGroups}");
@@ -42,7 +42,7 @@ internal static class SpaceVerbs
             return Refuse(Errno.Invalid, "the groupmod of space spare must be 0, because that space has no groups");
         return Change(
             now =>
-                ConfiguredThings
+                ViewConfigHelpers
                     .Set(
                         f,
                         now,
@@ -69,7 +69,7 @@ internal static class SpaceVerbs
             return Refuse(Errno.Invalid, $"space set takes on or off, not '{status}'");
         if (!Exists(f, name))
             return Unknown(name);
-        var members = Members(f, name);
+        var members = FilesystemsOf(f, name);
         var groups = members
             .Select(h => h.Report.Identity.Group)
             .Concat(f.View.Configuration.Groups.Keys.Where(g => ViewConfiguration.SpaceOf(g) == name))
@@ -86,14 +86,14 @@ internal static class SpaceVerbs
                 revision = groups.Aggregate(revision, (r, g) =>
                     r.And(
                         ViewConfiguration.Section,
-                        ConfiguredThings.Key(f, ViewConfiguration.Group, g, ViewConfiguration.StatusKey),
+                        ViewConfigHelpers.Key(f, ViewConfiguration.Group, g, ViewConfiguration.StatusKey),
                         status
                     )
                 );
                 return nodes.Aggregate(revision, (r, n) =>
                     r.And(
                         ViewConfiguration.Section,
-                        ConfiguredThings.Key(f, ViewConfiguration.Node, n, ViewConfiguration.StatusKey),
+                        ViewConfigHelpers.Key(f, ViewConfiguration.Node, n, ViewConfiguration.StatusKey),
                         status
                     )
                 );
@@ -107,13 +107,13 @@ internal static class SpaceVerbs
         var name = f.Word(0);
         if (!Exists(f, name))
             return Unknown(name);
-        if (Members(f, name).Count > 0)
+        if (FilesystemsOf(f, name).Count > 0)
             return Refuse(Errno.Busy, $"space '{name}' still has filesystems");
         var groups = f.View.Configuration.Groups.Keys.Where(g => ViewConfiguration.SpaceOf(g) == name).ToList();
         return Change(
             now =>
-                groups.Aggregate(ConfiguredThings.Clear(f, now, ViewConfiguration.Space, name), (r, g) =>
-                    r.Join(ConfiguredThings.Clear(f, now, ViewConfiguration.Group, g))
+                groups.Aggregate(ViewConfigHelpers.Clear(f, now, ViewConfiguration.Space, name), (r, g) =>
+                    r.Join(ViewConfigHelpers.Clear(f, now, ViewConfiguration.Group, g))
                 ),
             $"success: removed space '{name}'"
         );
@@ -131,7 +131,7 @@ internal static class SpaceVerbs
         var key = f.Word(1)[..equals];
         var value = f.Word(1)[(equals + 1)..];
         if (key.StartsWith("fs.", StringComparison.Ordinal))
-            return ConfigureMembers(f, name, key[3..], value);
+            return ConfigureFilesystems(f, name, key[3..], value);
         if (!key.StartsWith("space.", StringComparison.Ordinal))
             return Refuse(Errno.Invalid, $"'{key}' is not a valid key; it must start with 'space.' or 'fs.'");
         return value == "remove" ? RemoveKey(f, name, key) : ConfigureSpace(f, name, key["space.".Length..], value);
@@ -145,7 +145,7 @@ internal static class SpaceVerbs
             return Refuse(bad.Why, bad.Text);
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
         {
-            (value, var wrong) = Attribute(f, key[ViewConfiguration.AttributePrefix.Length..], value);
+            (value, var wrong) = NormalizeAttribute(f, key[ViewConfiguration.AttributePrefix.Length..], value);
             if (wrong is not null)
                 return Refuse(wrong.Why, wrong.Text);
         }
@@ -203,7 +203,7 @@ internal static class SpaceVerbs
     /// Converts an attribute to its stored form, with numeric ids in ACLs. Fails with EINVAL if it is not valid for a
     /// directory.
     /// </summary>
-    private static (string Stored, Refusal? Refusal) Attribute(AdminFacts f, string key, string value)
+    private static (string Stored, Refusal? Refusal) NormalizeAttribute(AdminFacts f, string key, string value)
     {
         var isRule = key is EntryAcl.SysKey or EntryAcl.UserKey;
         var sign = value[0] == '|' || (isRule && value[0] is '<' or '>') ? value[..1] : "";
@@ -227,11 +227,11 @@ internal static class SpaceVerbs
         );
     }
 
-    private static AdminVerdict ConfigureMembers(AdminFacts f, string name, string key, string value)
+    private static AdminVerdict ConfigureFilesystems(AdminFacts f, string name, string key, string value)
     {
         if (!Exists(f, name))
             return Unknown(name);
-        var members = Members(f, name);
+        var members = FilesystemsOf(f, name);
         foreach (var member in members)
             if (FsKeys.Check(key, value, member) is { } bad)
                 return Refuse(bad.Why, bad.Text);
@@ -251,7 +251,7 @@ internal static class SpaceVerbs
         var values = SpaceDefaults.Under(f.View.Configuration.SpaceKeys(name)).SetItem("name", name);
         return Rows(
             [values.Aggregate(AdminRecord.Empty, (record, v) => record.Add(v.Key, v.Value))],
-            ConfiguredThings.Banner("Space Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
+            ViewConfigHelpers.Banner("Space Variables").Concat(values.Select(v => $"{v.Key, -32} := {v.Value}"))
         );
     }
 
@@ -262,13 +262,13 @@ internal static class SpaceVerbs
         var value = f.Word(2);
         if (!Exists(f, name))
             return Unknown(name);
-        if (!ConfiguredThings.IsName(key))
+        if (!ViewConfigHelpers.IsName(key))
             return Refuse(Errno.Invalid, $"'{key}' is not a valid key");
         var nodes = Nodes(f, name);
         return Change(
             _ =>
                 nodes.Aggregate(Revision.None, (r, n) =>
-                    r.And(ViewConfiguration.Section, ConfiguredThings.Key(f, ViewConfiguration.Node, n, key), value)
+                    r.And(ViewConfiguration.Section, ViewConfigHelpers.Key(f, ViewConfiguration.Node, n, key), value)
                 ),
             $"success: set '{key}' for {nodes.Count} nodes"
         );
@@ -287,11 +287,11 @@ internal static class SpaceVerbs
         return Say(isOne ? [$"*:={values[0].Value}"] : values.Select(v => $"{v.Node}:={v.Value}"));
     }
 
-    private static List<ViewState.Heard> Members(AdminFacts f, string space) =>
+    private static List<ViewState.Heard> FilesystemsOf(AdminFacts f, string space) =>
         [.. f.View.Filesystems.Values.Where(h => h.Report.Identity.Space == space)];
 
     private static List<string> Nodes(AdminFacts f, string space) =>
-        [.. Members(f, space).Select(h => h.Report.Identity.Node).Distinct().Order(StringComparer.Ordinal)];
+        [.. FilesystemsOf(f, space).Select(h => h.Report.Identity.Node).Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>Checks whether a space is configured or has filesystems. The default space always exists.</summary>
     internal static bool Exists(AdminFacts f, string name) =>
@@ -302,7 +302,7 @@ internal static class SpaceVerbs
     internal static AdminVerdict Unknown(string name) => Refuse(Errno.NoEntry, $"there is no space '{name}'");
 
     private static string Key(AdminFacts f, string space, string key) =>
-        ConfiguredThings.Key(f, ViewConfiguration.Space, space, key);
+        ViewConfigHelpers.Key(f, ViewConfiguration.Space, space, key);
 
     private static bool IsCount(string text) =>
         text.Length == 0

@@ -3,19 +3,19 @@ using Eos.Kernel;
 using Eos.Mounts;
 using static Eos.Admin.AdminVerdict;
 using static Eos.Gateway.GatewayProtocol;
-using static Eos.Mounts.KeeperProtocol;
+using static Eos.Mounts.LeaseManagerProtocol;
 
 namespace Eos.Admin;
 
 /// <summary>Implements <c>fusex</c>, which manages the FUSE mounts of the instance and their leases.</summary>
 internal static class FusexVerbs
 {
-    private const int LongestReason = 1000;
+    private const int MaxReasonLength = 1000;
 
     public static readonly AdminVerb[] All =
     [
-        new("fusex", "ls", AdminRight.Root, f => Ask(f, Deed.List, Listed)),
-        new("fusex", "caps", AdminRight.Root, f => Ask(f, Deed.ListLeases, Leases)),
+        new("fusex", "ls", AdminRight.Root, f => Ask(f, Deed.List, FormatMounts)),
+        new("fusex", "caps", AdminRight.Root, f => Ask(f, Deed.ListLeases, FormatLeases)),
         new("fusex", "dropcaps", AdminRight.Root, f =>
             Ask(f, Deed.DropLeases, (_, _, _) => Say($"success: dropped the leases of {f.Word(0)}"))
         ),
@@ -24,25 +24,25 @@ internal static class FusexVerbs
         ),
     ];
 
-    private delegate AdminVerdict Answer(AdminFacts facts, List<(string Node, Row Row)> mounts, ulong leftOut);
+    private delegate AdminVerdict MountsHandler(AdminFacts facts, List<(string Node, Row Row)> mounts, ulong leftOut);
 
     /// <summary>
     /// Sends a command to all nodes. A mount that has switched nodes is briefly listed by both; the more recent entry
     /// is used.
     /// </summary>
-    private static AdminVerdict Ask(AdminFacts f, Deed deed, Answer answer)
+    private static AdminVerdict Ask(AdminFacts f, Deed deed, MountsHandler answer)
     {
         var isOfAll = f.Word(0).Length == 0 && deed is Deed.List or Deed.ListLeases;
         _ = ulong.TryParse(f.Word(0), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var mount);
         if (mount == 0 && !isOfAll)
             return Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid mount id; see 'fusex ls'");
         var reason = f.Word(1).Length > 0 ? f.Word(1) : "no reason was given";
-        if (reason.Length > LongestReason)
-            return Refuse(Errno.TooBig, $"the reason can have at most {LongestReason} characters");
+        if (reason.Length > MaxReasonLength)
+            return Refuse(Errno.TooBig, $"the reason can have at most {MaxReasonLength} characters");
 
         return AskNodes(Name, new Order(deed, mount, reason), replies =>
         {
-            var nodes = replies.OfType<KeeperProtocol.Mounts>().ToList();
+            var nodes = replies.OfType<LeaseManagerProtocol.Mounts>().ToList();
             var mounts = nodes
                 .SelectMany(node => node.Rows.Select(row => (node.Node, Row: row)))
                 .OrderBy(one => one.Row.Idle)
@@ -55,7 +55,7 @@ internal static class FusexVerbs
         });
     }
 
-    private static AdminVerdict Listed(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
+    private static AdminVerdict FormatMounts(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
         Rows(
             mounts.Select(one =>
                 AdminRecord
@@ -67,10 +67,10 @@ internal static class FusexVerbs
                     .Add("idle", (ulong)one.Row.Idle.TotalSeconds)
                     .Add("mount", one.Row.Place)
             ),
-            Lacking(leftOut, "mounts")
+            TruncationNotice(leftOut, "mounts")
         );
 
-    private static AdminVerdict Leases(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
+    private static AdminVerdict FormatLeases(AdminFacts f, List<(string Node, Row Row)> mounts, ulong leftOut) =>
         Rows(
             from one in mounts
             from directory in one.Row.Directories
@@ -79,11 +79,14 @@ internal static class FusexVerbs
                 .Add("user", f.Users.User(one.Row.Uid))
                 .Add("directory", $"cid:{directory}"),
             [
-                .. Lacking(leftOut, "mounts"),
-                .. Lacking((ulong)mounts.Sum(one => (long)one.Row.Leases - one.Row.Directories.Length), "leases"),
+                .. TruncationNotice(leftOut, "mounts"),
+                .. TruncationNotice(
+                    (ulong)mounts.Sum(one => (long)one.Row.Leases - one.Row.Directories.Length),
+                    "leases"
+                ),
             ]
         );
 
-    private static string[] Lacking(ulong count, string what) =>
+    private static string[] TruncationNotice(ulong count, string what) =>
         count > 0 ? [$"error: {count} more {what} are not listed"] : [];
 }

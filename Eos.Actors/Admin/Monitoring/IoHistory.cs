@@ -16,7 +16,7 @@ internal static class IoHistory
         var step = LoadHistory.StepOf(span);
         var now = f.Now.Seconds;
         var first = now - (now % step) - span;
-        return IoStatistics.Survey(new Ask(Subject.History, Length: (ulong)span), answers =>
+        return IoStatistics.QueryNodes(new Ask(Subject.History, Length: (ulong)span), answers =>
         {
             var sums = IoStatistics.Sum(answers);
             return Rows(

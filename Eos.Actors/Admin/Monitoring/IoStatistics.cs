@@ -11,7 +11,7 @@ namespace Eos.Admin;
 /// <summary>Implements <c>io stat</c>, which sums the I/O counters of all nodes.</summary>
 internal static class IoStatistics
 {
-    private const int Ranks = 10;
+    private const int TopCount = 10;
     private const ulong Day = 86_400;
 
     private static readonly (IoCounter Counter, string Suffix)[] Directions =
@@ -23,11 +23,14 @@ internal static class IoStatistics
     public static AdminVerdict Show(AdminFacts f)
     {
         if (f.Has("ss"))
-            return Survey(new Ask(Subject.Durations), answers => Rows(Durations(answers)));
+            return QueryNodes(new Ask(Subject.Durations), answers => Rows(Durations(answers)));
         var isInterval = f.Has("sa") || f.Has("si");
         var (ago, length) = (Seconds(f, "sa", 0), Seconds(f, "si", 60));
         if (ago is null || length is null or 0 || ago + length > Day)
-            return Refuse(Errno.Invalid, $"--sa and --si take seconds; their sum must be at most {Day}, and --si must not be 0");
+            return Refuse(
+                Errno.Invalid,
+                $"--sa and --si take seconds; their sum must be at most {Day}, and --si must not be 0"
+            );
 
         List<(string Kind, Func<string, ulong[], IEnumerable<AdminRecord>> Records)> tables = [];
         var isPicked = f.Has("a") || f.Has("t") || f.Has("d") || f.Has("x");
@@ -52,7 +55,7 @@ internal static class IoStatistics
                 return f.Has("t") ? Rank(f, TrafficKey.User, records) : Rows(records);
             var (kind, recordsOf) = tables[next];
             var ask = new Ask(isInterval ? Subject.Interval : Subject.Counts, kind, length.Value, ago.Value);
-            return Survey(ask, answers =>
+            return QueryNodes(ask, answers =>
             {
                 var sums = Sum(answers);
                 if (kind == TrafficKey.All.Kind)
@@ -84,7 +87,7 @@ internal static class IoStatistics
     }
 
     /// <summary>Sends a query to all nodes and evaluates the responses, sorted by node.</summary>
-    public static AdminVerdict Survey(Ask ask, Func<IEnumerable<Answer>, AdminVerdict> decide) =>
+    public static AdminVerdict QueryNodes(Ask ask, Func<IEnumerable<Answer>, AdminVerdict> decide) =>
         AskNodes(Name, ask, answers => decide(answers.OfType<Answer>().OrderBy(a => a.Node, StringComparer.Ordinal)));
 
     /// <summary>Sums the rows of all nodes, grouped by their first key.</summary>
@@ -112,7 +115,7 @@ internal static class IoStatistics
 
     /// <summary>Lists the users, then the groups, with the highest totals.</summary>
     private static AdminVerdict Rank(AdminFacts f, string kind, ImmutableArray<AdminRecord> before) =>
-        Survey(new Ask(Subject.Counts, kind), answers =>
+        QueryNodes(new Ask(Subject.Counts, kind), answers =>
         {
             var sums = Sum(answers);
             var ranks = IoCounts.Names.SelectMany(
@@ -120,7 +123,7 @@ internal static class IoStatistics
                     sums.Select(sum => (sum.Key, Total: sum.Value[(Windows.Length * IoCounts.Count) + counter]))
                         .Where(sum => sum.Total > 0)
                         .OrderByDescending(sum => sum.Total)
-                        .Take(Ranks)
+                        .Take(TopCount)
                         .Select(
                             (sum, rank) =>
                                 AdminRecord

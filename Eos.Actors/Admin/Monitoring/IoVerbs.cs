@@ -13,7 +13,7 @@ namespace Eos.Admin;
 /// <summary>Implements <c>io</c>, which monitors client reads and writes.</summary>
 internal static class IoVerbs
 {
-    private const int DefaultRanks = 10;
+    private const int DefaultTopCount = 10;
 
     private static readonly (string Option, string Key, string What)[] Switches =
     [
@@ -57,7 +57,7 @@ internal static class IoVerbs
     }
 
     private static AdminVerdict ReportsOfPath(AdminFacts f) =>
-        IoStatistics.Survey(new Ask(Subject.Reports, f.Word(0)), answers =>
+        IoStatistics.QueryNodes(new Ask(Subject.Reports, f.Word(0)), answers =>
             answers.SelectMany(answer => answer.Rows.Reverse()).Select(row => row.Keys[0]).ToList() is [_, ..] lines
                 ? Say(lines)
                 : Refuse(
@@ -69,7 +69,7 @@ internal static class IoVerbs
         );
 
     private static AdminVerdict OpenFiles() =>
-        IoStatistics.Survey(new Ask(Subject.Open), answers =>
+        IoStatistics.QueryNodes(new Ask(Subject.Open), answers =>
             Rows(
                 answers
                     .SelectMany(answer => answer.Rows)
@@ -93,14 +93,14 @@ internal static class IoVerbs
             ? int.MaxValue
             : ((int[])[10_000, 1000, 100]).FirstOrDefault(
                 count => f.Has(count.ToString(CultureInfo.InvariantCulture)),
-                DefaultRanks
+                DefaultTopCount
             );
         return f.Has("b") == f.Has("n")
             ? Rank(byBytes: false, first => Rank(byBytes: true, second => Rows(first.Concat(second))))
             : Rank(f.Has("b"), records => Rows(records));
 
         AdminVerdict Rank(bool byBytes, Func<IEnumerable<AdminRecord>, AdminVerdict> then) =>
-            IoStatistics.Survey(
+            IoStatistics.QueryNodes(
                 new Ask(Subject.Popular, byBytes ? "bytes" : "", f.Has("w") ? (ulong)Popularity.Days : 1),
                 answers =>
                     then(

@@ -13,10 +13,10 @@ namespace Eos.Admin;
 internal static class ShapingVerbs
 {
     private const string Noun = "io";
-    private const uint LongestWindow = 300;
+    private const uint MaxWindowSeconds = 300;
 
     /// <summary>The min limit, in bytes per second. Below it, a connection would time out during one block.</summary>
-    private const ulong LeastLimit = 20_000;
+    private const ulong MinLimit = 20_000;
 
     private static readonly (string Option, string Kind)[] Kinds =
     [
@@ -51,8 +51,8 @@ internal static class ShapingVerbs
             .Add("policies", (ulong)configuration.Policies.Count)
             .Add("limits_enabled", configuration.IsOn(IoConfiguration.Limits) ? "true" : "false")
             .Add("reservations_enabled", configuration.IsOn(IoConfiguration.Reservations) ? "true" : "false")
-            .Add("controller_min_limit_bytes_per_sec", (ulong)configuration.Yielding.LeastRate)
-            .Add("io_pressure_threshold", configuration.Yielding.LeastPressure);
+            .Add("controller_min_limit_bytes_per_sec", (ulong)configuration.Thresholds.MinRate)
+            .Add("io_pressure_threshold", configuration.Thresholds.MinPressure);
     }
 
     private static AdminVerdict Configure(AdminFacts f)
@@ -63,7 +63,7 @@ internal static class ShapingVerbs
         var revision = Revision.None;
         foreach (var (option, given) in f.Request.Options)
         {
-            if (WhyNoSetting(option) is { } why)
+            if (UnsupportedReason(option) is { } why)
                 return Refuse(Errno.NotSupported, $"--{option} is not available: {why}");
 
             var (value, wanted) = ParseSetting(option, given);
@@ -75,7 +75,7 @@ internal static class ShapingVerbs
         return Change(_ => revision, "success: changed the configuration of shaping");
     }
 
-    private static string? WhyNoSetting(string option) =>
+    private static string? UnsupportedReason(string option) =>
         option switch
         {
             "limits" or "reservations" or "controller-min-limit" or "io-pressure-threshold" => null,
@@ -92,8 +92,8 @@ internal static class ShapingVerbs
         option switch
         {
             "controller-min-limit" => (
-                ByteCount.Parse(given) is >= LeastLimit and var rate ? $"{rate}" : null,
-                $"a rate of at least {LeastLimit} bytes per second"
+                ByteCount.Parse(given) is >= MinLimit and var rate ? $"{rate}" : null,
+                $"a rate of at least {MinLimit} bytes per second"
             ),
             "io-pressure-threshold" => (ValueRule.ParseDecimal(given) <= 1 ? given : null, "a number from 0 to 1"),
             _ => (
@@ -110,8 +110,8 @@ internal static class ShapingVerbs
     private static AdminVerdict Rates(AdminFacts f)
     {
         var window = f.Has("window") ? f.Option("window") : "60";
-        if (!uint.TryParse(window, CultureInfo.InvariantCulture, out var seconds) || seconds is 0 or > LongestWindow)
-            return Refuse(Errno.Invalid, $"'{window}' is not a valid window; use 1 to {LongestWindow} seconds");
+        if (!uint.TryParse(window, CultureInfo.InvariantCulture, out var seconds) || seconds is 0 or > MaxWindowSeconds)
+            return Refuse(Errno.Invalid, $"'{window}' is not a valid window; use 1 to {MaxWindowSeconds} seconds");
         var kinds = Kinds
             .Where(k => f.Has(k.Option) || f.Has("all"))
             .Select(k => k.Kind)
@@ -121,7 +121,7 @@ internal static class ShapingVerbs
         // Skip the current second, which is incomplete.
         AdminVerdict Collect(string[] left, AdminRecord[] records) =>
             left is [var kind, .. var rest]
-                ? IoStatistics.Survey(new Ask(Subject.Interval, kind, seconds, Ago: 1), answers =>
+                ? IoStatistics.QueryNodes(new Ask(Subject.Interval, kind, seconds, Ago: 1), answers =>
                     Collect(rest, [.. records, .. RecordsOf(kind, answers)])
                 )
                 : Rows(
@@ -170,7 +170,7 @@ internal static class ShapingVerbs
     }
 
     private static AdminVerdict WithPressure(IEnumerable<AdminRecord> before) =>
-        IoStatistics.Survey(new Ask(Subject.Pressure), answers =>
+        IoStatistics.QueryNodes(new Ask(Subject.Pressure), answers =>
             Rows(
                 before.Concat(
                     answers.SelectMany(answer =>
@@ -210,8 +210,8 @@ internal static class ShapingVerbs
         var rates = options.Select(option => f.Has(option) ? ByteCount.Parse(f.Option(option)) : null).ToArray();
         if (options.Where((option, i) => f.Has(option) && rates[i] is null).FirstOrDefault() is { } wrong)
             return Refuse(Errno.Invalid, $"--{wrong}: '{f.Option(wrong)}' is not a valid rate in bytes per second");
-        if (rates[..2].Any(limit => limit is > 0 and < LeastLimit))
-            return Refuse(Errno.Invalid, $"a limit must be 0 (unlimited) or at least {LeastLimit} bytes per second");
+        if (rates[..2].Any(limit => limit is > 0 and < MinLimit))
+            return Refuse(Errno.Invalid, $"a limit must be 0 (unlimited) or at least {MinLimit} bytes per second");
         if (key.Kind != TrafficKey.App && rates[2..].Any(reserve => reserve > 0))
             return Refuse(Errno.Invalid, "only applications can have reservations");
         if (f.Has("enable") && f.Has("disable"))

@@ -25,7 +25,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Gap { get; init; }
 
-    private bool IsOfDisks => Gap > 0;
+    private bool IsAutomatic => Gap > 0;
 
     public static IEnumerable<BackupNote> Read(ImmutableSortedDictionary<string, string> rows) =>
         rows.Values.Select(Parse);
@@ -33,12 +33,16 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
     public static BackupNote Parse(string row) => JsonSerializer.Deserialize<BackupNote>(row)!;
 
     public static IEnumerable<HealthProblem> Problems(IReadOnlyCollection<BackupNote> notes, Instant now) =>
-        ProblemsOfFolders([.. notes.Where(note => !note.IsOfDisks)], now).Concat(ProblemsOfDisks(notes, now));
+        FolderBackupProblems([.. notes.Where(note => !note.IsAutomatic)], now)
+            .Concat(AutomaticBackupProblems(notes, now));
 
     /// <summary>Warns about automatic backups only if the instance has no recent backup of any kind.</summary>
-    private static IEnumerable<HealthProblem> ProblemsOfDisks(IReadOnlyCollection<BackupNote> notes, Instant now)
+    private static IEnumerable<HealthProblem> AutomaticBackupProblems(
+        IReadOnlyCollection<BackupNote> notes,
+        Instant now
+    )
     {
-        var automatic = notes.Where(note => note is { IsOfDisks: true, Interval: > 0 }).ToList();
+        var automatic = notes.Where(note => note is { IsAutomatic: true, Interval: > 0 }).ToList();
         if (automatic.Count == 0)
             yield break;
 
@@ -48,30 +52,30 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
         if (age <= (newest is null ? Math.Min(2 * interval, MaxSecondsWithoutFirstBackup) : 2 * interval))
             yield break;
 
-        var text = newest is null ? "the metadata has no backup" : $"the newest backup is {Span(age)} old";
+        var text = newest is null ? "the metadata has no backup" : $"the newest backup is {FormatDuration(age)} old";
         var reason = automatic.Find(note => note.Trouble.Length > 0) is { } failed ? $": {failed.Trouble}" : "";
         yield return new(
             HealthLevel.Warning,
             "backup",
-            $"{text}, but an automatic backup to the data disks is due every {Span(interval)}{reason}",
+            $"{text}, but an automatic backup to the data disks is due every {FormatDuration(interval)}{reason}",
             "Run 'eos backup'."
         );
     }
 
     /// <summary>Reports the age of the newest good backup and each failure, if any backup was attempted.</summary>
-    private static IEnumerable<HealthProblem> ProblemsOfFolders(IReadOnlyCollection<BackupNote> notes, Instant now)
+    private static IEnumerable<HealthProblem> FolderBackupProblems(IReadOnlyCollection<BackupNote> notes, Instant now)
     {
         var newest = notes.Where(note => note.Folder.Length > 0).MaxBy(note => note.Made);
         if (newest is not null)
         {
             var age = now.Seconds - newest.Made;
-            var text = $"the last good backup is {Span(age)} old";
+            var text = $"the last good backup is {FormatDuration(age)} old";
             var interval = notes.Select(note => note.Interval).Where(seconds => seconds > 0).DefaultIfEmpty().Min();
             yield return interval > 0 && age > 2 * interval
                 ? new(
                     HealthLevel.Warning,
                     "backup",
-                    $"{text}, and one is due every {Span(interval)}",
+                    $"{text}, and one is due every {FormatDuration(interval)}",
                     "Run 'eos backup'."
                 )
                 : new(HealthLevel.Ok, "backup", text, $"The backup is in {newest.Folder} on {newest.Node}.");
@@ -99,7 +103,7 @@ internal sealed record BackupNote(string Node, string Folder, long Made, string 
             .Add("failure", Trouble);
     }
 
-    private static string Span(long seconds) =>
+    private static string FormatDuration(long seconds) =>
         seconds switch
         {
             < 120 => $"{Math.Max(0, seconds)} s",

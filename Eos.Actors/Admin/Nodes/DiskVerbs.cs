@@ -17,7 +17,7 @@ internal static class DiskVerbs
     public static readonly AdminVerb[] All =
     [
         new("fs", "retire", AdminRight.Root, Retire),
-        new("fs", "number", AdminRight.Root, f => Run(facts => new NumberOperation(f, facts))),
+        new("fs", "number", AdminRight.Root, f => Run(facts => new AssignFsIdOperation(f, facts))),
     ];
 
     /// <summary>Drains a filesystem and then removes it. The drain does not wait for an offline one.</summary>
@@ -39,21 +39,21 @@ internal static class DiskVerbs
     /// that is new to it. <c>-m</c> gives the disk's label, which must belong to this instance. <c>--own</c> means that
     /// the disk's store id proves this, even if the metadata was restored from before the disk was added.
     /// </summary>
-    private sealed class NumberOperation(AdminFacts asked, OperationFacts facts)
-        : Operation(asked.Request.Head, asked.Who, facts)
+    private sealed class AssignFsIdOperation(AdminFacts admin, OperationFacts facts)
+        : Operation(admin.Request.Head, admin.Who, facts)
     {
-        private string Uuid => asked.Word(0);
+        private string Uuid => admin.Word(0);
 
         protected override async Task<IFinal> RunAsync()
         {
-            if (!ConfiguredThings.IsName(Uuid) || !asked.Word(2).StartsWith('/') || asked.Word(3).Length == 0)
+            if (!ViewConfigHelpers.IsName(Uuid) || !admin.Word(2).StartsWith('/') || admin.Word(3).Length == 0)
                 return Refuse(Errno.Invalid, "fs number takes a uuid, a node, an absolute path and a group");
             var absent = await HealthOperation.ReadAbsentAsync(Context, Facts.Places);
-            HashSet<FsId> taken = [.. absent, .. asked.View.Reported.Keys];
+            HashSet<FsId> taken = [.. absent, .. admin.View.Reported.Keys];
             var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Op, now => Revise(now, taken)));
             return reply switch
             {
-                InstanceProtocol.Changed { State: var state } when NumberIn(state) is { } id => new Report(
+                InstanceProtocol.Changed { State: var state } when FindId(state) is { } id => new Report(
                     Op,
                     [AdminRecord.Empty.Add("id", id.Value).Add("version", state.Version)],
                     []
@@ -63,7 +63,7 @@ internal static class DiskVerbs
             };
         }
 
-        private FsId? NumberIn(InstanceState state) =>
+        private FsId? FindId(InstanceState state) =>
             ConfiguredFilesystems
                 .All(state)
                 .Where(fs => fs.Value[FsConfiguration.UuidKey] == Uuid)
@@ -73,9 +73,9 @@ internal static class DiskVerbs
         private Revision Revise(InstanceState now, HashSet<FsId> taken)
         {
             var configured = ConfiguredFilesystems.All(now);
-            var known = NumberIn(now);
-            if (asked.Has("m"))
-                return Labelled(now, known);
+            var known = FindId(now);
+            if (admin.Has("m"))
+                return RegisterLabelled(now, known);
             var free = Enumerable
                 .Range(1, (int)FsVerbs.MaxFilesystems)
                 .Select(number => (FsId?)new FsId((uint)number))
@@ -85,25 +85,25 @@ internal static class DiskVerbs
                 : Revision.Refuse(Errno.NoSpace, "all filesystem ids are in use");
         }
 
-        private Revision Labelled(InstanceState now, FsId? known)
+        private Revision RegisterLabelled(InstanceState now, FsId? known)
         {
-            var isNumber = uint.TryParse(asked.Option("m"), CultureInfo.InvariantCulture, out var number);
+            var isNumber = uint.TryParse(admin.Option("m"), CultureInfo.InvariantCulture, out var number);
             var id = new FsId(number);
-            var reported = asked.View.Reported.GetValueOrDefault(id)?.Report.Identity;
+            var reported = admin.View.Reported.GetValueOrDefault(id)?.Report.Identity;
             var isKnown = known == id || reported?.Uuid == Uuid;
-            if (isNumber && !isKnown && asked.Has("own"))
+            if (isNumber && !isKnown && admin.Has("own"))
                 return reported is null && ConfiguredFilesystems.Find(now, id)[FsConfiguration.UuidKey].Length == 0
                     ? Register(now, id)
                     : Revision.Refuse(
                         Errno.Exists,
-                        $"{asked.Word(2)} is filesystem {id}, but another disk has that id"
+                        $"{admin.Word(2)} is filesystem {id}, but another disk has that id"
                     );
             if (!isNumber || !isKnown)
                 return Revision.Refuse(
                     Errno.Exists,
-                    $"{asked.Word(2)} is labelled as filesystem {id} of another instance; a new disk must be empty"
+                    $"{admin.Word(2)} is labelled as filesystem {id} of another instance; a new disk must be empty"
                 );
-            if (Facts.Places.PresenceOf(id) == Presence.Online && reported is { } there && there.Node != asked.Word(1))
+            if (Facts.Places.PresenceOf(id) == Presence.Online && reported is { } there && there.Node != admin.Word(1))
                 return Revision.Refuse(Errno.Busy, $"filesystem {id} is online at {there.Node}:{there.Path}");
             return Register(now, id);
         }
@@ -113,9 +113,9 @@ internal static class DiskVerbs
             var group = ConfiguredFilesystems.Find(now, id)[FsConfiguration.GroupKey];
             return Revision
                 .None.With(id, FsConfiguration.UuidKey, Uuid)
-                .With(id, FsConfiguration.HostKey, asked.Word(1))
-                .With(id, FsConfiguration.PathKey, asked.Word(2))
-                .With(id, FsConfiguration.GroupKey, group.Length > 0 ? group : asked.Word(3))
+                .With(id, FsConfiguration.HostKey, admin.Word(1))
+                .With(id, FsConfiguration.PathKey, admin.Word(2))
+                .With(id, FsConfiguration.GroupKey, group.Length > 0 ? group : admin.Word(3))
                 .With(id, FsConfiguration.UnregisteredKey, null);
         }
     }

@@ -16,14 +16,14 @@ internal static class NodeAdminVerbs
 
     public static readonly AdminVerb[] All =
     [
-        new("qdb", "ls", AdminRight.Administrator, f => PassOn(f, Errno.TryAgain, NoLeader)),
+        new("qdb", "ls", AdminRight.Administrator, f => Forward(f, Errno.TryAgain, NoLeader)),
         .. from verb in new[] { "add", "promote", "demote", "rm" }
-        select new AdminVerb("qdb", verb, AdminRight.Root, f => PassOn(f, Errno.TryAgain, NoLeader)),
-        new("qdb", "lead", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
-        new("node", "token", AdminRight.Root, f => PassOn(f, Errno.NotSupported, NoHost)),
-        new("node", "replace", AdminRight.Root, f => PassOn(f, Errno.NotSupported, NoHost)),
-        new("backup", "", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
-        new("backup", "verify", AdminRight.Root, f => PassOn(f, Errno.NoEntry, NoMember)),
+        select new AdminVerb("qdb", verb, AdminRight.Root, f => Forward(f, Errno.TryAgain, NoLeader)),
+        new("qdb", "lead", AdminRight.Root, f => Forward(f, Errno.NoEntry, NoMember)),
+        new("node", "token", AdminRight.Root, f => Forward(f, Errno.NotSupported, NoHost)),
+        new("node", "replace", AdminRight.Root, f => Forward(f, Errno.NotSupported, NoHost)),
+        new("backup", "", AdminRight.Root, f => Forward(f, Errno.NoEntry, NoMember)),
+        new("backup", "verify", AdminRight.Root, f => Forward(f, Errno.NoEntry, NoMember)),
         new("backup", "ls", AdminRight.Administrator, f =>
             AdminVerdict.Look(BackupNote.Prefix, rows =>
                 AdminVerdict.Rows(BackupNote.Read(rows).Select(note => note.ToRecord(f.Now)))
@@ -32,11 +32,11 @@ internal static class NodeAdminVerbs
     ];
 
     /// <summary>Forwards the command. Fails with <c>why</c> and <c>text</c> if no node accepts it.</summary>
-    public static AdminVerdict PassOn(AdminFacts f, Errno why, string text) =>
-        AdminVerdict.Run(facts => new PassOnOperation(f, new Refusal(why, text), facts));
+    public static AdminVerdict Forward(AdminFacts f, Errno why, string text) =>
+        AdminVerdict.Run(facts => new ForwardToNodeOperation(f, new Refusal(why, text), facts));
 
-    private sealed class PassOnOperation(AdminFacts asked, Refusal unanswered, OperationFacts facts)
-        : Operation(asked.Request.Head, asked.Who, facts)
+    private sealed class ForwardToNodeOperation(AdminFacts admin, Refusal unanswered, OperationFacts facts)
+        : Operation(admin.Request.Head, admin.Who, facts)
     {
         /// <summary>The timeout per attempt. Two attempts fit in the default request deadline.</summary>
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(9);
@@ -51,7 +51,7 @@ internal static class NodeAdminVerbs
 
         private async Task<INodeReply?> AskAsync(bool isFirst)
         {
-            var request = asked.Request;
+            var request = admin.Request;
             var order = new Order(request.Noun, request.Verb, request.Arguments, request.Options, isFirst);
             var replies = await Context.AskNodesAsync(Name, order, Timeout, reply => reply is not NotMine, isFirst);
             return replies.FirstOrDefault(reply => reply is not NotMine);

@@ -16,12 +16,12 @@ internal static class QuotaVerbs
         new("quota", "ls", AdminRight.Everybody, f =>
             Run(facts => new QuotaListOperation(f, isPersonal: false, facts))
         ),
-        new("quota", "set", AdminRight.Everybody, f => Limits(f, isRemoval: false)),
-        new("quota", "rm", AdminRight.Everybody, f => Limits(f, isRemoval: true)),
+        new("quota", "set", AdminRight.Everybody, f => ChangeLimits(f, isRemoval: false)),
+        new("quota", "rm", AdminRight.Everybody, f => ChangeLimits(f, isRemoval: true)),
         new("quota", "rmnode", AdminRight.Everybody, f =>
             (f.Has("p") ? f.Option("p") : f.Word(0)) is not { Length: > 0 } node
                 ? Refuse(Errno.Invalid, "quota rmnode needs a path (-p)")
-                : Order(
+                : SendToDirectory(
                     f,
                     node,
                     (d, call) => new QuotaProtocol.EndQuotaNode(d, call),
@@ -29,7 +29,7 @@ internal static class QuotaVerbs
                 )
         ),
         new("ns", "recompute_quotanode", AdminRight.Root, f =>
-            Order(
+            SendToDirectory(
                 f,
                 f.Word(0),
                 (d, call) => new QuotaProtocol.RecountQuota(d, call),
@@ -44,7 +44,7 @@ internal static class QuotaVerbs
         ),
     ];
 
-    private static AdminVerdict Limits(AdminFacts f, bool isRemoval)
+    private static AdminVerdict ChangeLimits(AdminFacts f, bool isRemoval)
     {
         var path = f.Has("p") ? f.Option("p") : f.Word(0);
         if (path.Length == 0 || f.Request.Arguments.Length > (f.Has("p") ? 0 : 1))
@@ -56,8 +56,8 @@ internal static class QuotaVerbs
                 Errno.Invalid,
                 $"'{(f.Has("u") ? f.Option("u") : f.Option("g"))}': there is no such user or group"
             );
-        var volume = Limit(f, "v", isRemoval);
-        var inodes = Limit(f, "i", isRemoval);
+        var volume = ParseLimit(f, "v", isRemoval);
+        var inodes = ParseLimit(f, "i", isRemoval);
         if (volume.Text is { } noVolume)
             return Refuse(Errno.Invalid, $"'{noVolume}' is not a valid size");
         if (inodes.Text is { } noInodes)
@@ -67,7 +67,7 @@ internal static class QuotaVerbs
             volume = (0, null);
             inodes = (0, null);
         }
-        var enforces = f.Has("enforce") && f.Format >= Levels.OfAccounts;
+        var enforces = f.Has("enforce") && f.Format >= Levels.AccountsFormat;
         if (volume.Value is null && inodes.Value is null)
             return Refuse(Errno.Invalid, "specify a volume limit (-v), an inode limit (-i) or both");
         string[] args =
@@ -75,7 +75,7 @@ internal static class QuotaVerbs
             .. volume.Value is null ? [] : new[] { "volume" },
             .. inodes.Value is null ? [] : new[] { "inode" },
         ];
-        return Order(
+        return SendToDirectory(
             f,
             path,
             (d, call) =>
@@ -118,7 +118,7 @@ internal static class QuotaVerbs
                 Errno.Invalid,
                 "specify a path, uid: or gid:, and at least one of bytes:, physicalbytes: and inodes:"
             );
-        return Order(
+        return SendToDirectory(
             f,
             f.Word(0),
             (d, call) =>
@@ -129,7 +129,7 @@ internal static class QuotaVerbs
         ulong? Value(string key) => values.TryGetValue(key, out var value) ? value : null;
     }
 
-    private static AdminVerdict Order(
+    private static AdminVerdict SendToDirectory(
         AdminFacts f,
         string path,
         Func<DirectoryId, DirectoryProtocol.Call, DirectoryProtocol.ICommand> order,
@@ -148,7 +148,7 @@ internal static class QuotaVerbs
     /// <summary>
     /// Parses a limit option. Returns its value (null if absent, 0 for a removal), or its text if it is not a number.
     /// </summary>
-    private static (ulong? Value, string? Text) Limit(AdminFacts f, string option, bool isRemoval) =>
+    private static (ulong? Value, string? Text) ParseLimit(AdminFacts f, string option, bool isRemoval) =>
         !f.Has(option) ? (null, null)
         : isRemoval ? (0, null)
         : ByteCount.Parse(f.Option(option)) is { } value ? (value, null)

@@ -10,33 +10,36 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>The base class of commands that select recycle bins and check the caller's access.</summary>
-internal abstract class RecycleBinsOperation(AdminFacts asked, RecycleSelection selection, OperationFacts facts)
-    : RecycleOperation(asked.Request.Head, asked.Who, facts)
+internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection selection, OperationFacts facts)
+    : RecycleOperation(admin.Request.Head, admin.Who, facts)
 {
-    protected AdminFacts Asked => asked;
+    protected AdminFacts AdminContext => admin;
 
     /// <summary>Whether the caller lacks access to the project bin, and so sees only its own items.</summary>
     private bool _isOwnOnly;
 
     /// <summary>Checks whether the caller may access an item in the selected bins.</summary>
-    protected bool IsOpen(RecycleItem item) => !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
+    protected bool IsAccessible(RecycleItem item) => !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
 
     /// <summary>Returns EPERM if the caller has no access to the bin and owns nothing in it.</summary>
-    protected Refused? RefuseStranger(bool hasFound) =>
+    protected Refused? RejectIfNoAccess(bool hasFound) =>
         _isOwnOnly && !hasFound
-            ? Refuse(Errno.NotPermitted, "you have no access to the project's recycle bin, and it contains nothing of yours")
+            ? Refuse(
+                Errno.NotPermitted,
+                "you have no access to the project's recycle bin, and it contains nothing of yours"
+            )
             : null;
 
     /// <summary>Returns a filter for the selected bins.</summary>
     /// <param name="intent">The access to check against a project bin's permissions.</param>
-    protected async Task<Result<Predicate<string>>> ChooseAsync(Intent intent)
+    protected async Task<Result<Predicate<string>>> SelectBinsAsync(Intent intent)
     {
         var (bin, end) = await FindBinAsync();
         if (end is not null)
             return new(end);
         if (bin.StartsWith("rid:", StringComparison.Ordinal) && !Who.IsRoot && !Caller.IsAdmin)
         {
-            var (project, _) = await Keeper.LookAsync(Bin.Child(bin));
+            var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
             _isOwnOnly = project is null || !AccessRules.May(Caller, project.Self, intent);
         }
         return new Predicate<string>(name => selection.All || name == bin);
@@ -65,7 +68,7 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var used = await Keeper.CountAsync();
+        var used = await BinClient.CountAsync();
         var policy = Policy;
         var inodes = used.Files + used.Directories;
         var life = (ulong)policy.Lifetime.TotalSeconds;
@@ -101,20 +104,20 @@ internal sealed class RecycleStatusOperation(Administer request, VirtualIdentity
 
 /// <summary>Implements <c>recycle ls</c>.</summary>
 internal sealed class RecycleListOperation(
-    AdminFacts asked,
+    AdminFacts admin,
     RecycleSelection selection,
     ImmutableArray<string> date,
     OperationFacts facts
-) : RecycleBinsOperation(asked, selection, facts)
+) : RecycleBinsOperation(admin, selection, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (bins, end) = await ChooseAsync(Intent.Read);
+        var (bins, end) = await SelectBinsAsync(Intent.Read);
         if (end is not null)
             return end;
-        var listing = new RecycleListing(bins, date, IsOpen, Facts, Context);
+        var listing = new RecycleListing(bins, date, IsAccessible, Facts, Context);
         var refused = await listing.RunAsync();
-        if (RefuseStranger(listing.Items.Count > 0) is { } stranger)
+        if (RejectIfNoAccess(listing.Items.Count > 0) is { } stranger)
             return stranger;
         if (refused is not null)
             return refused with { Op = Op };
@@ -125,15 +128,15 @@ internal sealed class RecycleListOperation(
                     + $"{"RESTORE-PATH", -64} DTRACE"
             )
             .ToImmutableArray();
-        if (listing.IsCut)
+        if (listing.IsTruncated)
             lines = lines.Add($"warning: the list is truncated after {RecycleBin.MostListed} entries");
-        return AdminOperation.Part(Asked.Request, [.. listing.Items.Select(Record)], lines);
+        return AdminOperation.Part(AdminContext.Request, [.. listing.Items.Select(Record)], lines);
     }
 
     /// <summary>Formats an item as a line whose tenth field is the restore key.</summary>
     private string Line(RecycleItem item)
     {
-        var accounts = AccountTable.Of(Asked.Instance);
+        var accounts = AccountTable.Of(AdminContext.Instance);
         var user = accounts.User(item.Owner.Uid) is { IsRemoved: false } account ? account.Name : $"{item.Owner.Uid}";
         var group = accounts.GroupName(item.Owner.Gid) ?? $"{item.Owner.Gid}";
         return $"{Date(item.Deleted), -24} {user, -8} {group, -8} {item.Bytes, -12} {Type(item), -13} "
@@ -162,16 +165,16 @@ internal sealed class RecycleListOperation(
 
 /// <summary>Implements <c>recycle purge</c>, which permanently deletes items from a bin.</summary>
 internal sealed class RecyclePurgeOperation(
-    AdminFacts asked,
+    AdminFacts admin,
     RecycleSelection selection,
     ImmutableArray<string> date,
     RecycleKey? key,
     OperationFacts facts
-) : RecycleBinsOperation(asked, selection, facts)
+) : RecycleBinsOperation(admin, selection, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (bins, end) = await ChooseAsync(Intent.Delete);
+        var (bins, end) = await SelectBinsAsync(Intent.Delete);
         if (end is not null)
             return end;
         var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context)
@@ -179,22 +182,24 @@ internal sealed class RecyclePurgeOperation(
             Only = key is { } only ? (only, Call with { Caller = Caller.Root }) : null,
         };
         var refused = await purge.RunAsync();
-        var hasFound = purge.Trees + purge.Files + purge.Kept > 0;
-        if (RefuseStranger(hasFound) is { } stranger)
+        var hasFound = purge.Trees + purge.Files + purge.FailedCount > 0;
+        if (RejectIfNoAccess(hasFound) is { } stranger)
             return stranger;
         if (refused is not null)
             return refused with { Op = Op };
         if (key is { } wanted && !hasFound)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in this bin");
-        return new Report(Op, [], [Summary(purge), .. purge.Left.Select(left => $"error: {left.Text}")]);
+        return new Report(Op, [], [Summary(purge), .. purge.Errors.Select(left => $"error: {left.Text}")]);
 
-        bool IsMeant(RecycleItem item) => (key is null || item.Key == key) && IsOpen(item);
+        bool IsMeant(RecycleItem item) => (key is null || item.Key == key) && IsAccessible(item);
     }
 
     private static string Summary(RecyclePurge purge)
     {
         var counts = $"purged {purge.Trees} bulk deletions and {purge.Files} individual files from the recycle bin";
-        return purge.Kept == 0 ? $"success: {counts}!" : $"{counts}, {purge.Kept} entries could not be removed";
+        return purge.FailedCount == 0
+            ? $"success: {counts}!"
+            : $"{counts}, {purge.FailedCount} entries could not be removed";
     }
 }
 
@@ -202,17 +207,17 @@ internal sealed class RecyclePurgeOperation(
 /// Implements <c>recycle clean</c>, which the cleaner service runs to delete items older than the lifetime. If a keep
 /// ratio is set, it deletes only while usage exceeds it. <c>--count</c> only counts.
 /// </summary>
-internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts facts)
-    : RecycleOperation(asked.Request.Head, asked.Who, facts)
+internal sealed class RecycleCleanOperation(AdminFacts admin, OperationFacts facts)
+    : RecycleOperation(admin.Request.Head, admin.Who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var used = await Keeper.CountAsync();
+        var used = await BinClient.CountAsync();
         var policy = Policy;
         var oldest = Facts.ExpiryTime - policy.Lifetime;
         var day = DateOnly.FromDateTime(oldest.ToDateTimeOffset().UtcDateTime);
         var max = RecycleBin.TooMuch(policy, used);
-        var isDry = policy.DryRun || asked.Has("count");
+        var isDry = policy.DryRun || admin.Has("count");
         var purge = new RecyclePurge(
             _ => true,
             [],
@@ -231,12 +236,12 @@ internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts fac
                     .Empty.Add("trees", purge.Trees)
                     .Add("files", purge.Files)
                     .Add("bytes", purge.Bytes)
-                    .Add("kept", purge.Kept),
+                    .Add("kept", purge.FailedCount),
             ],
             [
                 $"{(isDry ? "would remove" : "removed")} {purge.Trees} bulk deletions and {purge.Files} individual "
                     + $"files with {purge.Bytes} bytes",
-                .. purge.Left.Select(left => $"error: {left.Text}"),
+                .. purge.Errors.Select(left => $"error: {left.Text}"),
             ]
         );
     }
@@ -246,12 +251,12 @@ internal sealed class RecycleCleanOperation(AdminFacts asked, OperationFacts fac
 /// Implements <c>recycle project</c>, which gives a directory its own bin, with access controlled by the bin's ACL. The
 /// client sets the attribute on the subtree.
 /// </summary>
-internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts facts)
-    : RecycleOperation(asked.Request.Head, asked.Who, facts)
+internal sealed class RecycleProjectOperation(AdminFacts admin, OperationFacts facts)
+    : RecycleOperation(admin.Request.Head, admin.Who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (path, refused) = await ParseAsync(asked.Option("path"));
+        var (path, refused) = await ParseAsync(admin.Option("path"));
         if (refused is not null)
             return refused;
         if (RecycleBin.IsInside(path, Bin.Parent))
@@ -263,14 +268,14 @@ internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts f
             return Refuse(reply, path);
 
         var bin = Bin.Child(RecycleNames.ProjectBin(found.Directory));
-        if (await Keeper.MakeAsync(bin) is { } failed)
+        if (await BinClient.MakeAsync(bin) is { } failed)
             return failed is Refused notMade
                 ? notMade with
                 {
                     Op = Op,
                 }
                 : new Unknown(Op, "the recycle bin does not respond");
-        if (asked.Has("acl") && await EditAclAsync(bin) is Refused notOpened)
+        if (admin.Has("acl") && await EditAclAsync(bin) is Refused notOpened)
             return notOpened with { Op = Op };
         var id = found.Directory.Value.ToString(CultureInfo.InvariantCulture);
         return new Report(
@@ -283,7 +288,7 @@ internal sealed class RecycleProjectOperation(AdminFacts asked, OperationFacts f
     private Task<IFinal> EditAclAsync(EosPath bin) =>
         AsKeeperAsync(call =>
         {
-            var edit = new EditAcl(HeadOf(call), bin.ToString(), asked.Option("acl"), OfUser: false, null);
+            var edit = new EditAcl(HeadOf(call), bin.ToString(), admin.Option("acl"), OfUser: false, null);
             return new OwnershipOperation(edit, RecycleBin.Keeper, Facts).RunAsync(Context);
         });
 }

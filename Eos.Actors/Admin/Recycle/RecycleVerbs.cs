@@ -31,7 +31,7 @@ internal static class RecycleVerbs
             Run(facts => new RecycleStatusOperation(f.Request, f.Who, facts))
         ),
         new("recycle", "ls", AdminRight.Everybody, f =>
-            Selected(f, (bins, date) => Run(facts => new RecycleListOperation(f, bins, date, facts)))
+            WithSelection(f, (bins, date) => Run(facts => new RecycleListOperation(f, bins, date, facts)))
         ),
         new("recycle", "purge", AdminRight.Everybody, Purge),
         new("recycle", "restore", AdminRight.Everybody, Restore),
@@ -41,13 +41,13 @@ internal static class RecycleVerbs
     ];
 
     /// <summary>Parses which bins (the caller's own, all, or a project's) and which dates a command selects.</summary>
-    private static AdminVerdict Selected(
+    private static AdminVerdict WithSelection(
         AdminFacts f,
         Func<RecycleSelection, ImmutableArray<string>, AdminVerdict> decide
     )
     {
         if (f.Who.Caller.Token is not null)
-            return NotByToken();
+            return RejectToken();
         var date = f.Word(0).Split('/', StringSplitOptions.RemoveEmptyEntries).ToImmutableArray();
         if (date.Length > 4 || date.Any(part => !part.All(char.IsAsciiDigit)))
             return Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid date; use year[/month[/day[/index]]]");
@@ -67,7 +67,7 @@ internal static class RecycleVerbs
     {
         if (f.Has("key") && RecycleKey.Parse(f.Option("key")) is null)
             return Refuse(Errno.Invalid, $"'{f.Option("key")}' is not a valid restore key");
-        return Selected(f, (bins, date) =>
+        return WithSelection(f, (bins, date) =>
             Run(facts => new RecyclePurgeOperation(
                 f,
                 bins,
@@ -79,12 +79,13 @@ internal static class RecycleVerbs
     }
 
     /// <summary>Rejects token callers, because a bin holds files from outside the token's paths.</summary>
-    private static AdminVerdict NotByToken() => Refuse(Errno.AccessDenied, "the recycle bin cannot be accessed with a token");
+    private static AdminVerdict RejectToken() =>
+        Refuse(Errno.AccessDenied, "the recycle bin cannot be accessed with a token");
 
     private static AdminVerdict Restore(AdminFacts f)
     {
         if (f.Who.Caller.Token is not null)
-            return NotByToken();
+            return RejectToken();
         return RecycleKey.Parse(f.Word(0)) is { } key
             ? Run(facts => new RecycleRestoreOperation(
                 f.Request,

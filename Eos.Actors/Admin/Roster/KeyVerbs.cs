@@ -3,7 +3,7 @@ using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Roster;
 using static Eos.Admin.AdminVerdict;
-using static Eos.Admin.RosterAnswers;
+using static Eos.Admin.RosterResponses;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
@@ -27,17 +27,17 @@ internal static class KeyVerbs
         var signing = roster.SigningKeys!;
         return roster.Rotation switch
         {
-            { Step: RotationStep.Offered } offered => Use(roster, offered, signing),
+            { Step: RotationStep.Offered } offered => ActivateKeys(roster, offered, signing),
             { Step: RotationStep.InUse } when !isContinued => Refuse(
                 Errno.Busy,
                 "the keys from before the last rotation are still valid; run 'eos key retire' first"
             ),
-            not null when isContinued => WaitForSigners(roster) ?? Rotated(roster),
-            _ => WaitForRetirement(roster) ?? Offer(roster, signing),
+            not null when isContinued => WaitForSigners(roster) ?? ReportRotated(roster),
+            _ => WaitForRetirement(roster) ?? DistributeKeys(roster, signing),
         };
     }
 
-    private static AdminVerdict Offer(RosterState roster, CapabilityKeys signing)
+    private static AdminVerdict DistributeKeys(RosterState roster, CapabilityKeys signing)
     {
         var key = new ClusterKey(ClusterKey.NewSecret());
         var old = roster.Running.Select(info => info.ClusterKeys.Fingerprints.Last()).Distinct();
@@ -50,21 +50,21 @@ internal static class KeyVerbs
     }
 
     /// <summary>Switches to the new signing key once all running nodes accept it. Others read it at startup.</summary>
-    private static AdminVerdict Use(RosterState roster, KeyRotation rotation, CapabilityKeys signing)
+    private static AdminVerdict ActivateKeys(RosterState roster, KeyRotation rotation, CapabilityKeys signing)
     {
         var next = signing.Previous!;
         var rows = RosterState.Write(rotation with { Step = RotationStep.InUse }, new(next, signing.Current));
         return WaitForNodes(
             roster,
-            info => rotation.IsIn(info.ClusterKeys) && info.AlsoAccepts == next.Id,
+            info => rotation.IsIn(info.ClusterKeys) && info.SecondKeyId == next.Id,
             "store the new keys"
         ) ?? Begin(RevisionOf(rows, "use the new keys"), "waiting for the nodes to sign with the new key");
     }
 
-    private static AdminVerdict Rotated(RosterState roster) =>
+    private static AdminVerdict ReportRotated(RosterState roster) =>
         Say([
             "success: the new keys are in use, and the old ones are still valid",
-            .. roster.Away.Select(info => $"{info.Name} is offline and will get the new keys when it starts"),
+            .. roster.Offline.Select(info => $"{info.Name} is offline and will get the new keys when it starts"),
             "Give administrators a new copy of a node's keytab, issue tokens again, then run 'eos key retire'.",
         ]);
 
@@ -83,7 +83,7 @@ internal static class KeyVerbs
         var rotation = roster.Rotation;
         var lacking = roster.NodeInfos.Where(info => !rotation.IsIn(info.ClusterKeys)).ToList();
         if (lacking.Except(roster.Running).ToList() is { Count: > 0 } away)
-            return RefuseFor(away, "an offline node lacks the new key and would be unable to rejoin");
+            return RejectForOfflineNodes(away, "an offline node lacks the new key and would be unable to rejoin");
         if (lacking.Count > 0)
             return Refuse(
                 Errno.Busy,
@@ -103,10 +103,10 @@ internal static class KeyVerbs
     }
 
     private static AdminVerdict? WaitForSigners(RosterState roster) =>
-        WaitForNodes(roster, info => info.Signs == roster.SigningKeys!.Current.Id, "sign with the new key");
+        WaitForNodes(roster, info => info.SigningKeyId == roster.SigningKeys!.Current.Id, "sign with the new key");
 
     private static AdminVerdict? WaitForRetirement(RosterState roster) =>
-        WaitForNodes(roster, info => !HasBothKeys(roster, info) && info.AlsoAccepts == 0, "drop the old keys");
+        WaitForNodes(roster, info => !HasBothKeys(roster, info) && info.SecondKeyId == 0, "drop the old keys");
 
     private static bool HasBothKeys(RosterState roster, NodeInfo info) =>
         roster.Rotation?.IsIn(info.ClusterKeys) == true && info.ClusterKeys.Fingerprints.Count() > 1;
@@ -123,13 +123,13 @@ internal static class KeyVerbs
             [
                 AdminRecord.Empty.Add("type", "summary").Add("state", state),
                 .. roster.NodeInfos.Select(info =>
-                    RecordOf(roster, info).Add("keys", KeysOf(info)).Add("signs", (ulong)info.Signs)
+                    RecordOf(roster, info).Add("keys", KeysOf(info)).Add("signs", (ulong)info.SigningKeyId)
                 ),
             ],
             [
                 text,
                 .. roster.NodeInfos.Select(info =>
-                    LineOf(roster, info, $"cluster key {KeysOf(info)}, signing key {info.Signs}")
+                    LineOf(roster, info, $"cluster key {KeysOf(info)}, signing key {info.SigningKeyId}")
                 ),
             ]
         );

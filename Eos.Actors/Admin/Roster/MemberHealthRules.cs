@@ -7,14 +7,14 @@ internal static class MemberHealthRules
 {
     public static IEnumerable<HealthProblem> Problems(RosterState roster)
     {
-        if (roster.Away.Select(info => UniqueName(roster, info)).ToList() is [var first, ..] away)
+        if (roster.Offline.Select(info => UniqueName(roster, info)).ToList() is [var first, ..] away)
             yield return Warning(
-                $"{HealthRules.Named("node", away)} offline",
+                $"{HealthRules.FormatSubject("node", away)} offline",
                 $"Start the node. If it is permanently lost, run 'eos node replace {first}' or 'eos node forget {first}'."
             );
         if (OfflineVoters(roster).Select(place => NameOf(roster, place)).ToList() is [_, ..] voters)
             yield return Warning(
-                $"{HealthRules.Named("voter", voters)} missing from the metadata store",
+                $"{HealthRules.FormatSubject("voter", voters)} missing from the metadata store",
                 "See 'eos qdb ls'. Start or replace the node. If it is running, see 'One node has lost its metadata' in the runbook."
             );
         foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
@@ -37,21 +37,21 @@ internal static class MemberHealthRules
     /// <summary>Returns the addresses of the voters that are offline or have disk or data errors.</summary>
     public static IEnumerable<string> UnreliableVoters(RosterState roster)
     {
-        var troubled = roster.Running.Where(info => info.MemberTrouble.Length > 0).Select(info => info.Place);
+        var troubled = roster.Running.Where(info => info.MemberTrouble.Length > 0).Select(info => info.Address);
         return OfflineVoters(roster).Union(roster.Voters.Intersect(troubled));
     }
 
     public static string NameOf(RosterState roster, string place) =>
-        roster.NodeInfos.FirstOrDefault(info => info.Place == place)?.Name ?? place;
+        roster.NodeInfos.FirstOrDefault(info => info.Address == place)?.Name ?? place;
 
     /// <summary>Returns the node's name, or its address if an address change has left a duplicate name.</summary>
     private static string UniqueName(RosterState roster, NodeInfo info) =>
-        roster.NodeInfos.Count(other => other.Name == info.Name) > 1 ? info.Place : info.Name;
+        roster.NodeInfos.Count(other => other.Name == info.Name) > 1 ? info.Address : info.Name;
 
     private static IEnumerable<string> OfflineVoters(RosterState roster)
     {
         var reached = roster
-            .Running.Select(info => info.Place)
+            .Running.Select(info => info.Address)
             .Except(roster.Running.SelectMany(info => Split(info.UnreachedVoters)));
         return roster.Voters.Except(reached);
     }

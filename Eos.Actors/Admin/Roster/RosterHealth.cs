@@ -38,14 +38,17 @@ internal static class RosterHealth
                 $"other users can access the data folder of {readable}",
                 "Make the node's user its owner, set mode 0700, and restart the node."
             );
-        if (Named(info => roster.Drains.ContainsKey(info.Place)) is { Length: > 0 } drained)
-            yield return Warning($"a drain keeps clients away from {drained}", "After the restart, run 'eos node resume NODE'.");
+        if (Named(info => roster.Drains.ContainsKey(info.Address)) is { Length: > 0 } drained)
+            yield return Warning(
+                $"a drain keeps clients away from {drained}",
+                "After the restart, run 'eos node resume NODE'."
+            );
         if (roster.Rotation?.Step == RotationStep.Offered)
             yield return Warning("a key rotation is not complete", "Run 'eos key rotate' again.");
         if (roster.Rotation?.Step == RotationStep.InUse)
             yield return Warning("the keys from before the rotation are still valid", "Run 'eos key retire'.");
 
-        string Named(Func<NodeInfo, bool> has) => RosterAnswers.NamesOf(roster.NodeInfos.Where(has));
+        string Named(Func<NodeInfo, bool> has) => RosterResponses.NamesOf(roster.NodeInfos.Where(has));
     }
 
     private static HealthProblem Warning(string text, string advice) => new(HealthLevel.Warning, "nodes", text, advice);

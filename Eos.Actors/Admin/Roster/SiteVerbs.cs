@@ -50,7 +50,7 @@ internal static class SiteVerbs
     private static bool KeepsGroupsWithout(string site, ViewState view) =>
         view
             .Spaces.Values.SelectMany(space => space.ByGroup.Values)
-            .All(group => group.Seats.Any(seat => Scheduling.Geotags.SiteOf(seat.Geotag) != site));
+            .All(group => group.Entries.Any(seat => Scheduling.Geotags.SiteOf(seat.Geotag) != site));
 
     private static AdminVerdict List(RosterState roster, ViewState view)
     {
@@ -83,7 +83,7 @@ internal static class SiteVerbs
                 $"no node is at site '{site}'; use {string.Join(", ", names.Append(Default))} or {Sites.NoHome}"
             );
         var named = site == Default ? null : site;
-        var home = Sites.Of(roster with { NamedHome = named ?? "" }).Home;
+        var home = Sites.Of(roster with { ConfiguredHome = named ?? "" }).Home;
         return new Amend(
             Revision.None.AndRow(Sites.HomeRow, named) with
             {

@@ -18,7 +18,7 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
     {
         var filesystems = Facts.View().Filesystems;
         var own = filesystems
-            .Where(fs => fs.Value.Report.Identity.Node == node.DataPlace)
+            .Where(fs => fs.Value.Report.Identity.Node == node.DataAddress)
             .Select(fs => fs.Key)
             .ToList();
 
@@ -29,7 +29,7 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
         var absent = await HealthOperation.ReadAbsentAsync(Context, Facts.Places);
         var comparing = filesystems.Where(fs => fs.Value.Report.Health.IsComparing).Select(fs => fs.Key);
         if (comparing.Except(own).Except(absent).ToList() is { Count: > 0 } doubtful)
-            return Busy($"{HealthRules.Named("filesystem", doubtful)} being checked for missing copies");
+            return Busy($"{HealthRules.FormatSubject("filesystem", doubtful)} being checked for missing copies");
 
         var known = await CheckAsync(DegradedFiles.Sources(absent), Facts.Settings.RequestDeadline / 2);
         if (known is Unknown)
@@ -72,8 +72,8 @@ internal sealed class StopCheckOperation(NodeInfo node, Head head, OperationFact
         if (item.Entry is not { File.Content: { NeedsNoPlace: false, Layout: var layout } content })
             return false;
 
-        var health = Facts.Places.Judge(content, item.Findings);
-        var left = health.Good.Concat(health.Surplus).Count(copy => copy.Node != node.DataPlace);
+        var health = Facts.Places.Evaluate(content, item.Findings);
+        var left = health.Good.Concat(health.Surplus).Count(copy => copy.Node != node.DataAddress);
         return layout.Stripes > layout.Needed && health.Spare >= 0 && left < layout.Needed;
     }
 

@@ -1,7 +1,7 @@
 using Eos.Kernel;
 using Eos.Roster;
 using static Eos.Admin.AdminVerdict;
-using static Eos.Admin.RosterAnswers;
+using static Eos.Admin.RosterResponses;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
@@ -47,7 +47,10 @@ internal static class UpgradeVerbs
         if (roster.NodeInfos.DistinctBy(info => (info.Version, info.Levels)).Count() > 1)
             return ("mixed", "the nodes have different versions, and each can be rolled back");
         return NewestFormat(roster) > roster.Format
-            ? ("ready", $"'eos upgrade finish' switches to format {NewestFormat(roster)}; until then each node can be rolled back")
+            ? (
+                "ready",
+                $"'eos upgrade finish' switches to format {NewestFormat(roster)}; until then each node can be rolled back"
+            )
             : ("finished", "all nodes have the same version");
     }
 
@@ -59,10 +62,13 @@ internal static class UpgradeVerbs
                 ?? Say($"success: the instance has format {roster.Format}");
 
         // An offline node may return with the earlier version, regardless of its node info.
-        if (roster.Away.Any())
-            return RefuseFor(roster.Away, "all nodes must be running, but a node is offline");
+        if (roster.Offline.Any())
+            return RejectForOfflineNodes(roster.Offline, "all nodes must be running, but a node is offline");
         if (roster.NodeInfos.Where(info => !info.Levels.Formats.Has(format)).ToList() is { Count: > 0 } earlier)
-            return Refuse(Errno.Busy, $"format {format} is not supported by {NamesOf(earlier)}; upgrade all nodes first");
+            return Refuse(
+                Errno.Busy,
+                $"format {format} is not supported by {NamesOf(earlier)}; upgrade all nodes first"
+            );
         return WaitForNodes(roster, _ => true, "start")
             ?? Begin(
                 RevisionOf(RosterState.WriteFormat(format), $"begin format {format}"),

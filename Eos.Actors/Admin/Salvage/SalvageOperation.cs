@@ -15,38 +15,38 @@ namespace Eos.Admin;
 /// difference is a record. The first line is the <c>after</c> value for the next page, or empty; further lines are
 /// warnings.
 /// </summary>
-internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
-    : ReplicaOperation(asked.Request.Head, asked.Who, facts)
+internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
+    : ReplicaOperation(admin.Request.Head, admin.Who, facts)
 {
     /// <summary>The approximate number of files per page. Their paths must fit in one message.</summary>
     private const int PageFiles = 128;
-    private const int Room = 40_000;
-    private const uint RootOnly = 0x1c0;
+    private const int MaxPageChars = 40_000;
+    private const uint RootOnlyMode = 0x1c0;
 
     private HashSet<FsId> _online = [];
 
     /// <summary>The filesystems that are offline but may return with their data.</summary>
-    private HashSet<FsId> _away = [];
+    private HashSet<FsId> _offline = [];
     private DirectoryId? _lostAndFound;
 
     private EosPath Folder => EosPath.Root.Child("eos").Child(Facts.Settings.Instance).Child("lost+found");
 
-    private bool IsDry => asked.Has("dry-run");
+    private bool IsDryRun => admin.Has("dry-run");
 
     protected override async Task<IFinal> RunAsync()
     {
-        _ = ulong.TryParse(asked.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
+        _ = ulong.TryParse(admin.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
         var sweeping = _online.Where(fs => places.View.Filesystems[fs].Report.Health.IsSweeping).Order().ToList();
         if (after == 0 && sweeping.Count > 0 && Facts.DeletionPause.StopsCleanup)
             return Refuse(
                 Errno.Busy,
-                $"{HealthRules.Named("filesystem", sweeping)} still recovering the last uploads; try again later"
+                $"{HealthRules.FormatSubject("filesystem", sweeping)} still recovering the last uploads; try again later"
             );
 
         var absent = await HealthOperation.ReadAbsentAsync(Context, places);
-        _away = [.. places.View.Filesystems.Keys.Union(absent).Except(_online).Where(fs => !IsGone(fs))];
+        _offline = [.. places.View.Filesystems.Keys.Union(absent).Except(_online).Where(fs => !IsGone(fs))];
         var limit = (uint)Math.Max(2, PageFiles / Math.Max(1, _online.Count));
         var lists = await Context.OrderAsync(
             [
@@ -81,7 +81,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
 
     /// <summary>Checks whether an administrator has declared a filesystem lost. Time offline is not enough.</summary>
     private bool IsGone(FsId fs) =>
-        asked.Option("gone").Split(',').Contains(fs.ToString())
+        admin.Option("gone").Split(',').Contains(fs.ToString())
         || Facts.View().Configuration.Filesystems.GetValueOrDefault(fs)
             is { IsUnregistered: true }
                 or { Status: FstProtocol.ConfigStatus.DrainDead or FstProtocol.ConfigStatus.Empty };
@@ -103,12 +103,12 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         );
         var entries = replies.OfType<FilesFound>().SelectMany(reply => reply.Files).ToLookup(entry => entry.File.Id);
         var records = new List<AdminRecord>();
-        var room = Room;
+        var room = MaxPageChars;
         foreach (var file in files)
         {
             var record = default(AdminRecord);
             if (!named.TryGetValue(file, out var spot))
-                record = await NameAsync(file, found[file]);
+                record = await AdoptOrphanAsync(file, found[file]);
             else if (entries[file].FirstOrDefault() is { } entry)
                 record = await CompareAsync(spot.Directory, entry, found[file]);
             if (record is null)
@@ -125,21 +125,21 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         if (last != ulong.MaxValue)
             return new Report(Op, [.. records], [last.ToString(CultureInfo.InvariantCulture)]);
         var warning =
-            $"these filesystems are offline and were not compared: {string.Join(' ', _away.Order().Take(100))}. Specify those that were retired or lost with --gone";
-        return new Report(Op, [.. records], _away.Count == 0 ? [""] : ["", warning]);
+            $"these filesystems are offline and were not compared: {string.Join(' ', _offline.Order().Take(100))}. Specify those that were retired or lost with --gone";
+        return new Report(Op, [.. records], _offline.Count == 0 ? [""] : ["", warning]);
     }
 
     /// <summary>
     /// Links data that has no name into lost+found. The index was read after the disks, so the data is not a new
     /// file's.
     /// </summary>
-    private async Task<AdminRecord> NameAsync(FileId id, IEnumerable<(FsId Fs, ReplicaRecord Record)> found)
+    private async Task<AdminRecord> AdoptOrphanAsync(FileId id, IEnumerable<(FsId Fs, ReplicaRecord Record)> found)
     {
         if (SalvageRules.FindVersion(found, Facts.Now) is not { } file)
             return RecordOf("fragment", id, 0, found.Select(copy => copy.Fs), "");
         var path = Folder.Child(id.ToString());
         var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
-        if (IsDry)
+        if (IsDryRun)
             return record;
         if (await MakeFolderAsync() is { } refusal)
             return record.Add("error", refusal);
@@ -165,14 +165,16 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         var file = entry.File;
         if (SalvageRules.HasBytes(file, found))
             return SalvageRules.FindBetter(file, found, _online, Facts.Now) is { } better
-                ? await TakeAsync(directory, entry, better)
+                ? await ApplyFoundVersionAsync(directory, entry, better)
                 : null;
 
         var other = SalvageRules.FindVersion(found, Facts.Now);
         var isUsable = other?.Content.Generation >= file.Content.Generation;
-        if ((!isUsable && file.Content.Locations.Any(_away.Contains)) || await HasNewBytesAsync(directory, entry))
+        if ((!isUsable && file.Content.Locations.Any(_offline.Contains)) || await HasNewBytesAsync(directory, entry))
             return null;
-        return isUsable ? await TakeAsync(directory, entry, other!) : await ExplainMissingAsync(directory, entry);
+        return isUsable
+            ? await ApplyFoundVersionAsync(directory, entry, other!)
+            : await ExplainMissingAsync(directory, entry);
     }
 
     /// <summary>Checks the disks directly, because a file committed just now is missing from their listings.</summary>
@@ -212,7 +214,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
         return RecordOf(state, file.Id, file.Content.Size, file.Content.Locations, path.ToString());
     }
 
-    private Task<AdminRecord> TakeAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
+    private Task<AdminRecord> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
         found.Open == entry.File.Open
             ? ChangeAsync("moved", directory, entry, entry.File.WithLocations(found.Content.Locations))
             : ChangeAsync("changed", directory, entry, found);
@@ -221,7 +223,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
     {
         var path = await PathOfAsync(directory, entry);
         var record = RecordOf(state, next.Id, next.Content.Size, next.Content.Locations, path.ToString());
-        if (IsDry)
+        if (IsDryRun)
             return record;
         var reply = await ChangeWithOwnIdAsync(call => new TakeVersion(
             directory,
@@ -243,7 +245,7 @@ internal sealed class SalvageOperation(AdminFacts asked, OperationFacts facts)
             return null;
         var made = await WithOwnIdAsync(call =>
             new MakeDirectoryOperation(
-                new MakeDirectory(HeadOf(call), Folder.ToString(), Parents: true, RootOnly),
+                new MakeDirectory(HeadOf(call), Folder.ToString(), Parents: true, RootOnlyMode),
                 Who,
                 Facts
             ).RunAsync(Context)

@@ -9,13 +9,13 @@ namespace Eos.Admin;
 /// <summary>Pure rules that evaluate the replica records found on the disks for one file.</summary>
 internal static class SalvageRules
 {
-    private const uint OwnerOnly = 0x180;
+    private const uint OwnerOnlyMode = 0x180;
 
     /// <summary>Returns the newest version that has enough copies to be read, or null if there is none.</summary>
     public static FileRecord? FindVersion(IEnumerable<(FsId Fs, ReplicaRecord Record)> found, Instant now) =>
         found
             .GroupBy(copy => copy.Record.Open)
-            .Select(version => Describe([.. version], now))
+            .Select(version => BuildFileRecord([.. version], now))
             .Where(file => file.Content.Locations.Length >= file.Content.Layout.Needed)
             .OrderByDescending(file => (file.Content.Generation, file.Content.Locations.Length))
             .FirstOrDefault();
@@ -53,7 +53,7 @@ internal static class SalvageRules
     private static int CountInPlace(FileRecord file, IEnumerable<(FsId Fs, ReplicaRecord Record)> found) =>
         found.Count(copy => copy.Record.Open == file.Open && file.Content.Locations.Contains(copy.Fs));
 
-    private static FileRecord Describe(List<(FsId Fs, ReplicaRecord Record)> copies, Instant now)
+    private static FileRecord BuildFileRecord(List<(FsId Fs, ReplicaRecord Record)> copies, Instant now)
     {
         var record = copies[0].Record;
         ImmutableArray<FsId> places =
@@ -77,7 +77,7 @@ internal static class SalvageRules
             record.File,
             record.Open,
             new Owner(record.Uid, 0),
-            OwnerOnly,
+            OwnerOnlyMode,
             new Times(now, record.Modified, now),
             content with
             {

@@ -17,7 +17,10 @@ internal static class DeletionVerbs
     public static IEnumerable<HealthProblem> Problems(DeletionPause pause)
     {
         if (pause.IsStarting)
-            yield return Warning("this node has not yet checked whether deletion is paused", "Try again in a moment.") with
+            yield return Warning(
+                "this node has not yet checked whether deletion is paused",
+                "Try again in a moment."
+            ) with
             {
                 IsTransient = true,
             };

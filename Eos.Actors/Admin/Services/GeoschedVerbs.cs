@@ -51,11 +51,14 @@ internal static class GeoschedVerbs
         if (f.Request.Arguments is not [("add" or "rm") and var verb, var geotag, var optype, var group])
             return Refuse(Errno.Invalid, "geosched disabled takes 'show' or 'add|rm GEOTAG plct GROUP'");
         if (optype is not ("plct" or "*"))
-            return Refuse(Errno.NotSupported, $"'{optype}' can't be disabled; only plct (the placement of new copies) can");
-        if (new[] { geotag, group }.FirstOrDefault(arg => arg != "*" && !ConfiguredThings.IsName(arg)) is { } bad)
+            return Refuse(
+                Errno.NotSupported,
+                $"'{optype}' can't be disabled; only plct (the placement of new copies) can"
+            );
+        if (new[] { geotag, group }.FirstOrDefault(arg => arg != "*" && !ViewConfigHelpers.IsName(arg)) is { } bad)
             return Refuse(Errno.Invalid, $"'{bad}' is not a valid geotag or group");
 
-        var key = ConfiguredThings.Key(f, ViewConfiguration.Space, LayoutPolicy.DefaultSpace, DisabledBranch.Key);
+        var key = ViewConfigHelpers.Key(f, ViewConfiguration.Space, LayoutPolicy.DefaultSpace, DisabledBranch.Key);
         var named = new DisabledBranch(geotag, group);
         return Change(
             Revise,

@@ -15,9 +15,9 @@ internal static class GroupServiceVerbs
 {
     public static readonly AdminVerb[] All =
     [
-        new("space", "groupbalancer", AdminRight.Administrator, f => InSpace(f, "status", () => Balancing(f))),
+        new("space", "groupbalancer", AdminRight.Administrator, f => InSpace(f, "status", () => BalancerStatus(f))),
         new("space", "groupdrainer", AdminRight.Root, f =>
-            f.Word(0) == "reset" ? InSpace(f, "reset", () => Reset(f)) : InSpace(f, "status", () => Draining(f))
+            f.Word(0) == "reset" ? InSpace(f, "reset", () => Reset(f)) : InSpace(f, "status", () => DrainerStatus(f))
         ),
     ];
 
@@ -28,9 +28,9 @@ internal static class GroupServiceVerbs
         return SpaceVerbs.Exists(f, f.Word(1)) ? decide() : SpaceVerbs.Unknown(f.Word(1));
     }
 
-    private static AdminVerdict Balancing(AdminFacts f)
+    private static AdminVerdict BalancerStatus(AdminFacts f)
     {
-        var places = new Places(f.View, f.Now, f.Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+        var places = new LocationEvaluator(f.View, f.Now, f.Settings.OfflineAfter, ImmutableHashSet<FsId>.Empty);
         var plan = FillLevels.PlanGroups(places, f.Word(1));
         var groups = FillLevels.OfGroups(places, f.Word(1)).ToDictionary(group => group.Name);
         var record = AdminRecord
@@ -60,7 +60,7 @@ internal static class GroupServiceVerbs
             );
     }
 
-    private static AdminVerdict Draining(AdminFacts f) => ServiceVerbs.Read(f, "groupdrain", status =>
+    private static AdminVerdict DrainerStatus(AdminFacts f) => ServiceVerbs.Read(f, "groupdrain", status =>
         {
             var record = AdminRecord
                 .Empty.Add(
@@ -75,7 +75,7 @@ internal static class GroupServiceVerbs
                     SpaceKeys.TextOf(f.View.Configuration, f.Word(1), "groupdrainer.threshold")
                 );
             var details =
-                from fs in Members(f)
+                from fs in DrainingFilesystems(f)
                 where f.Has("detail")
                 let drain = DrainStatus.Of(fs.Configured)
                 select $"fsid={fs.Report.Identity.Id} drain={drain.State} progress={drain.Progress(fs.Report.Usage)} files={drain.Total}";
@@ -94,7 +94,7 @@ internal static class GroupServiceVerbs
     /// <summary>Restarts the unfinished group drains of a space, including those that failed.</summary>
     private static AdminVerdict Reset(AdminFacts f)
     {
-        var groups = Members(f)
+        var groups = DrainingFilesystems(f)
             .Select(fs => fs.Report.Identity.Group)
             .Distinct()
             .Where(group => f.View.Configuration.GroupStatus(group) != "drained")
@@ -105,6 +105,6 @@ internal static class GroupServiceVerbs
         );
     }
 
-    private static IEnumerable<ViewState.Heard> Members(AdminFacts f) =>
+    private static IEnumerable<ViewState.Heard> DrainingFilesystems(AdminFacts f) =>
         f.View.Filesystems.Values.Where(fs => fs.IsGroupDraining && fs.Report.Identity.Space == f.Word(1));
 }

@@ -15,8 +15,8 @@ internal static class HealthCounts
     public const string Census = "census";
 
     /// <summary>Returns the keys of the counters that a file increments; none for a healthy file.</summary>
-    public static string[] KeysOf(FileSource source, SourceItem item, Places places) =>
-        DegradedFiles.Judge(source, item, places) is { } health
+    public static string[] KeysOf(FileSource source, SourceItem item, LocationEvaluator places) =>
+        DegradedFiles.HealthOf(source, item, places) is { } health
             ?
             [
                 DegradedFiles.StateName(health.State),
@@ -54,7 +54,7 @@ internal static class HealthCounts
     /// <summary>Returns the copies that filesystems report as missing or damaged.</summary>
     public static IEnumerable<(FsId Fs, FileId File)> ReportedCopies(ViewState view) =>
         view
-            .Unusual.Select(fs => fs.Report)
+            .NeedingAttention.Select(fs => fs.Report)
             .SelectMany(report => report.Missing.Concat(report.Broken).Select(file => (report.Identity.Id, file)));
 
     /// <summary>

@@ -14,8 +14,10 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
     private readonly Head _head = head;
 
     /// <summary>Returns the unavailable filesystems, including those that only the master has recorded.</summary>
-    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(IOperationContext context, Places places) =>
-        (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
+    public static async Task<ImmutableArray<FsId>> ReadAbsentAsync(
+        IOperationContext context,
+        LocationEvaluator places
+    ) => (await StoredFilesystems.ReadAsync(context, places)).AbsentIn(places);
 
     /// <summary>The stored filesystems of an earlier report, for reuse. If null, they are read.</summary>
     public StoredFilesystems? Stored { get; init; }
@@ -25,7 +27,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
         var statuses = await ServiceRows.ReadServicesAsync(Context);
         var services = statuses ?? [];
         var places = Facts.Places;
-        var stored = Stored?.HoldsFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
+        var stored = Stored?.IsValidFor(places) == true ? Stored : await StoredFilesystems.ReadAsync(Context, places);
         var backups = await Context.AskInstanceAsync(new InstanceProtocol.ReadRows(BackupNote.Prefix));
         if (backups is not InstanceProtocol.Rows rows)
             return new Unknown(Op, "the metadata store does not respond");
@@ -38,7 +40,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Roster = Facts.Roster(),
             Backups = [.. BackupNote.Read(rows.Values)],
             Mirrors = [.. await ReadMirrorsAsync()],
-            OfNotifications = [.. await CheckNotificationsAsync()],
+            NotificationProblems = [.. await CheckNotificationsAsync()],
         };
         report = WithProblems(
             statuses is null
@@ -57,7 +59,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
     /// Counts files by walking the namespace, for instances without indexes. Filesystems that have not reported since
     /// startup come from the configuration.
     /// </summary>
-    private async Task<HealthReport> CountByWalkAsync(HealthReport report, Places places)
+    private async Task<HealthReport> CountByWalkAsync(HealthReport report, LocationEvaluator places)
     {
         var unheard = places.View.Configuration.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Away);
         report = report with { HasRepair = false, Absent = [.. report.Absent.Union(unheard).Order()] };
@@ -113,7 +115,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             .. DeletionVerbs.Problems(Facts.DeletionPause),
             .. BackupNote.Problems(report.Backups, Facts.Now),
             .. report.Mirrors.SelectMany(mirror => mirror.Problems()),
-            .. report.OfNotifications,
+            .. report.NotificationProblems,
         ];
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }

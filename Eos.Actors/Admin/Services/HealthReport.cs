@@ -41,7 +41,7 @@ internal sealed record HealthReport(
     public const string Service = "health";
 
     /// <summary>The filesystem states that the report is based on.</summary>
-    public Places? Places { get; init; }
+    public LocationEvaluator? Places { get; init; }
 
     /// <summary>The filesystems that are unavailable.</summary>
     public ImmutableArray<FsId> Absent { get; init; } = [];
@@ -56,7 +56,7 @@ internal sealed record HealthReport(
     public ImmutableArray<MirrorView> Mirrors { get; init; } = [];
 
     /// <summary>The problems with bucket notifications.</summary>
-    public ImmutableArray<HealthProblem> OfNotifications { get; init; } = [];
+    public ImmutableArray<HealthProblem> NotificationProblems { get; init; } = [];
 
     /// <summary>The numbers of unhealthy files, by the keys of <see cref="HealthCounts"/>.</summary>
     public ImmutableSortedDictionary<string, long> Counts { get; init; } =
@@ -76,7 +76,7 @@ internal sealed record HealthReport(
 
     /// <summary>The filesystems whose missing copies are still being counted. Empty if no services run.</summary>
     public IEnumerable<FsId> Unchecked =>
-        (Services.IsEmpty || Places is null ? [] : Places.View.Unusual)
+        (Services.IsEmpty || Places is null ? [] : Places.View.NeedingAttention)
             .Where(fs => fs.Report.Health.IsComparing)
             .Select(fs => fs.Report.Identity.Id)
             .Union(Unexamined)
@@ -98,7 +98,7 @@ internal sealed record HealthReport(
             Enum.GetValues<FileState>()
                 .Where(state => state != FileState.Healthy)
                 .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", NameOf(Level)), (record, state) =>
-                    record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)FilesThatAre(state))
+                    record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)CountFiles(state))
                 )
                 .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
                 .Add("tolerance.disks", (ulong)Tolerance.Disks),
@@ -112,7 +112,7 @@ internal sealed record HealthReport(
             ),
         ];
 
-    public long FilesThatAre(FileState state) => Counts.GetValueOrDefault(DegradedFiles.StateName(state));
+    public long CountFiles(FileState state) => Counts.GetValueOrDefault(DegradedFiles.StateName(state));
 
     public ServiceStatus? Find(string service) => Services.FirstOrDefault(status => status.Name == service);
 

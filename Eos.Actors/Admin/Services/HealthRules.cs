@@ -12,7 +12,7 @@ internal static class HealthRules
 {
     private const int MaxNamed = 5;
 
-    private const string NoRepair = "Bring the disks back: without a Raft group, files are not repaired.";
+    private const string NoRepairAdvice = "Bring the disks back: without a Raft group, files are not repaired.";
 
     /// <summary>The used fraction of a group's capacity at which it counts as nearly full.</summary>
     private const double NearlyFull = 0.95;
@@ -30,34 +30,34 @@ internal static class HealthRules
     /// <param name="absent">The filesystems that are unavailable.</param>
     public static IEnumerable<HealthProblem> Problems(
         HealthReport report,
-        Places places,
+        LocationEvaluator places,
         ImmutableArray<FsId> absent
     ) =>
         [
-            .. OfFiles(report),
-            .. OfUnchecked(report),
-            .. OfFilesystems(places, absent, report.HasRepair),
-            .. OfDrains(places),
-            .. OfGroups(places),
+            .. FileProblems(report),
+            .. UncheckedProblems(report),
+            .. FilesystemProblems(places, absent, report.HasRepair),
+            .. DrainProblems(places),
+            .. GroupProblems(places),
         ];
 
-    private static IEnumerable<HealthProblem> OfFiles(HealthReport report)
+    private static IEnumerable<HealthProblem> FileProblems(HealthReport report)
     {
-        if (report.FilesThatAre(FileState.Lost) is > 0 and var lost)
+        if (report.CountFiles(FileState.Lost) is > 0 and var lost)
             yield return new(
                 HealthLevel.Fail,
                 "files",
                 $"{Files(lost)} lost",
                 report.HasRepair
                     ? "List them with 'eos health files lost'. Bring their disks back, or upload them again."
-                    : NoRepair
+                    : NoRepairAdvice
             );
-        if (report.FilesThatAre(FileState.Offline) is > 0 and var offline)
+        if (report.CountFiles(FileState.Offline) is > 0 and var offline)
             yield return new(
                 HealthLevel.Fail,
                 "files",
                 $"{Files(offline)} unreadable until filesystems return",
-                report.HasRepair ? "List them with 'eos health files offline'." : NoRepair
+                report.HasRepair ? "List them with 'eos health files offline'." : NoRepairAdvice
             );
 
         if (report.IsCounting)
@@ -68,18 +68,18 @@ internal static class HealthRules
                 "More files may be affected."
             );
         var repair = report.Find("repair");
-        if (report.FilesThatAre(FileState.Degraded) is > 0 and var degraded)
+        if (report.CountFiles(FileState.Degraded) is > 0 and var degraded)
         {
             var advice = repair switch
             {
                 { State: "running" } => "The repair is running; see 'eos service ls'.",
                 { State: "idle", Failures: [.., var last] } => $"The last repair failed: {last.Text}.",
-                _ => report.HasRepair ? "List them with 'eos health files'." : NoRepair,
+                _ => report.HasRepair ? "List them with 'eos health files'." : NoRepairAdvice,
             };
             yield return new(HealthLevel.Warning, "files", $"{Files(degraded)} degraded", advice);
         }
 
-        if (report.FilesThatAre(FileState.Crowded) is > 0 and var crowded)
+        if (report.CountFiles(FileState.Crowded) is > 0 and var crowded)
             yield return new(
                 HealthLevel.Warning,
                 "files",
@@ -95,13 +95,13 @@ internal static class HealthRules
             );
     }
 
-    private static IEnumerable<HealthProblem> OfUnchecked(HealthReport report)
+    private static IEnumerable<HealthProblem> UncheckedProblems(HealthReport report)
     {
         if (report.Unchecked.ToList() is { Count: > 0 } filesystems)
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
-                $"{Named("filesystem", filesystems)} being checked for missing and damaged copies",
+                $"{FormatSubject("filesystem", filesystems)} being checked for missing and damaged copies",
                 "Wait for the counts; 'eos fs status ID' shows what was found so far."
             )
             {
@@ -109,7 +109,11 @@ internal static class HealthRules
             };
     }
 
-    private static IEnumerable<HealthProblem> OfFilesystems(Places places, ImmutableArray<FsId> absent, bool hasRepair)
+    private static IEnumerable<HealthProblem> FilesystemProblems(
+        LocationEvaluator places,
+        ImmutableArray<FsId> absent,
+        bool hasRepair
+    )
     {
         var away = absent
             .Where(fs => places.PresenceOf(fs) == Presence.Away)
@@ -120,17 +124,17 @@ internal static class HealthRules
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
-                $"{Named("filesystem", away[true])} broken: {first}",
+                $"{FormatSubject("filesystem", away[true])} broken: {first}",
                 "Fix the mount, or mount an empty disk and run 'eos fs replace ID', or run 'eos fs retire ID'."
             );
         }
 
-        var readOnly = places.View.Unusual.Where(fs => fs.Report.Health.Error == Errno.ReadOnly);
+        var readOnly = places.View.NeedingAttention.Where(fs => fs.Report.Health.Error == Errno.ReadOnly);
         if (readOnly.Select(fs => fs.Report.Identity.Id).Except(absent).ToList() is { Count: > 0 } mounted)
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
-                $"{Named("filesystem", mounted)} mounted read-only",
+                $"{FormatSubject("filesystem", mounted)} mounted read-only",
                 "Check the kernel log, then remount the disk or drain it."
             );
 
@@ -143,31 +147,31 @@ internal static class HealthRules
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
-                $"{Named("filesystem", dead)} dead, and not drained yet",
+                $"{FormatSubject("filesystem", dead)} dead, and not drained yet",
                 "See 'eos fs ls -d'."
             );
         if (away[false].Any())
             yield return new(
                 HealthLevel.Warning,
                 "nodes",
-                $"{Named("filesystem", away[false])} offline",
-                hasRepair ? "Start the node; otherwise the repair begins after the grace time." : NoRepair
+                $"{FormatSubject("filesystem", away[false])} offline",
+                hasRepair ? "Start the node; otherwise the repair begins after the grace time." : NoRepairAdvice
             );
     }
 
-    private static IEnumerable<HealthProblem> OfDrains(Places places) =>
-        from fs in places.View.Unusual
+    private static IEnumerable<HealthProblem> DrainProblems(LocationEvaluator places) =>
+        from fs in places.View.NeedingAttention
         let state = DrainStatus.Of(fs.Configured).State
         where state is DrainStatus.Stalling or DrainStatus.Expired or DrainStatus.HasFailed
         group fs.Report.Identity.Id by state into stuck
         select new HealthProblem(
             HealthLevel.Warning,
             "drain",
-            $"{Named("filesystem", stuck)} not drained: {stuck.Key}",
+            $"{FormatSubject("filesystem", stuck)} not drained: {stuck.Key}",
             "See 'eos service status drain', fix the cause, and set the status again."
         );
 
-    private static IEnumerable<HealthProblem> OfGroups(Places places)
+    private static IEnumerable<HealthProblem> GroupProblems(LocationEvaluator places)
     {
         var full = places
             .View.Spaces.Values.SelectMany(space => space.ByGroup)
@@ -180,7 +184,7 @@ internal static class HealthRules
             yield return new(
                 HealthLevel.Warning,
                 "placement",
-                $"{Named("group", full)} nearly full",
+                $"{FormatSubject("group", full)} nearly full",
                 "Add filesystems, or remove files."
             );
         if (!places.View.Filesystems.Keys.Any(fs => places.Of(fs).IsWritable))
@@ -192,7 +196,7 @@ internal static class HealthRules
     /// <summary>
     /// Formats a subject and verb, such as <c>filesystem 3 is</c> or <c>filesystems 1, 2, 3, 4, 5 and 7 more are</c>.
     /// </summary>
-    public static string Named<T>(string kind, IEnumerable<T> things)
+    public static string FormatSubject<T>(string kind, IEnumerable<T> things)
     {
         var all = things.ToList();
         var more = all.Count > MaxNamed ? $" and {all.Count - MaxNamed} more" : "";

@@ -22,18 +22,18 @@ internal static class HealthVerbs
         new("health", "files", AdminRight.Administrator, f => Run(facts => new DegradedListOperation(f, facts))),
     ];
 
-    private sealed class SummaryOperation(AdminFacts asked, OperationFacts facts)
-        : Operation(asked.Request.Head, asked.Who, facts)
+    private sealed class SummaryOperation(AdminFacts admin, OperationFacts facts)
+        : Operation(admin.Request.Head, admin.Who, facts)
     {
         protected override async Task<IFinal> RunAsync()
         {
-            var answer = await new HealthOperation(asked.Request.Head, Facts).RunAsync(Context);
+            var answer = await new HealthOperation(admin.Request.Head, Facts).RunAsync(Context);
             if (answer is not HealthReport report)
                 return answer;
 
-            var section = asked.Request.Verb;
+            var section = admin.Request.Verb;
             var groups =
-                asked.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
+                admin.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
             if (section is "" or "all")
                 return new Report(
                     Op,
@@ -50,23 +50,23 @@ internal static class HealthVerbs
     /// Lists one page of unhealthy files. The only output line is the <c>--after</c> value for the next page, if any.
     /// <c>--incomplete</c> lists only files that were written with too few copies.
     /// </summary>
-    private sealed class DegradedListOperation(AdminFacts asked, OperationFacts facts)
-        : Operation(asked.Request.Head, asked.Who, facts)
+    private sealed class DegradedListOperation(AdminFacts admin, OperationFacts facts)
+        : Operation(admin.Request.Head, admin.Who, facts)
     {
         /// <summary>The max number of characters per page, so that it fits in a message.</summary>
-        private const int Room = 40_000;
+        private const int MaxPageChars = 40_000;
 
         private readonly Dictionary<DirectoryId, EosPath?> _paths = [];
 
         protected override async Task<IFinal> RunAsync()
         {
             var places = Facts.Places;
-            var isTracker = asked.Has("incomplete");
+            var isTracker = admin.Has("incomplete");
             List<FileSource> sources = isTracker
                 ? [FileSource.Incomplete]
                 : [.. DegradedFiles.Sources(await HealthOperation.ReadAbsentAsync(Context, places))];
             if (
-                asked.Option("after").Split('/') is not [var name, var hex, var count]
+                admin.Option("after").Split('/') is not [var name, var hex, var count]
                 || !int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var skipped)
                 || hex.Length % 2 != 0
                 || !hex.All(char.IsAsciiHexDigit)
@@ -78,14 +78,17 @@ internal static class HealthVerbs
                 return Refuse(Errno.TryAgain, "a filesystem came back online during the listing; list the files again");
 
             var page = (SourcePage)
-                await new SourceReader(sources[at], Convert.FromHexString(hex), asked.Request.Head, Facts).RunAsync(
+                await new SourceReader(sources[at], Convert.FromHexString(hex), admin.Request.Head, Facts).RunAsync(
                     Context
                 );
             var records = new List<AdminRecord>();
-            var room = Room;
+            var room = MaxPageChars;
             for (; skipped < page.Items.Length && room > 0; skipped++)
             {
-                if (DegradedFiles.Judge(isTracker ? null : sources[at], page.Items[skipped], places) is not { } health)
+                if (
+                    DegradedFiles.HealthOf(isTracker ? null : sources[at], page.Items[skipped], places)
+                    is not { } health
+                )
                     continue;
                 records.Add(await RecordOfAsync(page.Items[skipped], health));
                 room -= records[^1].Pairs.Sum(pair => pair.Key.Length + pair.Value.Length);
@@ -109,7 +112,7 @@ internal static class HealthVerbs
 
             var faults = health
                 .Bad.Select(place => new Finding(place.Fs, place.Fault))
-                .Concat(health.Away.Concat(health.Dead).Select(place => new Finding(place.Fs, CopyFault.Offline)));
+                .Concat(health.Offline.Concat(health.Dead).Select(place => new Finding(place.Fs, CopyFault.Offline)));
             return AdminRecord
                 .Empty.Add("state", DegradedFiles.StateName(health.State))
                 .Add("fxid", item.File.ToString())

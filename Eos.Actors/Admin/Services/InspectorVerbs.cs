@@ -22,7 +22,7 @@ internal static class InspectorVerbs
         Source = "scan",
         KilobyteDays = "kbdays";
 
-    private const double KilobyteDaysOfTerabyteYear = 1e9 * 365;
+    private const double KilobyteDaysPerTerabyteYear = 1e9 * 365;
 
     private static readonly string[] Currencies = ["EOS", "CHF", "EUR", "USD", "AUD", "YEN"];
 
@@ -81,7 +81,7 @@ internal static class InspectorVerbs
         {
             var price = SpaceKeys.NumberOf(f.View.Configuration, space, $"inspector.price.{medium}.tbyear");
             var currency = Currencies[(int)SpaceKeys.NumberOf(f.View.Configuration, space, "inspector.price.currency")];
-            var years = kilobyteDays / KilobyteDaysOfTerabyteYear;
+            var years = kilobyteDays / KilobyteDaysPerTerabyteYear;
             return owner.Add("cost", years * price).Add("price", price).Add("currency", currency).Add("tbyears", years);
         }
     }
@@ -100,21 +100,24 @@ internal static class InspectorVerbs
             .Add("checksum", layout.Checksum.Name());
     }
 
-    private sealed class ReadOperation(AdminFacts asked, OperationFacts facts)
-        : Operation(asked.Request.Head, asked.Who, facts)
+    private sealed class ReadOperation(AdminFacts admin, OperationFacts facts)
+        : Operation(admin.Request.Head, admin.Who, facts)
     {
         protected override async Task<IFinal> RunAsync()
         {
-            var space = asked.Has("space") ? asked.Option("space") : LayoutPolicy.DefaultSpace;
-            if (!SpaceVerbs.Exists(asked, space))
+            var space = admin.Has("space") ? admin.Option("space") : LayoutPolicy.DefaultSpace;
+            if (!SpaceVerbs.Exists(admin, space))
                 return Refuse(Errno.NoEntry, $"there is no space '{space}'");
 
             var rows = await Context.ReadRowsAsync(ServiceRows.Passes, ServiceRows.Key(Service, Source), default, 1);
             if (rows is not { Rows: [var row] })
-                return Refuse(Errno.NoData, $"nothing has been scanned yet; enable the inspector with 'space config {space} space.inspector=on'");
+                return Refuse(
+                    Errno.NoData,
+                    $"nothing has been scanned yet; enable the inspector with 'space config {space} space.inspector=on'"
+                );
 
             var pass = ServiceRows.Decode<PassRecord>(row);
-            var records = Records(asked, space, asked.Has("current") ? pass.Counts : pass.LastCounts)
+            var records = Records(admin, space, admin.Has("current") ? pass.Counts : pass.LastCounts)
                 .ToImmutableArray();
             var ended =
                 pass.Ended == 0
@@ -125,7 +128,7 @@ internal static class InspectorVerbs
             var lines = records.Select(record =>
                 string.Join(' ', record.Pairs.Skip(1).Select(pair => $"{pair.Key}={pair.Value}"))
             );
-            return AdminOperation.Part(asked.Request, records, [head, .. lines]);
+            return AdminOperation.Part(admin.Request, records, [head, .. lines]);
         }
     }
 }

@@ -12,12 +12,12 @@ namespace Eos.Admin;
 /// <summary>Queues a job for one file with a service. Fails with EBUSY if the file is already queued.</summary>
 /// <param name="describe">Returns the job's text for a file, or an error.</param>
 internal sealed class SubmitOperation(
-    AdminFacts asked,
+    AdminFacts admin,
     string service,
     string path,
     Func<FileRecord, (string Text, Refusal? Refusal)> describe,
     OperationFacts facts
-) : ReplicaOperation(asked.Request.Head, asked.Who, facts)
+) : ReplicaOperation(admin.Request.Head, admin.Who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {
@@ -49,16 +49,16 @@ internal sealed class SubmitOperation(
 /// Implements <c>service queue NAME [FXID]</c>, which lists a service's queued jobs, and <c>service clear NAME</c>,
 /// which removes them.
 /// </summary>
-internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFacts facts)
-    : Operation(asked.Request.Head, asked.Who, facts)
+internal sealed class QueueOperation(AdminFacts admin, bool clears, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
 {
     private const int PageSize = 300;
 
     protected override async Task<IFinal> RunAsync()
     {
-        var service = asked.Word(0);
+        var service = admin.Word(0);
         var prefix = ServiceRows.Key(service);
-        if (asked.Word(1) is { Length: > 0 } fxid)
+        if (admin.Word(1) is { Length: > 0 } fxid)
         {
             if (!ulong.TryParse(fxid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number))
                 return Refuse(Errno.Invalid, $"'{fxid}' is not a valid fxid");
@@ -66,7 +66,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         }
 
         // The jobs of one file are never split across pages.
-        var from = asked.Request.From;
+        var from = admin.Request.From;
         var page = await Context.ReadRowsAsync(
             ServiceRows.Jobs,
             prefix,
@@ -82,7 +82,7 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
         if (clears && jobs.Count > 0 && !await RunnerProtocol.SendAsync(Context, removal, Facts.Settings.NodePatience))
             return new Unknown(Op, "the master did not respond");
 
-        if (!clears && !hasMore && service == RunnerProtocol.Converter && asked.Word(1).Length == 0)
+        if (!clears && !hasMore && service == RunnerProtocol.Converter && admin.Word(1).Length == 0)
             jobs.AddRange(await ReadLruConversionsAsync());
 
         var records = jobs.Select(job =>
@@ -106,8 +106,8 @@ internal sealed class QueueOperation(AdminFacts asked, bool clears, OperationFac
 }
 
 /// <summary>Implements <c>ns tracker clear</c>, which makes services abandon their running jobs.</summary>
-internal sealed class ReleaseOperation(AdminFacts asked, string[] services, OperationFacts facts)
-    : Operation(asked.Request.Head, asked.Who, facts)
+internal sealed class ReleaseOperation(AdminFacts admin, string[] services, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {

@@ -144,14 +144,14 @@ internal static class ServiceVerbs
     }
 
     private sealed class StatusOperation(
-        AdminFacts asked,
+        AdminFacts admin,
         Func<ImmutableArray<ServiceStatus>, AdminVerdict> decide,
         OperationFacts facts
-    ) : Operation(asked.Request.Head, asked.Who, facts)
+    ) : Operation(admin.Request.Head, admin.Who, facts)
     {
         protected override async Task<IFinal> RunAsync() =>
             await ServiceRows.ReadServicesAsync(Context) is { } all
-                ? await new AdminOperation(asked.Request, decide(all), Who, Facts).RunAsync(Context)
+                ? await new AdminOperation(admin.Request, decide(all), Who, Facts).RunAsync(Context)
                 : Refuse(Errno.NotSupported, "this instance has no indexes, which the background services require");
     }
 }

@@ -26,19 +26,19 @@ internal static class SpaceHealth
                     $"space {name} is full: it has reached its nominal size",
                     $"Remove files, or raise the limit with 'eos space config {name} space.nominalsize=SIZE'."
                 );
-            else if (LacksRoom(space, choice.Layout, places, 0))
+            else if (LacksFreeSpace(space, choice.Layout, places, 0))
                 yield return Full(HealthLevel.Fail, $"space {name} is full");
-            else if (LacksRoom(space, choice.Layout, places, NearlyFull))
+            else if (LacksFreeSpace(space, choice.Layout, places, NearlyFull))
                 yield return Full(HealthLevel.Warning, $"space {name} is nearly full");
         }
     }
 
     /// <summary>Counts the filesystems of each group that accept new files, using the keys of CERN's EOS.</summary>
-    public static IEnumerable<GatewayProtocol.AdminRecord> Groups(Places places) =>
+    public static IEnumerable<GatewayProtocol.AdminRecord> Groups(LocationEvaluator places) =>
         from space in places.View.Spaces.Values
         from pair in space.ByGroup
-        let all = pair.Value.Seats.Count()
-        let free = pair.Value.Seats.Count(seat =>
+        let all = pair.Value.Entries.Count()
+        let free = pair.Value.Entries.Count(seat =>
             places.IsWritable(seat.Fs)
             && places.View.Filesystems[seat.Fs].Report.Usage is var usage
             && usage.Free > usage.Headroom
@@ -70,7 +70,7 @@ internal static class SpaceHealth
         LayoutPolicy.FindSpace(facts.QuestionOf(new Dictionary<string, string> { ["sys.forced.space"] = space }));
 
     /// <summary>Checks whether a lack of free space, rather than offline disks, prevents placing new files.</summary>
-    private static bool LacksRoom(SpaceMembers space, LayoutId layout, Places places, double minFree)
+    private static bool LacksFreeSpace(SpaceMembers space, LayoutId layout, LocationEvaluator places, double minFree)
     {
         if (space.ByGroup.Values.Any(group => CountTargets(group, HasRoom) >= layout.Stripes))
             return false;
@@ -86,7 +86,9 @@ internal static class SpaceHealth
         // Stripes need different disks, and replicas need different nodes.
         int CountTargets(GroupMembers group, Func<FstProtocol.FsUsage, bool> fits) =>
             group
-                .Seats.Where(seat => places.IsWritable(seat.Fs) && fits(places.View.Filesystems[seat.Fs].Report.Usage))
+                .Entries.Where(seat =>
+                    places.IsWritable(seat.Fs) && fits(places.View.Filesystems[seat.Fs].Report.Usage)
+                )
                 .DistinctBy(seat => (seat.Node, layout.IsCoded ? seat.Fs : default))
                 .Take(layout.Stripes)
                 .Count();

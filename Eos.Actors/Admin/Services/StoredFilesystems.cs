@@ -8,14 +8,18 @@ using Eos.Views;
 namespace Eos.Admin;
 
 /// <summary>A snapshot of the filesystems that the master has recorded but a node's view lacks.</summary>
-/// <param name="Of">The <see cref="ViewState.Roll"/> of that view.</param>
-/// <param name="Until">The snapshot's expiry time, which is later the more rows were read.</param>
-internal sealed record StoredFilesystems(ImmutableArray<FsId> Unheard, (ViewConfiguration, int) Of, Instant Until)
+/// <param name="ViewVersion">The <see cref="ViewState.MembershipToken"/> of that view.</param>
+/// <param name="Expires">The snapshot's expiry time, which is later the more rows were read.</param>
+internal sealed record StoredFilesystems(
+    ImmutableArray<FsId> NotInView,
+    (ViewConfiguration, int) ViewVersion,
+    Instant Expires
+)
 {
     /// <summary>The cache time per row read. With 50 000 filesystems, a snapshot can be 50 s old.</summary>
-    private static readonly TimeSpan LifeOfRow = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan CacheTimePerRow = TimeSpan.FromMilliseconds(1);
 
-    public static async Task<StoredFilesystems> ReadAsync(IOperationContext context, Places places)
+    public static async Task<StoredFilesystems> ReadAsync(IOperationContext context, LocationEvaluator places)
     {
         var unheard = ImmutableArray.CreateBuilder<FsId>();
         var rows = 0;
@@ -32,12 +36,17 @@ internal sealed record StoredFilesystems(ImmutableArray<FsId> Unheard, (ViewConf
                 break;
         }
 
-        return new StoredFilesystems(unheard.ToImmutable(), places.View.Roll, places.Now + (LifeOfRow * rows));
+        return new StoredFilesystems(
+            unheard.ToImmutable(),
+            places.View.MembershipToken,
+            places.Now + (CacheTimePerRow * rows)
+        );
     }
 
-    public bool HoldsFor(Places places) => places.Now < Until && places.View.Roll == Of;
+    public bool IsValidFor(LocationEvaluator places) =>
+        places.Now < Expires && places.View.MembershipToken == ViewVersion;
 
     /// <summary>Returns the unavailable filesystems, from both this snapshot and the view.</summary>
-    public ImmutableArray<FsId> AbsentIn(Places places) =>
-        [.. places.Doubtful.Union(Unheard).Where(fs => places.PresenceOf(fs) != Presence.Online).Order()];
+    public ImmutableArray<FsId> AbsentIn(LocationEvaluator places) =>
+        [.. places.PossiblyUnavailable.Union(NotInView).Where(fs => places.PresenceOf(fs) != Presence.Online).Order()];
 }

@@ -10,14 +10,14 @@ namespace Eos.Admin;
 /// <c>after</c> value for the next page, if any.
 /// </summary>
 /// <param name="cleans">Whether to list only orphans (on <c>fsid</c>, if given) and queue their deletion.</param>
-internal sealed class StraysOperation(AdminFacts asked, bool cleans, OperationFacts facts)
-    : Operation(asked.Request.Head, asked.Who, facts)
+internal sealed class StraysOperation(AdminFacts admin, bool cleans, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
 {
     private const int PageSize = 300;
 
     protected override async Task<IFinal> RunAsync()
     {
-        var hex = asked.Option("after");
+        var hex = admin.Option("after");
         if (hex.Length % 2 != 0 || !hex.All(char.IsAsciiHexDigit))
             return Refuse(Errno.Invalid, $"'{hex}' is not a valid page position");
 
@@ -33,7 +33,7 @@ internal sealed class StraysOperation(AdminFacts asked, bool cleans, OperationFa
     }
 
     private bool IsCleaned(Stray stray) =>
-        stray.Tag == Finding.OrphanTag && (!asked.Has("fsid") || asked.Option("fsid") == stray.Fs.ToString());
+        stray.Tag == Finding.OrphanTag && (!admin.Has("fsid") || admin.Option("fsid") == stray.Fs.ToString());
 
     private Task<bool> QueueAsync(List<Stray> orphans)
     {

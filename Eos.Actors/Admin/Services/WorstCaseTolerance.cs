@@ -66,11 +66,11 @@ internal static class WorstCaseTolerance
     /// </summary>
     private static IEnumerable<FsId> OnOfflineNodes(HealthReport report)
     {
-        if (report.Roster is not { } roster || !roster.Away.Any())
+        if (report.Roster is not { } roster || !roster.Offline.Any())
             return [];
 
-        var offline = roster.Away.Select(info => info.DataPlace).ToHashSet();
-        offline.ExceptWith(roster.Running.Select(info => info.DataPlace));
+        var offline = roster.Offline.Select(info => info.DataAddress).ToHashSet();
+        offline.ExceptWith(roster.Running.Select(info => info.DataAddress));
         return report
             .Places!.View.Filesystems.Where(fs => offline.Contains(fs.Value.Report.Identity.Node))
             .Select(fs => fs.Key);

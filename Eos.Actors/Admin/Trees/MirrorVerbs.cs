@@ -15,7 +15,7 @@ internal static class MirrorVerbs
 {
     public static readonly AdminVerb[] All =
     [
-        Changing("add", (f, top, now) =>
+        ChangeVerb("add", (f, top, now) =>
             top.SettingsIn(now)?.State == TreeState.Following || !f.Has("from")
                 ? Revision.Refuse(
                     f.Has("from") ? Errno.Exists : Errno.Invalid,
@@ -23,16 +23,16 @@ internal static class MirrorVerbs
                 )
                 : Link(f, top, now, follows: true)
         ),
-        Changing("follow", (f, top, now) => Link(f, top, now, follows: true)),
-        Changing("peer", (f, top, now) => Link(f, top, now, follows: false)),
-        Changing("pause", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = true })),
-        Changing("resume", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = false })),
-        Changing("verify", (_, top, now) =>
+        ChangeVerb("follow", (f, top, now) => Link(f, top, now, follows: true)),
+        ChangeVerb("peer", (f, top, now) => Link(f, top, now, follows: false)),
+        ChangeVerb("pause", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = true })),
+        ChangeVerb("resume", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = false })),
+        ChangeVerb("verify", (_, top, now) =>
             top.SettingsIn(now)?.State == TreeState.Following
                 ? WithMirror(top, now, mirror => mirror with { Verifications = mirror.Verifications + 1 })
                 : NoMirror(top)
         ),
-        Changing("demote", (_, top, now) => top.SettingsIn(now) switch
+        ChangeVerb("demote", (_, top, now) => top.SettingsIn(now) switch
             {
                 not { IsClosed: true } => top.NoTree,
                 { State: TreeState.Following } => Revision.Refuse(
@@ -41,7 +41,7 @@ internal static class MirrorVerbs
                 ),
                 var tree => top.Set(tree with { State = TreeState.Demoted }),
             }),
-        Changing("rm", (_, top, now) =>
+        ChangeVerb("rm", (_, top, now) =>
             now[MirrorSettings.Section, top.Key] is null
                 ? NoMirror(top)
                 : top.Set(
@@ -67,9 +67,9 @@ internal static class MirrorVerbs
         TreeOperation.Verb("mirror", "status", StatusAsync, AdminRight.Administrator),
     ];
 
-    private static AdminVerb Changing(string verb, Func<AdminFacts, TreeTop, InstanceState, Revision> revise) =>
+    private static AdminVerb ChangeVerb(string verb, Func<AdminFacts, TreeTop, InstanceState, Revision> revise) =>
         TreeOperation.Verb("mirror", verb, operation =>
-            operation.ChangeAsync((top, now) => revise(operation.Asked, top, now))
+            operation.ChangeAsync((top, now) => revise(operation.AdminContext, top, now))
         );
 
     private static Revision NoMirror(TreeTop top) =>
@@ -136,7 +136,7 @@ internal static class MirrorVerbs
     /// </summary>
     private static async Task<IFinal> PromoteAsync(TreeOperation operation)
     {
-        var f = operation.Asked;
+        var f = operation.AdminContext;
         var status = operation.Top is { } named
             ? await operation.ReadAsync<MirrorStatus>(named.Id, TreeRows.Mirror)
             : null;
@@ -156,7 +156,7 @@ internal static class MirrorVerbs
                     ),
                     _ when !f.Has("force") && view is not { IsDrained: true } => Revision.Refuse(
                         Errno.TryAgain,
-                        $"{top.Path}: {view?.WhyNotDrained}; use --force to promote without waiting"
+                        $"{top.Path}: {view?.NotDrainedReason}; use --force to promote without waiting"
                     ),
                     var tree => top.Set(
                         tree with
@@ -172,7 +172,7 @@ internal static class MirrorVerbs
 
     private static async Task<IFinal> StatusAsync(TreeOperation operation)
     {
-        var (f, records) = (operation.Asked, new List<AdminRecord>());
+        var (f, records) = (operation.AdminContext, new List<AdminRecord>());
         foreach (var (id, path, _) in await operation.ListAsync())
             if (
                 MirrorView.Of(

@@ -34,7 +34,7 @@ internal sealed record MirrorView(
 
     public bool IsDrained => IsInSync && Status.IsDrained;
 
-    public string WhyNotDrained =>
+    public string NotDrainedReason =>
         IsInSync ? "the source is not demoted"
         : Status.Error.Length > 0 ? Status.Error
         : $"the mirror is {State}";
@@ -103,7 +103,7 @@ internal sealed record MirrorView(
             yield return new(
                 HealthLevel.Warning,
                 Section,
-                $"the mirror {Path} lags by {Lag} s: {WhyNotDrained}",
+                $"the mirror {Path} lags by {Lag} s: {NotDrainedReason}",
                 "See 'eos mirror status'."
             );
     }

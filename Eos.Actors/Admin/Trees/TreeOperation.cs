@@ -8,8 +8,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>The directory that a tree command applies to.</summary>
-/// <param name="Mark">The id of the tree that contains the directory, or 0 if none does.</param>
-internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bool HasProc)
+/// <param name="EnclosingTree">The id of the tree that contains the directory, or 0 if none does.</param>
+internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId EnclosingTree, bool HasProc)
 {
     public string Key => TreeSettings.KeyOf(Id);
 
@@ -22,10 +22,10 @@ internal sealed record TreeTop(DirectoryId Id, string Path, DirectoryId Mark, bo
 }
 
 /// <summary>Runs a command whose optional first argument is the top directory of a tree.</summary>
-internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<IFinal>> run, OperationFacts facts)
-    : Operation(asked.Request.Head, asked.Who, facts)
+internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<IFinal>> run, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
 {
-    public AdminFacts Asked => asked;
+    public AdminFacts AdminContext => admin;
 
     /// <summary>The directory argument, or null if there is none.</summary>
     public TreeTop? Top { get; private set; }
@@ -44,14 +44,14 @@ internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<I
     public Task<T?> ReadAsync<T>(DirectoryId top, char kind)
         where T : class => TreeRows.ReadAsync<T>(Context, top, kind);
 
-    public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(asked.Request, [.. records], []);
+    public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin.Request, [.. records], []);
 
     /// <summary>Changes a tree's settings. The change log records the command, but never a token.</summary>
     public async Task<IFinal> ChangeAsync(Func<TreeTop, InstanceState, Revision> revise, string? success = null)
     {
         if (Top is not { } top)
             return Refuse(Errno.Invalid, "the command needs a directory");
-        var note = $"{asked.Request.Noun} {asked.Request.Verb} {top.Path}";
+        var note = $"{admin.Request.Noun} {admin.Request.Verb} {top.Path}";
         return await ChangeInstanceAsync(now =>
             revise(top, now) is var revision
             && revision.Refusal is null
@@ -86,7 +86,7 @@ internal sealed class TreeOperation(AdminFacts asked, Func<TreeOperation, Task<I
 
     protected override async Task<IFinal> RunAsync()
     {
-        var text = asked.Word(0);
+        var text = admin.Word(0);
         if (Facts.Roster() is null)
             return Refuse(Errno.NotSupported, "trees require an instance with its own metadata store");
         if (text.Length == 0)

@@ -54,7 +54,7 @@ internal static class TreeVerbs
             ),
             { IsOpen: true } open => top.Set(open with { IsOpen = false, IsReady = false }),
             { } => Revision.None,
-            _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.Mark)] is not null => Revision.Refuse(
+            _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.EnclosingTree)] is not null => Revision.Refuse(
                 Errno.Invalid,
                 $"{top.Path}: is inside a tree or a bucket with notifications"
             ),
@@ -95,7 +95,7 @@ internal static class TreeVerbs
     /// </summary>
     private static async Task<IFinal> NotifyAsync(TreeOperation operation)
     {
-        var name = operation.Asked.Word(1);
+        var name = operation.AdminContext.Word(1);
         var changed = await operation.ChangeAsync(
             (top, now) =>
             {
@@ -105,7 +105,10 @@ internal static class TreeVerbs
                         ? tree is { IsOpen: true }
                             ? top.Set(tree with { IsEnding = true })
                             : Revision.None
-                        : (tree is not null || now[TreeSettings.Section, TreeSettings.KeyOf(top.Mark)] is not null)
+                        : (
+                            tree is not null
+                            || now[TreeSettings.Section, TreeSettings.KeyOf(top.EnclosingTree)] is not null
+                        )
                             ? Revision.None
                             : Add(top, now) is { Refusal: not null } refused
                                 ? refused
@@ -155,7 +158,10 @@ internal static class TreeVerbs
             name.Length is 0 or > MaxWebhookName
             || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
         )
-            return AdminVerdict.Refuse(Errno.Invalid, $"a webhook name must consist of 1 to {MaxWebhookName} letters, digits, '-' and '_'");
+            return AdminVerdict.Refuse(
+                Errno.Invalid,
+                $"a webhook name must consist of 1 to {MaxWebhookName} letters, digits, '-' and '_'"
+            );
         return
             url.Length <= MaxUrl
             && Uri.TryCreate(url, UriKind.Absolute, out var parsed)
@@ -168,6 +174,9 @@ internal static class TreeVerbs
                     },
                 $"success: buckets can notify {NotificationRule.ArnOf(name)}"
             )
-            : AdminVerdict.Refuse(Errno.Invalid, $"the URL must start with http:// or https://, contain no user name, and have at most {MaxUrl} characters");
+            : AdminVerdict.Refuse(
+                Errno.Invalid,
+                $"the URL must start with http:// or https://, contain no user name, and have at most {MaxUrl} characters"
+            );
     }
 }

@@ -12,7 +12,6 @@ public static partial class GatewayProtocol
     /// <summary>The max size of a file whose data can be sent inline with an open, in bytes.</summary>
     internal const int SmallBytes = 64 << 10;
 
-
     /// <summary>
     /// Requests the creation of a directory. If <paramref name="Mode"/> is null, the parent's mode is used. If
     /// <paramref name="Parents"/> is true, missing parents are created too, and an existing directory is not an error.
@@ -169,7 +168,6 @@ public static partial class GatewayProtocol
         Join = 3,
     }
 
-
     /// <summary>Opens a file for reading. The response is <see cref="Redirect"/>.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record OpenRead(Head Head, string Path) : ILook, IPathRequest
@@ -216,7 +214,6 @@ public static partial class GatewayProtocol
     {
         string IRequest.Command => "FileInfo";
     }
-
 
     /// <summary>
     /// Directs the client to transfer the file at `http://host:port` followed by the path, with the capability in the
@@ -338,7 +335,6 @@ public static partial class GatewayProtocol
         /// <summary>The totals of the whole tree below the directory, which lag by a few seconds.</summary>
         public TreeCounts Tree { get; init; }
     }
-
 
     /// <summary>Specifies the type of a directory entry. New values may only be appended.</summary>
     public enum EntryKind

@@ -8,7 +8,6 @@ namespace Eos.Gateway;
 // Requests about the instance itself: its filesystems, master and statistics.
 public static partial class GatewayProtocol
 {
-
     /// <summary>A request about the instance as a whole rather than a path.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface IInstanceRequest : IRequest
@@ -39,7 +38,6 @@ public static partial class GatewayProtocol
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ClearMasterLog(Head Head) : IMasterRequest;
-
 
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record ListFilesystems(Head Head) : ILook, IInstanceRequest
@@ -80,7 +78,6 @@ public static partial class GatewayProtocol
     {
         string IRequest.Command => "Version";
     }
-
 
     public sealed record Filesystems(OpId Op, ImmutableArray<FsView> Rows) : IFinal;
 

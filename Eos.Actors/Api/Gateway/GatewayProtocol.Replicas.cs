@@ -78,11 +78,9 @@ public static partial class GatewayProtocol
         string IRequest.Command => "DropStripe";
     }
 
-
     /// <summary>Lists the replica work that was scheduled and will run shortly.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record Arranged(OpId Op, ImmutableArray<ReplicaWork> Work) : IFinal;
-
 
     /// <param name="Source">The filesystem to copy from, if a replica is to be created.</param>
     public readonly record struct ReplicaWork(ReplicaDeed Deed, FsId Fs, FsId? Source)

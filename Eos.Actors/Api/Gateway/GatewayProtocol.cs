@@ -112,7 +112,6 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public interface ILook : IRequest;
 
-
     public interface IReply
     {
         OpId Op { get; }

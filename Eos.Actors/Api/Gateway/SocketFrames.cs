@@ -38,7 +38,10 @@ public static class SocketFrames
     public static byte[] Encode(object message) =>
         ClientMessages.Table.Find(message.GetType()) is { } row
             ? Write(Encoding.ASCII.GetBytes(row.Name), row.Encode(message))
-            : throw new ArgumentException($"{message.GetType().Name} is not a client protocol message", nameof(message));
+            : throw new ArgumentException(
+                $"{message.GetType().Name} is not a client protocol message",
+                nameof(message)
+            );
 
     public static byte[] OfTicket(string ticket) => Write([], Encoding.ASCII.GetBytes(ticket));
 

@@ -30,7 +30,7 @@ internal static class AppendMarks
 
     /// <summary>Checks whether an append was stored. Returns null if its mark may have been evicted.</summary>
     /// <param name="mount">The id of the mount, or null if the append had no ticket.</param>
-    public static bool? Tell(string marks, ulong offset, ulong mark, ulong? mount)
+    public static bool? IsStored(string marks, ulong offset, ulong mark, ulong? mount)
     {
         var (offsets, mounts) = Split(marks);
         if (offsets.Contains($"{offset:x}:{mark:x}") || mounts.Contains($"m{mount:x}:{mark:x}"))

@@ -9,13 +9,13 @@ namespace Eos.Api;
 internal static class Holes
 {
     private const int MaxCount = 32,
-        MaxText = MaxCount * 34;
+        MaxTextLength = MaxCount * 34;
 
     private const long BlockSize = 4096;
 
     /// <summary>Normalizes the holes that a mount reports. Wrong ones affect only a file it may write anyway.</summary>
     public static string Accept(OpenHandle? handle) =>
-        handle?.Unwritten is { Length: <= MaxText } text ? Format(Parse(text)) : "";
+        handle?.Unwritten is { Length: <= MaxTextLength } text ? Format(Parse(text)) : "";
 
     /// <returns>The ranges, or an empty list if the text is malformed.</returns>
     public static List<(long Start, long End)> Parse(string text)

@@ -21,7 +21,7 @@ internal static class TemporaryNames
     /// <param name="isEmpty">
     /// Whether the file is empty. A non-empty file such as <c>Cargo.lock</c> is not a lock.
     /// </param>
-    public static bool Has(string name, bool isEmpty) =>
+    public static bool Matches(string name, bool isEmpty) =>
         (isEmpty && name.EndsWith(".lock", StringComparison.Ordinal))
         || Array.Exists(Patterns, pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 }

@@ -47,7 +47,7 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
     /// <summary>Whether the policy allows some action to everyone, from any address.</summary>
     public bool IsPublic =>
         Statements.Any(one =>
-            one.Allows && one.Principals.Values.Contains("*") && !one.Conditions.Any(test => test.NamesCallers)
+            one.Allows && one.Principals.Values.Contains("*") && !one.Conditions.Any(test => test.RestrictsCallers)
         );
 
     public bool ReadsTags =>
@@ -102,12 +102,12 @@ internal sealed record PolicyStatement(
 )
 {
     public bool Applies(PolicyCaller caller, string action, PolicyRequest request) =>
-        Actions.Matches(pattern => PolicyPattern.Fits(pattern.ToLowerInvariant(), $"s3:{action}".ToLowerInvariant()))
-        && Principals.Matches(name => IsMeant(name, caller))
+        Actions.Matches(pattern => PolicyPattern.IsMatch(pattern.ToLowerInvariant(), $"s3:{action}".ToLowerInvariant()))
+        && Principals.Matches(name => MatchesPrincipal(name, caller))
         && Covers(request)
-        && Conditions.All(test => test.Holds(request));
+        && Conditions.All(test => test.IsMetBy(request));
 
-    private static bool IsMeant(string name, PolicyCaller caller) =>
+    private static bool MatchesPrincipal(string name, PolicyCaller caller) =>
         name == "*"
         || (
             caller.Uid is { } uid
@@ -126,17 +126,17 @@ internal sealed record PolicyStatement(
             .Values.Where(pattern => pattern.Length > 0)
             .Select(pattern => PolicyPattern.Expand(pattern[1..], request.Context));
         if (!request.IsTree)
-            return patterns.Any(pattern => PolicyPattern.Fits(pattern, key)) != Resources.IsNegated;
+            return patterns.Any(pattern => PolicyPattern.IsMatch(pattern, key)) != Resources.IsNegated;
         return Resources.IsNegated
-            ? !patterns.Any(pattern => pattern.EndsWith('*') && PolicyPattern.Fits(pattern, key))
-            : patterns.Any(pattern => PolicyPattern.MayFitBelow(pattern, key));
+            ? !patterns.Any(pattern => pattern.EndsWith('*') && PolicyPattern.IsMatch(pattern, key))
+            : patterns.Any(pattern => PolicyPattern.CanMatchWithPrefix(pattern, key));
     }
 }
 
 /// <summary>Matches patterns with <c>*</c>, <c>?</c>, <c>${aws:username}</c> and <c>${aws:userid}</c>.</summary>
 internal static class PolicyPattern
 {
-    public static bool Fits(string pattern, string text)
+    public static bool IsMatch(string pattern, string text)
     {
         var (at, next, star, resume) = (0, 0, -1, 0);
         while (at < text.Length)
@@ -154,11 +154,11 @@ internal static class PolicyPattern
     }
 
     /// <summary>Checks whether the pattern can match some text that starts with the prefix.</summary>
-    public static bool MayFitBelow(string pattern, string prefix)
+    public static bool CanMatchWithPrefix(string pattern, string prefix)
     {
         var head = pattern.Split('*')[0];
         var common = Math.Min(head.Length, prefix.Length);
-        return (head.Length >= prefix.Length || head != pattern) && Fits(head[..common], prefix[..common]);
+        return (head.Length >= prefix.Length || head != pattern) && IsMatch(head[..common], prefix[..common]);
     }
 
     /// <summary>Substitutes the variables. An unset variable becomes NUL, which matches no key.</summary>

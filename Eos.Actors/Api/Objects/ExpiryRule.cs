@@ -77,28 +77,37 @@ internal sealed record ExpiryRule(string Id, string Prefix)
     public static DateTimeOffset After(Instant start, long days) =>
         new(start.ToDateTimeOffset().UtcDateTime.Date.AddDays(days + 1), TimeSpan.Zero);
 
-    public bool Means(string key, FileRecord file) =>
+    public bool Matches(string key, FileRecord file) =>
         key.StartsWith(Prefix, StringComparison.Ordinal)
         && !((long)file.Content.Size <= LargerThan || (long)file.Content.Size >= SmallerThan)
         && !Tags.Except(ObjectAttributes.ParseTags(file.Attributes.GetValueOrDefault(ObjectAttributes.Tags, ""))).Any();
 
     /// <summary>Returns when the current version of a key expires, or null if this rule does not apply.</summary>
     public DateTimeOffset? EndOf(string key, FileRecord file) =>
-        !Means(key, file) ? null : Date ?? (Days is { } days ? After(file.StoredAt(), days) : null);
+        !Matches(key, file) ? null : Date ?? (Days is { } days ? After(file.StoredAt(), days) : null);
 
     private static ExpiryRule Parse(XElement rule)
     {
         if ((string?)S3Schema.Check(rule).Element("Status") is not ("Enabled" or "Disabled"))
             throw new EosException(Errno.BadMessage, "the Status of a rule must be Enabled or Disabled");
         if (rule.Elements().Any(part => part.Name.LocalName.EndsWith("Transition", StringComparison.Ordinal)))
-            throw new EosException(Errno.NotSupported, "transitions are not supported because there is only one storage class");
+            throw new EosException(
+                Errno.NotSupported,
+                "transitions are not supported because there is only one storage class"
+            );
         var filter = rule.Element("Filter")?.Element("And") ?? rule.Element("Filter") ?? rule;
         var (current, others) = (rule.Element("Expiration"), rule.Element("NoncurrentVersionExpiration"));
         var uploads = rule.Element("AbortIncompleteMultipartUpload");
         if ((current ?? others ?? uploads) is null || current?.Elements().Count() is 0 or > 1)
-            throw new EosException(Errno.BadMessage, "a rule must specify what expires, and its Expiration must have exactly one element");
+            throw new EosException(
+                Errno.BadMessage,
+                "a rule must specify what expires, and its Expiration must have exactly one element"
+            );
         if (filter != rule && (rule.Element("Prefix") is not null || rule.Element("Filter")!.Elements().Count() > 1))
-            throw new EosException(Errno.BadMessage, "a rule may have only one filter; combine several conditions with And");
+            throw new EosException(
+                Errno.BadMessage,
+                "a rule may have only one filter; combine several conditions with And"
+            );
         if (
             filter is { Name.LocalName: "And", HasElements: false }
             || filter.Elements("Tag").Any(tag => tag.Element("Key") is null)
@@ -112,18 +121,18 @@ internal sealed record ExpiryRule(string Id, string Prefix)
                     .Elements("Tag")
                     .Select(tag => ((string?)tag.Element("Key") ?? "", (string?)tag.Element("Value") ?? "")),
             ],
-            LargerThan = Number(filter, "ObjectSizeGreaterThan", 0, long.MaxValue),
-            SmallerThan = Number(filter, "ObjectSizeLessThan", 0, long.MaxValue),
-            Days = Number(current, "Days", 1, MaxDays),
-            Date = current?.Element("Date") is { } date ? Midnight(date.Value) : null,
+            LargerThan = ParseNumber(filter, "ObjectSizeGreaterThan", 0, long.MaxValue),
+            SmallerThan = ParseNumber(filter, "ObjectSizeLessThan", 0, long.MaxValue),
+            Days = ParseNumber(current, "Days", 1, MaxDays),
+            Date = current?.Element("Date") is { } date ? ParseMidnight(date.Value) : null,
             RemovesLoneMarkers = (string?)current?.Element("ExpiredObjectDeleteMarker") == "true",
-            NoncurrentDays = Number(others, "NoncurrentDays", 1, MaxDays),
-            NewerVersions = Number(others, "NewerNoncurrentVersions", 1, 100) ?? 0,
-            UploadDays = Number(uploads, "DaysAfterInitiation", 1, MaxDays),
+            NoncurrentDays = ParseNumber(others, "NoncurrentDays", 1, MaxDays),
+            NewerVersions = ParseNumber(others, "NewerNoncurrentVersions", 1, 100) ?? 0,
+            UploadDays = ParseNumber(uploads, "DaysAfterInitiation", 1, MaxDays),
         };
     }
 
-    private static long? Number(XElement? parent, string name, long least, long max)
+    private static long? ParseNumber(XElement? parent, string name, long least, long max)
     {
         if (parent?.Element(name) is not { } element)
             return null;
@@ -135,7 +144,7 @@ internal sealed record ExpiryRule(string Id, string Prefix)
             : throw new EosException(Errno.Invalid, $"{name} must be a number from {least} to {max}");
     }
 
-    private static DateTimeOffset Midnight(string text) =>
+    private static DateTimeOffset ParseMidnight(string text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)
         && date.UtcDateTime.TimeOfDay == TimeSpan.Zero
             ? date

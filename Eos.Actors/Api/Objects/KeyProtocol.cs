@@ -115,18 +115,18 @@ internal sealed record KeyAddress(string Bucket, DirectoryId BucketId, string Ke
 /// <param name="AfterVersion">The version of the first key to resume after. See <see cref="MarkerOf"/>.</param>
 internal sealed record KeyRange(string From, string AfterVersion, int Limit, bool WithVersions)
 {
-    public const char BeforeNext = '.';
+    public const char MarkerSeparator = '.';
 
     /// <summary>Builds a resume marker from the last version and, in case that is removed, the next one.</summary>
     /// <param name="next">The next version, or null if the key has no more versions.</param>
     public static string MarkerOf(FileRecord last, FileRecord? next) =>
-        $"{last.VersionId()}{BeforeNext}{next?.VersionId()}";
+        $"{last.VersionId()}{MarkerSeparator}{next?.VersionId()}";
 
     /// <summary>Returns the smallest string that sorts after the key.</summary>
     public static string After(string key) => key + '\0';
 
     /// <summary>Returns a string that sorts after all keys with the prefix.</summary>
-    public static string Past(string prefix) => prefix + "\U0010FFFF\U0010FFFF";
+    public static string AfterPrefix(string prefix) => prefix + "\U0010FFFF\U0010FFFF";
 }
 
 /// <param name="File">The record of the version, or null if the row is a common prefix.</param>

@@ -124,7 +124,7 @@ internal static class KeyWire
 
     public static IEnumerable<Manifest> Manifests =>
         [
-            About<FindKey>(
+            KeyRequest<FindKey>(
                 "gw.find-key",
                 (m, w) =>
                 {
@@ -132,26 +132,30 @@ internal static class KeyWire
                     w.Flag(4, m.WantsBucket);
                     w.Flag(5, m.Opens);
                 },
-                r => new(HeadOf(r), At(r), r.Text(3)) { WantsBucket = r.Flag(4), Opens = r.Flag(5) }
+                r => new(HeadOf(r), ReadAddress(r), r.Text(3)) { WantsBucket = r.Flag(4), Opens = r.Flag(5) }
             ),
-            About<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), At(r))),
-            About<CheckOwner>("gw.check-owner", (_, _) => { }, r => new(HeadOf(r), At(r))),
-            About<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), At(r))),
-            About<ChangeKey>(
+            KeyRequest<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
+            KeyRequest<CheckOwner>("gw.check-owner", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
+            KeyRequest<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
+            KeyRequest<ChangeKey>(
                 "gw.change-key",
                 (m, w) => w.Part(3, Change, m.Change),
-                r => new(HeadOf(r), At(r), r.Part(3, Change))
+                r => new(HeadOf(r), ReadAddress(r), r.Part(3, Change))
             ),
-            About<ListKeys>(
+            KeyRequest<ListKeys>(
                 "gw.list-keys",
                 (m, w) =>
                 {
                     w.Text(3, m.Delimiter);
                     w.Part(4, Range, m.Range);
                 },
-                r => new(HeadOf(r), At(r), r.Text(3), r.Part(4, Range))
+                r => new(HeadOf(r), ReadAddress(r), r.Text(3), r.Part(4, Range))
             ),
-            About<ListUploads>("gw.list-uploads", (m, w) => w.Text(3, m.After), r => new(HeadOf(r), At(r), r.Text(3))),
+            KeyRequest<ListUploads>(
+                "gw.list-uploads",
+                (m, w) => w.Text(3, m.After),
+                r => new(HeadOf(r), ReadAddress(r), r.Text(3))
+            ),
             Reply<KeyFound>(
                 "gw.key-found",
                 (m, w) =>
@@ -190,9 +194,9 @@ internal static class KeyWire
             ),
         ];
 
-    private static KeyAddress At(FieldReader r) => r.Part(2, Address);
+    private static KeyAddress ReadAddress(FieldReader r) => r.Part(2, Address);
 
-    private static Manifest About<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
+    private static Manifest KeyRequest<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
         where T : class, IKeyRequest =>
         Request(
             name,

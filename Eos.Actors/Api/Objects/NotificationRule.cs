@@ -25,7 +25,15 @@ internal sealed record NotificationRule(
     private const int MaxRules = 100,
         MaxNodes = 10_000;
 
-    private static readonly string[] Known = [Put, Completed, Deleted, Marked, "ObjectCreated:*", "ObjectRemoved:*"];
+    private static readonly string[] SupportedEvents =
+    [
+        Put,
+        Completed,
+        Deleted,
+        Marked,
+        "ObjectCreated:*",
+        "ObjectRemoved:*",
+    ];
 
     public static string ArnOf(string webhook) => $"arn:eos:sqs::{webhook}:webhook";
 
@@ -55,8 +63,11 @@ internal sealed record NotificationRule(
         if (arn.Split(':') is not ["arn", _, "sqs" or "sns", _, { Length: > 0 } webhook, "webhook"])
             throw new EosException(Errno.Invalid, $"'{arn}' is not a valid destination; use {ArnOf("NAME")}");
         var events = rule.Elements("Event").Select(one => one.Value).ToList();
-        if (events.Count == 0 || events.Except(Known.Select(name => $"s3:{name}")).Any())
-            throw new EosException(Errno.Invalid, $"the events must be one or more of s3:{string.Join(", s3:", Known)}");
+        if (events.Count == 0 || events.Except(SupportedEvents.Select(name => $"s3:{name}")).Any())
+            throw new EosException(
+                Errno.Invalid,
+                $"the events must be one or more of s3:{string.Join(", s3:", SupportedEvents)}"
+            );
         var filters = rule.Descendants("FilterRule")
             .ToLookup(
                 one => ((string?)one.Element("Name"))?.ToUpperInvariant(),

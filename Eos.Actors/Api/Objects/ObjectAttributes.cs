@@ -56,9 +56,9 @@ internal static class ObjectAttributes
     /// <summary>The id of the single version of a key that was stored while versioning was not enabled.</summary>
     public const string NullVersion = "null";
 
-    private static readonly string[] OfBytes = [ETag, Checksum, Parts, PartChecksums, Upload];
+    private static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload];
 
-    private static readonly string[] Listed = [ETag, Checksum, Versioned, DeleteMarker, Tags];
+    private static readonly string[] ListingKeys = [ETag, Checksum, Versioned, DeleteMarker, Tags];
 
     public static bool IsKey(string key) =>
         key.StartsWith(System, StringComparison.Ordinal) || key.StartsWith(User, StringComparison.Ordinal);
@@ -110,20 +110,20 @@ internal static class ObjectAttributes
 
     /// <summary>Returns the record with only the attributes that a listing needs.</summary>
     public static FileRecord ForListing(this FileRecord file) =>
-        file.Attributes.Keys.All(Listed.Contains)
+        file.Attributes.Keys.All(ListingKeys.Contains)
             ? file
             : file with
             {
-                Attributes = file.Attributes.RemoveRange(file.Attributes.Keys.Except(Listed)),
+                Attributes = file.Attributes.RemoveRange(file.Attributes.Keys.Except(ListingKeys)),
             };
 
     /// <summary>Returns the attributes that describe the data and are therefore valid for a copy too.</summary>
     public static IEnumerable<KeyValuePair<string, string>> OfContents(FileRecord file) =>
-        file.Attributes.Where(one => one.Key != Upload && OfBytes.Contains(one.Key));
+        file.Attributes.Where(one => one.Key != Upload && ContentKeys.Contains(one.Key));
 
     public static ImmutableSortedDictionary<string, string> AfterUpdate(
         ImmutableSortedDictionary<string, string> attributes
-    ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(OfBytes);
+    ) => attributes.IsEmpty ? attributes : attributes.RemoveRange(ContentKeys);
 
     /// <summary>Drops S3 metadata when another protocol overwrites an object, which makes a new version.</summary>
     public static ImmutableSortedDictionary<string, string> AfterOverwrite(
@@ -186,5 +186,5 @@ internal sealed record Retention(bool IsCompliance, long Until)
             ? new(mode == Compliance, until)
             : null;
 
-    public bool HoldsAt(long seconds) => Until > seconds * 1000;
+    public bool IsActiveAt(long seconds) => Until > seconds * 1000;
 }

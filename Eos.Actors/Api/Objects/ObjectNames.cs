@@ -18,7 +18,7 @@ internal static class ObjectNames
     public const string Version = ".sys.s#.";
 
     /// <summary>The separator before the rank. It sorts below all name characters, so versions sort by key.</summary>
-    public const char BeforeRank = '\u0001';
+    public const char RankSeparator = '\u0001';
 
     /// <summary>The prefix of an upload that is stored but not yet published under a key.</summary>
     public const string Unpublished = ".sys.a#.s3-put.";
@@ -27,7 +27,7 @@ internal static class ObjectNames
     public const string Parts = ".sys.a#.s3-parts.";
 
     /// <summary>The max length of a key, in UTF-8 bytes.</summary>
-    public const int MaxKey = 1024;
+    public const int MaxKeyLength = 1024;
 
     public static string BucketsOf(string instance) => $"/eos/{instance}/s3";
 
@@ -41,7 +41,7 @@ internal static class ObjectNames
         EntryRoles.OfName(name) == EntryRole.ObjectVersion ? VersionOf("", 0).Length : 0;
 
     /// <summary>Returns the common prefix of the names of all earlier versions of a key.</summary>
-    public static string VersionsOf(string name) => Version + name + BeforeRank;
+    public static string VersionsOf(string name) => Version + name + RankSeparator;
 
     /// <param name="rank">Decreases with each new version, so that the newest sorts first.</param>
     public static string VersionOf(string name, uint rank) =>
@@ -49,7 +49,7 @@ internal static class ObjectNames
 
     /// <summary>Parses the text after the <see cref="Version"/> prefix. Returns null if it is malformed.</summary>
     public static (string Name, uint Rank)? ParseVersion(string rest) =>
-        rest is [.. var name, BeforeRank, _, _, _, _, _, _, _, _]
+        rest is [.. var name, RankSeparator, _, _, _, _, _, _, _, _]
         && uint.TryParse(rest[^8..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var rank)
             ? (name, rank)
             : null;

@@ -17,7 +17,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         SourceIp = "aws:sourceip";
 
     /// <summary>The condition keys that are available on every protocol.</summary>
-    private static readonly string[] Common =
+    private static readonly string[] CommonKeys =
     [
         SourceIp,
         "aws:currenttime",
@@ -27,7 +27,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         "s3:prefix",
     ];
 
-    private static readonly string[] OfS3 =
+    private static readonly string[] S3OnlyKeys =
     [
         "aws:securetransport",
         "aws:referer",
@@ -43,7 +43,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
     public bool IfExists { get; init; }
 
     /// <summary>Whether the condition limits a statement to specific users or networks.</summary>
-    public bool NamesCallers => !IsNegated && !IfExists && Key is SourceIp or "aws:userid" or "aws:username";
+    public bool RestrictsCallers => !IsNegated && !IfExists && Key is SourceIp or "aws:userid" or "aws:username";
 
     /// <summary>Returns the context values that every request has.</summary>
     public static ImmutableSortedDictionary<string, string> ContextOf(string host, Instant now) =>
@@ -59,8 +59,8 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         var slash = key.IndexOf('/') is >= 0 and var at ? at : key.Length;
         key = key[..slash].ToLowerInvariant() + key[slash..];
         if (
-            !Common.Contains(key)
-            && !OfS3.Contains(key)
+            !CommonKeys.Contains(key)
+            && !S3OnlyKeys.Contains(key)
             && !new[] { ExistingTag, RequestTag, "s3:x-amz-" }.Any(start =>
                 key.StartsWith(start, StringComparison.Ordinal)
             )
@@ -81,9 +81,9 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
             : test;
     }
 
-    public bool Holds(PolicyRequest request)
+    public bool IsMetBy(PolicyRequest request)
     {
-        if (request.IsForeign && !Common.Contains(Key))
+        if (request.IsForeign && !CommonKeys.Contains(Key))
             return false;
         var isSet = request.Context.TryGetValue(Key, out var actual);
         if (Operator == "Null")
@@ -104,7 +104,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
                 : null
         );
 
-    private static bool? Order(string relation, decimal? wanted, decimal? actual) =>
+    private static bool? CompareNumbers(string relation, decimal? wanted, decimal? actual) =>
         wanted is null
             ? null
             : relation switch
@@ -128,17 +128,17 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         {
             "StringEquals" => actual == wanted,
             "StringEqualsIgnoreCase" => actual.Equals(wanted, StringComparison.OrdinalIgnoreCase),
-            "StringLike" => PolicyPattern.Fits(wanted, actual),
+            "StringLike" => PolicyPattern.IsMatch(wanted, actual),
             "Bool" or "Null" => bool.TryParse(wanted, out _)
                 ? actual.Equals(wanted, StringComparison.OrdinalIgnoreCase)
                 : null,
             "IpAddress" => IsInNetwork(wanted, actual),
-            _ when Operator.StartsWith("Numeric", StringComparison.Ordinal) => Order(
+            _ when Operator.StartsWith("Numeric", StringComparison.Ordinal) => CompareNumbers(
                 Operator["Numeric".Length..],
                 NumberOf(wanted),
                 NumberOf(actual)
             ),
-            _ when Operator.StartsWith("Date", StringComparison.Ordinal) => Order(
+            _ when Operator.StartsWith("Date", StringComparison.Ordinal) => CompareNumbers(
                 Operator["Date".Length..],
                 SecondsOf(wanted),
                 SecondsOf(actual)

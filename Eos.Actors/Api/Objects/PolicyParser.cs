@@ -61,14 +61,14 @@ internal static class PolicyParser
                 .EnumerateObject()
                 .SelectMany(
                     test => test.Value.EnumerateObject(),
-                    (test, key) => PolicyCondition.Parse(test.Name, key.Name, Texts(key.Value))
+                    (test, key) => PolicyCondition.Parse(test.Name, key.Name, ReadStrings(key.Value))
                 )
             : [];
         return new(
             effect == "Allow",
             principals,
-            List("Action", value => Texts(value).Select(ActionOf)),
-            List("Resource", value => Texts(value).SelectMany(text => ResourcesOf(text, bucket))),
+            List("Action", value => ReadStrings(value).Select(ActionOf)),
+            List("Resource", value => ReadStrings(value).SelectMany(text => ResourcesOf(text, bucket))),
             [.. conditions]
         );
 
@@ -85,8 +85,13 @@ internal static class PolicyParser
 
     private static IEnumerable<string> PrincipalsOf(JsonElement value) =>
         value.ValueKind == JsonValueKind.Object
-            ? Fields(value, "AWS", "CanonicalUser").Values.SelectMany(names => Texts(names)).Select(PrincipalOf)
-            : [$"{value}" == "*" ? "*" : throw Malformed("a principal must be \"*\" or an object with AWS or CanonicalUser")];
+            ? Fields(value, "AWS", "CanonicalUser").Values.SelectMany(names => ReadStrings(names)).Select(PrincipalOf)
+            :
+            [
+                $"{value}" == "*"
+                    ? "*"
+                    : throw Malformed("a principal must be \"*\" or an object with AWS or CanonicalUser"),
+            ];
 
     private static string PrincipalOf(string text)
     {
@@ -110,8 +115,10 @@ internal static class PolicyParser
             text == "*" ? ["*"]
             : text.StartsWith(ResourcePrefix, StringComparison.Ordinal) ? text[ResourcePrefix.Length..].Split('/', 2)
             : [""];
-        if (parts[0].Length == 0 || (bucket is not null && !PolicyPattern.Fits(parts[0], bucket)))
-            throw Malformed($"'{text}' is not a resource of this bucket; use a form such as {ResourcePrefix}{bucket}/*");
+        if (parts[0].Length == 0 || (bucket is not null && !PolicyPattern.IsMatch(parts[0], bucket)))
+            throw Malformed(
+                $"'{text}' is not a resource of this bucket; use a form such as {ResourcePrefix}{bucket}/*"
+            );
         return parts is [_, var keys] ? [$"/{keys}"]
             : parts[0].EndsWith('*') ? ["", "/*"]
             : [""];
@@ -128,7 +135,7 @@ internal static class PolicyParser
     private static IEnumerable<JsonElement> Items(JsonElement value) =>
         value.ValueKind == JsonValueKind.Array ? value.EnumerateArray() : [value];
 
-    private static ImmutableArray<string> Texts(JsonElement value) =>
+    private static ImmutableArray<string> ReadStrings(JsonElement value) =>
         Items(value).ToList() is [_, ..] items
         && items.All(item =>
             item.ValueKind is JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False

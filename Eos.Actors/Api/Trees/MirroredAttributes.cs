@@ -8,7 +8,7 @@ namespace Eos.Api;
 /// </summary>
 internal static class MirroredAttributes
 {
-    private static readonly string[] OfSite =
+    private static readonly string[] SiteLocalPrefixes =
     [
         "sys.action",
         "sys.app.lock",
@@ -39,19 +39,21 @@ internal static class MirroredAttributes
         ObjectAttributes.Notifications,
     ];
 
-    public static bool Has(string key) => !OfSite.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool IsMirrored(string key) =>
+        !SiteLocalPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 
-    public static ImmutableSortedDictionary<string, string> In(ImmutableSortedDictionary<string, string> attributes) =>
-        attributes.RemoveRange(attributes.Keys.Where(key => !Has(key)));
+    public static ImmutableSortedDictionary<string, string> Filter(
+        ImmutableSortedDictionary<string, string> attributes
+    ) => attributes.RemoveRange(attributes.Keys.Where(key => !IsMirrored(key)));
 
     public static bool AreEqual(
         ImmutableSortedDictionary<string, string> one,
         ImmutableSortedDictionary<string, string> other
-    ) => ReferenceEquals(one, other) || In(one).SequenceEqual(In(other));
+    ) => ReferenceEquals(one, other) || Filter(one).SequenceEqual(Filter(other));
 
     /// <summary>Combines an entry's site-local attributes with the mirrored attributes of its original.</summary>
     public static ImmutableSortedDictionary<string, string> Merge(
         ImmutableSortedDictionary<string, string> own,
         ImmutableSortedDictionary<string, string> original
-    ) => own.RemoveRange(own.Keys.Where(Has)).SetItems(In(original));
+    ) => own.RemoveRange(own.Keys.Where(IsMirrored)).SetItems(Filter(original));
 }

@@ -92,5 +92,5 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
         Times times,
         ImmutableSortedDictionary<string, string> attributes,
         string key
-    ) => new(owner, mode, times.Modified, MirroredAttributes.In(attributes)) { MirrorKey = key };
+    ) => new(owner, mode, times.Modified, MirroredAttributes.Filter(attributes)) { MirrorKey = key };
 }

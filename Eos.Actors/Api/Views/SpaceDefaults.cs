@@ -68,7 +68,7 @@ public static class SpaceDefaults
         ["cache.high_watermark"] = "85",
     }.ToFrozenDictionary();
 
-    private static readonly string[] OfFilesystems =
+    private static readonly string[] FilesystemKeys =
     [
         "scaninterval",
         "scan_rain_interval",
@@ -91,6 +91,6 @@ public static class SpaceDefaults
     )
     {
         var values = Under(configured);
-        return OfFilesystems.Select(key => KeyValuePair.Create(key, values[key]));
+        return FilesystemKeys.Select(key => KeyValuePair.Create(key, values[key]));
     }
 }

@@ -9,12 +9,12 @@ internal sealed record Outgoing(object Message, bool IsRepeated);
 
 /// <summary>A transport that uses actors to reach the in-process gateway or a cluster client.</summary>
 /// <param name="connect">Creates the send function, inside the actor that receives the replies.</param>
-/// <param name="end">Runs when the transport is disposed.</param>
+/// <param name="onDispose">Runs when the transport is disposed.</param>
 /// <param name="diagnose">Determines why no responses arrive, or null if that is not supported.</param>
 internal sealed class ActorTransport(
-    IActorRefFactory home,
+    IActorRefFactory actorFactory,
     Func<IActorContext, Action<Outgoing, IActorRef>> connect,
-    Func<ValueTask> end,
+    Func<ValueTask> onDispose,
     Func<CancellationToken, ValueTask<LinkProblem?>>? diagnose = null
 ) : IGatewayTransport
 {
@@ -24,7 +24,8 @@ internal sealed class ActorTransport(
     public static ActorTransport To(IActorRefFactory home, IActorRef gateway) =>
         new(home, _ => (outgoing, sender) => gateway.Tell(outgoing.Message, sender), () => ValueTask.CompletedTask);
 
-    public void Start(ITransportUser user) => _replies = home.ActorOf(Props.Create(() => new Replies(user, connect)));
+    public void Start(ITransportListener user) =>
+        _replies = actorFactory.ActorOf(Props.Create(() => new ReplyReceiver(user, connect)));
 
     public void Send(object message) => _replies.Tell(new Outgoing(message, IsRepeated: false));
 
@@ -35,19 +36,19 @@ internal sealed class ActorTransport(
 
     public ValueTask DisposeAsync()
     {
-        if (home is ActorSystem system)
+        if (actorFactory is ActorSystem system)
             system.Stop(_replies);
         else
             _replies.Tell(PoisonPill.Instance);
-        return end();
+        return onDispose();
     }
 
     /// <summary>The actor that sends requests and receives the gateways' replies.</summary>
-    private sealed class Replies : ReceiveActor
+    private sealed class ReplyReceiver : ReceiveActor
     {
-        private readonly ITransportUser _user;
+        private readonly ITransportListener _user;
 
-        public Replies(ITransportUser user, Func<IActorContext, Action<Outgoing, IActorRef>> connect)
+        public ReplyReceiver(ITransportListener user, Func<IActorContext, Action<Outgoing, IActorRef>> connect)
         {
             _user = user;
             var send = connect(Context);

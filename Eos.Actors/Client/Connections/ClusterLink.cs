@@ -76,7 +76,7 @@ public static class ClusterLink
             system,
             context =>
             {
-                var seeker = context.ActorOf(Props.Create(() => new GatewaySeeker(places, name)), "seeker");
+                var seeker = context.ActorOf(Props.Create(() => new GatewayLocator(places, name)), "seeker");
                 return seeker.Tell;
             },
             atEnd,
@@ -96,9 +96,9 @@ public static class ClusterLink
         var reasons = string.Join("; ", findings.Select(finding => finding.Problem));
         return new LinkProblem(isFinal ? reasons : $"no gateway has responded yet: {reasons}", isFinal);
 
-        async Task<NodeFinding> AskAsync(string place)
+        async Task<NodeProbeResult> AskAsync(string place)
         {
-            var finding = await probe.AskAsync(place, cancel).ConfigureAwait(false);
+            var finding = await probe.ProbeAsync(place, cancel).ConfigureAwait(false);
             return
                 finding is { Name: null, IsRefused: false }
                 && Uri.TryCreate($"root://{place}", UriKind.Absolute, out var endpoint)

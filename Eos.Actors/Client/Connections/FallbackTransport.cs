@@ -6,20 +6,20 @@ namespace Eos.Client;
 /// <summary>Uses the Unix sockets of local nodes until none responds, then switches to another transport.</summary>
 internal sealed class FallbackTransport : IGatewayTransport
 {
-    private readonly Func<IGatewayTransport> _open;
+    private readonly Func<IGatewayTransport> _openFallback;
     private readonly SocketTransport _sockets;
-    private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _switched = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IGatewayTransport _current;
-    private ITransportUser _user = null!;
+    private ITransportListener _user = null!;
 
     /// <param name="open">Opens the fallback transport. It is called only when needed.</param>
     public FallbackTransport(IReadOnlyList<string> paths, TimeSpan silence, Func<IGatewayTransport> open)
     {
-        _open = open;
-        _current = _sockets = new SocketTransport(paths, silence, Leave);
+        _openFallback = open;
+        _current = _sockets = new SocketTransport(paths, silence, SwitchToFallback);
     }
 
-    public void Start(ITransportUser user)
+    public void Start(ITransportListener user)
     {
         _user = user;
         _sockets.Start(user);
@@ -33,7 +33,7 @@ internal sealed class FallbackTransport : IGatewayTransport
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var credentials = _sockets.ProveAsync(claim, either.Token).AsTask();
-        if (await Task.WhenAny(credentials, _left.Task) == credentials)
+        if (await Task.WhenAny(credentials, _switched.Task) == credentials)
             return await credentials;
         await either.CancelAsync();
         return claim;
@@ -48,14 +48,14 @@ internal sealed class FallbackTransport : IGatewayTransport
             await _current.DisposeAsync();
     }
 
-    private void Leave()
+    private void SwitchToFallback()
     {
         try
         {
-            var other = _open();
+            var other = _openFallback();
             other.Start(_user);
             _current = other;
-            _left.SetResult();
+            _switched.SetResult();
             _user.HandleNewGateway();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)

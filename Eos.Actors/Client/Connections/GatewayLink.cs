@@ -10,7 +10,7 @@ namespace Eos.Client;
 
 /// <summary>A client's connection to a gateway over any transport. This class is thread-safe.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class GatewayLink : IGatewayLink, ITransportUser
+public sealed class GatewayLink : IGatewayLink, ITransportListener
 {
     /// <summary>The resolution of the retry timer.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
@@ -18,7 +18,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     private readonly Lock _gate = new();
     private readonly IGatewayTransport _transport;
     private readonly PendingRequests _pending;
-    private readonly SilenceWatch _silence;
+    private readonly LinkWatchdog _silence;
     private readonly Timer _timer;
     private bool _isTicking;
     private volatile bool _isDisposed;
@@ -27,8 +27,8 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     {
         _transport = transport;
         _pending = new PendingRequests(settings, transport.Send, transport.SendAgain, SystemClock.Instance);
-        _silence = new SilenceWatch(_pending.AskForLife, transport.DiagnoseAsync, HandleProblem, SystemClock.Instance);
-        _timer = new Timer(_ => Repeat());
+        _silence = new LinkWatchdog(_pending.Ping, transport.DiagnoseAsync, HandleProblem, SystemClock.Instance);
+        _timer = new Timer(_ => OnTick());
         Transfer = settings.Transfer;
         transport.Start(this);
     }
@@ -39,7 +39,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     public Action<string>? Notices { get; init; }
 
     /// <summary>Whether any request is waiting for a response.</summary>
-    internal bool IsAsking
+    internal bool HasPendingRequests
     {
         get
         {
@@ -71,9 +71,9 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
         lock (_gate)
         {
             if (_pending.IsEmpty)
-                _silence.HandleSign();
+                _silence.RecordActivity();
             _pending.Ask(request, replies.Writer);
-            KeepTicking();
+            UpdateTimer();
         }
         try
         {
@@ -83,7 +83,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
                 if (reply is not TreePart part)
                     continue;
                 lock (_gate)
-                    _pending.Consumed(part);
+                    _pending.AcknowledgePart(part);
             }
         }
         finally
@@ -96,32 +96,32 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     public async ValueTask DisposeAsync()
     {
         _isDisposed = true;
-        ((ITransportUser)this).HandleClosed();
+        ((ITransportListener)this).HandleClosed();
         await _timer.DisposeAsync();
         await _transport.DisposeAsync();
     }
 
-    void ITransportUser.HandleReply(IReply reply)
+    void ITransportListener.HandleReply(IReply reply)
     {
         lock (_gate)
         {
-            _silence.HandleSign();
+            _silence.RecordActivity();
             _pending.Receive(reply);
         }
     }
 
-    void ITransportUser.HandleNewGateway()
+    void ITransportListener.HandleNewGateway()
     {
         lock (_gate)
-            _pending.RepeatAll();
+            _pending.ResendAll();
     }
 
-    void ITransportUser.HandleClosed()
+    void ITransportListener.HandleClosed()
     {
         lock (_gate)
         {
             _pending.Close();
-            KeepTicking();
+            UpdateTimer();
         }
     }
 
@@ -134,20 +134,20 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
                     _silence.Diagnose();
             },
             null,
-            SilenceWatch.DiagnoseAfter,
+            LinkWatchdog.DiagnoseAfter,
             Timeout.InfiniteTimeSpan
         );
         return await ticket.ConfigureAwait(false);
     }
 
-    private void Repeat()
+    private void OnTick()
     {
         lock (_gate)
         {
-            _pending.RepeatOverdue();
+            _pending.ResendOverdue();
             if (!_pending.IsEmpty)
                 _silence.Check();
-            KeepTicking();
+            UpdateTimer();
         }
     }
 
@@ -163,7 +163,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportUser
     }
 
     /// <summary>Starts or stops the retry timer, which runs only while requests are pending.</summary>
-    private void KeepTicking()
+    private void UpdateTimer()
     {
         if (_isTicking == !_pending.IsEmpty)
             return;

@@ -50,7 +50,7 @@ internal sealed class HttpDialer : IDisposable
         }
         catch (WebSocketException failure)
         {
-            var refusal = RefusalOf(socket, failure)
+            var refusal = FindPermanentError(socket, failure)
                 ?? await FindWrongPortAsync(node, failure, cancel).ConfigureAwait(false);
             if (refusal is null)
                 throw;
@@ -116,12 +116,15 @@ internal sealed class HttpDialer : IDisposable
     }
 
     /// <summary>Returns the permanent error behind a failed handshake, or null if it may be transient.</summary>
-    private Refusal? RefusalOf(ClientWebSocket socket, WebSocketException failure)
+    private Refusal? FindPermanentError(ClientWebSocket socket, WebSocketException failure)
     {
         if (HeaderOf(socket, SocketFrames.RefusalHeader) is { } text)
             return new Refusal(Errno.AccessDenied, Uri.UnescapeDataString(text));
         if (socket.HttpStatusCode is >= HttpStatusCode.OK and < HttpStatusCode.InternalServerError and var status)
-            return new Refusal(Errno.NotSupported, $"the server does not accept Eos client connections (HTTP {(int)status})");
+            return new Refusal(
+                Errno.NotSupported,
+                $"the server does not accept Eos client connections (HTTP {(int)status})"
+            );
 
         var cause = failure.InnerException as HttpRequestException;
         if (cause?.InnerException is AuthenticationException untrusted)

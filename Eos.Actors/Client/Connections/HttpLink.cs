@@ -59,7 +59,7 @@ public static class HttpLink
         var dialer = dial(settings.Silence);
         var transport = new HttpTransport(nodes, dialer, settings.Silence, notices)
         {
-            OutlivesRefusals = outlivesRefusals,
+            RetriesAfterRejection = outlivesRefusals,
         };
         return new GatewayLink(transport, settings) { Notices = notices };
     }

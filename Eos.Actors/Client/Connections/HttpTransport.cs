@@ -21,30 +21,30 @@ internal sealed class HttpTransport(
 ) : IGatewayTransport
 {
     /// <summary>The number of pings (ticket requests) that are sent within one silence timeout.</summary>
-    private const int QuestionsBeforeSilence = 4;
+    private const int PingsPerTimeout = 4;
 
     /// <summary>The max number of messages queued for a slow node. Further ones are dropped and retried.</summary>
-    private const int MaxWaiting = 4096;
+    private const int MaxQueuedMessages = 4096;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _closing = new();
-    private volatile TaskCompletionSource<Pass> _pass = NewPass();
+    private volatile TaskCompletionSource<SessionCredentials> _credentials = NewCredentialsSource();
     private volatile ChannelWriter<byte[]>? _outbox;
 
     /// <summary>The reverse proxy through which the node was reached, or null if there is none.</summary>
     private volatile Uri? _proxy;
 
     /// <summary>Whether the transport keeps retrying after all nodes have rejected the caller.</summary>
-    public bool OutlivesRefusals { get; init; }
+    public bool RetriesAfterRejection { get; init; }
 
-    public void Start(ITransportUser user) => _ = Task.Run(() => RunAsync(user));
+    public void Start(ITransportListener user) => _ = Task.Run(() => RunAsync(user));
 
     public void Send(object message) => _outbox?.TryWrite(SocketFrames.Encode(message));
 
     public async ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
     {
-        var pass = await _pass.Task.WaitAsync(cancel).ConfigureAwait(false);
+        var pass = await _credentials.Task.WaitAsync(cancel).ConfigureAwait(false);
         return claim with { Ticket = pass.Ticket, Door = pass.Protocol };
     }
 
@@ -53,9 +53,9 @@ internal sealed class HttpTransport(
 
     public async ValueTask DisposeAsync() => await _closing.CancelAsync().ConfigureAwait(false);
 
-    private async Task RunAsync(ITransportUser user)
+    private async Task RunAsync(ITransportListener user)
     {
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(ReconnectDelay);
         await using var closing = _closing.Token.Register(timer.Dispose);
         using var dialing = dialer;
         var told = "";
@@ -63,7 +63,7 @@ internal sealed class HttpTransport(
         {
             var problems = new List<Exception>();
             foreach (var node in nodes)
-                if (await TryAsync(node, user).ConfigureAwait(false) is { } problem)
+                if (await RunConnectionAsync(node, user).ConfigureAwait(false) is { } problem)
                     problems.Add(problem);
             if (problems.Count < nodes.Count || _closing.IsCancellationRequested)
                 continue;
@@ -71,15 +71,15 @@ internal sealed class HttpTransport(
             var text = string.Join("; ", problems.Select(problem => problem.Message));
             if (problems.TrueForAll(problem => problem is EosException))
             {
-                _pass.TrySetException(new EosException(((EosException)problems[0]).Why, text));
-                if (!OutlivesRefusals)
+                _credentials.TrySetException(new EosException(((EosException)problems[0]).Why, text));
+                if (!RetriesAfterRejection)
                 {
                     user.HandleClosed();
                     return;
                 }
             }
-            else if (_pass.Task.IsFaulted)
-                _pass = NewPass();
+            else if (_credentials.Task.IsFaulted)
+                _credentials = NewCredentialsSource();
             if (text != told)
                 notices?.Invoke($"no gateway has responded yet: {text}. Still trying.");
             told = text;
@@ -87,7 +87,7 @@ internal sealed class HttpTransport(
     }
 
     /// <summary>Runs one connection until it ends. Returns null if the node responded, or else the error.</summary>
-    private async Task<Exception?> TryAsync(Uri node, ITransportUser user)
+    private async Task<Exception?> RunConnectionAsync(Uri node, ITransportListener user)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
         limit.CancelAfter(silence);
@@ -97,7 +97,7 @@ internal sealed class HttpTransport(
             var (socket, protocol, isProxied) = await dialer.DialAsync(node, limit.Token).ConfigureAwait(false);
             _proxy = isProxied ? node : null;
             using (socket)
-                await ConverseAsync(socket, node, protocol, user, limit).ConfigureAwait(false);
+                await ExchangeFramesAsync(socket, node, protocol, user, limit).ConfigureAwait(false);
         }
         catch (EosException refusal)
         {
@@ -112,23 +112,23 @@ internal sealed class HttpTransport(
             problem = new IOException($"{node.Authority}: {ErrorText.Of(e)}");
         }
 
-        if (!_pass.Task.IsCompletedSuccessfully)
+        if (!_credentials.Task.IsCompletedSuccessfully)
             return problem;
-        _pass = NewPass();
+        _credentials = NewCredentialsSource();
         return null;
     }
 
-    private async Task ConverseAsync(
+    private async Task ExchangeFramesAsync(
         WebSocket socket,
         Uri node,
         string protocol,
-        ITransportUser user,
+        ITransportListener user,
         CancellationTokenSource limit
     )
     {
         await using var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary);
-        var outbox = Channel.CreateBounded<byte[]>(MaxWaiting);
-        var every = silence / QuestionsBeforeSilence;
+        var outbox = Channel.CreateBounded<byte[]>(MaxQueuedMessages);
+        var every = silence / PingsPerTimeout;
         await using var asking = new Timer(_ => outbox.Writer.TryWrite(SocketFrames.OfTicket("")), null, every, every);
         var writing = WriteAsync(outbox.Reader, stream, limit.Token);
         _outbox = outbox.Writer;
@@ -139,9 +139,9 @@ internal sealed class HttpTransport(
             {
                 limit.CancelAfter(silence);
                 if (message is string ticket)
-                    Keep(new Pass(ticket, protocol));
+                    SetCredentials(new SessionCredentials(ticket, protocol));
                 else if (message is IReply reply)
-                    user.HandleReply(_proxy is null ? SeenFrom(node, reply) : reply);
+                    user.HandleReply(_proxy is null ? RewriteLoopback(node, reply) : reply);
             }
         }
         finally
@@ -159,7 +159,7 @@ internal sealed class HttpTransport(
     }
 
     /// <summary>Replaces a loopback address in a redirect with the host of the node that sent it.</summary>
-    private static IReply SeenFrom(Uri node, IReply reply) =>
+    private static IReply RewriteLoopback(Uri node, IReply reply) =>
         reply is Redirect redirect && IPAddress.TryParse(redirect.Host, out var host) && IPAddress.IsLoopback(host)
             ? redirect with
             {
@@ -167,17 +167,18 @@ internal sealed class HttpTransport(
             }
             : reply;
 
-    private void Keep(Pass pass)
+    private void SetCredentials(SessionCredentials pass)
     {
-        if (_pass.TrySetResult(pass))
+        if (_credentials.TrySetResult(pass))
             return;
-        var next = NewPass();
+        var next = NewCredentialsSource();
         next.SetResult(pass);
-        _pass = next;
+        _credentials = next;
     }
 
-    private static TaskCompletionSource<Pass> NewPass() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private static TaskCompletionSource<SessionCredentials> NewCredentialsSource() =>
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The credentials that a node requires in each request.</summary>
-    private sealed record Pass(string Ticket, string Protocol);
+    private sealed record SessionCredentials(string Ticket, string Protocol);
 }

@@ -11,7 +11,7 @@ namespace Eos.Client;
 internal interface IGatewayTransport : IAsyncDisposable
 {
     /// <summary>Starts connecting. Called once, before anything is sent.</summary>
-    void Start(ITransportUser user);
+    void Start(ITransportListener user);
 
     /// <summary>Sends a message without blocking.</summary>
     void Send(object message);
@@ -32,7 +32,7 @@ internal interface IGatewayTransport : IAsyncDisposable
 }
 
 /// <summary>Receives the events of a transport. The methods may be called on any thread.</summary>
-internal interface ITransportUser
+internal interface ITransportListener
 {
     void HandleReply(GatewayProtocol.IReply reply);
 

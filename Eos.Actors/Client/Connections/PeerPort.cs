@@ -77,13 +77,13 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         ReadOnlyMemory<byte> bytes,
         Instant modified,
         CancellationToken cancel
-    ) => BatchesTo(to).SendAsync(to, new(to.Text, to.Position, null, modified, bytes), cancel);
+    ) => GetBatchSender(to).SendAsync(to, new(to.Text, to.Position, null, modified, bytes), cancel);
 
     public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel)
     {
         if (to.Capability.IsSmall)
         {
-            await BatchesTo(to).SendAsync(to, new(to.Text, to.Position, settlement, default, default), cancel);
+            await GetBatchSender(to).SendAsync(to, new(to.Text, to.Position, settlement, default, default), cancel);
             return;
         }
         using var request = RequestFor(
@@ -107,14 +107,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var request = RequestFor(HttpMethod.Get, from, "");
         if (offset > 0)
             request.Headers.Range = new RangeHeaderValue(offset, null);
-        return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
+        return await OpenResponseAsync(from, await SendWithTimeoutAsync(from, request, cancel), cancel);
     }
 
     async Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel)
     {
         using var request = RequestFor(HttpMethod.Get, from, $"&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
-        return await BytesOfAsync(from, await SendInTimeAsync(from, request, cancel), cancel);
+        return await OpenResponseAsync(from, await SendWithTimeoutAsync(from, request, cancel), cancel);
     }
 
     async Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
@@ -122,20 +122,24 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         // A server that does not support pins sends just one byte.
         using var request = RequestFor(HttpMethod.Get, at, $"&{HoldQuery}=1&{PartQuery}=1");
         request.Headers.Range = new RangeHeaderValue(0, 0);
-        return await SendInTimeAsync(at, request, cancel);
+        return await SendWithTimeoutAsync(at, request, cancel);
     }
 
     public async Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel)
     {
         using var request = RequestFor(HttpMethod.Head, at, "");
-        using var response = await SendInTimeAsync(at, request, cancel);
-        return Number(response, FstProtocol.StripeHeader)
-            ?? throw new PeerFault(at.Place.Fs, Errno.InputOutput, $"filesystem {at.Place.Fs} has no stripe of the file");
+        using var response = await SendWithTimeoutAsync(at, request, cancel);
+        return ReadIntHeader(response, FstProtocol.StripeHeader)
+            ?? throw new PeerFault(
+                at.Place.Fs,
+                Errno.InputOutput,
+                $"filesystem {at.Place.Fs} has no stripe of the file"
+            );
     }
 
     public void Dispose() => _http.Dispose();
 
-    private BatchSender BatchesTo(ChainGrant to) =>
+    private BatchSender GetBatchSender(ChainGrant to) =>
         _batches.GetOrAdd(to.Place, static (_, port) => new BatchSender(port.SendBatchAsync), this);
 
     /// <summary>Sends a batch of replica operations, authorized by the capability of the first entry.</summary>
@@ -152,19 +156,21 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         {
             using var response = await SendAsync(to, request, limit.Token);
             var outcomes = ReplicaBatch.Outcomes.Decode(await response.Content.ReadAsByteArrayAsync(limit.Token));
-            return outcomes.Length == entries.Length ? outcomes : throw new IOException("the batch response is incomplete");
+            return outcomes.Length == entries.Length
+                ? outcomes
+                : throw new IOException("the batch response is incomplete");
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw Silent(to);
+            throw TimeoutFault(to);
         }
         catch (Exception broken) when (broken is not PeerFault)
         {
-            throw Broken(to, broken); // All waiters of the batch expect a PeerFault.
+            throw ConnectionFault(to, broken); // All waiters of the batch expect a PeerFault.
         }
     }
 
-    private PeerFault Silent(ChainGrant place) =>
+    private PeerFault TimeoutFault(ChainGrant place) =>
         new(
             place.Place.Fs,
             Errno.TimedOut,
@@ -172,7 +178,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         );
 
     /// <summary>Sends a request. Throws <see cref="PeerFault"/> if the response headers time out.</summary>
-    private async Task<HttpResponseMessage> SendInTimeAsync(
+    private async Task<HttpResponseMessage> SendWithTimeoutAsync(
         ChainGrant from,
         HttpRequestMessage request,
         CancellationToken cancel
@@ -186,20 +192,24 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Silent(from);
+            throw TimeoutFault(from);
         }
     }
 
-    private async Task<IPeerBytes> BytesOfAsync(ChainGrant from, HttpResponseMessage response, CancellationToken cancel)
+    private async Task<IPeerBytes> OpenResponseAsync(
+        ChainGrant from,
+        HttpResponseMessage response,
+        CancellationToken cancel
+    )
     {
         try
         {
-            return new Bytes(from, response, await response.Content.ReadAsStreamAsync(cancel), patience);
+            return new PeerResponseReader(from, response, await response.Content.ReadAsStreamAsync(cancel), patience);
         }
         catch (Exception broken) when (broken is HttpRequestException or IOException)
         {
             response.Dispose();
-            throw Broken(from, broken);
+            throw ConnectionFault(from, broken);
         }
     }
 
@@ -219,12 +229,12 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
         catch (HttpRequestException broken)
         {
-            throw broken.InnerException as PeerFault ?? Broken(to, broken);
+            throw broken.InnerException as PeerFault ?? ConnectionFault(to, broken);
         }
     }
 
     /// <summary>Creates the fault for a broken connection to a location.</summary>
-    private static PeerFault Broken(ChainGrant place, Exception failure) =>
+    private static PeerFault ConnectionFault(ChainGrant place, Exception failure) =>
         new(
             place.Place.Fs,
             Errno.Communication,
@@ -240,13 +250,13 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     {
         var text = (await response.Content.ReadAsStringAsync(cancel)).Trim();
         return new PeerFault(
-            Number(response, FstProtocol.FailedHeader) is { } failed ? new FsId((uint)failed) : to.Place.Fs,
-            (Errno)(Number(response, FstProtocol.ErrnoHeader) ?? (int)Errno.InputOutput),
+            ReadIntHeader(response, FstProtocol.FailedHeader) is { } failed ? new FsId((uint)failed) : to.Place.Fs,
+            (Errno)(ReadIntHeader(response, FstProtocol.ErrnoHeader) ?? (int)Errno.InputOutput),
             $"filesystem {to.Place.Fs}: {(text.Length > 0 ? text : $"HTTP {(int)response.StatusCode}")}"
         );
     }
 
-    private static int? Number(HttpResponseMessage response, string header) =>
+    private static int? ReadIntHeader(HttpResponseMessage response, string header) =>
         response.Headers.TryGetValues(header, out var values)
         && int.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
@@ -279,10 +289,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
     }
 
-    private sealed class Bytes(ChainGrant from, HttpResponseMessage response, Stream stream, TimeSpan timeout)
-        : IPeerBytes
+    private sealed class PeerResponseReader(
+        ChainGrant from,
+        HttpResponseMessage response,
+        Stream stream,
+        TimeSpan timeout
+    ) : IPeerBytes
     {
-        public int? Stripe { get; } = Number(response, FstProtocol.StripeHeader);
+        public int? Stripe { get; } = ReadIntHeader(response, FstProtocol.StripeHeader);
 
         public BlockHoles Holes { get; } =
             response.Headers.TryGetValues(HolesHeader, out var holes)
@@ -302,7 +316,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             }
             catch (Exception broken) when (broken is HttpRequestException or IOException)
             {
-                throw Broken(from, broken);
+                throw ConnectionFault(from, broken);
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {

@@ -46,7 +46,7 @@ internal sealed class PendingRequests(
         switch (reply)
         {
             case Unknown unknown:
-                AskAgainSoon(unknown.Op);
+                RetrySoon(unknown.Op);
                 break;
             case TreePart part:
                 ReceivePart(part);
@@ -59,14 +59,14 @@ internal sealed class PendingRequests(
     }
 
     /// <summary>Acknowledges a part that the caller has consumed, so that the gateway may send another.</summary>
-    public void Consumed(TreePart part)
+    public void AcknowledgePart(TreePart part)
     {
         if (_pending.TryGetValue(part.Op, out var asked) && asked.Run == part.Run)
             send(new Acknowledge(part.Op, part.Run, part.Sequence));
     }
 
     /// <summary>Pings the gateway with a version request, using the identity of a pending request.</summary>
-    public void AskForLife()
+    public void Ping()
     {
         if (_pending.Count > 0)
             sendAgain(
@@ -81,7 +81,7 @@ internal sealed class PendingRequests(
     }
 
     /// <summary>Resends the requests whose retry time has passed.</summary>
-    public void RepeatOverdue()
+    public void ResendOverdue()
     {
         var now = clock.Now;
         foreach (var (op, asked) in _pending.Where(p => p.Value.Next <= now).ToList())
@@ -93,7 +93,7 @@ internal sealed class PendingRequests(
     }
 
     /// <summary>Resends all requests after a switch to another gateway, which has not received them.</summary>
-    public void RepeatAll()
+    public void ResendAll()
     {
         foreach (var asked in _pending.Values)
             sendAgain(asked.Request);
@@ -123,7 +123,7 @@ internal sealed class PendingRequests(
     }
 
     /// <summary>Schedules an early retry, with the same operation id, after an unknown outcome.</summary>
-    private void AskAgainSoon(OpId op)
+    private void RetrySoon(OpId op)
     {
         if (_pending.TryGetValue(op, out var asked))
             _pending[op] = asked with { Next = clock.Now + settings.FirstRetry / 4 };

@@ -15,14 +15,14 @@ namespace Eos.Client;
 /// </remarks>
 /// <param name="paths">The sockets of one or more nodes of the same instance.</param>
 /// <param name="silence">The time without any data from a node after which it is considered dead.</param>
-/// <param name="noneAnswers">Called once when no socket responds, or null to retry indefinitely.</param>
-internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan silence, Action? noneAnswers)
+/// <param name="onUnreachable">Called once when no socket responds, or null to retry indefinitely.</param>
+internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan silence, Action? onUnreachable)
     : IGatewayTransport
 {
     /// <summary>The number of pings (ticket requests) that are sent within one silence timeout.</summary>
-    private const int QuestionsBeforeSilence = 4;
+    private const int PingsPerTimeout = 4;
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ReconnectDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _sending = new();
     private readonly ManualResetEventSlim _closing = new();
@@ -30,7 +30,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
     private volatile string _problem = "";
     private Socket? _connected;
 
-    public void Start(ITransportUser user) =>
+    public void Start(ITransportListener user) =>
         new Thread(() => Run(user)) { IsBackground = true, Name = "eos-socket" }.Start();
 
     public void Send(object message) => SendFrame(SocketFrames.Encode(message));
@@ -55,34 +55,34 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         return ValueTask.CompletedTask;
     }
 
-    private void Run(ITransportUser user)
+    private void Run(ITransportListener user)
     {
         var refusals = 0;
         for (var next = 0; !_closing.IsSet; next = (next + 1) % paths.Count)
         {
-            refusals = Converse(paths[next], user) ? 0 : refusals + 1;
+            refusals = RunConnection(paths[next], user) ? 0 : refusals + 1;
             if (_ticket.Task.IsCompleted)
                 _ticket = NewTicket();
             if (refusals < paths.Count || _closing.IsSet)
                 continue;
-            if (noneAnswers is not null)
+            if (onUnreachable is not null)
             {
-                noneAnswers();
+                onUnreachable();
                 return;
             }
-            _closing.Wait(Pause);
+            _closing.Wait(ReconnectDelay);
         }
     }
 
     /// <summary>Runs one connection until it ends. Returns false if the node never responded.</summary>
-    private bool Converse(string path, ITransportUser user)
+    private bool RunConnection(string path, ITransportListener user)
     {
         var answered = false;
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
             socket.SendTimeout = (int)silence.TotalMilliseconds;
-            socket.ReceiveTimeout = (int)silence.TotalMilliseconds / QuestionsBeforeSilence;
+            socket.ReceiveTimeout = (int)silence.TotalMilliseconds / PingsPerTimeout;
             socket.Connect(new UnixDomainSocketEndPoint(path));
             while (Receive(socket) is { } message && !_closing.IsSet)
             {
@@ -90,7 +90,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
                     user.HandleReply(reply);
                 if (message is not string ticket)
                     continue;
-                KeepTicket(ticket);
+                SetTicket(ticket);
                 if (answered)
                     continue;
                 answered = true;
@@ -127,7 +127,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         while (bytes.Length > 0)
         {
             var read = socket.Receive(bytes, SocketFlags.None, out var problem);
-            if (problem is SocketError.TimedOut or SocketError.WouldBlock && questions++ < QuestionsBeforeSilence)
+            if (problem is SocketError.TimedOut or SocketError.WouldBlock && questions++ < PingsPerTimeout)
             {
                 SendFrame(SocketFrames.OfTicket(""));
                 continue;
@@ -175,7 +175,7 @@ internal sealed class SocketTransport(IReadOnlyList<string> paths, TimeSpan sile
         _connected = null;
     }
 
-    private void KeepTicket(string ticket)
+    private void SetTicket(string ticket)
     {
         if (_ticket.TrySetResult(ticket))
             return;

@@ -65,7 +65,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         if (_position + read == Length && _download!.FindChecksumError() is { } error)
         {
             Disconnect();
-            _failure = error.ForCaller();
+            _failure = error.ToEosException();
             throw _failure;
         }
         _position += read;
@@ -90,7 +90,10 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
             SeekOrigin.End => Length,
             _ => throw new ArgumentOutOfRangeException(nameof(origin)),
         };
-        return Position = start + offset >= 0 ? start + offset : throw new IOException("cannot seek before the beginning of the stream");
+        return Position =
+            start + offset >= 0
+                ? start + offset
+                : throw new IOException("cannot seek before the beginning of the stream");
     }
 
     public override void Flush() { }
@@ -115,13 +118,20 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         while (true)
         {
             var mayBeOutdated = _download is not null || _location is not null;
-            _download ??= client.DownloadBy(path, _position == 0 ? null : new ByteRange(_position, null), LocateAsync);
+            _download ??= client.CreateDownload(
+                path,
+                _position == 0 ? null : new ByteRange(_position, null),
+                LocateAsync
+            );
             _download.Version = _version;
             try
             {
                 return await _download.ReadAsync(buffer, _cancel) is var read and > 0
                     ? read
-                    : throw new EosException(Errno.InputOutput, $"{path}: the data ended after {_position} of {Length} bytes");
+                    : throw new EosException(
+                        Errno.InputOutput,
+                        $"{path}: the data ended after {_position} of {Length} bytes"
+                    );
             }
             catch (Exception failure)
             {

@@ -14,16 +14,16 @@ namespace Eos.Client;
 public sealed class UploadStream : Stream
 {
     /// <summary>The size of the chunks passed to the upload, in bytes. A smaller file is sent at commit.</summary>
-    private const int PieceSize = 1 << 20;
+    private const int ChunkSize = 1 << 20;
 
     /// <summary>How often a running transfer flushes a slow writer's data, so that the server sees progress.</summary>
     private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(1);
 
     private readonly Pipe _pipe = new(
         new PipeOptions(
-            pauseWriterThreshold: 4 * PieceSize,
-            resumeWriterThreshold: 2 * PieceSize,
-            minimumSegmentSize: PieceSize / 4,
+            pauseWriterThreshold: 4 * ChunkSize,
+            resumeWriterThreshold: 2 * ChunkSize,
+            minimumSegmentSize: ChunkSize / 4,
             useSynchronizationContext: false
         )
     );
@@ -101,7 +101,7 @@ public sealed class UploadStream : Stream
             while (!buffer.IsEmpty)
             {
                 buffer = buffer[Append(buffer.Span)..];
-                if (_written % PieceSize == 0 || IsSendDue)
+                if (_written % ChunkSize == 0 || IsSendDue)
                     await SendAsync(cancellationToken);
             }
 
@@ -128,7 +128,7 @@ public sealed class UploadStream : Stream
     {
         ValidateBufferArguments(buffer, offset, count);
         ThrowIfNotWritable();
-        if (count < PieceSize - (_written % PieceSize) && !IsSendDue)
+        if (count < ChunkSize - (_written % ChunkSize) && !IsSendDue)
             Append(buffer.AsSpan(offset, count));
         else
             Blocking.Run(() => WriteAsync(buffer, offset, count, CancellationToken.None));
@@ -167,7 +167,7 @@ public sealed class UploadStream : Stream
     /// <summary>Buffers data up to the end of the current chunk, and returns the number of bytes buffered.</summary>
     private int Append(ReadOnlySpan<byte> bytes)
     {
-        var count = (int)Math.Min(bytes.Length, PieceSize - (_written % PieceSize));
+        var count = (int)Math.Min(bytes.Length, ChunkSize - (_written % ChunkSize));
         if ((ulong)(_written + count) > _options.Size)
             Fail(new EosException(Errno.Invalid, $"{_options.Size} bytes were announced, but more were written"));
         ThrowIfFailed();

@@ -17,28 +17,28 @@ internal sealed class BatchSender(
     private const int MaxBatchesOverLongLink = 16;
 
     /// <summary>The batching delay for keep messages and background data, which no user waits for.</summary>
-    private static readonly TimeSpan Company = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LingerTime = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _lock = new();
-    private readonly Queue<Waiting> _waiting = [];
+    private readonly Queue<PendingEntry> _waiting = [];
     private readonly RoundTrips _roundTrips = new();
     private int _sending;
-    private bool _isPlanned;
+    private bool _isDrainScheduled;
 
     private bool IsFull => _sending >= (_roundTrips.AreLong ? MaxBatchesOverLongLink : 1);
 
     public async Task<PeerReplica> SendAsync(ChainGrant to, ReplicaBatch.Entry entry, CancellationToken cancel)
     {
-        var waiting = new Waiting(to, entry, cancel);
+        var waiting = new PendingEntry(to, entry, cancel);
         bool sends,
             plans;
         lock (_lock)
         {
             _waiting.Enqueue(waiting);
             sends = !IsFull && waiting.IsUrgent;
-            plans = !_isPlanned && !waiting.IsUrgent;
+            plans = !_isDrainScheduled && !waiting.IsUrgent;
             _sending += sends ? 1 : 0;
-            _isPlanned |= plans;
+            _isDrainScheduled |= plans;
         }
         if (sends)
             _ = DrainAsync();
@@ -53,12 +53,12 @@ internal sealed class BatchSender(
     {
         while (true)
         {
-            await Task.Delay(Company);
+            await Task.Delay(LingerTime);
             lock (_lock)
             {
                 if (IsFull && _waiting.Count > 0)
                     continue;
-                _isPlanned = false;
+                _isDrainScheduled = false;
                 if (_waiting.Count == 0)
                     return;
                 _sending++;
@@ -93,11 +93,11 @@ internal sealed class BatchSender(
     }
 
     /// <summary>Dequeues the next batch. An empty batch ends the caller's send loop.</summary>
-    private List<Waiting> Take(bool isFirst)
+    private List<PendingEntry> Take(bool isFirst)
     {
         lock (_lock)
         {
-            var batch = new List<Waiting>();
+            var batch = new List<PendingEntry>();
             var isDue = isFirst || _waiting.Any(waiting => waiting.IsUrgent);
             for (var bytes = 0; isDue && bytes < ReplicaBatch.FullBytes && _waiting.TryDequeue(out var next); )
             {
@@ -107,16 +107,16 @@ internal sealed class BatchSender(
                 bytes += next.Entry.Capability.Length + next.Entry.Bytes.Length;
             }
             _sending -= batch.Count == 0 ? 1 : 0;
-            if (batch.Count == 0 && _waiting.Count > 0 && !_isPlanned)
+            if (batch.Count == 0 && _waiting.Count > 0 && !_isDrainScheduled)
             {
-                _isPlanned = true;
+                _isDrainScheduled = true;
                 _ = DrainLaterAsync();
             }
             return batch;
         }
     }
 
-    private sealed record Waiting(ChainGrant To, ReplicaBatch.Entry Entry, CancellationToken Cancel)
+    private sealed record PendingEntry(ChainGrant To, ReplicaBatch.Entry Entry, CancellationToken Cancel)
     {
         public TaskCompletionSource<ReplicaBatch.Outcome> Done { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -8,17 +8,17 @@ namespace Eos.Client;
 
 /// <summary>Downloads a file or a byte range. If a replica fails, the download resumes from the next one.</summary>
 /// <param name="range">The range to read, or null to read the whole file and verify its checksum.</param>
-/// <param name="ask">Requests a redirect that avoids the given filesystems.</param>
+/// <param name="requestRedirect">Requests a redirect that avoids the given filesystems.</param>
 internal sealed class Download(
     EosClient client,
     string path,
     ByteRange? range,
-    Func<ImmutableArray<FsId>, Task<Redirect>> ask
+    Func<ImmutableArray<FsId>, Task<Redirect>> requestRedirect
 ) : IDisposable
 {
     private readonly HashSet<FsId> _bad = [];
     private readonly HashSet<FsId> _used = [];
-    private readonly Pause _pause = new(client.Link.Transfer);
+    private readonly TransferBackoff _pause = new(client.Link.Transfer);
     private int _triesLeft = client.Link.Transfer.Tries - 1;
     private TransferFault? _lastFault;
     private Redirect? _first;
@@ -50,7 +50,7 @@ internal sealed class Download(
             if (FindChecksumError() is not { } error)
                 return Received;
             if (!target.CanSeek || _triesLeft-- == 0)
-                throw error.ForCaller();
+                throw error.ToEosException();
             _lastFault = error;
             if (!_used.Overlaps(_bad))
                 _bad.UnionWith(_used); // Otherwise the replicas that failed are the likely cause.
@@ -79,8 +79,8 @@ internal sealed class Download(
             catch (TransferFault fault)
             {
                 Disconnect();
-                if (!fault.IsOfServer || _triesLeft-- == 0)
-                    throw fault.ForCaller();
+                if (!fault.IsServerFault || _triesLeft-- == 0)
+                    throw fault.ToEosException();
                 _lastFault = fault;
                 _bad.Add(fault.Fs);
                 if (fault.Why is Errno.Communication or Errno.TimedOut)
@@ -118,7 +118,7 @@ internal sealed class Download(
         if ((Version ?? (Received > 0 ? _first : null)) is { } version && !Transfer.HasVersion(response, version))
         {
             response.Dispose();
-            throw Changed();
+            throw FileReplacedError();
         }
         if (rest is not null && response.StatusCode != HttpStatusCode.PartialContent)
         {
@@ -144,27 +144,27 @@ internal sealed class Download(
     {
         while (true)
         {
-            var avoided = client.Suspects.Now;
+            var avoided = client.Suspects.Current;
             try
             {
-                var redirect = await ask([.. avoided.Union(_bad)]);
+                var redirect = await requestRedirect([.. avoided.Union(_bad)]);
                 if (Received == 0)
                     _first = redirect;
                 else if (redirect.Open != _first!.Open)
-                    throw Changed();
+                    throw FileReplacedError();
                 return redirect;
             }
             catch (EosException nowhere) when (nowhere.Why == Errno.NetworkUnreachable)
             {
                 if (avoided.IsEmpty || _triesLeft-- == 0)
-                    throw _lastFault?.ForCaller() ?? nowhere;
-                client.Suspects.Forget();
+                    throw _lastFault?.ToEosException() ?? nowhere;
+                client.Suspects.Clear();
                 await _pause.WaitAsync(cancel);
             }
         }
     }
 
-    private EosException Changed() =>
+    private EosException FileReplacedError() =>
         new(Version is null ? Errno.TryAgain : Errno.Stale, $"{path} was replaced while it was being read");
 
     private void Disconnect()

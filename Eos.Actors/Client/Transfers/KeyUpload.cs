@@ -19,14 +19,14 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The resolved path of the key's directory if it is known to exist, or null to look it up.</summary>
     public string? Folder { get; init; }
 
-    /// <summary>Whether the single-commit path of <see cref="StoreFirstAsync"/> can apply.</summary>
-    public bool MayBeFirst =>
+    /// <summary>Whether the single-commit path of <see cref="StoreInOneCommitAsync"/> can apply.</summary>
+    public bool CanStoreInOneCommit =>
         At.Upload.Length == 0 && Versioning == BucketVersioning.Off && Condition is null && ObjectNames.IsPlain(Name);
 
     private string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
 
     /// <summary>Stores a small new object in a single commit, or falls back to <see cref="StoreAsync"/>.</summary>
-    public async Task<StoredObject> StoreFirstAsync(
+    public async Task<StoredObject> StoreInOneCommitAsync(
         byte[] bytes,
         ImmutableSortedDictionary<string, string> attributes,
         PutOptions options,

@@ -11,7 +11,7 @@ namespace Eos.Client;
 internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : Stream
 {
     private readonly long _begin = inner.CanSeek ? inner.Position : 0;
-    private MemoryStream? _taken = inner.CanSeek ? null : new MemoryStream();
+    private MemoryStream? _replayBuffer = inner.CanSeek ? null : new MemoryStream();
     private long _replayed;
     private ExceptionDispatchInfo? _failure;
     private ulong? _size;
@@ -19,7 +19,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
 
     public bool IsSeekable => inner.CanSeek;
 
-    public bool CanRewind => inner.CanSeek || _taken is not null;
+    public bool CanRewind => inner.CanSeek || _replayBuffer is not null;
 
     /// <summary>
     /// Requires the source to have the announced size, or else its current length. Returns the size if known.
@@ -63,21 +63,21 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (_taken is not null && _replayed < _taken.Length)
+        if (_replayBuffer is not null && _replayed < _replayBuffer.Length)
         {
-            _taken.Position = _replayed;
-            var again = _taken.Read(buffer.Span);
+            _replayBuffer.Position = _replayed;
+            var again = _replayBuffer.Read(buffer.Span);
             _replayed += again;
             return again;
         }
 
         var read = await ReadSourceAsync(buffer, cancellationToken);
-        if (_taken is null)
+        if (_replayBuffer is null)
             return read;
-        if (_taken.Length + read > limit)
-            _taken = null;
+        if (_replayBuffer.Length + read > limit)
+            _replayBuffer = null;
         else
-            _taken.Write(buffer.Span[..read]);
+            _replayBuffer.Write(buffer.Span[..read]);
         _replayed += read;
         return read;
     }

@@ -23,7 +23,7 @@ internal sealed class ReplicaCheck(EosClient client)
                     [.. locations.Where(other => other != fs)],
                     cancel: cancel
                 );
-                var (size, sum, item) = await client.DataPorts.LookAsync(redirect, 0, cancel);
+                var (size, sum, item) = await client.DataPorts.StatReplicaAsync(redirect, 0, cancel);
                 states.Add(new ReplicaState(fs, size, sum, null) { Item = item });
             }
             catch (TransferFault fault)
@@ -32,7 +32,7 @@ internal sealed class ReplicaCheck(EosClient client)
             }
             catch (EosException offline) when (offline.Why == Errno.NetworkUnreachable)
             {
-                states.Add(NotSeen(fs, "the filesystem is offline"));
+                states.Add(Unreachable(fs, "the filesystem is offline"));
             }
         }
         return states.ToImmutable();
@@ -53,7 +53,7 @@ internal sealed class ReplicaCheck(EosClient client)
         }
         catch (EosException tooFew) when (tooFew.Why == Errno.NetworkUnreachable)
         {
-            return [.. locations.Select(fs => NotSeen(fs, tooFew.Message))];
+            return [.. locations.Select(fs => Unreachable(fs, tooFew.Message))];
         }
     }
 
@@ -66,13 +66,13 @@ internal sealed class ReplicaCheck(EosClient client)
     {
         var position = places.ToList().FindIndex(place => place.Fs == fs);
         if (position < 0)
-            return NotSeen(fs, "the filesystem is offline");
+            return Unreachable(fs, "the filesystem is offline");
         var place = places[position];
         var keys = place.IsEncrypted ? redirect.ServerKeys : default;
         var there = redirect with { Host = place.Host, Port = place.Port, Locations = [fs], ServerKeys = keys };
         try
         {
-            var (size, _, item) = await client.DataPorts.LookAsync(there, position, cancel);
+            var (size, _, item) = await client.DataPorts.StatReplicaAsync(there, position, cancel);
             return new ReplicaState(fs, size, Checksum.None, null) { IsStripe = true, Item = item };
         }
         catch (TransferFault fault)
@@ -81,6 +81,6 @@ internal sealed class ReplicaCheck(EosClient client)
         }
     }
 
-    private static ReplicaState NotSeen(FsId fs, string why) =>
+    private static ReplicaState Unreachable(FsId fs, string why) =>
         new(fs, 0, Checksum.None, new Refusal(Errno.NetworkUnreachable, why));
 }

@@ -69,12 +69,12 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         using var request = PinnedTls.Request(HttpMethod.Get, redirect.Url, redirect.ServerKeys);
         if (range is { } part)
             request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
-        return await AskAsync(redirect, request, cancel);
+        return await SendWithTimeoutAsync(redirect, request, cancel);
     }
 
     /// <summary>Returns the size and checksum of one server's replica, without reading its data.</summary>
     /// <param name="place">The replica's index in the capability's locations.</param>
-    public async Task<(ulong Size, Checksum Checksum, string? Item)> LookAsync(
+    public async Task<(ulong Size, Checksum Checksum, string? Item)> StatReplicaAsync(
         GatewayProtocol.Redirect redirect,
         int place,
         CancellationToken cancel
@@ -85,7 +85,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
             HttpUrl.With(redirect.Url, $"{FstProtocol.ChainQuery}={place.ToString(CultureInfo.InvariantCulture)}"),
             redirect.ServerKeys
         );
-        using var response = await AskAsync(redirect, request, cancel);
+        using var response = await SendWithTimeoutAsync(redirect, request, cancel);
         var item = response.Headers.TryGetValues(FstProtocol.ItemHeader, out var items) ? items.First() : null;
         return ((ulong)(response.Content.Headers.ContentLength ?? 0), DigestOf(response), item);
     }
@@ -96,7 +96,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     /// Sends a request without a body, and fails if the response headers do not arrive in time. A missing replica is
     /// reported as EIO rather than ENOENT, because the file exists.
     /// </summary>
-    private async Task<HttpResponseMessage> AskAsync(
+    private async Task<HttpResponseMessage> SendWithTimeoutAsync(
         GatewayProtocol.Redirect redirect,
         HttpRequestMessage request,
         CancellationToken cancel
@@ -155,13 +155,15 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     {
         var text = (await response.Content.ReadAsStringAsync(cancel)).Trim();
         return new TransferFault(
-            Number(response, FstProtocol.FailedHeader) is { } fs ? new FsId((uint)fs) : Server(redirect),
-            Number(response, FstProtocol.ErrnoHeader) is { } errno ? (Errno)errno : FromStatus(response.StatusCode),
+            ParseIntHeader(response, FstProtocol.FailedHeader) is { } fs ? new FsId((uint)fs) : Server(redirect),
+            ParseIntHeader(response, FstProtocol.ErrnoHeader) is { } errno
+                ? (Errno)errno
+                : FromStatus(response.StatusCode),
             text.Length > 0 ? text : $"HTTP {(int)response.StatusCode} {response.ReasonPhrase}"
         );
     }
 
-    private static int? Number(HttpResponseMessage response, string header) =>
+    private static int? ParseIntHeader(HttpResponseMessage response, string header) =>
         response.Headers.TryGetValues(header, out var values)
         && int.TryParse(values.First(), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number
@@ -193,7 +195,7 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         var (sent, known) = (DigestOf(response), opened.Content.Checksum);
         return sent.Type == known.Type && sent.Hex.Length > 0 && known.Hex.Length > 0
             ? sent == known
-            : (Number(response, GenerationHeader) ?? 0) <= opened.Generation;
+            : (ParseIntHeader(response, GenerationHeader) ?? 0) <= opened.Generation;
     }
 
     /// <summary>Returns the checksum in the <c>Digest</c> header, or <see cref="Checksum.None"/>.</summary>

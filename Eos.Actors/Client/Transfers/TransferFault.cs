@@ -10,7 +10,7 @@ internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception
     public Errno Why { get; } = why;
 
     /// <summary>Whether the error is specific to the server, so that another server may succeed.</summary>
-    public bool IsOfServer =>
+    public bool IsServerFault =>
         Why
             is Errno.Communication
                 or Errno.TimedOut
@@ -23,5 +23,5 @@ internal sealed class TransferFault(FsId fs, Errno why, string text) : Exception
                 or Errno.NoEntry
                 or Errno.AccessDenied;
 
-    public EosException ForCaller(string more = "") => new(Why, Message + more);
+    public EosException ToEosException(string more = "") => new(Why, Message + more);
 }

@@ -7,7 +7,12 @@ namespace Eos.Client;
 /// Uploads one file. After a failure, retries on other filesystems up to the configured limit, as long as the source
 /// can be rewound.
 /// </summary>
-internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspects, TransferSettings settings)
+internal sealed class Upload(
+    EosClient client,
+    Transfer transfer,
+    SuspectFilesystems suspects,
+    TransferSettings settings
+)
 {
     private readonly List<FileId> _tried = [];
 
@@ -19,10 +24,10 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
         CancellationToken cancel
     )
     {
-        var pause = new Pause(settings);
+        var pause = new TransferBackoff(settings);
         for (var left = settings.Tries - 1; ; left--)
         {
-            var avoided = suspects.Now;
+            var avoided = suspects.Current;
             Redirect redirect;
             try
             {
@@ -31,13 +36,13 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             catch (EosException full)
                 when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain && avoided.Length > 0 && left > 0)
             {
-                suspects.Forget();
+                suspects.Clear();
                 await pause.WaitAsync(cancel);
                 continue;
             }
             catch (EosException exists) when (exists.Why == Errno.Exists && _tried.Count > 0)
             {
-                if (await EarlierAsync(path, cancel) is { } stored)
+                if (await FindEarlierSuccessAsync(path, cancel) is { } stored)
                     return stored;
                 throw;
             }
@@ -55,19 +60,19 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
             catch (TransferFault fault)
             {
                 source.ThrowIfFailed();
-                if (fault.IsOfServer && await EarlierAsync(path, cancel) is { } stored)
+                if (fault.IsServerFault && await FindEarlierSuccessAsync(path, cancel) is { } stored)
                     return stored; // Only the response was lost.
                 // Servers time out a client that sends no data.
-                var hasStalled = fault.IsOfServer && source.LongestWait > settings.Patience;
+                var hasStalled = fault.IsServerFault && source.LongestWait > settings.Patience;
                 if (hasStalled && (left == 0 || !source.CanRewind))
                     throw new EosException(
                         Errno.TimedOut,
                         $"{path}: the upload timed out because its source provided no data for {source.LongestWait.TotalSeconds:0} s"
                     );
-                if (!fault.IsOfServer || left == 0)
-                    throw fault.ForCaller();
+                if (!fault.IsServerFault || left == 0)
+                    throw fault.ToEosException();
                 if (!source.CanRewind)
-                    throw fault.ForCaller("; the upload was not retried because its source can't be read again");
+                    throw fault.ToEosException("; the upload was not retried because its source can't be read again");
                 if (!hasStalled)
                     suspects.Add(fault.Fs);
                 source.Rewind();
@@ -78,7 +83,7 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
     }
 
     /// <summary>Returns the stored file if an earlier attempt succeeded despite its error; otherwise null.</summary>
-    private async Task<Stored?> EarlierAsync(string path, CancellationToken cancel)
+    private async Task<Stored?> FindEarlierSuccessAsync(string path, CancellationToken cancel)
     {
         try
         {
@@ -95,11 +100,11 @@ internal sealed class Upload(EosClient client, Transfer transfer, Suspects suspe
 }
 
 /// <summary>Exponential backoff between attempts. The first retry is immediate.</summary>
-internal sealed class Pause(TransferSettings settings)
+internal sealed class TransferBackoff(TransferSettings settings)
 {
     private TimeSpan _next = TimeSpan.Zero;
 
-    public static async Task ForAsync(TimeSpan time, CancellationToken cancel)
+    public static async Task DelayAsync(TimeSpan time, CancellationToken cancel)
     {
         if (time == TimeSpan.Zero)
             return;
@@ -112,6 +117,6 @@ internal sealed class Pause(TransferSettings settings)
     {
         var now = _next;
         _next = now == TimeSpan.Zero ? settings.Pause : now * 2;
-        return ForAsync(now, cancel);
+        return DelayAsync(now, cancel);
     }
 }

@@ -26,8 +26,8 @@ internal sealed class BlockSumActor : ReceiveActor
         _meter = meter;
         _pacer = new Pacer(rate, Burst);
         Receive<FilesystemProtocol.BlocksSummed>(done => Context.Parent.Tell(done));
-        Receive<Wrong>(x => Context.GetLogger().Warning("{0}: file {1}: {2}", disk.Root, x.File, x.Why));
-        Receive<Ended>(x =>
+        Receive<ReplicaFailed>(x => Context.GetLogger().Warning("{0}: file {1}: {2}", disk.Root, x.File, x.Why));
+        Receive<PassCompleted>(x =>
         {
             Context.GetLogger().Info("{0}: added block checksums to {1} files", disk.Root, x.Replicas);
             Context.Stop(Self);
@@ -46,7 +46,7 @@ internal sealed class BlockSumActor : ReceiveActor
 
     protected override void PostStop() => _stopped.Cancel();
 
-    private async Task<Ended> RunAsync(IActorRef self)
+    private async Task<PassCompleted> RunAsync(IActorRef self)
     {
         await Task.Yield(); // Keep disk I/O off the actor's thread.
         ulong all = 0;
@@ -63,18 +63,21 @@ internal sealed class BlockSumActor : ReceiveActor
                 all++;
             }
         }
-        return new Ended(all);
+        return new PassCompleted(all);
     }
 
     /// <summary>Adds block checksums to a replica. Returns the error, or null if done or deleted.</summary>
-    private async Task<Wrong?> SumAsync(ReplicaRecord record)
+    private async Task<ReplicaFailed?> SumAsync(ReplicaRecord record)
     {
         try
         {
             using var stored = _disk.Open(record.File, record.Open);
             var (sum, blocks) = await BlockSums.ReadAsync(stored, _meter, _pacer, _stopped.Token);
             if (sum != record.Checksum || (ulong)stored.Length != record.Size)
-                return new Wrong(record.File, "the data does not match the recorded size or checksum; see `eos file verify`");
+                return new ReplicaFailed(
+                    record.File,
+                    "the data does not match the recorded size or checksum; see `eos file verify`"
+                );
             _disk.Rewrite(stored.Record with { Blocks = blocks });
             return null;
         }
@@ -84,11 +87,11 @@ internal sealed class BlockSumActor : ReceiveActor
         }
         catch (DiskFault fault)
         {
-            return new Wrong(record.File, fault.Message);
+            return new ReplicaFailed(record.File, fault.Message);
         }
     }
 
-    private sealed record Wrong(FileId File, string Why);
+    private sealed record ReplicaFailed(FileId File, string Why);
 
-    private sealed record Ended(ulong Replicas);
+    private sealed record PassCompleted(ulong Replicas);
 }

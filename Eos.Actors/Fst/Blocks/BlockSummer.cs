@@ -18,7 +18,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
     private uint _crcOfCrcs = Castagnoli.Start;
 
     /// <summary>A checksum of the data so far that does not depend on how the data was split into writes.</summary>
-    public uint SoFar => BitOperations.Crc32C(_crcOfCrcs, _crc);
+    public uint RunningChecksum => BitOperations.Crc32C(_crcOfCrcs, _crc);
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -37,7 +37,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
     /// <summary>Appends unwritten blocks. The preceding block must be full.</summary>
     public void AppendHoles(long count)
     {
-        if (!_table.Joins)
+        if (!_table.CanCombine)
             (_sum ??= ChecksumStream.Create(type)).AppendZeros(count * BlockTable.UsualBlockSize);
         _table.AddHoles(count);
     }
@@ -48,8 +48,8 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         if (_inBlock > 0)
             EndBlock();
         var blocks = _table.ToTable();
-        if (_table.Joins)
-            return (_table.Joined, blocks);
+        if (_table.CanCombine)
+            return (_table.CombinedChecksum, blocks);
         using var whole = _sum ?? ChecksumStream.Create(type);
         _sum = null;
         return (whole.FinishValue(), blocks);
@@ -74,7 +74,7 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         if (_inBlock == BlockTable.UsualBlockSize)
             pages?.Write(_table.Count, _row);
         _table.Add(~_crc, _table.NeedsSums ? TakeSum() : 0, _inBlock);
-        _crcOfCrcs = SoFar;
+        _crcOfCrcs = RunningChecksum;
         _crc = Castagnoli.Start;
         _inBlock = 0;
     }

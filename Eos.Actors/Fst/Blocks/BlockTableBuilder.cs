@@ -15,13 +15,13 @@ internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = Block
     /// <summary>The number of blocks added, including holes.</summary>
     public long Count { get; private set; }
 
-    public bool Joins => ChecksumJoiner.Joins(type);
+    public bool CanCombine => ChecksumJoiner.Joins(type);
 
     /// <summary>Whether each block needs a checksum of the file's type in addition to its CRC32C.</summary>
-    public bool NeedsSums => Joins && type != ChecksumType.Crc32C;
+    public bool NeedsSums => CanCombine && type != ChecksumType.Crc32C;
 
-    /// <summary>The file checksum. Valid only if <see cref="Joins"/> is true.</summary>
-    public Checksum Joined => ChecksumStream.FromNumber(type, _joined);
+    /// <summary>The file checksum. Valid only if <see cref="CanCombine"/> is true.</summary>
+    public Checksum CombinedChecksum => ChecksumStream.FromNumber(type, _joined);
 
     /// <param name="sum">Ignored unless <see cref="NeedsSums"/> is true.</param>
     public void Add(uint crc, ulong sum, int length)
@@ -29,7 +29,7 @@ internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = Block
         _crcs.Add(crc);
         if (NeedsSums)
             _sums.Add(sum);
-        if (Joins)
+        if (CanCombine)
             _joined = _joiner.Join(_joined, NeedsSums ? sum : crc, length);
         Count++;
     }
@@ -41,7 +41,7 @@ internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = Block
             _holes[^1] += (ulong)count;
         else
             _holes.AddRange((ulong)Count, (ulong)count);
-        if (Joins)
+        if (CanCombine)
             _joined = _joiner.JoinZeros(_joined, count * blockSize);
         Count += count;
     }

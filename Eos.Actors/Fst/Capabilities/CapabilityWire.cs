@@ -49,7 +49,7 @@ internal static class CapabilityWire
         r => new CapabilityPace(r.UInt(1), r.Flag(2))
     );
 
-    private static readonly Shape<ReplicaPlace> Place = new(
+    private static readonly Shape<ReplicaPlace> Location = new(
         "replica-place",
         (p, w) =>
         {
@@ -87,12 +87,12 @@ internal static class CapabilityWire
             w.Text(3, c.Protocol);
             w.Text(4, c.App);
             w.Text(5, c.Workflow);
-            w.Flag(6, c.TellsClose);
+            w.Flag(6, c.ReportsClose);
         },
         r => new TransferClient(r.Text(1), r.Text(2), r.Text(3), r.Text(4))
         {
             Workflow = r.Text(5),
-            TellsClose = r.Flag(6),
+            ReportsClose = r.Flag(6),
         }
     );
 
@@ -123,7 +123,7 @@ internal static class CapabilityWire
             w.Text(5, c.Path);
             w.Part(7, Content, c.Content);
             w.Part(8, Grant, c.Grant);
-            w.Parts(9, Place, c.Places);
+            w.Parts(9, Location, c.Places);
             w.Part(10, Pace, c.Pace);
             w.Optional(11, (ulong?)c.Modified?.Nanoseconds);
             w.Flag(14, c.IsConversion);
@@ -149,7 +149,7 @@ internal static class CapabilityWire
             new FileId(r.UInt(3)),
             new DirectoryId(r.UInt(4)),
             r.Text(5),
-            r.Parts(9, Place),
+            r.Parts(9, Location),
             r.Part(7, Content),
             r.Part(8, Grant)
         )

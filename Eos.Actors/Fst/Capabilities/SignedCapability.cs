@@ -40,7 +40,7 @@ public readonly record struct CapabilityCheck(Capability? Capability, Refusal? R
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedCapability
 {
-    private const int MaxText = 16 * 1024;
+    private const int MaxTextLength = 16 * 1024;
     private static readonly CapabilityCheck Forged = Refuse(Errno.NotPermitted, "the capability is invalid");
 
     /// <summary>Encodes and signs a capability as URL-safe text.</summary>
@@ -69,7 +69,7 @@ public static class SignedCapability
     {
         if (string.IsNullOrEmpty(text))
             return Refuse(Errno.NotPermitted, "a capability is required");
-        if (text.Length > MaxText || !Ascii.IsValid(text))
+        if (text.Length > MaxTextLength || !Ascii.IsValid(text))
             return Forged;
         var first = text.IndexOf('.');
         var last = text.LastIndexOf('.');

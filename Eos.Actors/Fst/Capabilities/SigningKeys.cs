@@ -1,9 +1,9 @@
 namespace Eos.Fst;
 
 /// <summary>A node's cached keys for signing capabilities, tickets and tokens. Thread-safe.</summary>
-internal sealed class SigningKeys(CapabilityKeys first)
+internal sealed class SigningKeys(CapabilityKeys initialKeys)
 {
-    private volatile CapabilityKeys _keys = first;
+    private volatile CapabilityKeys _keys = initialKeys;
     private volatile TaskCompletionSource _replaced = NewSignal();
 
     public CapabilityKeys Keys => _keys;

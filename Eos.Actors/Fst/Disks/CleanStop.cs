@@ -17,26 +17,26 @@ internal sealed class CleanStop(FolderDisk disk)
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unsettled = new();
 
     /// <summary>Whether the unsettled opens include all those left by earlier runs.</summary>
-    private volatile bool _knowsAll;
-    private volatile bool _isTaken;
-    private volatile bool _isOver;
+    private volatile bool _includesEarlierRuns;
+    private volatile bool _isMarkerConsumed;
+    private volatile bool _isStopped;
 
-    private string MarkPath => Path.Combine(disk.Root, ".eosclean");
+    private string MarkerPath => Path.Combine(disk.Root, ".eosclean");
 
     /// <summary>Registers an open before it creates files. Throws ENODEV after shutdown.</summary>
     public void NoteBegun(FileId file, OpenId open)
     {
         _unsettled[(file, open)] = true;
-        if (_isOver)
+        if (_isStopped)
             throw new DiskFault(Errno.NoDevice, $"the filesystem on {disk.Root} has stopped");
     }
 
     public void NoteSettled(FileId file, OpenId open) => _unsettled.TryRemove((file, open), out _);
 
     /// <summary>Passes a survey through lazily, and records the unsettled opens that it finds.</summary>
-    public IEnumerable<FoundFolder> Noting(IEnumerable<FoundFolder> survey)
+    public IEnumerable<FoundFolder> TrackUnsettled(IEnumerable<FoundFolder> survey)
     {
-        _knowsAll = false;
+        _includesEarlierRuns = false;
         foreach (var folder in survey)
         {
             foreach (var record in folder.Complete)
@@ -45,45 +45,48 @@ internal sealed class CleanStop(FolderDisk disk)
                 _unsettled.TryAdd((part.File, part.Open), false);
             yield return folder;
         }
-        _knowsAll = true;
+        _includesEarlierRuns = true;
     }
 
     /// <summary>Returns these files' leftovers from earlier runs. Lists folders until a survey has ended.</summary>
     public IEnumerable<(FileId File, OpenId Open)> LeftoversOf(IReadOnlyCollection<FileId> files) =>
         (
-            _knowsAll
+            _includesEarlierRuns
                 ? _unsettled.Keys
                 : files.DistinctBy(FolderPaths.FolderNumberOf).SelectMany(disk.Listing.ListPartsBeside)
         ).Where(left => files.Contains(left.File) && !_unsettled.GetValueOrDefault(left));
 
     /// <summary>Resets the cached state, because the disk may have been replaced or rolled back.</summary>
-    public void Forget() => _knowsAll = _isTaken = false;
+    public void Reset() => _includesEarlierRuns = _isMarkerConsumed = false;
 
     /// <summary>Removes the marker durably. Returns its replica count, or null if it is missing or malformed.</summary>
-    public ulong? Take()
+    public ulong? ConsumeMarker()
     {
-        if (_isTaken || _isOver)
+        if (_isMarkerConsumed || _isStopped)
             return null;
-        var mark = disk.Volume.ReadFile(MarkPath);
+        var mark = disk.Volume.ReadFile(MarkerPath);
         if (mark is not null)
-            disk.Volume.Remove(MarkPath);
+            disk.Volume.Remove(MarkerPath);
         disk.Volume.SyncFolder(disk.Root); // An earlier attempt may have failed between removal and sync.
-        _isTaken = true;
+        _isMarkerConsumed = true;
 
         var replicas = Parse(Encoding.ASCII.GetString(mark ?? []));
-        _knowsAll |= replicas is not null;
+        _includesEarlierRuns |= replicas is not null;
         return replicas;
     }
 
     /// <summary>Rejects further opens, and writes the marker unless an open has left files behind.</summary>
-    public void Leave(ulong replicas)
+    public void Shutdown(ulong replicas)
     {
-        _isOver = true;
+        _isStopped = true;
         Interlocked.MemoryBarrier();
-        if (!_knowsAll || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists)))
+        if (
+            !_includesEarlierRuns
+            || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists))
+        )
             return;
         disk.CheckLabel();
-        disk.Volume.WriteFile(MarkPath, Encoding.ASCII.GetBytes($"{Prefix}{replicas}\n"));
+        disk.Volume.WriteFile(MarkerPath, Encoding.ASCII.GetBytes($"{Prefix}{replicas}\n"));
     }
 
     private static ulong? Parse(string text) =>

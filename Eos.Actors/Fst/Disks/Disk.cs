@@ -26,9 +26,9 @@ public interface IDisk
     internal void CheckLabel() { }
 
     /// <summary>Runs the disk's background maintenance. Called about once a second.</summary>
-    internal void Tend() { }
+    internal void RunMaintenance() { }
 
-    /// <summary>Returns the number of committed replicas, or null until <see cref="Tend"/> has counted them.</summary>
+    /// <summary>Returns the number of committed replicas, or null until <see cref="RunMaintenance"/> has counted them.</summary>
     internal ulong? CountReplicas() => null;
 
     /// <summary>
@@ -96,7 +96,7 @@ public interface IDisk
     IStoredBytes? OpenNewer(FileId file, uint generation);
 
     /// <summary>Opens the file's raw data without a record, even if orphaned. Returns null if missing.</summary>
-    internal (IBareBytes Bytes, Instant Written)? OpenBare(FileId file) => null;
+    internal (IByteSource Bytes, Instant Written)? OpenBare(FileId file) => null;
 
     /// <summary>Returns the replica's record header, or null if the data or the record is missing.</summary>
     internal ReplicaRecord? FindRecord(FileId file) => null;

@@ -14,7 +14,7 @@ public sealed class DiskFault(Errno why, string text, Exception? inner = null) :
     public Errno Why { get; } = why;
 
     /// <summary>The fault of the replica being updated, or null if the update itself failed.</summary>
-    internal ReplicaFault? OfBasis { get; init; }
+    internal ReplicaFault? BasisFault { get; init; }
 
     /// <summary>Whether the data was read but is corrupt, so that a retry would not help.</summary>
     internal bool IsDamage { get; init; }

@@ -37,7 +37,8 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
         };
 
     /// <summary>Creates a deletion job, whose result is an array of <see cref="Deleted"/>.</summary>
-    public static DiskJob For(DeleteRound round, IDisk disk) => new(() => round.Run(disk), no => round.Results(0, no));
+    public static DiskJob For(DeletionBatch round, IDisk disk) =>
+        new(() => round.Run(disk), no => round.Results(0, no));
 
     private static Attached Attach(IDisk disk, FstProtocol.FsIdentity identity, FilesystemEffect.Attach x)
     {

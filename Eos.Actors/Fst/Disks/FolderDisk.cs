@@ -17,8 +17,8 @@ public sealed class FolderDisk : IDisk
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
         Listing = new FolderListing(this, Paths);
-        Stop = new CleanStop(this);
-        Free = new FreeSpace(this);
+        CleanStop = new CleanStop(this);
+        FreeSpace = new FreeSpace(this);
         Census = new ReplicaCensus(this);
         _label = new FolderLabel(this, Root);
         _interrupted = new InterruptedUploads(this, Paths);
@@ -40,8 +40,8 @@ public sealed class FolderDisk : IDisk
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
     internal FolderListing Listing { get; }
-    internal CleanStop Stop { get; }
-    internal FreeSpace Free { get; }
+    internal CleanStop CleanStop { get; }
+    internal FreeSpace FreeSpace { get; }
     internal ReplicaCensus Census { get; }
 
     /// <summary>Called with the id and path of each replica just before it is deleted.</summary>
@@ -62,7 +62,7 @@ public sealed class FolderDisk : IDisk
 
     public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum)
     {
-        Census.Doubt();
+        Census.Invalidate();
         return Guard(() => Writer.Begin(file, open, reserve, sum));
     }
 
@@ -96,13 +96,13 @@ public sealed class FolderDisk : IDisk
             yield return Listing.Survey(number);
     }
 
-    (IBareBytes Bytes, Instant Written)? IDisk.OpenBare(FileId file) => Guard(() => Reader.OpenBare(file));
+    (IByteSource Bytes, Instant Written)? IDisk.OpenBare(FileId file) => Guard(() => Reader.OpenBare(file));
 
     ReplicaRecord? IDisk.FindRecord(FileId file) => Reader.FindRecord(file);
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) => Listing.ListRecords(after);
 
-    void IDisk.Tend() => Census.Step();
+    void IDisk.RunMaintenance() => Census.Step();
 
     ulong? IDisk.CountReplicas() => Census.Read();
 

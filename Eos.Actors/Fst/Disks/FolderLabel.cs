@@ -16,9 +16,12 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
 
     public void Attach(FsId id, string uuid, bool labelled)
     {
-        disk.Census.Doubt();
+        disk.Census.Invalidate();
         if (!disk.Volume.Exists(root))
-            throw new DiskFault(Errno.NoEntry, $"{root}: no such directory; the filesystem does not seem to be mounted");
+            throw new DiskFault(
+                Errno.NoEntry,
+                $"{root}: no such directory; the filesystem does not seem to be mounted"
+            );
         var foundId = ReadLabel(IdLabel);
         var foundUuid = ReadLabel(UuidLabel);
         var wantedId = id.ToString();
@@ -26,15 +29,15 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
         {
             if (!labelled)
                 disk.Volume.SyncFolder(root); // An earlier run may have stopped before it synced the label.
-            disk.Volume.CloseToOthers(root);
+            disk.Volume.RestrictToOwner(root);
             _uuid = uuid;
             return;
         }
 
         if (foundId is not null && foundId != wantedId)
-            throw Foreign($"filesystem id {foundId}", $"id {wantedId}");
+            throw WrongFilesystemError($"filesystem id {foundId}", $"id {wantedId}");
         if (foundUuid is not null && foundUuid != uuid)
-            throw Foreign($"filesystem uuid {foundUuid}", $"uuid {uuid}");
+            throw WrongFilesystemError($"filesystem uuid {foundUuid}", $"uuid {uuid}");
         if (labelled && foundId is null && foundUuid is null)
             throw new DiskFault(
                 Errno.NoDevice,
@@ -46,15 +49,18 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
                 $"{root} is not empty and has no complete label ({IdLabel}, {UuidLabel}); use an empty directory"
             );
         WriteLabel(uuid, wantedId);
-        disk.Volume.CloseToOthers(root);
-        disk.Writer.ForgetFolders();
+        disk.Volume.RestrictToOwner(root);
+        disk.Writer.ClearFolderCache();
         _uuid = uuid;
     }
 
     public void Check(Errno why)
     {
         if (_uuid is { } uuid && ReadLabel(UuidLabel) != uuid)
-            throw new DiskFault(why, $"{root} has lost its label: its disk is not mounted, or a different disk is mounted there");
+            throw new DiskFault(
+                why,
+                $"{root} has lost its label: its disk is not mounted, or a different disk is mounted there"
+            );
     }
 
     /// <summary>
@@ -98,6 +104,6 @@ internal sealed class FolderLabel(FolderDisk disk, string root)
     private string? ReadLabel(string name) =>
         disk.Volume.ReadFile(Path.Combine(root, name)) is { } bytes ? Encoding.UTF8.GetString(bytes).Trim() : null;
 
-    private DiskFault Foreign(string found, string wanted) =>
+    private DiskFault WrongFilesystemError(string found, string wanted) =>
         new(Errno.NoDevice, $"{root} is labelled as {found}, but {wanted} is expected: this is another filesystem");
 }

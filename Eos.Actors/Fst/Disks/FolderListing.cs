@@ -8,12 +8,12 @@ namespace Eos.Fst;
 internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
 {
     /// <summary>Returns the folder numbers, in order.</summary>
-    public List<ulong> ListFolders() => Numbers(disk.Root, areFolders: true);
+    public List<ulong> ListFolders() => ListHexNames(disk.Root, areFolders: true);
 
     /// <summary>Returns the ids of the files that have data in the given folder, in order.</summary>
     public List<ulong> ListFiles(ulong number) =>
         DiskFault.Guard(() =>
-            disk.Volume.Exists(paths.Folder(number)) ? Numbers(paths.Folder(number), areFolders: false) : []
+            disk.Volume.Exists(paths.Folder(number)) ? ListHexNames(paths.Folder(number), areFolders: false) : []
         );
 
     /// <summary>Returns the opens that have <c>.part</c> files in the same folder as the given file.</summary>
@@ -46,7 +46,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
 
     /// <summary>Returns the hexadecimal names in a folder as sorted numbers.</summary>
-    private List<ulong> Numbers(string folder, bool areFolders) =>
+    private List<ulong> ListHexNames(string folder, bool areFolders) =>
         DiskFault.Guard(() =>
             disk
                 .Volume.List(folder)
@@ -77,7 +77,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
                 else if (disk.Volume.Exists(path))
                     strange.Add(path);
             }
-            else if (TryParseAsPart(name, RoomSuffix, out var held))
+            else if (TryParseAsPart(name, ReservationSuffix, out var held))
             {
                 if (!names.Contains(Path.ChangeExtension(name, RecordSuffix)))
                     partial.Add(held);
@@ -94,7 +94,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         }
 
         // Uploads with saved progress may be resumed by their clients.
-        partial.RemoveAll(upload => disk.Volume.Exists(paths.NotePath(upload.File, upload.Open)));
+        partial.RemoveAll(upload => disk.Volume.Exists(paths.ProgressPath(upload.File, upload.Open)));
         return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
     }
 

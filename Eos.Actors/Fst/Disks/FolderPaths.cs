@@ -8,12 +8,12 @@ internal sealed class FolderPaths(string root)
 {
     public const string PartSuffix = ".part",
         PagesSuffix = ".pages",
-        RoomSuffix = ".room",
+        ReservationSuffix = ".room",
         RecordSuffix = ".rec",
         NewSuffix = StableStorage.NewSuffix;
     private const ulong FilesPerFolder = 10_000;
 
-    public string NotesFolder => Path.Combine(root, ".eosuploads");
+    public string ProgressFolder => Path.Combine(root, ".eosuploads");
 
     public string OrphansFolder => Path.Combine(root, ".eosorphans");
 
@@ -47,14 +47,14 @@ internal sealed class FolderPaths(string root)
 
     public string PartPath(FileId file, OpenId open) => OpenPath(file, open) + PartSuffix;
 
-    public string RoomPath(FileId file, OpenId open) => OpenPath(file, open) + RoomSuffix;
+    public string ReservationPath(FileId file, OpenId open) => OpenPath(file, open) + ReservationSuffix;
 
-    public string NotePath(FileId file, OpenId open) =>
-        Path.Combine(NotesFolder, Path.GetFileName(PartPath(file, open)));
+    public string ProgressPath(FileId file, OpenId open) =>
+        Path.Combine(ProgressFolder, Path.GetFileName(PartPath(file, open)));
 
     /// <summary>Returns an open's files in deletion order: a lone record would describe the replica.</summary>
     public string[] FilesOf(FileId file, OpenId open) =>
-        [RecordPath(file, open), RecordPath(file, open) + NewSuffix, RoomPath(file, open), PartPath(file, open)];
+        [RecordPath(file, open), RecordPath(file, open) + NewSuffix, ReservationPath(file, open), PartPath(file, open)];
 
     private string OpenPath(FileId file, OpenId open) =>
         string.Create(CultureInfo.InvariantCulture, $"{PathOf(file)}.{open.Op.Client:n}-{open.Op.Number}");

@@ -5,11 +5,11 @@ namespace Eos.Fst;
 /// <summary>Opens the replicas of a mount and reads their records.</summary>
 internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
 {
-    private const int Tries = 5;
+    private const int MaxAttempts = 5;
 
     public IStoredBytes Open(FileId file, OpenId open)
     {
-        for (var attempt = 0; attempt < Tries; attempt++) // A concurrent Keep may rename files between checks.
+        for (var attempt = 0; attempt < MaxAttempts; attempt++) // A concurrent Keep may rename files between checks.
         {
             if (TryOpen(paths.RecordPath(file), paths.PathOf(file), open) is { } kept)
                 return kept;
@@ -27,7 +27,7 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
             ? TryOpen(paths.RecordPath(file), paths.PathOf(file), kept.Open)
             : null;
 
-    public (IBareBytes Bytes, Instant Written)? OpenBare(FileId file) =>
+    public (IByteSource Bytes, Instant Written)? OpenBare(FileId file) =>
         Array.Find([paths.PathOf(file), Path.Combine(paths.OrphansFolder, file.ToString())], disk.Volume.Exists)
             is { } path
             ? (OpenToRead(path), disk.Volume.ChangedAt(path))
@@ -66,7 +66,7 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
                 return null;
             basis = head.Update is null ? null : OpenToRead(paths.PathOf(head.File));
             var pages = new PageSums(disk.Volume, paths.PagesPath(head.File));
-            var stored = new StoredFile(handle, basis, pages, record, () => IsThere(head.File, open));
+            var stored = new StoredFile(handle, basis, pages, record, () => StillExists(head.File, open));
             handle = basis = null;
             record = null;
             return stored;
@@ -83,6 +83,6 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
         }
     }
 
-    private bool IsThere(FileId file, OpenId open) =>
+    private bool StillExists(FileId file, OpenId open) =>
         DiskFault.Guard(() => ReadRecord(paths.RecordPath(file)))?.Open == open || disk.IsUnsettled(file, open);
 }

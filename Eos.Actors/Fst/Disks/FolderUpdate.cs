@@ -18,7 +18,7 @@ internal sealed class FolderUpdate : IUpdate
     private readonly SortedSet<long> _changed = [];
     private IStoredBytes _basis;
     private long _basisEnd;
-    private long _room;
+    private long _reservedBytes;
     private DiskFault? _failure;
     private bool _isBasisBad;
     private bool _isComplete;
@@ -61,7 +61,7 @@ internal sealed class FolderUpdate : IUpdate
             return ReadBasis(into[..max], offset);
         var stored = 0L;
         Guarded(() => stored = _handle.Length);
-        var read = stored > offset ? ReadOwn(into[..max], offset) : 0;
+        var read = stored > offset ? ReadPartFile(into[..max], offset) : 0;
         into[read..max].Clear(); // Unwritten ranges read as zeros.
         return max;
     }
@@ -80,8 +80,8 @@ internal sealed class FolderUpdate : IUpdate
             var end = Math.Min((block + 1) * BlockSize, Length);
             var piece = bytes[..(int)Math.Min(bytes.Length, end - offset)];
             var isWhole = offset == block * BlockSize && offset + piece.Length == end;
-            TakeBlock(block, copies: !isWhole);
-            WriteOwn(piece, offset);
+            MarkBlockChanged(block, copies: !isWhole);
+            WritePartFile(piece, offset);
             bytes = bytes[piece.Length..];
             offset += piece.Length;
         }
@@ -110,7 +110,7 @@ internal sealed class FolderUpdate : IUpdate
         // The block at the shorter end changes its length, and therefore its checksum.
         var shorter = Math.Min(length, Length);
         if (shorter % BlockSize != 0)
-            TakeBlock(shorter / BlockSize, copies: true);
+            MarkBlockChanged(shorter / BlockSize, copies: true);
         if (length < Length)
         {
             _changed.RemoveWhere(block => block * BlockSize >= length);
@@ -158,18 +158,18 @@ internal sealed class FolderUpdate : IUpdate
         _handle.Dispose();
         _basis.Dispose();
         if (!_isComplete)
-            _disk.Writer.GiveUp(_record.File, _record.Open);
+            _disk.Writer.Abandon(_record.File, _record.Open);
     }
 
     private bool IsChanged(long block) => block * BlockSize >= _basisEnd || _changed.Contains(block);
 
     /// <summary>Marks a block as changed, and reserves its space.</summary>
     /// <param name="copies">Whether to copy the old data first, because the block is only partly written.</param>
-    private void TakeBlock(long block, bool copies)
+    private void MarkBlockChanged(long block, bool copies)
     {
         if (_changed.Contains(block))
             return;
-        Guarded(() => _disk.Free.Reserve(() => (ulong)BlockSize + HoldRoomFor(block), () => { }));
+        Guarded(() => _disk.FreeSpace.Reserve(() => (ulong)BlockSize + ReserveSpaceFor(block), () => { }));
         if (copies && !IsChanged(block))
             CopyFromBasis(block);
         _changed.Add(block); // Only after the copy, because reads use whatever a changed block contains.
@@ -179,7 +179,7 @@ internal sealed class FolderUpdate : IUpdate
     /// Reserves the extra space needed to copy a block into the replica, unless it overwrites allocated data.
     /// </summary>
     /// <returns>The number of bytes that could not be reserved.</returns>
-    private ulong HoldRoomFor(long block)
+    private ulong ReserveSpaceFor(long block)
     {
         var isStored =
             (block + 1) * BlockSize <= _basisEnd
@@ -187,8 +187,8 @@ internal sealed class FolderUpdate : IUpdate
             && _blocks.Crcs[(int)_blocks.IndexOf(block)] != CrcOfHole; // Older releases store checksums for holes.
         if (IsScratch || isStored)
             return 0;
-        var missing = _disk.Updates.HoldRoom(_record, _room, BlockSize);
-        _room += BlockSize;
+        var missing = _disk.Updates.ReserveSpace(_record, _reservedBytes, BlockSize);
+        _reservedBytes += BlockSize;
         return missing;
     }
 
@@ -201,7 +201,7 @@ internal sealed class FolderUpdate : IUpdate
             var length = (int)(Math.Min(start + BlockSize, _basisEnd) - start);
             for (var at = 0; at < length; )
                 at += ReadBasis(buffer.AsSpan(at, length - at), start + at);
-            WriteOwn(buffer.AsSpan(0, length), start);
+            WritePartFile(buffer.AsSpan(0, length), start);
         }
         finally
         {
@@ -216,7 +216,7 @@ internal sealed class FolderUpdate : IUpdate
     {
         var type = _record.Checksum.Type;
         var table = new BlockTableBuilder(type, BlockSize);
-        using var whole = ChecksumStream.Create(table.Joins ? ChecksumType.None : type);
+        using var whole = ChecksumStream.Create(table.CanCombine ? ChecksumType.None : type);
         var buffer = ArrayPool<byte>.Shared.Rent(BlockSize);
         try
         {
@@ -235,7 +235,7 @@ internal sealed class FolderUpdate : IUpdate
         {
             ArrayPool<byte>.Shared.Return(buffer);
         }
-        return (table.Joins ? table.Joined : whole.FinishValue(), table.ToTable());
+        return (table.CanCombine ? table.CombinedChecksum : whole.FinishValue(), table.ToTable());
     }
 
     private long CountHolesFrom(long block)
@@ -290,11 +290,11 @@ internal sealed class FolderUpdate : IUpdate
         catch (DiskFault bad) when (bad.Why == Errno.InputOutput)
         {
             _isBasisBad = true;
-            throw new DiskFault(bad.Why, bad.Message, bad) { OfBasis = ReplicaFault.Broken };
+            throw new DiskFault(bad.Why, bad.Message, bad) { BasisFault = ReplicaFault.Broken };
         }
     }
 
-    private int ReadOwn(Span<byte> into, long offset)
+    private int ReadPartFile(Span<byte> into, long offset)
     {
         try
         {
@@ -306,10 +306,10 @@ internal sealed class FolderUpdate : IUpdate
         }
     }
 
-    private void WriteOwn(ReadOnlySpan<byte> bytes, long offset)
+    private void WritePartFile(ReadOnlySpan<byte> bytes, long offset)
     {
         if (_failure is not null)
-            throw Again();
+            throw PreviousFailure();
         try
         {
             _handle.Write(bytes, offset);
@@ -327,7 +327,7 @@ internal sealed class FolderUpdate : IUpdate
     private void Guarded(Action work)
     {
         if (_failure is not null)
-            throw Again();
+            throw PreviousFailure();
         try
         {
             work();
@@ -338,5 +338,5 @@ internal sealed class FolderUpdate : IUpdate
         }
     }
 
-    private DiskFault Again() => new(_failure!.Why, _failure.Message, _failure);
+    private DiskFault PreviousFailure() => new(_failure!.Why, _failure.Message, _failure);
 }

@@ -26,8 +26,11 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         var stored = disk.Open(next.File, basis);
         try
         {
-            disk.Stop.NoteBegun(next.File, next.Open);
-            var blocks = stored.Record.Blocks ?? throw new InvalidOperationException($"cannot update file {next.File}: the replica has no block checksums");
+            disk.CleanStop.NoteBegun(next.File, next.Open);
+            var blocks = stored.Record.Blocks
+                ?? throw new InvalidOperationException(
+                    $"cannot update file {next.File}: the replica has no block checksums"
+                );
             var update = new FolderUpdate(disk, stored, blocks, next, paths.PartPath(next.File, next.Open));
             _updates.TryAdd((next.File, next.Open), true);
             return update;
@@ -42,10 +45,10 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     public IUpdate BeginScratch(FileId file, OpenId open)
     {
         disk.Writer.MakeFolder(file);
-        disk.Stop.NoteBegun(file, open);
+        disk.CleanStop.NoteBegun(file, open);
         var record = new ReplicaRecord(file, default, open, 0, Checksum.None, default, Instant.Epoch, 0);
         var blocks = new BlockTable(BlockTable.UsualBlockSize, [], []);
-        return new FolderUpdate(disk, new NoBytes(record), blocks, record, paths.PartPath(file, open))
+        return new FolderUpdate(disk, new EmptyBasis(record), blocks, record, paths.PartPath(file, open))
         {
             IsScratch = true,
         };
@@ -58,10 +61,10 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     /// <summary>Reserves more space for copying an update into the replica.</summary>
     /// <param name="held">The number of bytes already reserved.</param>
     /// <returns>The number of bytes that the file system cannot preallocate, and that must be free instead.</returns>
-    public ulong HoldRoom(ReplicaRecord update, long held, int more)
+    public ulong ReserveSpace(ReplicaRecord update, long held, int more)
     {
         using var room = disk.Volume.Open(
-            paths.RoomPath(update.File, update.Open),
+            paths.ReservationPath(update.File, update.Open),
             FileMode.OpenOrCreate,
             FileAccess.Write
         );
@@ -82,7 +85,10 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                     if (kept is not null && !disk.Volume.Exists(paths.RecordPath(record.File)))
                     {
                         disk.Volume.Remove(paths.PagesPath(record.File));
-                        throw new DiskFault(Errno.NoEntry, $"file {record.File} was deleted while it was being updated");
+                        throw new DiskFault(
+                            Errno.NoEntry,
+                            $"file {record.File} was deleted while it was being updated"
+                        );
                     }
                     disk.Volume.WriteFile(
                         paths.RecordPath(record.File),
@@ -91,7 +97,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
                 }
             }
             // Remove the record before the part file, which alone looks like an interrupted upload.
-            disk.Volume.Remove(paths.RoomPath(record.File, record.Open));
+            disk.Volume.Remove(paths.ReservationPath(record.File, record.Open));
             disk.Volume.Remove(paths.RecordPath(record.File, record.Open));
             disk.Volume.Remove(paths.PartPath(record.File, record.Open));
             Forget(record.File, record.Open);
@@ -99,13 +105,13 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     }
 
     /// <summary>Transfers the reserved space to the replica before an upload can take it.</summary>
-    private void HandOverRoom(ReplicaRecord record, IVolumeFile to)
+    private void TransferReservation(ReplicaRecord record, IVolumeFile to)
     {
         var runs = record.Update!.Runs;
         var size = record.Blocks!.BlockSize;
-        lock (disk.Free.Lock)
+        lock (disk.FreeSpace.Lock)
         {
-            disk.Volume.Remove(paths.RoomPath(record.File, record.Open));
+            disk.Volume.Remove(paths.ReservationPath(record.File, record.Open));
             for (var run = 0; run < runs.Length; run += 2)
             {
                 var start = (long)runs[run] * size;
@@ -127,7 +133,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         {
             if (to.Length > update.BasisEnd)
                 to.SetLength(update.BasisEnd);
-            HandOverRoom(record, to);
+            TransferReservation(record, to);
             foreach (var block in update.Written) // Unwritten ranges stay sparse.
                 if (Copy(from, to, block * size, buffer.AsSpan(0, size)) == BlockTable.UsualBlockSize)
                     pages.Add(block, buffer);
@@ -160,7 +166,7 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     }
 
     /// <summary>The empty replica on which a scratch update is based.</summary>
-    private sealed class NoBytes(ReplicaRecord record) : IStoredBytes
+    private sealed class EmptyBasis(ReplicaRecord record) : IStoredBytes
     {
         public ReplicaRecord Record => record;
 

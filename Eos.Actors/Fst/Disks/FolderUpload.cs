@@ -11,7 +11,7 @@ internal sealed class FolderUpload : IResumableUpload
     /// The bounds of the space reserved ahead for an upload of unknown size, in bytes. Within them, the reservation
     /// doubles each time.
     /// </summary>
-    private const long LeastAhead = 64 << 10,
+    private const long MinAhead = 64 << 10,
         MaxAhead = 4 << 20;
 
     private readonly FolderDisk _disk;
@@ -25,8 +25,8 @@ internal sealed class FolderUpload : IResumableUpload
     private long _writtenBack;
     private long _shared;
     private DiskFault? _failure;
-    private ProgressNote? _note;
-    private bool _stays;
+    private UploadProgressFile? _progressFile;
+    private bool _keepOnDispose;
     private (Checksum Whole, BlockTable Blocks)? _sums;
 
     public FolderUpload(FolderDisk disk, FileId file, OpenId open, string path, ulong reserve, ChecksumType sum)
@@ -59,7 +59,7 @@ internal sealed class FolderUpload : IResumableUpload
     public void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         if (_failure is not null)
-            throw Again();
+            throw PreviousFailure();
         try
         {
             var end = offset + bytes.Length;
@@ -68,7 +68,9 @@ internal sealed class FolderUpload : IResumableUpload
             if (end > _shared)
                 _handle.Write(bytes, offset);
             if (offset != _written)
-                throw new InvalidOperationException($"writes must be sequential: expected offset {_written}, but got {offset}");
+                throw new InvalidOperationException(
+                    $"writes must be sequential: expected offset {_written}, but got {offset}"
+                );
             _summer.Append(bytes);
             _written = end;
             if (end - _writtenBack < WriteBackEvery)
@@ -83,14 +85,14 @@ internal sealed class FolderUpload : IResumableUpload
     }
 
     void IResumableUpload.Share(IStoredBytes next) =>
-        Attempt(() =>
+        Guarded(() =>
         {
-            if (next is StoredFile { Whole: { } bytes } && _handle.TryShare(bytes, _written))
+            if (next is StoredFile { SingleFile: { } bytes } && _handle.TryClone(bytes, _written))
                 _reserved = Math.Max(_reserved, _shared = _written + next.Length);
         });
 
     void IResumableUpload.WriteHole(long offset) =>
-        Attempt(() =>
+        Guarded(() =>
         {
             if (_reserved > _written)
                 _handle.SetLength(_written);
@@ -99,23 +101,25 @@ internal sealed class FolderUpload : IResumableUpload
             _summer.AppendHoles(1);
         });
 
-    public void Sync() => Attempt(_handle.Sync);
+    public void Sync() => Guarded(_handle.Sync);
 
-    public UploadProgress Progress => new(_written, _summer.SoFar);
+    public UploadProgress Progress => new(_written, _summer.RunningChecksum);
 
     public void NoteProgress() =>
-        Attempt(() =>
-            (_note ??= ProgressNote.Create(_disk.Volume, _disk.Paths.NotePath(_file, _open))).Write(Progress)
+        Guarded(() =>
+            (_progressFile ??= UploadProgressFile.Create(_disk.Volume, _disk.Paths.ProgressPath(_file, _open))).Write(
+                Progress
+            )
         );
 
     public void ForgetProgress() =>
-        Attempt(() =>
+        Guarded(() =>
         {
-            _note?.Remove();
-            _note = null;
+            _progressFile?.Remove();
+            _progressFile = null;
         });
 
-    public bool Suspend() => _stays |= _note is not null && _failure is null;
+    public bool Suspend() => _keepOnDispose |= _progressFile is not null && _failure is null;
 
     public Checksum Sum() => (_sums ??= _summer.Finish()).Whole;
 
@@ -124,7 +128,7 @@ internal sealed class FolderUpload : IResumableUpload
 
     /// <summary>Completes the upload with the block checksums that are already in the record.</summary>
     public void CompleteAs(ReplicaRecord record) =>
-        Attempt(() =>
+        Guarded(() =>
         {
             // Release the space reserved beyond the end. The length does not change.
             if (_reserved > _written)
@@ -132,12 +136,12 @@ internal sealed class FolderUpload : IResumableUpload
             _handle.Sync();
             _disk.Writer.WriteRecord(record);
             ForgetProgress();
-            _stays = true;
+            _keepOnDispose = true;
         });
 
     private void ReserveAhead(long end)
     {
-        var ahead = Math.Max(end, _reserved + Math.Clamp(_reserved, LeastAhead, MaxAhead));
+        var ahead = Math.Max(end, _reserved + Math.Clamp(_reserved, MinAhead, MaxAhead));
         try
         {
             Reserve(ahead);
@@ -150,7 +154,7 @@ internal sealed class FolderUpload : IResumableUpload
 
     /// <summary>Reserves space up to the given offset, or throws ENOSPC.</summary>
     private void Reserve(long end) =>
-        _disk.Free.Reserve(
+        _disk.FreeSpace.Reserve(
             () =>
             {
                 var more = end - _reserved;
@@ -169,10 +173,10 @@ internal sealed class FolderUpload : IResumableUpload
     /// Runs a disk operation. After one failure all later operations fail too, because a second fsync would succeed
     /// even though data was lost.
     /// </summary>
-    private void Attempt(Action work)
+    private void Guarded(Action work)
     {
         if (_failure is not null)
-            throw Again();
+            throw PreviousFailure();
         try
         {
             work();
@@ -183,15 +187,15 @@ internal sealed class FolderUpload : IResumableUpload
         }
     }
 
-    private DiskFault Again() => new(_failure!.Why, _failure.Message, _failure);
+    private DiskFault PreviousFailure() => new(_failure!.Why, _failure.Message, _failure);
 
     public void Dispose()
     {
         _handle.Dispose();
         _summer.Dispose();
         _pages.Dispose();
-        _note?.Dispose();
-        if (!_stays)
-            _disk.Writer.GiveUp(_file, _open, _note);
+        _progressFile?.Dispose();
+        if (!_keepOnDispose)
+            _disk.Writer.Abandon(_file, _open, _progressFile);
     }
 }

@@ -14,13 +14,13 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
 
     /// <summary>Abandoned uploads whose files could not be removed.</summary>
-    private readonly ConcurrentDictionary<(FileId, OpenId), bool> _unremoved = new();
+    private readonly ConcurrentDictionary<(FileId, OpenId), bool> _failedRemovals = new();
 
     /// <summary>Complete uploads that could not be renamed. They are removed when their file is deleted.</summary>
-    private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _unkept = new();
+    private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _failedRenames = new();
 
     /// <summary>Striped locks, held while a file's record is replaced or removed.</summary>
-    private readonly Lock[] _records = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+    private readonly Lock[] _recordLocks = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
 
     public FolderUpload BeginFirst(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
         disk.Reader.ReadRecord(paths.RecordPath(file))?.Open == open
@@ -29,12 +29,12 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
 
     public FolderUpload Begin(FileId file, OpenId open, ulong reserve, ChecksumType sum)
     {
-        if (_unremoved.TryRemove((file, open), out _))
-            GiveUp(file, open);
+        if (_failedRemovals.TryRemove((file, open), out _))
+            Abandon(file, open);
         if (disk.IsUnsettled(file, open))
             throw new DiskFault(Errno.Busy, $"the upload of open {open} is already complete");
         MakeFolder(file);
-        disk.Stop.NoteBegun(file, open);
+        disk.CleanStop.NoteBegun(file, open);
         return new FolderUpload(disk, file, open, paths.PartPath(file, open), reserve, sum);
     }
 
@@ -67,16 +67,16 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         }
         catch (Exception failure) when (failure is not DiskFault { Why: Errno.NoEntry })
         {
-            _unkept[(file, open)] = true;
+            _failedRenames[(file, open)] = true;
             throw;
         }
 
-        _unkept.TryRemove((file, open), out _);
-        disk.Stop.NoteSettled(file, open);
+        _failedRenames.TryRemove((file, open), out _);
+        disk.CleanStop.NoteSettled(file, open);
     }
 
     /// <summary>Finalizes an open and syncs the folder, so that the renames survive a power failure.</summary>
-    public void KeepForGood(FileId file, OpenId open)
+    public void KeepDurably(FileId file, OpenId open)
     {
         Keep(file, open);
         disk.Volume.SyncFolder(paths.FolderOf(file));
@@ -115,12 +115,12 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             disk.Volume.Remove(paths.PagesPath(file));
         Array.ForEach(paths.FilesOf(file, open), disk.Volume.Remove);
         disk.Updates.Forget(file, open);
-        _unkept.TryRemove((file, open), out _);
-        disk.Stop.NoteSettled(file, open);
+        _failedRenames.TryRemove((file, open), out _);
+        disk.CleanStop.NoteSettled(file, open);
     }
 
     /// <summary>Discards an open's files without throwing, as a transfer must end even if the disk fails.</summary>
-    public void GiveUp(FileId file, OpenId open, ProgressNote? note = null)
+    public void Abandon(FileId file, OpenId open, UploadProgressFile? note = null)
     {
         try
         {
@@ -129,7 +129,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            _unremoved[(file, open)] = true; // Retried when the open begins again, or else by the next sweep.
+            _failedRemovals[(file, open)] = true; // Retried when the open begins again, or else by the next sweep.
         }
     }
 
@@ -139,9 +139,9 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         disk.CheckLabel();
         // Discard unsettled opens too. A sweep might keep them if the directory only records that the file moved.
         var unsettled = disk
-            .Updates.Unsettled.Union(_unkept.Keys)
+            .Updates.Unsettled.Union(_failedRenames.Keys)
             .Where(left => all.Contains(left.File))
-            .Union(disk.Stop.LeftoversOf(all))
+            .Union(disk.CleanStop.LeftoversOf(all))
             .ToList();
         var files = all.Where(file => mayBeKept(file) || unsettled.Exists(left => left.File == file)).ToList();
         foreach (var (file, open) in unsettled)
@@ -178,7 +178,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         }
 
         if (kept < files.Count)
-            disk.Census.Doubt();
+            disk.Census.Invalidate();
         return kept;
     }
 
@@ -187,7 +187,10 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         lock (LockOf(record.File))
         {
             if (disk.Reader.ReadRecord(paths.RecordPath(record.File))?.Open != record.Open)
-                throw new DiskFault(Errno.NoEntry, $"no committed data found for open {record.Open} of file {record.File}");
+                throw new DiskFault(
+                    Errno.NoEntry,
+                    $"no committed data found for open {record.Open} of file {record.File}"
+                );
             disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
         }
     }
@@ -197,11 +200,11 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         disk.Volume.CreateFolder(paths.OrphansFolder);
         if (disk.Volume.Exists(path))
             disk.Volume.Move(path, Path.Combine(paths.OrphansFolder, Path.GetFileName(path)));
-        disk.Census.Doubt();
+        disk.Census.Invalidate();
     }
 
     /// <summary>Checks whether the folder has any data, record or update of the file or the given open.</summary>
-    public bool Knows(FileId file, OpenId? open = null)
+    public bool HasFilesOf(FileId file, OpenId? open = null)
     {
         if (disk.Updates.Has(file))
             return true;
@@ -221,7 +224,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         _folders.TryAdd(folder, true);
     }
 
-    public void ForgetFolders() => _folders.Clear();
+    public void ClearFolderCache() => _folders.Clear();
 
-    public Lock LockOf(FileId file) => _records[file.Value % (ulong)_records.Length];
+    public Lock LockOf(FileId file) => _recordLocks[file.Value % (ulong)_recordLocks.Length];
 }

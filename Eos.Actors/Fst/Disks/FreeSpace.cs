@@ -9,7 +9,7 @@ internal sealed class FreeSpace(FolderDisk disk)
     private static readonly ConcurrentDictionary<ulong, Lock> Locks = new();
 
     /// <summary>The device's lock, held while space is reserved.</summary>
-    public Lock Lock => Locks.GetOrAdd(disk.Volume.FindRoom(disk.Root).Device, _ => new Lock());
+    public Lock Lock => Locks.GetOrAdd(disk.Volume.GetFreeSpace(disk.Root).Device, _ => new Lock());
 
     /// <summary>
     /// Reserves space, and releases it with ENOSPC if less than the headroom remains. Reserving before checking
@@ -25,7 +25,7 @@ internal sealed class FreeSpace(FolderDisk disk)
                 try
                 {
                     var missing = take();
-                    var (free, headroom) = (disk.Volume.FindRoom(disk.Root).Free, disk.Headroom);
+                    var (free, headroom) = (disk.Volume.GetFreeSpace(disk.Root).Free, disk.Headroom);
                     if (free < headroom || free - headroom < missing)
                         throw new DiskFault(
                             Errno.NoSpace,

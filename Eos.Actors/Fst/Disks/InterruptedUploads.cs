@@ -4,13 +4,13 @@ namespace Eos.Fst;
 
 /// <summary>Manages uploads that a server stop interrupted and that their clients may resume.</summary>
 /// <remarks>
-/// Each has a <see cref="ProgressNote"/> of the same name in <c>.eosuploads</c>, and the sweep skips it.
+/// Each has a <see cref="UploadProgressFile"/> of the same name in <c>.eosuploads</c>, and the sweep skips it.
 /// </remarks>
 internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
 {
     public IInterruptedUpload? Take(FileId file, OpenId open)
     {
-        using var note = ProgressNote.TryOpen(disk.Volume, paths.NotePath(file, open));
+        using var note = UploadProgressFile.TryOpen(disk.Volume, paths.ProgressPath(file, open));
         if (note is null)
             return null;
 
@@ -27,10 +27,12 @@ internal sealed class InterruptedUploads(FolderDisk disk, FolderPaths paths)
     public void Drop(Instant since)
     {
         foreach (
-            var name in disk.Volume.Exists(paths.NotesFolder) ? disk.Listing.FilesIn(paths.NotesFolder).ToArray() : []
+            var name in disk.Volume.Exists(paths.ProgressFolder)
+                ? disk.Listing.FilesIn(paths.ProgressFolder).ToArray()
+                : []
         )
         {
-            var written = disk.Volume.ChangedAt(Path.Combine(paths.NotesFolder, name));
+            var written = disk.Volume.ChangedAt(Path.Combine(paths.ProgressFolder, name));
             if (written < since && FolderPaths.TryParsePart(name, out var upload))
                 Take(upload.File, upload.Open)?.Dispose();
         }

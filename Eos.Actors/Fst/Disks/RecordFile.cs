@@ -84,7 +84,7 @@ internal sealed class RecordFile : IDisposable
     private static ReplicaRecord? ReadHead(IVolumeFile file, long length)
     {
         const int lead = ReplicaRecordWire.LeadBytes;
-        if (length > PageSize && ReplicaRecordWire.HeadLength(Read(file, 0, lead)) is { } head)
+        if (length > PageSize && ReplicaRecordWire.HeaderLength(Read(file, 0, lead)) is { } head)
             return head > 0 && head < length - lead ? ReplicaRecordWire.Read(Read(file, lead, head)) : null;
         return length < Array.MaxLength ? ReplicaRecordWire.Read(Read(file, 0, length)) : null;
     }

@@ -8,13 +8,13 @@ namespace Eos.Fst;
 /// page checksums where available; otherwise it reads the whole block and caches it. Not thread-safe.
 /// </summary>
 /// <param name="basis">The file with the blocks that an update left unchanged, or null without an update.</param>
-/// <param name="isStillThere">Checks whether the disk still has this version, which an update may replace.</param>
+/// <param name="stillExists">Checks whether the disk still has this version, which an update may replace.</param>
 internal sealed class StoredFile(
     IVolumeFile handle,
     IVolumeFile? basis,
     PageSums pages,
     RecordFile record,
-    Func<bool> isStillThere
+    Func<bool> stillExists
 ) : IStoredBytes
 {
     private byte[]? _block;
@@ -27,7 +27,7 @@ internal sealed class StoredFile(
     public long Length { get; } = handle.Length;
 
     /// <summary>The file that has all the data, or null if an update overlays it.</summary>
-    public IVolumeFile? Whole => basis is null ? handle : null;
+    public IVolumeFile? SingleFile => basis is null ? handle : null;
 
     public int Read(Span<byte> into, long offset)
     {
@@ -125,7 +125,7 @@ internal sealed class StoredFile(
     }
 
     private DiskFault Fault(string broken) =>
-        isStillThere()
+        stillExists()
             ? new DiskFault(Errno.InputOutput, broken)
             : new DiskFault(Errno.Stale, $"file {Head.File} was changed while it was being read");
 }

@@ -12,10 +12,10 @@ namespace Eos.Fst;
 internal sealed class Draft : IDisposable
 {
     private const int BasisSize = 9;
-    private const int TermsAt = DraftLog.HeadSize + BasisSize;
-    private const int BootSize = 16;
+    private const int OpenRecordOffset = DraftLog.HeadSize + BasisSize;
+    private const int BootIdSize = 16;
 
-    private readonly IDraftShelf _shelf;
+    private readonly IDraftStore _store;
     private readonly string _name;
     private readonly DraftLog _log;
     private readonly DraftExtents _extents = new();
@@ -24,9 +24,9 @@ internal sealed class Draft : IDisposable
     private long _first;
     private long _end;
 
-    private Draft(IDraftShelf shelf, string name, IDraftFile file)
+    private Draft(IDraftStore shelf, string name, IDraftFile file)
     {
-        _shelf = shelf;
+        _store = shelf;
         _name = name;
         _log = new DraftLog(file);
         Space = new DraftSpace(shelf, file, () => _end);
@@ -41,7 +41,7 @@ internal sealed class Draft : IDisposable
     public long Length { get; private set; }
 
     /// <summary>The smallest length that the file was set to, or null if its length was never set.</summary>
-    public long? Cut { get; private set; }
+    public long? MinLength { get; private set; }
 
     /// <summary>The time of the last change.</summary>
     public Instant Modified { get; private set; }
@@ -53,14 +53,14 @@ internal sealed class Draft : IDisposable
 
     public IReadOnlyList<DraftExtent> Extents => _extents.All;
 
-    public static Draft Create(IDraftShelf shelf, string name, string capability, DraftBasis basis, Instant now)
+    public static Draft Create(IDraftStore shelf, string name, string capability, DraftBasis basis, Instant now)
     {
         var draft = new Draft(shelf, name, shelf.Create(name)) { Capability = capability, Modified = now };
         try
         {
             draft.Rebase(basis);
-            byte[] terms = [.. shelf.Boot.ToByteArray(), .. Encoding.ASCII.GetBytes(capability)];
-            draft._first = draft._end = draft._log.Write(TermsAt, new(DraftKind.Terms, 0, now), terms);
+            byte[] terms = [.. shelf.BootId.ToByteArray(), .. Encoding.ASCII.GetBytes(capability)];
+            draft._first = draft._end = draft._log.Write(OpenRecordOffset, new(DraftKind.Terms, 0, now), terms);
             draft.Length = basis.Length;
             return draft;
         }
@@ -72,7 +72,7 @@ internal sealed class Draft : IDisposable
     }
 
     /// <summary>Creates an unlinked draft, which disappears when it is disposed or the process exits.</summary>
-    public static Draft CreateScratch(IDraftShelf shelf, OpenId open)
+    public static Draft CreateScratch(IDraftStore shelf, OpenId open)
     {
         var draft = new Draft(shelf, "", shelf.Create(NameOf(open)));
         try
@@ -91,12 +91,12 @@ internal sealed class Draft : IDisposable
 
     /// <summary>Loads a draft, or returns null if it does not exist.</summary>
     /// <exception cref="DiskFault">EIO: it is corrupt, or the machine has rebooted since.</exception>
-    public static Draft? Load(IDraftShelf shelf, string name)
+    public static Draft? Load(IDraftStore shelf, string name)
     {
         if (shelf.Open(name) is not { } file)
             return null;
         var draft = new Draft(shelf, name, file);
-        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.LargestBody);
+        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.MaxBodySize);
         try
         {
             draft.Replay(buffer);
@@ -115,9 +115,9 @@ internal sealed class Draft : IDisposable
 
     public void Write(ReadOnlyMemory<byte> bytes, long at, Instant now)
     {
-        for (var done = 0; done < bytes.Length; done += DraftLog.LargestBody)
+        for (var done = 0; done < bytes.Length; done += DraftLog.MaxBodySize)
         {
-            var body = bytes.Slice(done, Math.Min(bytes.Length - done, DraftLog.LargestBody));
+            var body = bytes.Slice(done, Math.Min(bytes.Length - done, DraftLog.MaxBodySize));
             Append(new DraftRecord(DraftKind.Write, at + done, now), body);
         }
     }
@@ -128,7 +128,7 @@ internal sealed class Draft : IDisposable
     public DraftExtent? FindFrom(long at) =>
         _extents.FindFrom(at) is { } next ? next.From(Math.Max(at, next.Start)) : null;
 
-    /// <param name="buffer">Receives the result. Must hold <see cref="DraftLog.LargestBody"/> bytes.</param>
+    /// <param name="buffer">Receives the result. Must hold <see cref="DraftLog.MaxBodySize"/> bytes.</param>
     public ReadOnlyMemory<byte> Read(DraftExtent extent, byte[] buffer) =>
         _log.Read(extent.Record, buffer) is null
             ? throw DraftLog.Damaged()
@@ -149,14 +149,14 @@ internal sealed class Draft : IDisposable
     {
         Rebase(basis); // Rebase first, or an empty draft would replace the file.
         _extents.CutAt(0);
-        (_end, Cut, Length) = (_first, null, basis.Length);
+        (_end, MinLength, Length) = (_first, null, basis.Length);
         Space.Release();
     }
 
     public void Remove()
     {
         Dispose();
-        _shelf.Remove(_name);
+        _store.Remove(_name);
     }
 
     /// <summary>Closes the draft and leaves it on disk.</summary>
@@ -178,7 +178,7 @@ internal sealed class Draft : IDisposable
         else
         {
             _extents.CutAt(record.Number);
-            Cut = Math.Min(Cut ?? long.MaxValue, record.Number);
+            MinLength = Math.Min(MinLength ?? long.MaxValue, record.Number);
             Length = record.Number;
         }
         Modified = record.At;
@@ -195,14 +195,14 @@ internal sealed class Draft : IDisposable
         };
         (Length, Modified) = (basis.Number, basis.At);
 
-        var (_, length) = _log.Read(TermsAt, buffer) ?? throw DraftLog.Damaged();
-        if (new Guid(buffer.AsSpan(0, BootSize)) != _shelf.Boot)
+        var (_, length) = _log.Read(OpenRecordOffset, buffer) ?? throw DraftLog.Damaged();
+        if (new Guid(buffer.AsSpan(0, BootIdSize)) != _store.BootId)
             throw DraftLog.Damaged("the machine was restarted: changes since the last sync are lost");
-        Capability = Encoding.ASCII.GetString(buffer, BootSize, length - BootSize);
-        _first = _end = TermsAt + DraftLog.HeadSize + length;
+        Capability = Encoding.ASCII.GetString(buffer, BootIdSize, length - BootIdSize);
+        _first = _end = OpenRecordOffset + DraftLog.HeadSize + length;
         while (_log.Read(_end, buffer) is var (record, body))
             Apply(record, body);
-        _log.CutTorn(_end);
+        _log.TruncateTornRecord(_end);
     }
 }
 

@@ -10,7 +10,7 @@ namespace Eos.Fst;
 internal sealed class DraftLog(IDraftFile file) : IDisposable
 {
     public const int HeadSize = 29;
-    public const int LargestBody = 256 << 10;
+    public const int MaxBodySize = 256 << 10;
 
     /// <summary>Writes a record and returns its end offset.</summary>
     public long Write(long at, DraftRecord record, ReadOnlyMemory<byte> body)
@@ -27,27 +27,27 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
     }
 
     /// <summary>Reads a record. Returns null if it is truncated, and thus was never acknowledged.</summary>
-    /// <param name="buffer">Receives the body. Must hold <see cref="LargestBody"/> bytes.</param>
+    /// <param name="buffer">Receives the body. Must hold <see cref="MaxBodySize"/> bytes.</param>
     /// <exception cref="DiskFault">EIO: the record is corrupt.</exception>
     public (DraftRecord Record, int Length)? Read(long at, Span<byte> buffer)
     {
         Span<byte> head = stackalloc byte[HeadSize];
         if (!file.TryRead(head, at))
             return null;
-        Compare(head, head[4..]);
+        VerifyChecksum(head, head[4..]);
         var body = buffer[..BinaryPrimitives.ReadInt32LittleEndian(head[9..])];
         if (!file.TryRead(body, at + HeadSize))
             return null;
-        Compare(head[4..], body);
+        VerifyChecksum(head[4..], body);
         var time = new Instant(BinaryPrimitives.ReadInt64LittleEndian(head[21..]));
         return (new((DraftKind)head[8], BinaryPrimitives.ReadInt64LittleEndian(head[13..]), time), body.Length);
     }
 
     /// <summary>Truncates a torn record at the end. If there is none, the modification time is preserved.</summary>
-    public void CutTorn(long end)
+    public void TruncateTornRecord(long end)
     {
         if (file.TryRead(stackalloc byte[1], end))
-            file.Cut(end);
+            file.Truncate(end);
     }
 
     public void Dispose() => file.Dispose();
@@ -55,7 +55,7 @@ internal sealed class DraftLog(IDraftFile file) : IDisposable
     public static DiskFault Damaged(string text = "changes since the last sync are damaged on disk") =>
         new(Errno.InputOutput, text) { IsDamage = true };
 
-    private static void Compare(ReadOnlySpan<byte> sum, ReadOnlySpan<byte> bytes)
+    private static void VerifyChecksum(ReadOnlySpan<byte> sum, ReadOnlySpan<byte> bytes)
     {
         if (BinaryPrimitives.ReadUInt32LittleEndian(sum) != Castagnoli.Compute(bytes))
             throw Damaged();

@@ -4,7 +4,7 @@ namespace Eos.Fst;
 
 /// <summary>Manages the disk space that a draft uses and reserves for its commit. Not thread-safe.</summary>
 /// <param name="end">Returns the end offset of the draft's records.</param>
-internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> end)
+internal sealed class DraftSpace(IDraftStore store, IDraftFile file, Func<long> end)
 {
     /// <summary>The max number of extra bytes to reserve. Up to this limit, the reservation doubles.</summary>
     private const long MaxAhead = 4 << 20;
@@ -13,7 +13,7 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
     private long _reserved;
 
     /// <summary>The disk's free bytes, excluding the headroom.</summary>
-    public ulong Room => shelf.Room;
+    public ulong FreeBytes => store.FreeBytes;
 
     public bool IsReserved => _reserved > end();
 
@@ -24,7 +24,7 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
         var missing = end() + bytes - from;
         if (missing <= 0)
             return true;
-        var room = (long)Math.Min(shelf.Room, long.MaxValue);
+        var room = (long)Math.Min(store.FreeBytes, long.MaxValue);
         if (room < missing)
             return false;
         var wanted = missing + Math.Min(Math.Min(from + missing, MaxAhead), (room - missing) / 4);
@@ -44,7 +44,7 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
     public void Release()
     {
         _reserved = 0;
-        file.Cut(end());
+        file.Truncate(end());
     }
 
     /// <summary>
@@ -65,8 +65,8 @@ internal sealed class DraftSpace(IDraftShelf shelf, IDraftFile file, Func<long> 
             // Only whole disk blocks can be freed, so merge the range with the one freed before it.
             var from = freedFrom.Remove(extent.Record, out var before) ? before : extent.Record;
             freedFrom[next] = Math.Min(from, freedFrom.GetValueOrDefault(next, from));
-            var start = Math.Max(from, extent.Record - DraftLog.LargestBody);
-            file.Free(start, Math.Min(next - start, 3 * DraftLog.LargestBody));
+            var start = Math.Max(from, extent.Record - DraftLog.MaxBodySize);
+            file.Free(start, Math.Min(next - start, 3 * DraftLog.MaxBodySize));
         };
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ItemRun
     private const int MaxBytes = 1 << 20;
 
     /// <summary>The largest gap that is faster to read than to seek over, in bytes.</summary>
-    private const int LongestGap = 128 << 10;
+    private const int MaxGap = 128 << 10;
 
     private readonly PackFiles _packs;
     private readonly List<(FileId File, ItemPlace Place)> _items = [];
@@ -37,7 +37,7 @@ internal sealed class ItemRun
         var runs = new List<ItemRun>();
         foreach (var (file, place) in items)
         {
-            if (runs is not [.., var last] || !last.Reaches(place))
+            if (runs is not [.., var last] || !last.CanExtendTo(place))
                 runs.Add(new ItemRun(log.Files));
             runs[^1]._items.Add((file, place));
         }
@@ -68,10 +68,8 @@ internal sealed class ItemRun
         }
     }
 
-    private bool Reaches(ItemPlace next) =>
-        next.Pack == First.Pack
-        && next.Offset - End <= LongestGap
-        && next.Offset + next.Length - First.Offset <= MaxBytes;
+    private bool CanExtendTo(ItemPlace next) =>
+        next.Pack == First.Pack && next.Offset - End <= MaxGap && next.Offset + next.Length - First.Offset <= MaxBytes;
 
     private int Fill(byte[] buffer)
     {

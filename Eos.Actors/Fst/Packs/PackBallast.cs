@@ -11,9 +11,9 @@ internal sealed class PackBallast(FolderDisk disk, string path, long bytes)
     private bool _isHeld;
 
     /// <summary>Reserves the space, unless the disk is nearly full.</summary>
-    public void Hold()
+    public void Reserve()
     {
-        if (_isHeld || disk.Volume.FindRoom(disk.Root).Free < disk.Headroom + (ulong)(64 * bytes))
+        if (_isHeld || disk.Volume.GetFreeSpace(disk.Root).Free < disk.Headroom + (ulong)(64 * bytes))
             return;
         disk.CheckLabel();
         using var file = disk.Volume.Open(path, FileMode.OpenOrCreate, FileAccess.Write);
@@ -22,7 +22,7 @@ internal sealed class PackBallast(FolderDisk disk, string path, long bytes)
     }
 
     /// <summary>Runs the work. On ENOSPC, releases the reserved space and retries once.</summary>
-    public void Spend(Action work)
+    public void RunOrRelease(Action work)
     {
         try
         {

@@ -9,12 +9,12 @@ internal sealed class PackFiles(FolderDisk disk)
 {
     public const string FolderName = ".eospacks";
 
-    public const int Page = 4096;
+    public const int PageSize = 4096;
 
     private const int MaxOpen = 8;
     private const int MaxBadPages = 16;
-    private const int Tries = 8;
-    private const int Window = 1 << 20;
+    private const int MaxReadAttempts = 8;
+    private const int ScanWindowSize = 1 << 20;
 
     private readonly Lock _lock = new();
     private readonly SortedList<uint, ulong> _tags = [];
@@ -170,12 +170,12 @@ internal sealed class PackFiles(FolderDisk disk)
         var tag = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(tag, pack.Tag);
         var length = file.Length;
-        var window = new byte[Math.Clamp(length - offset, 0, Window + PackFrame.MaxLength)];
+        var window = new byte[Math.Clamp(length - offset, 0, ScanWindowSize + PackFrame.MaxLength)];
         while (offset < length)
         {
-            var bytes = window.AsMemory(0, FillAround(file, window, offset));
+            var bytes = window.AsMemory(0, FillSkippingBadPages(file, window, offset));
             var at = 0;
-            while (bytes.Span[at..].IndexOf(tag) is >= 0 and var skipped && at + skipped < Window)
+            while (bytes.Span[at..].IndexOf(tag) is >= 0 and var skipped && at + skipped < ScanWindowSize)
             {
                 at += skipped;
                 var frame = PackFrame.Read(bytes[at..], offset + at);
@@ -183,7 +183,7 @@ internal sealed class PackFiles(FolderDisk disk)
                     yield return (frame, frame.PlaceAt(pack.Number, offset + at));
                 at += frame?.Length ?? 1;
             }
-            offset += Math.Max(at, Window);
+            offset += Math.Max(at, ScanWindowSize);
         }
     }
 
@@ -213,15 +213,15 @@ internal sealed class PackFiles(FolderDisk disk)
     }
 
     /// <summary>Reads a range, zero-filling a few unreadable pages as corrupt data. Throws if more fail.</summary>
-    private static int FillAround(IVolumeFile file, Span<byte> into, long offset)
+    private static int FillSkippingBadPages(IVolumeFile file, Span<byte> into, long offset)
     {
         if (TryFill(file, into, offset, tries: 1) is { } read)
             return read;
         var length = (int)Math.Min(into.Length, file.Length - offset);
         for (int at = 0, bad = 0; at < length; )
         {
-            var page = into.Slice(at, Math.Min(length - at, Page - (int)((offset + at) % Page)));
-            if (TryFill(file, page, offset + at, Tries) is null)
+            var page = into.Slice(at, Math.Min(length - at, PageSize - (int)((offset + at) % PageSize)));
+            if (TryFill(file, page, offset + at, MaxReadAttempts) is null)
             {
                 page.Clear();
                 if (++bad > MaxBadPages)

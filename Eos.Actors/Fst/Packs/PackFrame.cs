@@ -29,23 +29,23 @@ internal enum FrameKind : byte
 /// <param name="Head">The header: an item's record, or the item location that a marker refers to.</param>
 internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadOnlyMemory<byte> Bytes)
 {
-    public const int LeadBytes = 28;
+    public const int PrefixSize = 28;
 
     /// <summary>The max data size of an item: one block.</summary>
     public const int MaxBytes = BlockTable.UsualBlockSize;
 
-    public const int MaxLength = LeadBytes + ushort.MaxValue + MaxBytes;
+    public const int MaxLength = PrefixSize + ushort.MaxValue + MaxBytes;
 
     private const byte Version = 1;
     private const byte CarriedBit = 0x80;
-    private const int SumAt = LeadBytes - sizeof(uint);
+    private const int ChecksumOffset = PrefixSize - sizeof(uint);
 
     /// <summary>Whether this marker was carried over from a compacted pack, for an item in another pack.</summary>
     public bool IsCarried { get; init; }
 
     public bool IsMark => Kind is FrameKind.Keep or FrameKind.Drop;
 
-    public int Length => LeadBytes + Head.Length + Bytes.Length;
+    public int Length => PrefixSize + Head.Length + Bytes.Length;
 
     /// <summary>The location of the item that this marker refers to.</summary>
     public ItemPlace Target => ItemPlace.Read(Head);
@@ -71,9 +71,9 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
         BinaryPrimitives.WriteUInt16LittleEndian(into[10..], checked((ushort)Head.Length));
         BinaryPrimitives.WriteInt32LittleEndian(into[12..], Bytes.Length);
         BinaryPrimitives.WriteUInt64LittleEndian(into[16..], File.Value);
-        BinaryPrimitives.WriteUInt32LittleEndian(into[SumAt..], Sum(offset, into[..SumAt], Head));
-        Head.CopyTo(into[LeadBytes..]);
-        Bytes.Span.CopyTo(into[(LeadBytes + Head.Length)..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(into[ChecksumOffset..], Sum(offset, into[..ChecksumOffset], Head));
+        Head.CopyTo(into[PrefixSize..]);
+        Bytes.Span.CopyTo(into[(PrefixSize + Head.Length)..]);
     }
 
     /// <summary>Parses a frame. Returns null if there is none, or its prefix or header is corrupt.</summary>
@@ -81,16 +81,21 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
     public static PackFrame? Read(ReadOnlyMemory<byte> from, long offset)
     {
         var lead = from.Span;
-        if (lead.Length < LeadBytes)
+        if (lead.Length < PrefixSize)
             return null;
-        var end = LeadBytes + BinaryPrimitives.ReadUInt16LittleEndian(lead[10..]);
+        var end = PrefixSize + BinaryPrimitives.ReadUInt16LittleEndian(lead[10..]);
         if (end > lead.Length)
             return null;
-        var head = lead[LeadBytes..end];
-        if (BinaryPrimitives.ReadUInt32LittleEndian(lead[SumAt..]) != Sum(offset, lead[..SumAt], head))
+        var head = lead[PrefixSize..end];
+        if (
+            BinaryPrimitives.ReadUInt32LittleEndian(lead[ChecksumOffset..]) != Sum(offset, lead[..ChecksumOffset], head)
+        )
             return null;
         if (lead[8] > Version)
-            throw new DiskFault(Errno.NotSupported, $"a pack has format {lead[8]}, but this version of Eos supports only up to {Version}");
+            throw new DiskFault(
+                Errno.NotSupported,
+                $"a pack has format {lead[8]}, but this version of Eos supports only up to {Version}"
+            );
 
         var size = Math.Min(BinaryPrimitives.ReadInt32LittleEndian(lead[12..]), lead.Length - end);
         var file = new FileId(BinaryPrimitives.ReadUInt64LittleEndian(lead[16..]));
@@ -114,7 +119,7 @@ internal readonly record struct ItemPlace(uint Pack, int Offset, int HeadLength,
     public const int Bytes = 14;
 
     /// <summary>The length of the item's frame, in bytes.</summary>
-    public int Length => PackFrame.LeadBytes + HeadLength + Size;
+    public int Length => PackFrame.PrefixSize + HeadLength + Size;
 
     public bool HasLengthsOf(ItemPlace other) => HeadLength == other.HeadLength && Size == other.Size;
 

@@ -23,7 +23,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     public PackPosition Position { get; private set; }
 
     /// <summary>The position up to which the index file is current.</summary>
-    public PackPosition Stored { get; private set; }
+    public PackPosition StoredPosition { get; private set; }
 
     /// <summary>The number of changed rows not yet written to the index file.</summary>
     public int Changes => _changed.Count + _changedUses.Count;
@@ -47,7 +47,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         if (_file.Open() is not { } summary)
             return;
         var (position, unsettled, digest) = PackRows.Summary.Decode(summary);
-        Position = Stored = position;
+        Position = StoredPosition = position;
         _digest.Value = digest;
         foreach (var items in unsettled.GroupBy(item => item.File))
             _unsettled[items.Key] = [.. items];
@@ -64,7 +64,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
 
     /// <summary>Returns the location of the file's committed item, or null.</summary>
     public ItemPlace? Find(FileId file) =>
-        _changed.TryGetValue(file, out var place) ? place : PlaceIn(_file.Find((long)file.Value));
+        _changed.TryGetValue(file, out var place) ? place : ParseLocation(_file.Find((long)file.Value));
 
     public ImmutableArray<UnsettledItem> UnsettledOf(FileId file) => _unsettled.GetValueOrDefault(file, []);
 
@@ -74,10 +74,10 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         while (true)
         {
             var page = _file.Read((long)after.Value, long.MaxValue);
-            var last = page.Count < PackIndexFile.RowsAtOnce ? ulong.MaxValue : (ulong)page[^1].Key;
+            var last = page.Count < PackIndexFile.RowsPerPage ? ulong.MaxValue : (ulong)page[^1].Key;
             var found = new Dictionary<FileId, ItemPlace?>();
             foreach (var (key, value) in page)
-                found[new FileId((ulong)key)] = PlaceIn(value);
+                found[new FileId((ulong)key)] = ParseLocation(value);
             foreach (var (file, place) in _changed.Where(row => row.Key.Value > after.Value && row.Key.Value <= last))
                 found[file] = place;
             var kept = found.Where(row => row.Value is not null).Select(row => (File: row.Key, row.Value!.Value));
@@ -112,7 +112,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         if (UnsettledOf(item.File).Any(other => other.Place == item.Place))
             return;
         _unsettled[item.File] = UnsettledOf(item.File).Add(item);
-        Count(item.Place, 1);
+        AdjustUsage(item.Place, 1);
     }
 
     /// <summary>Makes the item the file's replica. Changes nothing if it throws.</summary>
@@ -120,9 +120,9 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     {
         var earlier = Find(file);
         if (!Settle(file, place))
-            Count(place, 1);
+            AdjustUsage(place, 1);
         if (earlier is { } replaced)
-            Count(replaced, -1);
+            AdjustUsage(replaced, -1);
         _changed[file] = place;
         _digest.Change(file, earlier, place);
     }
@@ -137,7 +137,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
             _changed[file] = null;
             _digest.Change(file, place, null);
         }
-        Count(place, -1);
+        AdjustUsage(place, -1);
     }
 
     /// <summary>Records that a pack's frames up to <c>end</c> have been applied.</summary>
@@ -165,14 +165,14 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
     }
 
     /// <summary>Registers a pack, even if none of its frames is known.</summary>
-    public void Know(uint pack)
+    public void Register(uint pack)
     {
         if (!_uses.ContainsKey(pack))
             Set(pack, default);
     }
 
     /// <summary>Removes the packs that no longer exist from the index.</summary>
-    public void Forget(Func<uint, bool> isGone)
+    public void RemovePacks(Func<uint, bool> isGone)
     {
         foreach (var pack in _uses.Keys.Where(isGone).ToList())
         {
@@ -197,12 +197,12 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         _file.Write(summary, packs.Concat(files), withChecksums);
         _changed.Clear();
         _changedUses.Clear();
-        Stored = Position;
+        StoredPosition = Position;
     }
 
     public void Dispose() => _file.Dispose();
 
-    private static ItemPlace? PlaceIn(byte[]? row) =>
+    private static ItemPlace? ParseLocation(byte[]? row) =>
         row switch
         {
             null => null,
@@ -230,7 +230,7 @@ internal sealed class PackIndex(IVolume volume, string path, Func<bool> allowsCh
         return others.Length < items.Length;
     }
 
-    private void Count(ItemPlace place, int items)
+    private void AdjustUsage(ItemPlace place, int items)
     {
         if (items < 0 && !_uses.ContainsKey(place.Pack))
             return; // The pack was removed externally.

@@ -14,7 +14,7 @@ namespace Eos.Fst;
 /// </remarks>
 internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
 {
-    public const int RowsAtOnce = 1000;
+    public const int RowsPerPage = 1000;
 
     private const long PlainSummaryKey = 0;
     private const long CheckedSummaryKey = long.MinValue;
@@ -59,7 +59,7 @@ internal sealed class PackIndexFile(IVolume volume, string path) : IDisposable
 
     /// <summary>Returns the first page of rows between two keys, in order.</summary>
     public List<(long Key, byte[] Value)> Read(long after, long before) =>
-        (Use(rows => rows.Read(after, before, RowsAtOnce)) ?? []).ConvertAll(row =>
+        (Use(rows => rows.Read(after, before, RowsPerPage)) ?? []).ConvertAll(row =>
             row.Key > after ? (row.Key, Verified(row.Key, row.Value)) : throw OutOfOrder()
         );
 

@@ -7,7 +7,7 @@ namespace Eos.Fst;
 /// </summary>
 /// <remarks>
 /// An item takes effect once it is stored. A marker takes effect at once, and is written with the next batch. No file
-/// is open before the first use or after <see cref="Rest"/>, so that an idle disk can be unmounted.
+/// is open before the first use or after <see cref="CloseIfIdle"/>, so that an idle disk can be unmounted.
 /// </remarks>
 internal sealed class PackLog
 {
@@ -17,20 +17,20 @@ internal sealed class PackLog
     private readonly PackRecovery _recovery;
     private readonly PackBallast _ballast;
 
-    /// <summary>Held while a batch is written. Must be acquired before <see cref="_state"/>.</summary>
-    private readonly Lock _writing = new();
+    /// <summary>Held while a batch is written. Must be acquired before <see cref="_stateLock"/>.</summary>
+    private readonly Lock _writeLock = new();
 
-    private readonly Lock _state = new();
+    private readonly Lock _stateLock = new();
     private readonly List<PackFrame> _marks = [];
-    private readonly Queue<Waiting> _items = [];
+    private readonly Queue<PendingItem> _items = [];
 
     /// <summary>The files that have an unwritten drop marker.</summary>
     private readonly HashSet<FileId> _dropping = [];
     private PackIndex? _index;
     private volatile string? _indexDamage;
     private bool _isDraining;
-    private bool _isOver;
-    private ulong _keptAtRest;
+    private bool _isStopped;
+    private ulong _keptWhenClosed;
 
     public PackLog(FolderDisk disk, PackLimits limits, Func<bool> allowsChecksums)
     {
@@ -44,11 +44,11 @@ internal sealed class PackLog
 
     public PackFiles Files { get; }
 
-    /// <inheritdoc cref="PackWriter.HasRoom"/>
-    public bool HasRoom => _writer.HasRoom;
+    /// <inheritdoc cref="PackWriter.HasReservedSpace"/>
+    public bool HasReservedSpace => _writer.HasReservedSpace;
 
     /// <summary>Whether all files are closed and no work is pending.</summary>
-    public bool IsAtRest => Volatile.Read(ref _index) is null;
+    public bool IsIdle => Volatile.Read(ref _index) is null;
 
     /// <summary>The bytes of deleted or obsolete data in the packs, as of the last batch.</summary>
     public long DeadBytes { get; private set; }
@@ -59,16 +59,16 @@ internal sealed class PackLog
     /// <summary>Returns the number of committed items, without reopening an idle disk.</summary>
     public ulong CountKept()
     {
-        lock (_state)
-            return _index?.CountKept() ?? _keptAtRest;
+        lock (_stateLock)
+            return _index?.CountKept() ?? _keptWhenClosed;
     }
 
     /// <summary>Runs a callback with exclusive index access, which calls like <see cref="Keep"/> need.</summary>
     public T Use<T>(Func<PackIndex, T> use)
     {
-        lock (_state)
+        lock (_stateLock)
         {
-            if (_isOver)
+            if (_isStopped)
                 throw new DiskFault(Errno.NoDevice, $"the filesystem on {_disk.Root} has stopped");
             CheckIndex();
             Uses++;
@@ -97,16 +97,16 @@ internal sealed class PackLog
     /// <summary>Loads the index, or rebuilds it from all packs. This can be slow, so it is meant for boot.</summary>
     public void Open()
     {
-        lock (_writing)
-            lock (_state)
+        lock (_writeLock)
+            lock (_stateLock)
             {
                 try
                 {
                     Use(PackScrub.VerifyAtBoot);
                 }
-                catch (DiskFault) when (_indexDamage is not null && !_isOver)
+                catch (DiskFault) when (_indexDamage is not null && !_isStopped)
                 {
-                    _writer.End(); // A restored pack may be renumbered to come after the current one.
+                    _writer.Seal(); // A restored pack may be renumbered to come after the current one.
                     Load(fromScratch: true);
                     _indexDamage = null;
                 }
@@ -126,14 +126,14 @@ internal sealed class PackLog
     {
         var earlier = index.Find(file);
         index.Keep(file, place);
-        Note(PackFrame.ToKeep(file, place, earlier));
+        QueueMarker(PackFrame.ToKeep(file, place, earlier));
         return earlier;
     }
 
     public void Drop(PackIndex index, FileId file, ItemPlace place)
     {
         index.Drop(file, place);
-        Note(PackFrame.ToDrop(file, place));
+        QueueMarker(PackFrame.ToDrop(file, place));
     }
 
     /// <summary>Queues a marker from a pack that is being compacted to be written again.</summary>
@@ -142,7 +142,7 @@ internal sealed class PackLog
     /// <summary>Appends an item. Completes when the item is durable and indexed as unsettled.</summary>
     public Task AppendAsync(PackFrame item, OpenId open)
     {
-        var waiting = new Waiting(item, open);
+        var waiting = new PendingItem(item, open);
         var (leads, isCrowded) = Use(index =>
         {
             _items.Enqueue(waiting);
@@ -159,7 +159,7 @@ internal sealed class PackLog
     /// <param name="open">The items' open, or null for copies made by a compaction.</param>
     public ItemPlace[] Append(IEnumerable<PackFrame> items, OpenId? open)
     {
-        var all = items.Select(item => new Waiting(item, open)).ToList();
+        var all = items.Select(item => new PendingItem(item, open)).ToList();
         Use(_ => all.ForEach(_items.Enqueue));
         while (all.Exists(item => !item.Done.Task.IsCompleted))
             WriteBatch();
@@ -172,7 +172,7 @@ internal sealed class PackLog
     /// <summary>Writes all pending markers to stable storage.</summary>
     public void Sync()
     {
-        lock (_writing)
+        lock (_writeLock)
             if (Use(_ => _marks.Count > 0) && WriteBatch() is { } failure)
                 throw failure;
     }
@@ -187,42 +187,42 @@ internal sealed class PackLog
     /// <summary>Stores the index, so that the next start need not replay the frames written so far.</summary>
     public void StoreIndex()
     {
-        lock (_writing)
+        lock (_writeLock)
             Use(index =>
             {
                 Sync();
                 if (index.Changes == 0)
                     return;
                 _disk.CheckLabel();
-                _ballast.Spend(index.Store);
+                _ballast.RunOrRelease(index.Store);
                 DeadBytes = index.DeadBytes;
             });
     }
 
-    /// <inheritdoc cref="PackBallast.Hold"/>
-    public void HoldBallast()
+    /// <inheritdoc cref="PackBallast.Reserve"/>
+    public void ReserveBallast()
     {
-        lock (_writing)
+        lock (_writeLock)
             if (Files.Last is not null)
-                _ballast.Hold();
+                _ballast.Reserve();
     }
 
     /// <summary>Checks whether a pack is closed to appends. If <c>ends</c> is true, closes it first.</summary>
     public bool IsClosed(uint pack, bool ends)
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             if (_writer.Current == pack && ends)
-                _writer.End();
+                _writer.Seal();
             return _writer.Current != pack;
         }
     }
 
     /// <summary>Stores the index and closes all files, unless an item is queued.</summary>
-    public void Rest()
+    public void CloseIfIdle()
     {
-        lock (_writing)
-            lock (_state)
+        lock (_writeLock)
+            lock (_stateLock)
             {
                 if (_index is null || _items.Count > 0)
                     return;
@@ -235,11 +235,11 @@ internal sealed class PackLog
     /// <param name="isForGood">Whether all later uses fail.</param>
     public void Reset(bool isForGood)
     {
-        lock (_writing)
-            lock (_state)
+        lock (_writeLock)
+            lock (_stateLock)
             {
-                _isOver |= isForGood;
-                _writer.End();
+                _isStopped |= isForGood;
+                _writer.Seal();
                 Close();
                 _marks.Clear();
                 _dropping.Clear();
@@ -254,7 +254,7 @@ internal sealed class PackLog
     {
         _writer.Close();
         Files.Close();
-        _keptAtRest = CountKept();
+        _keptWhenClosed = CountKept();
         _index?.Dispose();
         _index = null;
     }
@@ -267,7 +267,7 @@ internal sealed class PackLog
         return _index = index;
     }
 
-    private void Note(PackFrame mark)
+    private void QueueMarker(PackFrame mark)
     {
         _marks.Add(mark);
         if (mark.Dropped is not null)
@@ -285,7 +285,7 @@ internal sealed class PackLog
             if (isCrowded)
                 await Task.Yield();
             WriteBatch();
-            lock (_state)
+            lock (_stateLock)
                 if (!(_isDraining = _items.Count > 0))
                     return;
         }
@@ -294,7 +294,7 @@ internal sealed class PackLog
     /// <summary>Writes all markers and the next items. Returns the error if the markers are unwritten.</summary>
     private DiskFault? WriteBatch()
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             var (marks, items) = TakeBatch();
             if (items.Count == 0)
@@ -309,11 +309,11 @@ internal sealed class PackLog
         }
     }
 
-    private (List<PackFrame> Marks, List<Waiting> Items) TakeBatch()
+    private (List<PackFrame> Marks, List<PendingItem> Items) TakeBatch()
     {
-        lock (_state)
+        lock (_stateLock)
         {
-            var items = new List<Waiting>();
+            var items = new List<PendingItem>();
             for (var length = 0L; length < _limits.BatchBytes && _items.TryPeek(out var next); length += next.Length)
             {
                 // Do not mix kinds: compaction copies may use the headroom, but uploads may not.
@@ -326,7 +326,7 @@ internal sealed class PackLog
     }
 
     /// <param name="marks">A prefix of the pending markers.</param>
-    private DiskFault? TryWrite(List<PackFrame> marks, List<Waiting> items)
+    private DiskFault? TryWrite(List<PackFrame> marks, List<PendingItem> items)
     {
         List<PackFrame> frames = [.. marks, .. items.Select(item => item.Frame)];
         ItemPlace[] places = [];
@@ -334,9 +334,9 @@ internal sealed class PackLog
         try
         {
             if (items is [{ Frame.Kind: FrameKind.Item }, ..])
-                _writer.MakeRoom(frames);
+                _writer.ReserveSpace(frames);
             else
-                _ballast.Spend(() => _writer.MakeRoom(frames));
+                _ballast.RunOrRelease(() => _writer.ReserveSpace(frames));
             places = _writer.Plan(frames)[marks.Count..];
             planned = _writer.PlanEnd(frames);
             _writer.Append(frames);
@@ -350,10 +350,10 @@ internal sealed class PackLog
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
             // The batch may have reached the disk despite the error.
-            lock (_state)
+            lock (_stateLock)
             {
                 foreach (var (item, place) in items.Zip(places))
-                    Note(PackFrame.ToDrop(item.Frame.File, place));
+                    QueueMarker(PackFrame.ToDrop(item.Frame.File, place));
                 if (Files.Find(planned.Pack.Number) is not null)
                     _index?.Extend(planned.Pack, planned.End, new FrameCounts(items.Count, 0));
             }
@@ -361,7 +361,7 @@ internal sealed class PackLog
         }
     }
 
-    private void Apply(PackIndex index, List<PackFrame> marks, IEnumerable<(Waiting, ItemPlace)> items)
+    private void Apply(PackIndex index, List<PackFrame> marks, IEnumerable<(PendingItem, ItemPlace)> items)
     {
         foreach (var (item, place) in items)
         {
@@ -377,7 +377,7 @@ internal sealed class PackLog
         _dropping.UnionWith(_marks.Where(mark => mark.Dropped is not null).Select(mark => mark.File));
     }
 
-    private sealed record Waiting(PackFrame Frame, OpenId? Open)
+    private sealed record PendingItem(PackFrame Frame, OpenId? Open)
     {
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

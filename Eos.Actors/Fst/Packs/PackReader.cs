@@ -6,7 +6,7 @@ namespace Eos.Fst;
 internal sealed class PackReader(PackLog log)
 {
     /// <summary>Opens the file's committed item, or returns null.</summary>
-    public PackedItem? Open(FileId file) => Follow(file, place => Read(file, place, place.Length));
+    public PackedItem? Open(FileId file) => ReadFollowingMoves(file, place => Read(file, place, place.Length));
 
     /// <summary>Opens the committed or unsettled item of the given open, or returns null.</summary>
     public PackedItem? Open(FileId file, OpenId open)
@@ -25,7 +25,7 @@ internal sealed class PackReader(PackLog log)
         log.Use(index => index.UnsettledOf(file)).FirstOrDefault(item => item.Open == open);
 
     /// <summary>Returns the record of the file's committed item, or null.</summary>
-    public ReplicaRecord? FindRecord(FileId file) => Follow(file, place => ReadRecord(file, place));
+    public ReplicaRecord? FindRecord(FileId file) => ReadFollowingMoves(file, place => ReadRecord(file, place));
 
     public ReplicaRecord? ReadRecord(FileId file, ItemPlace place)
     {
@@ -34,7 +34,7 @@ internal sealed class PackReader(PackLog log)
     }
 
     /// <summary>Returns the raw data of the file's committed item, ignoring its header.</summary>
-    public byte[]? FindBare(FileId file) => Follow(file, place =>
+    public byte[]? FindBare(FileId file) => ReadFollowingMoves(file, place =>
         {
             var bytes = new byte[place.Size];
             var read = log.Files.Read(place.Pack, bytes, place.Offset + place.Length - place.Size);
@@ -62,7 +62,7 @@ internal sealed class PackReader(PackLog log)
         ];
 
     /// <summary>Looks up and reads an item, retrying if a compaction moves it in between.</summary>
-    private T? Follow<T>(FileId file, Func<ItemPlace, T?> read)
+    private T? ReadFollowingMoves<T>(FileId file, Func<ItemPlace, T?> read)
         where T : class
     {
         for (var tried = default(ItemPlace); log.Use(index => index.Find(file)) is { } place && place != tried; )

@@ -31,10 +31,10 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         {
             index.Load();
             CheckCoverage(index);
-            index.Forget(pack => files.Find(pack) is null);
+            index.RemovePacks(pack => files.Find(pack) is null);
             foreach (var pack in files.All)
             {
-                index.Know(pack.Number);
+                index.Register(pack.Number);
                 if (pack.Number >= index.Position.Pack)
                     Replay(index, pack);
             }
@@ -114,7 +114,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
         var (file, target) = (mark.File, mark.Target);
         var open = index.UnsettledOf(file).FirstOrDefault(item => item.Place == target)?.Open ?? ReadOpen(file, target);
         var displaced = default(ItemPlace?);
-        if (files.Find(target.Pack) is not null && !HasOtherOrdinaryFile(file, open))
+        if (files.Find(target.Pack) is not null && !HasUnpackedFileOfOtherOpen(file, open))
         {
             displaced = index.Find(file);
             index.Keep(file, target);
@@ -137,7 +137,7 @@ internal sealed class PackRecovery(FolderDisk disk, PackFiles files, Func<bool> 
     }
 
     /// <summary>Checks for a separate file from another open, which suggests a lost drop marker.</summary>
-    private bool HasOtherOrdinaryFile(FileId file, OpenId? open) =>
+    private bool HasUnpackedFileOfOtherOpen(FileId file, OpenId? open) =>
         ((IDisk)disk).FindRecord(file) is { } record && record.Open != open;
 
     /// <param name="kept">The open of the intact item that replaced this one.</param>

@@ -4,7 +4,7 @@ namespace Eos.Fst;
 internal static class PackSpaceRules
 {
     /// <summary>The size of a copy's keep marker, which holds two locations.</summary>
-    private const int KeepMarkBytes = PackFrame.LeadBytes + (2 * ItemPlace.Bytes);
+    private const int KeepMarkBytes = PackFrame.PrefixSize + (2 * ItemPlace.Bytes);
 
     /// <summary>The max number of bytes that a compaction copies for each byte that it frees.</summary>
     private const int MaxCopiedPerFreed = 100;
@@ -17,7 +17,7 @@ internal static class PackSpaceRules
     public static bool FreesSpace(PackUse use, ulong free, PackLimits limits)
     {
         // Each batch of copies, and each batch of their marks, is padded to a page.
-        var padding = ((use.Living / limits.BatchBytes) + 2) * 2 * PackFiles.Page;
+        var padding = ((use.Living / limits.BatchBytes) + 2) * 2 * PackFiles.PageSize;
         var written = use.Living + ((long)use.Items * KeepMarkBytes) + padding;
         return use.Length - written > use.Living / MaxCopiedPerFreed && (ulong)written <= free;
     }

@@ -11,7 +11,7 @@ namespace Eos.Fst;
 /// <param name="lastIndexed">Returns the last pack number in the index, so that no number is reused.</param>
 internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits limits, Func<uint> lastIndexed)
 {
-    private const int Page = PackFiles.Page;
+    private const int PageSize = PackFiles.PageSize;
 
     private PackName? _pack;
     private IVolumeFile? _file;
@@ -23,10 +23,10 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     public uint? Current => _pack?.Number;
 
     /// <summary>Whether the next item is likely to fit in the reserved space. Any thread may read this.</summary>
-    public bool HasRoom => Volatile.Read(ref _reserved) - Volatile.Read(ref _end) > limits.Spare;
+    public bool HasReservedSpace => Volatile.Read(ref _reserved) - Volatile.Read(ref _end) > limits.MarkerReserve;
 
     /// <summary>Reserves space or throws ENOSPC. Items must leave the headroom and space for markers.</summary>
-    public void MakeRoom(IReadOnlyList<PackFrame> frames)
+    public void ReserveSpace(IReadOnlyList<PackFrame> frames)
     {
         var file = Open();
         var end = _end + LengthOf(frames);
@@ -36,19 +36,19 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
                 _reserved = end;
             return;
         }
-        if (end + limits.Spare <= _reserved)
+        if (end + limits.MarkerReserve <= _reserved)
             return;
         try
         {
-            Reserve(file, end + limits.Spare + Math.Min(end, limits.Step));
+            Reserve(file, end + limits.MarkerReserve + Math.Min(end, limits.MaxReserveAhead));
         }
         catch (DiskFault full) when (full.Why == Errno.NoSpace)
         {
-            Reserve(file, end + limits.Spare);
+            Reserve(file, end + limits.MarkerReserve);
         }
     }
 
-    /// <summary>Returns the locations that the frames will have. Call after <see cref="MakeRoom"/>.</summary>
+    /// <summary>Returns the locations that the frames will have. Call after <see cref="ReserveSpace"/>.</summary>
     public ItemPlace[] Plan(IReadOnlyList<PackFrame> frames)
     {
         var places = new ItemPlace[frames.Count];
@@ -82,7 +82,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         }
         catch
         {
-            End();
+            Seal();
             throw;
         }
         finally
@@ -92,11 +92,11 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
 
         _end += length;
         if (_end >= limits.PackBytes)
-            End();
+            Seal();
     }
 
     /// <summary>Closes the pack to appends, and releases the space after its last batch.</summary>
-    public void End()
+    public void Seal()
     {
         try
         {
@@ -122,7 +122,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     }
 
     private static int LengthOf(IReadOnlyList<PackFrame> frames) =>
-        (frames.Sum(frame => frame.Length) + Page - 1) / Page * Page;
+        (frames.Sum(frame => frame.Length) + PageSize - 1) / PageSize * PageSize;
 
     private IVolumeFile Open()
     {
@@ -142,8 +142,8 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
         if (_file is not null)
             return _file;
 
-        End();
-        GiveBackSpare();
+        Seal();
+        ReleasePreviousReservation();
         (_pack, _file) = files.Create(
             _number = 1 + Math.Max(_number, Math.Max(files.Last?.Number ?? 0, lastIndexed()))
         );
@@ -151,7 +151,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     }
 
     /// <summary>Releases the reserved space of the previous pack, which markers need on a full disk.</summary>
-    private void GiveBackSpare()
+    private void ReleasePreviousReservation()
     {
         if (files.Last is not { } last || !disk.Volume.Exists(files.PathOf(last)))
             return;
@@ -162,7 +162,7 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     private void Reserve(IVolumeFile file, long end)
     {
         var before = Math.Max(_reserved, _end);
-        disk.Free.Reserve(
+        disk.FreeSpace.Reserve(
             () => file.Reserve(before, end - before) ? 0 : (ulong)(end - _end),
             () =>
             {
@@ -186,14 +186,14 @@ internal sealed record PackLimits(long PackBytes)
     public static PackLimits Default { get; } = new(64 << 20);
 
     /// <summary>The max number of bytes reserved ahead.</summary>
-    public long Step => PackBytes / 64;
+    public long MaxReserveAhead => PackBytes / 64;
 
     /// <summary>The reserved bytes that only markers may use, so that a full disk can still delete files.</summary>
-    public long Spare => PackBytes / 1024;
+    public long MarkerReserve => PackBytes / 1024;
 
     /// <summary>The length at which a batch accepts no further frames, in bytes.</summary>
     public long BatchBytes => PackBytes / 16;
 
     /// <summary>The min bytes of deleted data at which the current pack is compacted.</summary>
-    public long LeastDead => Math.Max(PackBytes / 16, 16 << 10);
+    public long MinDeadBytes => Math.Max(PackBytes / 16, 16 << 10);
 }

@@ -14,11 +14,11 @@ internal sealed class PackedDisk : IDisk, IDisposable
     private readonly Func<int> _itemBytes;
     private readonly PackLog _log;
     private readonly PackReader _items;
-    private readonly PackUpkeep _upkeep;
+    private readonly PackMaintenance _maintenance;
     private readonly ConcurrentDictionary<(FileId, OpenId), bool> _uploading = new();
 
     /// <summary>Striped locks, held while a file is converted between item and separate file, or deleted.</summary>
-    private readonly Lock[] _files = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+    private readonly Lock[] _fileLocks = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
     private readonly Lock _stopping = new();
     private volatile bool _isAttached;
 
@@ -32,7 +32,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _itemBytes = itemBytes;
         _log = new PackLog(folder, limits, () => ChecksumsIndex());
         _items = new PackReader(_log);
-        _upkeep = new PackUpkeep(folder, _log, limits, () => ChecksumsIndex());
+        _maintenance = new PackMaintenance(folder, _log, limits, () => ChecksumsIndex());
     }
 
     public FolderDisk Folder => _folder;
@@ -60,7 +60,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public void Attach(FsId id, string uuid, bool labelled)
     {
-        Watched(() => _folder.Attach(id, uuid, labelled));
+        ResetIfOffline(() => _folder.Attach(id, uuid, labelled));
         if (!_isAttached || !labelled)
             _log.Reset(isForGood: false);
         _isAttached = true;
@@ -70,13 +70,13 @@ internal sealed class PackedDisk : IDisk, IDisposable
     /// <remarks>Also fails if the index is corrupt, so that the filesystem boots again.</remarks>
     void IDisk.CheckLabel()
     {
-        Watched(() => _folder.CheckLabel());
+        ResetIfOffline(() => _folder.CheckLabel());
         _log.CheckIndex(Errno.InputOutput);
     }
 
-    void IDisk.Tend()
+    void IDisk.RunMaintenance()
     {
-        DiskFault.Guard(_upkeep.Run);
+        DiskFault.Guard(_maintenance.Run);
         _folder.Census.Step();
     }
 
@@ -84,7 +84,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     /// <remarks>A rebuilt index may contain unsettled items whose markers are corrupt.</remarks>
     ulong? IDisk.TakeCleanStop() =>
-        DiskFault.Guard(() => _folder.Stop.Take() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null);
+        DiskFault.Guard(() =>
+            _folder.CleanStop.ConsumeMarker() is { } replicas && !HasUnsettledItems ? replicas : (ulong?)null
+        );
 
     void IDisk.NoteCleanStop(ulong replicas) => _replicasAtStop = replicas;
 
@@ -97,7 +99,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     public IResumableUpload BeginAnew(FileId file, OpenId open, ulong reserve, ChecksumType sum)
     {
-        _folder.Census.Doubt();
+        _folder.Census.Invalidate();
         return Begin(file, open, reserve, sum, () => _folder.BeginAnew(file, open, reserve, sum));
     }
 
@@ -140,7 +142,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             _folder.CheckLabel();
             var items = files.Where(DropItems).ToHashSet();
             // Skip files that were only items, to avoid listing and syncing their folders.
-            var kept = _folder.Writer.Delete(files, file => !items.Contains(file) || _folder.Writer.Knows(file));
+            var kept = _folder.Writer.Delete(files, file => !items.Contains(file) || _folder.Writer.HasFilesOf(file));
             SyncDrops(files);
             return Math.Min(files.Count, kept + items.Count);
         });
@@ -157,7 +159,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         return _folder.OpenNewer(file, generation);
     }
 
-    (IBareBytes Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
+    (IByteSource Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
         DiskFault.Guard(() =>
             _items.FindBare(file) is { } bytes && Locate(file) is var (pack, _)
                 ? (new BareItem(bytes), _folder.Volume.ChangedAt(pack))
@@ -188,7 +190,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _folder.Rewrite(record);
     }
 
-    public IEnumerable<FoundFolder> Survey() => _folder.Stop.Noting(PackedSurvey.Of(_folder, _items));
+    public IEnumerable<FoundFolder> Survey() => _folder.CleanStop.TrackUnsettled(PackedSurvey.Of(_folder, _items));
 
     public void SetAside(string path) => _folder.SetAside(path);
 
@@ -207,9 +209,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
         try
         {
             var isSettled = replicas is not null && MarksCleanStop() && !HasUnsettledItems;
-            _log.Rest();
-            if (isSettled && _log.IsAtRest)
-                _folder.Stop.Leave(replicas!.Value);
+            _log.CloseIfIdle();
+            if (isSettled && _log.IsIdle)
+                _folder.CleanStop.Shutdown(replicas!.Value);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
@@ -219,7 +221,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
     }
 
     /// <summary>Runs a label check. A missing label resets all state, as a different disk may follow.</summary>
-    private void Watched(Action look)
+    private void ResetIfOffline(Action look)
     {
         try
         {
@@ -228,7 +230,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         catch (DiskFault away) when (away.Why is Errno.NoDevice or Errno.NoEntry)
         {
             _isAttached = false;
-            _folder.Stop.Forget();
+            _folder.CleanStop.Reset();
             _log.Reset(isForGood: false);
             throw;
         }
@@ -246,18 +248,19 @@ internal sealed class PackedDisk : IDisk, IDisposable
             if (_items.FindUnsettled(file, open) is not null)
                 throw new DiskFault(Errno.Busy, $"the upload of open {open} is already complete");
             if (_uploading.ContainsKey((file, open)))
-                throw IsBeingWritten(open);
+                throw AlreadyWritingError(open);
             var max = _itemBytes();
-            if (max == 0 || reserve > (ulong)max || _folder.Writer.Knows(file, open))
+            if (max == 0 || reserve > (ulong)max || _folder.Writer.HasFilesOf(file, open))
                 return beginFile();
-            if (!_log.HasRoom)
-                _folder.Free.Reserve(() => reserve, () => { });
+            if (!_log.HasReservedSpace)
+                _folder.FreeSpace.Reserve(() => reserve, () => { });
             return _uploading.TryAdd((file, open), true)
                 ? new PackedUpload(_log, max, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
-                : throw IsBeingWritten(open);
+                : throw AlreadyWritingError(open);
         });
 
-    private static DiskFault IsBeingWritten(OpenId open) => new(Errno.Busy, $"open {open} is already being written");
+    private static DiskFault AlreadyWritingError(OpenId open) =>
+        new(Errno.Busy, $"open {open} is already being written");
 
     /// <summary>Finalizes an item. Returns false if any data is a separate file, which no item then hides.</summary>
     private bool TryKeepItem(FileId file, OpenId open)
@@ -265,7 +268,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
         lock (LockOf(file))
         {
             var unsettled = _items.FindUnsettled(file, open);
-            if (unsettled is not null && !_folder.Writer.Knows(file, open))
+            if (unsettled is not null && !_folder.Writer.HasFilesOf(file, open))
             {
                 // A power failure may bring the earlier item back. Readers and the sweep can distinguish versions, but
                 // between two items of the same open they would pick the corrupt one.
@@ -303,7 +306,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
             if (item is not null && (item.Record.Open == open || ((IDisk)_folder).FindRecord(file) is null))
             {
                 _folder.Writer.Complete(item.Record, item.Bytes);
-                _folder.Writer.KeepForGood(file, item.Record.Open);
+                _folder.Writer.KeepDurably(file, item.Record.Open);
                 _log.Use(index => _log.Drop(index, file, index.Find(file) ?? default));
             }
             SyncDrops([file]);
@@ -344,9 +347,9 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     private static DiskFault Damaged(FileId file) => new(Errno.NoEntry, $"the record of file {file} is damaged");
 
-    private Lock LockOf(FileId file) => _files[file.Value % (ulong)_files.Length];
+    private Lock LockOf(FileId file) => _fileLocks[file.Value % (ulong)_fileLocks.Length];
 
-    private sealed class BareItem(byte[] bytes) : IBareBytes
+    private sealed class BareItem(byte[] bytes) : IByteSource
     {
         public int Read(Span<byte> into, long at)
         {

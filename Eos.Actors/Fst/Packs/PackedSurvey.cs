@@ -8,17 +8,17 @@ internal static class PackedSurvey
     /// <summary>Lazily lists the folders. All versions of a file come together, to reveal conflicts.</summary>
     public static IEnumerable<FoundFolder> Of(FolderDisk folders, PackReader packs)
     {
-        var unsettled = DiskFault.Guard(packs.ListUnsettled).ToLookup(NumberOf);
+        var unsettled = DiskFault.Guard(packs.ListUnsettled).ToLookup(FolderNumberOf);
         var numbers = new SortedSet<ulong>([.. folders.Listing.ListFolders(), .. unsettled.Select(group => group.Key)]);
         using var items = packs.ListKept(default).GetEnumerator();
         for (var hasItem = items.MoveNext(); hasItem || numbers.Count > 0; )
         {
             if (hasItem)
-                numbers.Add(NumberOf(items.Current));
+                numbers.Add(FolderNumberOf(items.Current));
             var number = numbers.Min;
             numbers.Remove(number);
             var kept = new List<ReplicaRecord>();
-            for (; hasItem && NumberOf(items.Current) == number; hasItem = items.MoveNext())
+            for (; hasItem && FolderNumberOf(items.Current) == number; hasItem = items.MoveNext())
                 kept.Add(items.Current);
 
             var found = folders.Listing.Survey(number);
@@ -49,7 +49,7 @@ internal static class PackedSurvey
             yield return other.Current;
     }
 
-    private static ulong NumberOf(ReplicaRecord record) => FolderPaths.FolderNumberOf(record.File);
+    private static ulong FolderNumberOf(ReplicaRecord record) => FolderPaths.FolderNumberOf(record.File);
 
     private static bool IsUnsettled(PackReader packs, FileId file, OpenId open) =>
         DiskFault.Guard(() => packs.FindUnsettled(file, open)) is not null;

@@ -35,7 +35,9 @@ internal sealed class PackedUpload(
             return;
         }
         if (offset != _length)
-            throw new InvalidOperationException($"writes must be sequential: expected offset {_length}, but got {offset}");
+            throw new InvalidOperationException(
+                $"writes must be sequential: expected offset {_length}, but got {offset}"
+            );
         if (_length + bytes.Length > _bytes.Length)
         {
             var larger = ArrayPool<byte>.Shared.Rent(_length + bytes.Length);

@@ -11,8 +11,8 @@ internal static class DamageRules
     private const int MaxReported = 100;
 
     /// <summary>The retry delay for a stripe. It is longer than the timeout of a stripe repair.</summary>
-    private static readonly TimeSpan StripeRest = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan ReplicaRest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StripeRetryDelay = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ReplicaRetryDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Starts a repair. A failed repair is retried only after a delay, unless a caller is waiting: repairs read the
@@ -27,16 +27,16 @@ internal static class DamageRules
                 new FilesystemEffect.ToRestorer(x),
                 new FilesystemEffect.Report()
             );
-        var rest = x.Replica.Capability.Content.Layout.IsCoded ? StripeRest : ReplicaRest;
-        return !x.IsAwaited && s.Resting.TryGetValue(file, out var failed) && now - failed < rest
+        var rest = x.Replica.Capability.Content.Layout.IsCoded ? StripeRetryDelay : ReplicaRetryDelay;
+        return !x.IsAwaited && s.RepairFailedAt.TryGetValue(file, out var failed) && now - failed < rest
             ? FilesystemStep.To(s)
             : FilesystemStep.To(s, new FilesystemEffect.ToRestorer(x));
     }
 
-    public static FilesystemState EndRests(FilesystemState s, Instant now)
+    public static FilesystemState ExpireRetryDelays(FilesystemState s, Instant now)
     {
-        var over = s.Resting.Where(rest => now - rest.Value >= StripeRest).Select(rest => rest.Key);
-        return s.Resting.IsEmpty ? s : s with { Resting = s.Resting.RemoveRange(over) };
+        var over = s.RepairFailedAt.Where(rest => now - rest.Value >= StripeRetryDelay).Select(rest => rest.Key);
+        return s.RepairFailedAt.IsEmpty ? s : s with { RepairFailedAt = s.RepairFailedAt.RemoveRange(over) };
     }
 
     /// <summary>Leaves the repair to the master, because a scanner does not know the other locations.</summary>
@@ -48,7 +48,7 @@ internal static class DamageRules
             }
         );
 
-    public static FilesystemStep OnMadeGood(FilesystemState s, FileId file) =>
+    public static FilesystemStep OnRepaired(FilesystemState s, FileId file) =>
         s.Bad.Contains(file) || s.Unrepaired.ContainsKey(file)
             ? FilesystemStep.To(WithoutBad(s, [file]), new FilesystemEffect.Report())
             : FilesystemStep.To(s);
@@ -59,16 +59,16 @@ internal static class DamageRules
         {
             Bad = s.Bad.Except(files),
             Unrepaired = s.Unrepaired.RemoveRange(files),
-            Resting = s.Resting.RemoveRange(files),
+            RepairFailedAt = s.RepairFailedAt.RemoveRange(files),
             Faults = s.Faults with { Restored = s.Faults.Restored + (ulong)files.Count(s.Bad.Contains) },
         };
 
-    public static FilesystemStep OnLeftBad(FilesystemState s, LeftBad x, Instant now) =>
+    public static FilesystemStep OnRepairFailed(FilesystemState s, LocalRepairFailed x, Instant now) =>
         FilesystemStep.To(
             s with
             {
                 Unrepaired = s.Unrepaired.SetItem(x.File, x.Fault),
-                Resting = s.Bad.Contains(x.File) ? s.Resting.SetItem(x.File, now) : s.Resting,
+                RepairFailedAt = s.Bad.Contains(x.File) ? s.RepairFailedAt.SetItem(x.File, now) : s.RepairFailedAt,
             }
         );
 

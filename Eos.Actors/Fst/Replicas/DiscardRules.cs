@@ -9,7 +9,7 @@ namespace Eos.Fst;
 internal static class DiscardRules
 {
     /// <summary>Records the discard effects of a step as pending.</summary>
-    public static FilesystemStep Noted(FilesystemStep step)
+    public static FilesystemStep TrackDiscards(FilesystemStep step)
     {
         foreach (var effect in step.Effects)
             if (effect is FilesystemEffect.Discard discard)
@@ -17,7 +17,7 @@ internal static class DiscardRules
         return step;
     }
 
-    public static bool Hinders(FilesystemState s, Capability c) =>
+    public static bool IsDiscardPending(FilesystemState s, Capability c) =>
         !s.Discarding.IsEmpty && s.Discarding.Exists(discard => discard.File == c.File && discard.Open == c.Open);
 
     /// <summary>Discards leftovers of a sweep, except those that a transfer has started to use since.</summary>
@@ -36,7 +36,7 @@ internal static class DiscardRules
     {
         var next = x.Order is null ? s : s with { Discarding = s.Discarding.Remove(x.Order) };
         return x is { Refusal: { } refusal, Order: not { IsLeftover: true } }
-            ? MountRules.Trouble(next, refusal)
+            ? MountRules.OnDiskError(next, refusal)
             : FilesystemStep.To(next);
     }
 }

@@ -71,7 +71,7 @@ public static class DropRules
     public static FilesystemStep OnDeleted(FilesystemState s, Deleted x, FilesystemFacts facts)
     {
         if (x.Refusal is { } refusal)
-            return MountRules.Trouble(s with { Deleting = s.Deleting.Except(x.Files) }, refusal);
+            return MountRules.OnDiskError(s with { Deleting = s.Deleting.Except(x.Files) }, refusal);
         var message = new FstProtocol.ReplicaDropped(
             x.Directory,
             new OpId(facts.Session, s.Begun + 1),

@@ -25,7 +25,7 @@ public enum Settlement
 public static class HoldRules
 {
     /// <summary>The max wait before the directory is queried, if there is no reason to wait for the head.</summary>
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(10);
 
     public static FilesystemStep Hold(FilesystemState s, Hold x, FilesystemFacts facts)
     {
@@ -104,7 +104,7 @@ public static class HoldRules
             return awaiting.IsOverdue && !IsUpdate(transfer)
                 ? Settle(s, id, transfer, Settlement.Keep)
                 : FilesystemStep.To(With(s, id, transfer, awaiting with { At = facts.Now, IsOverdue = true }));
-        var (next, question) = Ask(s, id, transfer, awaiting with { Elsewhere = directory }, facts);
+        var (next, question) = QueryOwnership(s, id, transfer, awaiting with { Elsewhere = directory }, facts);
         return FilesystemStep.To(next, question);
     }
 
@@ -123,7 +123,7 @@ public static class HoldRules
                 .ToArray()
         )
         {
-            (s, var question) = Ask(s, id, transfer, transfer.Awaiting!, facts);
+            (s, var question) = QueryOwnership(s, id, transfer, transfer.Awaiting!, facts);
             questions.Add(question);
         }
 
@@ -133,7 +133,7 @@ public static class HoldRules
     /// <summary>Makes the head query the directory about an upload whose commit has an unknown outcome.</summary>
     public static FilesystemStep Doubt(FilesystemState s, TransferId id, Transfer transfer, FilesystemFacts facts)
     {
-        var (next, question) = Ask(s, id, transfer, new Awaiting(facts.Now, null), facts);
+        var (next, question) = QueryOwnership(s, id, transfer, new Awaiting(facts.Now, null), facts);
         return FilesystemStep.To(next, question);
     }
 
@@ -154,8 +154,8 @@ public static class HoldRules
     /// </summary>
     private static TimeSpan Timeout(FilesystemState s, Awaiting awaiting, FilesystemFacts facts) =>
         (awaiting.IsOverdue || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead)
-        && Soon < facts.Settings.SettleTimeout
-            ? Soon
+        && ShortTimeout < facts.Settings.SettleTimeout
+            ? ShortTimeout
             : facts.Settings.SettleTimeout;
 
     /// <summary>Keeps a rejected copy, as an earlier attach may still succeed. Otherwise fsck finds it.</summary>
@@ -168,7 +168,7 @@ public static class HoldRules
     /// <summary>Treats a restored copy as an update, since the disk may hold other data of the file.</summary>
     private static bool IsUpdate(Transfer transfer) => transfer.Capability.ChangesFile || transfer.Restores;
 
-    private static (FilesystemState State, FilesystemEffect Question) Ask(
+    private static (FilesystemState State, FilesystemEffect Question) QueryOwnership(
         FilesystemState s,
         TransferId id,
         Transfer transfer,

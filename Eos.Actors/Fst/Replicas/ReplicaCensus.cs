@@ -15,16 +15,16 @@ internal sealed class ReplicaCensus(FolderDisk disk)
     private readonly Lock _lock = new();
 
     /// <summary>The folders that have not been counted yet.</summary>
-    private SortedSet<ulong> _waiting = [];
+    private SortedSet<ulong> _uncountedFolders = [];
 
     /// <summary>The number of files in the folders that have been counted.</summary>
     private long _files;
     private long _namesAhead;
-    private volatile bool _isDoubted = true;
-    private bool _isNews;
+    private volatile bool _needsRecount = true;
+    private bool _isCountUnread;
 
     /// <summary>Schedules a recount, because files may have been created or removed externally.</summary>
-    public void Doubt() => _isDoubted = true;
+    public void Invalidate() => _needsRecount = true;
 
     /// <summary>Runs an action that creates or removes a file's data, and updates the count.</summary>
     public void Change(FileId file, Action<string> change)
@@ -36,12 +36,12 @@ internal sealed class ReplicaCensus(FolderDisk disk)
             try
             {
                 change(path);
-                if (disk.Volume.Exists(path) != before && !_waiting.Contains(FolderPaths.FolderNumberOf(file)))
+                if (disk.Volume.Exists(path) != before && !_uncountedFolders.Contains(FolderPaths.FolderNumberOf(file)))
                     _files += before ? -1 : 1;
             }
             catch
             {
-                Doubt();
+                Invalidate();
                 throw;
             }
         }
@@ -52,8 +52,8 @@ internal sealed class ReplicaCensus(FolderDisk disk)
     {
         lock (_lock)
         {
-            var isKnown = _waiting.Count == 0 && (_isNews || !_isDoubted);
-            _isNews &= !isKnown;
+            var isKnown = _uncountedFolders.Count == 0 && (_isCountUnread || !_needsRecount);
+            _isCountUnread &= !isKnown;
             return isKnown ? (ulong)Math.Max(0, _files) : null;
         }
     }
@@ -61,31 +61,31 @@ internal sealed class ReplicaCensus(FolderDisk disk)
     /// <summary>Counts the next few folders, if any. Must not be called concurrently.</summary>
     public void Step()
     {
-        BeginIfDoubted();
+        StartRecountIfNeeded();
         for (_namesAhead = Math.Max(0, _namesAhead - NamesPerStep); _namesAhead < NamesPerStep; )
         {
             lock (_lock)
             {
-                if (_waiting.Count == 0)
+                if (_uncountedFolders.Count == 0)
                     return;
-                var files = disk.Listing.ListFiles(_waiting.Min).Count;
+                var files = disk.Listing.ListFiles(_uncountedFolders.Min).Count;
                 disk.CheckLabel();
-                _waiting.Remove(_waiting.Min);
+                _uncountedFolders.Remove(_uncountedFolders.Min);
                 _files += files;
                 _namesAhead += NamesPerFolder + files;
             }
         }
     }
 
-    private void BeginIfDoubted()
+    private void StartRecountIfNeeded()
     {
         lock (_lock)
         {
-            if (!_isDoubted || _isNews)
+            if (!_needsRecount || _isCountUnread)
                 return;
             var folders = disk.Listing.ListFolders();
             disk.CheckLabel();
-            (_waiting, _files, _isDoubted, _isNews) = ([.. folders], 0, false, true);
+            (_uncountedFolders, _files, _needsRecount, _isCountUnread) = ([.. folders], 0, false, true);
         }
     }
 }

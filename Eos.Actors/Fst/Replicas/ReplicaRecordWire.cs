@@ -26,7 +26,7 @@ internal static class ReplicaRecordWire
     private const byte LeadTag = 14 << 3 | (int)WireKind.Fixed32;
     private const byte SumTag = 15 << 3 | (int)WireKind.Fixed32;
 
-    private static readonly Shape<BlockTable> Described = new(
+    private static readonly Shape<BlockTable> TableDescriptionCodec = new(
         "described-block-table",
         (v, w) =>
         {
@@ -49,7 +49,7 @@ internal static class ReplicaRecordWire
                 )
     );
 
-    private static readonly Shape<ReadOnlyMemory<byte>> Packed = new(
+    private static readonly Shape<ReadOnlyMemory<byte>> PackedSumsCodec = new(
         "packed-block-sums",
         (v, w) => w.Bytes(22, v.Span),
         r => r.Bytes(22)
@@ -73,7 +73,7 @@ internal static class ReplicaRecordWire
             w.Optional(12, (ulong?)v.Stripe?.Format);
             w.Flag(13, v.IsConversion);
             w.Part(20, ReplicaUpdate.Codec, v.Update);
-            w.Part(21, Described, IsFormat2(v) ? v.Blocks : null);
+            w.Part(21, TableDescriptionCodec, IsFormat2(v) ? v.Blocks : null);
             w.Optional(23, v.OfFile?.Size);
             w.Part(24, KernelShapes.Sum, v.OfFile?.Checksum);
         },
@@ -88,7 +88,7 @@ internal static class ReplicaRecordWire
             r.UInt32(8)
         )
         {
-            Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, Described),
+            Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, TableDescriptionCodec),
             Generation = r.UInt32(10),
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),
@@ -101,12 +101,12 @@ internal static class ReplicaRecordWire
     {
         if (record.Blocks?.Unread is not null)
             throw new InvalidOperationException("cannot write a replica record whose block checksums are not loaded");
-        var head = Close(Codec.Encode(record));
+        var head = AppendChecksum(Codec.Encode(record));
         if (!IsFormat2(record))
             return head;
         Span<byte> lead = [LeadTag, 0, 0, 0, 0];
         BinaryPrimitives.WriteInt32LittleEndian(lead[1..], head.Length);
-        return Close([.. lead, .. head, .. Packed.Encode(record.Blocks!.Pack())]);
+        return AppendChecksum([.. lead, .. head, .. PackedSumsCodec.Encode(record.Blocks!.Pack())]);
     }
 
     /// <summary>Decodes a record, or a header without its block checksums. Returns null if it is torn.</summary>
@@ -118,17 +118,22 @@ internal static class ReplicaRecordWire
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(bytes.Length - 4)) != Castagnoli.Compute(body.Span))
             return null;
         var record = Codec.Decode(body);
-        return HeadLength(bytes) is null ? record : record with { Blocks = record.Blocks!.Unpack(Packed.Decode(body)) };
+        return HeaderLength(bytes) is null
+            ? record
+            : record with
+            {
+                Blocks = record.Blocks!.Unpack(PackedSumsCodec.Decode(body)),
+            };
     }
 
     /// <summary>Reads the header length from the first bytes of a record. Returns null for format 1.</summary>
-    public static int? HeadLength(ReadOnlySpan<byte> lead) =>
+    public static int? HeaderLength(ReadOnlySpan<byte> lead) =>
         lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
 
     private static bool IsFormat2(ReplicaRecord record) =>
         record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false };
 
-    private static byte[] Close(ReadOnlySpan<byte> body)
+    private static byte[] AppendChecksum(ReadOnlySpan<byte> body)
     {
         var bytes = new byte[body.Length + SumBytes];
         body.CopyTo(bytes);

@@ -24,7 +24,7 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
     /// <summary>The max polls for a new member's view. A view that starts later is reached by gossip.</summary>
     private const int MaxPolls = 50;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly Dictionary<IActorRef, FsReport> _last = [];
@@ -43,10 +43,10 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
         Receive<ClusterEvent.MemberUp>(up =>
         {
             if (Context.System.MayHaveGateway(up.Member) && up.Member.UniqueAddress != _cluster.SelfUniqueAddress)
-                Self.Tell(new Look(up.Member.Address, 1));
+                Self.Tell(new PollView(up.Member.Address, 1));
         });
         Receive<ClusterEvent.MemberRemoved>(removed => _views.Remove(removed.Member.Address));
-        Receive<Look>(LookForView);
+        Receive<PollView>(PollForView);
         Receive<ActorIdentity>(identity =>
         {
             if (identity.Subject is { } view && _views.TryAdd(view.Path.Address, view))
@@ -83,15 +83,15 @@ public sealed class ReportRelay : ReceiveActor, IWithTimers
                 view.Forward(report);
     }
 
-    private void LookForView(Look look)
+    private void PollForView(PollView look)
     {
         if (_views.ContainsKey(look.Node) || look.Number > MaxPolls)
             return;
         Context
             .ActorSelection(new RootActorPath(look.Node) / "user" / Context.System.NameOf("views"))
             .Tell(new Identify(null));
-        ((IWithTimers)this).Timers.StartSingleTimer(look.Node, look with { Number = look.Number + 1 }, LookInterval);
+        ((IWithTimers)this).Timers.StartSingleTimer(look.Node, look with { Number = look.Number + 1 }, PollInterval);
     }
 
-    private sealed record Look(Address Node, int Number) : INoSerializationVerificationNeeded;
+    private sealed record PollView(Address Node, int Number) : INoSerializationVerificationNeeded;
 }

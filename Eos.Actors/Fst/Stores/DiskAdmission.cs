@@ -14,17 +14,17 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     private const ConfigureAwaitOptions OnThreadPool = ConfigureAwaitOptions.ForceYielding;
 
     private readonly Dictionary<FilesystemEffect.Attach, Task<object>> _attaching = [];
-    private Task<object>? _following;
-    private volatile string? _registered;
+    private Task<object>? _labelUpdate;
+    private volatile string? _registeredStoreId;
 
     /// <summary>The store id in the label when it was last read or written.</summary>
-    private volatile string? _labelled;
+    private volatile string? _labelStoreId;
 
     /// <summary>Whether the label lacks the current store id, for example after an upgrade.</summary>
     public bool IsOutdated =>
         store.Format() >= Levels.VerifiedMetadata
-        && (_labelled is null || _labelled != store.Id())
-        && _following is not { IsCompleted: false };
+        && (_labelStoreId is null || _labelStoreId != store.Id())
+        && _labelUpdate is not { IsCompleted: false };
 
     /// <summary>Checks and attaches the disk. Returns <see cref="Attached"/> or <see cref="Unchanged"/>.</summary>
     /// <param name="attach">Attaches the disk and returns <see cref="Attached"/>.</param>
@@ -47,8 +47,8 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     }
 
     /// <summary>Relabels an online disk. Returns <c>Unchanged</c>, or <c>Attached</c> with an error.</summary>
-    public Task<object> FollowAsync(FsIdentity identity) =>
-        _following = RunAsync(async () =>
+    public Task<object> UpdateLabelAsync(FsIdentity identity) =>
+        _labelUpdate = RunAsync(async () =>
         {
             WriteLabel(identity, await CheckAsync(identity));
             return new Unchanged();
@@ -89,10 +89,10 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
         // A store that was restored from before its upgrade recovers its id from the disk labels.
         if (id is null && (label is not null || store.Format() >= Levels.VerifiedMetadata))
             id = await store.Rows.GetOrSetIdAsync(label?.Store ?? StoreId.CreateUpgraded());
-        if (id is not null && label is null && !StoreId.IsUpgraded(id) && _registered != id)
+        if (id is not null && label is null && !StoreId.IsUpgraded(id) && _registeredStoreId != id)
         {
             await store.Rows.RegisterAsync(identity.Id, identity.Uuid);
-            _registered = id;
+            _registeredStoreId = id;
         }
         return id;
     }
@@ -101,13 +101,13 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     {
         if (id is null)
             return;
-        _labelled = null;
+        _labelStoreId = null;
         try
         {
             var label = new StoreLabel(id, identity.Id, identity.Uuid) { Position = store.Position };
             if (StoreLabel.Read(disk) != label)
                 label.Write(disk);
-            _labelled = id;
+            _labelStoreId = id;
         }
         catch (DiskFault)
         {

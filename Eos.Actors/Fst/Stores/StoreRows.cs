@@ -48,7 +48,7 @@ internal sealed class StoreRows(IInstanceBook book)
     private async Task<(ulong Version, string? Value)> ReadVersionedAsync(string key) =>
         await book.ReadAsync(new ReadConfiguration(key, null), Timeout) is ConfigurationRead { Values: { } rows } read
             ? (read.Version, rows.GetValueOrDefault(key))
-            : throw Unanswered();
+            : throw NoResponseError();
 
     /// <summary>Writes a row. Does nothing if the configuration does not have the expected version.</summary>
     private async Task WriteAsync(ulong? version, string key, string value)
@@ -56,10 +56,10 @@ internal sealed class StoreRows(IInstanceBook book)
         var changes = ImmutableSortedDictionary<string, string?>.Empty.Add(key, value);
         var answer = await book.WriteAsync(new SetConfiguration(version, changes, null), Timeout);
         if (answer is not (ConfigurationSet or Refused { Why: Errno.Stale }))
-            throw Unanswered();
+            throw NoResponseError();
     }
 
-    private static EosException Unanswered() => new(Errno.TryAgain, "the metadata store does not respond");
+    private static EosException NoResponseError() => new(Errno.TryAgain, "the metadata store does not respond");
 }
 
 /// <summary>The parts of the metadata store that a node's filesystems use.</summary>

@@ -20,7 +20,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
 {
     private static readonly FrozenSet<FileId> NoFiles = FrozenSet<FileId>.Empty;
 
-    private readonly DiskLane _lane = new();
+    private readonly DiskJobQueue _lane = new();
     private readonly IDisk _disk;
     private readonly ICanTell _directories;
     private readonly IEnumerator<FoundFolder> _folders;
@@ -47,7 +47,12 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         ListFiles? list
     )
     {
-        (_disk, _directories, _folders, _session) = (disk, directories, disk.Survey().GetEnumerator(), Other(session));
+        (_disk, _directories, _folders, _session) = (
+            disk,
+            directories,
+            disk.Survey().GetEnumerator(),
+            InvertBits(session)
+        );
         _tickInterval = settings.RetryInterval;
         Receive<FolderRead>(x =>
         {
@@ -63,7 +68,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         {
             if (_found is null)
                 return;
-            _found = SweepJob.Only(_found, x);
+            _found = SweepJob.OnlyIdle(_found, x);
             if (list is null || _found.Kept.Count == 0)
                 Take(SweepRules.OnFolder(_state, _found, NoFiles, settings));
             else
@@ -93,7 +98,9 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         });
         Receive<Located>(x => Take(SweepRules.OnOwned(_state, x.Answer, fs, _session, x.Found)));
         Receive<NotLocated>(x =>
-            Context.GetLogger().Warning("sweep of filesystem {0}: could not look up files in the index; retrying: {1}", fs, x.Why)
+            Context
+                .GetLogger()
+                .Warning("sweep of filesystem {0}: could not look up files in the index; retrying: {1}", fs, x.Why)
         ); // The query is retried.
         Receive<Tick>(_ => Take(SweepRules.OnTick(_state, fs, clock.Now, settings)));
         Receive<SweepEffect>(_ => JobEnded());
@@ -215,7 +222,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         return found.Where(f => f.Directory is not null).ToFrozenDictionary(f => f.File, f => f.Directory!.Value);
     }
 
-    private static Guid Other(Guid session)
+    private static Guid InvertBits(Guid session)
     {
         var bytes = session.ToByteArray();
         for (var i = 0; i < bytes.Length; i++)

@@ -44,7 +44,7 @@ internal static class SweepJob
         new([.. folder.Partial, .. folder.Complete.Concat(folder.Kept).Select(HeldOf)]);
 
     /// <summary>Returns the folder's contents without the data that running transfers use.</summary>
-    public static FoundFolder Only(FoundFolder folder, FilesystemProtocol.Idle answer)
+    public static FoundFolder OnlyIdle(FoundFolder folder, FilesystemProtocol.Idle answer)
     {
         var idle = answer.Opens.ToHashSet();
         return folder with

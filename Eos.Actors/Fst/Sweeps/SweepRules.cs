@@ -232,7 +232,7 @@ public static class SweepRules
                 Asked = s.Asked.Add(op, question),
                 Operations = s.Operations + 1,
             };
-            effects.Add(new SweepEffect.Ask(Message(op, question, fs)));
+            effects.Add(new SweepEffect.Ask(CreateQuery(op, question, fs)));
         }
 
         if (s.Waiting.IsEmpty && !s.Reading && !s.Read)
@@ -273,7 +273,7 @@ public static class SweepRules
                 Waiting = again.Aggregate(s.Waiting, (queue, question) => queue.Enqueue(question)),
                 Later = [],
             },
-            [.. late.Select(asked => new SweepEffect.Ask(Message(asked.Key, asked.Value, fs)))]
+            [.. late.Select(asked => new SweepEffect.Ask(CreateQuery(asked.Key, asked.Value, fs)))]
         );
     }
 
@@ -289,7 +289,7 @@ public static class SweepRules
             )
         );
 
-    private static FstProtocol.WhoOwns Message(OpId op, Question question, FsId fs) =>
+    private static FstProtocol.WhoOwns CreateQuery(OpId op, Question question, FsId fs) =>
         new(question.Directory, op, fs, [.. question.Suspects.Select(suspect => suspect.Held)]);
 
     /// <summary>Treats a rejected copy as an update, which is kept only if it has the current data.</summary>

@@ -63,23 +63,23 @@ internal interface IVolume
     void Touch(string path);
 
     /// <summary>Denies access to other users of the machine, if the volume supports that.</summary>
-    void CloseToOthers(string root) { }
+    void RestrictToOwner(string root) { }
 
     DiskSpace Measure(string root);
 
     /// <summary>Returns the free bytes and a device id. Cheaper than <see cref="Measure"/>.</summary>
-    (ulong Free, ulong Device) FindRoom(string root);
+    (ulong Free, ulong Device) GetFreeSpace(string root);
 }
 
 /// <summary>A source of raw bytes, without length or metadata.</summary>
-internal interface IBareBytes : IDisposable
+internal interface IByteSource : IDisposable
 {
     /// <summary>Reads from an offset. Returns the number of bytes read, or 0 at the end.</summary>
     int Read(Span<byte> into, long at);
 }
 
 /// <summary>An open file of an <see cref="IVolume"/>.</summary>
-internal interface IVolumeFile : IBareBytes
+internal interface IVolumeFile : IByteSource
 {
     long Length { get; }
 
@@ -101,7 +101,7 @@ internal interface IVolumeFile : IBareBytes
     void Free(long at, long length);
 
     /// <summary>Clones another file's contents to an offset. Returns false if that is not supported.</summary>
-    bool TryShare(IVolumeFile source, long at) => false;
+    bool TryClone(IVolumeFile source, long at) => false;
 
     /// <summary>Starts writeback of a byte range, so that a later sync has little left to do.</summary>
     void StartWriteBack(long at, long length);

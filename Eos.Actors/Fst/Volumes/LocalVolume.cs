@@ -75,7 +75,7 @@ internal sealed class LocalVolume : IVolume
     public void Touch(string path) =>
         File.SetLastWriteTimeUtc(path, SystemClock.Instance.Now.ToDateTimeOffset().UtcDateTime);
 
-    public void CloseToOthers(string root) => PrivateFolder.TryClose(root);
+    public void RestrictToOwner(string root) => PrivateFolder.TryRestrict(root);
 
     public DiskSpace Measure(string root)
     {
@@ -92,7 +92,7 @@ internal sealed class LocalVolume : IVolume
         return new DiskSpace((ulong)drive.TotalSize, (ulong)drive.AvailableFreeSpace, 0, 0, TimeSpan.Zero);
     }
 
-    public (ulong Free, ulong Device) FindRoom(string root)
+    public (ulong Free, ulong Device) GetFreeSpace(string root)
     {
         if (!OperatingSystem.IsLinux())
             return ((ulong)new DriveInfo(root).AvailableFreeSpace, 0);
@@ -157,7 +157,7 @@ internal sealed class LocalVolume : IVolume
                 Posix.Free(handle, at, length);
         }
 
-        public bool TryShare(IVolumeFile source, long at) =>
+        public bool TryClone(IVolumeFile source, long at) =>
             OperatingSystem.IsLinux() && source is LocalFile other && Posix.Clone(other.Handle, Handle, at);
 
         public void StartWriteBack(long at, long length)

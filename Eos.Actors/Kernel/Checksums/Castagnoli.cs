@@ -15,10 +15,10 @@ public static class Castagnoli
     public const uint Start = uint.MaxValue;
 
     /// <summary>The number of 64-bit words in each of three interleaved lanes, which total almost 4 KiB.</summary>
-    private const int Lane = 170;
+    private const int LaneLength = 170;
 
     /// <summary>A table that advances a CRC over one lane of zeros, indexed by byte position and value.</summary>
-    private static readonly uint[] BehindLane = CreateTable();
+    private static readonly uint[] LaneShiftTable = CreateTable();
 
     public static uint Update(uint crc, ReadOnlySpan<byte> bytes) =>
         bytes.Length >= CrcFolding.Stride && CrcFolding.IsFast
@@ -33,16 +33,16 @@ public static class Castagnoli
 
         // The instruction has a latency of three cycles but is pipelined, so three independent CRCs cost as much as
         // one.
-        for (; values.Length >= 3 * Lane; values = values[(3 * Lane)..])
+        for (; values.Length >= 3 * LaneLength; values = values[(3 * LaneLength)..])
         {
             ref var start = ref MemoryMarshal.GetReference(values);
             var second = 0u;
             var third = 0u;
-            for (nint i = 0; i < Lane; i++)
+            for (nint i = 0; i < LaneLength; i++)
             {
                 crc = Add(crc, Unsafe.Add(ref start, i));
-                second = Add(second, Unsafe.Add(ref start, Lane + i));
-                third = Add(third, Unsafe.Add(ref start, (2 * Lane) + i));
+                second = Add(second, Unsafe.Add(ref start, LaneLength + i));
+                third = Add(third, Unsafe.Add(ref start, (2 * LaneLength) + i));
             }
             crc = SkipLane(SkipLane(crc) ^ second) ^ third;
         }
@@ -69,10 +69,10 @@ public static class Castagnoli
         BitOperations.Crc32C(crc, BitConverter.IsLittleEndian ? value : BinaryPrimitives.ReverseEndianness(value));
 
     private static uint SkipLane(uint crc) =>
-        BehindLane[(byte)crc]
-        ^ BehindLane[256 + (byte)(crc >> 8)]
-        ^ BehindLane[512 + (byte)(crc >> 16)]
-        ^ BehindLane[768 + (crc >> 24)];
+        LaneShiftTable[(byte)crc]
+        ^ LaneShiftTable[256 + (byte)(crc >> 8)]
+        ^ LaneShiftTable[512 + (byte)(crc >> 16)]
+        ^ LaneShiftTable[768 + (crc >> 24)];
 
     private static uint[] CreateTable()
     {
@@ -80,7 +80,7 @@ public static class Castagnoli
         for (var i = 0; i < table.Length; i++)
         {
             var crc = (uint)(i % 256) << (8 * (i / 256));
-            for (var value = 0; value < Lane; value++)
+            for (var value = 0; value < LaneLength; value++)
                 crc = Add(crc, 0);
             table[i] = crc;
         }

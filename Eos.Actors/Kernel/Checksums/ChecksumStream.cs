@@ -56,7 +56,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
             ChecksumType.Crc64 => Sum(type, new Crc64(), sum => sum.GetCurrentHashAsUInt64()),
             Crc64Nvme => Sum(type, new Crc64(Crc64ParameterSet.Nvme), sum => sum.GetCurrentHashAsUInt64()),
             ChecksumType.XxHash64 => Sum(type, new XxHash64(), sum => sum.GetCurrentHashAsUInt64()),
-            ChecksumType.Blake3 => new TreeHash(),
+            ChecksumType.Blake3 => new Blake3Stream(),
             ChecksumType.Md5 => new Digest(type, HashAlgorithmName.MD5),
             ChecksumType.Sha1 => new Digest(type, HashAlgorithmName.SHA1),
             ChecksumType.Sha256 => new Digest(type, HashAlgorithmName.SHA256),
@@ -100,7 +100,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
     /// <inheritdoc />
     public virtual void Dispose() => GC.SuppressFinalize(this);
 
-    private static Number<T> Sum<T>(ChecksumType type, T sum, Func<T, ulong> value)
+    private static NumericHashStream<T> Sum<T>(ChecksumType type, T sum, Func<T, ulong> value)
         where T : NonCryptographicHashAlgorithm => new(type, sum, value);
 
     private sealed class NoChecksum() : ChecksumStream(ChecksumType.None)
@@ -111,7 +111,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
     }
 
     /// <summary>Adapts a non-cryptographic hash. Uses the numeric value, as byte order varies by algorithm.</summary>
-    private sealed class Number<T>(ChecksumType type, T sum, Func<T, ulong> value) : ChecksumStream(type)
+    private sealed class NumericHashStream<T>(ChecksumType type, T sum, Func<T, ulong> value) : ChecksumStream(type)
         where T : NonCryptographicHashAlgorithm
     {
         public override void Append(ReadOnlySpan<byte> bytes) => sum.Append(bytes);
@@ -124,7 +124,7 @@ public abstract class ChecksumStream(ChecksumType type) : IDisposable
         }
     }
 
-    private sealed class TreeHash() : ChecksumStream(ChecksumType.Blake3)
+    private sealed class Blake3Stream() : ChecksumStream(ChecksumType.Blake3)
     {
         private readonly Hasher _hash = Hasher.New();
 

@@ -17,8 +17,8 @@ internal static class CrcFolding
     private const int Width = 64;
     private const uint Polynomial = 0x82f63b78;
 
-    private static readonly Vector512<ulong> OneAhead = Ahead(Width),
-        FourAhead = Ahead(Stride);
+    private static readonly Vector512<ulong> FoldByOne = FoldConstants(Width),
+        FoldByFour = FoldConstants(Stride);
 
     public static bool IsFast => Pclmulqdq.V512.IsSupported && Vector512.IsHardwareAccelerated;
 
@@ -28,7 +28,7 @@ internal static class CrcFolding
     {
         var all = MemoryMarshal.Cast<byte, Vector512<ulong>>(bytes);
         var (a, b, c, d) = (all[0] ^ Vector512.CreateScalar((ulong)crc), all[1], all[2], all[3]);
-        var ahead = FourAhead;
+        var ahead = FoldByFour;
         for (all = all[4..]; all.Length >= 4; all = all[4..])
         {
             a = Move(a, ahead) ^ all[0];
@@ -37,7 +37,7 @@ internal static class CrcFolding
             d = Move(d, ahead) ^ all[3];
         }
 
-        ahead = OneAhead;
+        ahead = FoldByOne;
         return Move(Move(Move(a, ahead) ^ b, ahead) ^ c, ahead) ^ d;
     }
 
@@ -49,7 +49,7 @@ internal static class CrcFolding
     /// Returns the constants that fold 16-byte blocks forward by <c>bytes</c>. The first half of a block moves 64 bits
     /// further. Multiplying reflected values adds 33 to the exponent.
     /// </summary>
-    private static Vector512<ulong> Ahead(int bytes) =>
+    private static Vector512<ulong> FoldConstants(int bytes) =>
         Vector512.Create(Vector128.Create(PowerOfX((8 * bytes) + 64 - 33), PowerOfX((8 * bytes) - 33)));
 
     private static ulong PowerOfX(int exponent)

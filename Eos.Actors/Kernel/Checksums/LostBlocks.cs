@@ -13,7 +13,7 @@ internal static partial class LostBlocks
 
     // Linux's FS_IOC_FIEMAP, FIEMAP_EXTENT_DELALLOC, and FALLOC_FL_PUNCH_HOLE with FALLOC_FL_KEEP_SIZE.
     private const uint MapExtents = 0xc020660b;
-    private const uint HasNoPlace = 4;
+    private const uint DelayedAllocation = 4;
     private const int PunchHole = 3;
 
     /// <summary>
@@ -28,7 +28,7 @@ internal static partial class LostBlocks
         {
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             for (var at = 0L; FindExtent(file, at) is { } extent; at = extent.Start + extent.Length)
-                if ((extent.Flags & HasNoPlace) != 0)
+                if ((extent.Flags & DelayedAllocation) != 0)
                     ClearUnreadable(file, extent);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -59,11 +59,13 @@ internal static partial class LostBlocks
     {
         var map = new ExtentMap
         {
-            AskedStart = from,
-            AskedLength = long.MaxValue - from,
-            Room = 1,
+            RequestedStart = from,
+            RequestedLength = long.MaxValue - from,
+            ExtentCapacity = 1,
         };
-        return ioctl(file, MapExtents, ref map) == 0 && map.Found == 1 && map.Start + map.Length > from ? map : null;
+        return ioctl(file, MapExtents, ref map) == 0 && map.MappedExtents == 1 && map.Start + map.Length > from
+            ? map
+            : null;
     }
 
     [LibraryImport("libc")]
@@ -77,16 +79,16 @@ internal static partial class LostBlocks
     private struct ExtentMap
     {
         [FieldOffset(0)]
-        public long AskedStart;
+        public long RequestedStart;
 
         [FieldOffset(8)]
-        public long AskedLength;
+        public long RequestedLength;
 
         [FieldOffset(20)]
-        public uint Found;
+        public uint MappedExtents;
 
         [FieldOffset(24)]
-        public uint Room;
+        public uint ExtentCapacity;
 
         [FieldOffset(32)]
         public long Start;

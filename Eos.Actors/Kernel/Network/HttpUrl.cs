@@ -15,7 +15,7 @@ public static class HttpUrl
         DangerousDisablePathAndQueryCanonicalization = true,
     };
 
-    private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding StrictUtf8 = new(false, throwOnInvalidBytes: true);
 
     /// <param name="path">The absolute, unescaped path.</param>
     /// <param name="query">The escaped query without the question mark; may be empty.</param>
@@ -43,7 +43,7 @@ public static class HttpUrl
         var bytes = Encoding.UTF8.GetBytes(text.Replace("+", "%2B", StringComparison.Ordinal));
         try
         {
-            return Strict.GetString(WebUtility.UrlDecodeToBytes(bytes, 0, bytes.Length)!);
+            return StrictUtf8.GetString(WebUtility.UrlDecodeToBytes(bytes, 0, bytes.Length)!);
         }
         catch (DecoderFallbackException)
         {

@@ -7,22 +7,22 @@ internal sealed class RoundTrips
 {
     private const int MinSamples = 4;
 
-    private static readonly TimeSpan Long = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongThreshold = TimeSpan.FromMilliseconds(20);
 
-    private int _longOnes;
-    private volatile bool _hasShortOne;
+    private int _longCount;
+    private volatile bool _hasShortSample;
 
-    public bool AreLong => !_hasShortOne && Volatile.Read(ref _longOnes) >= MinSamples;
+    public bool AreLong => !_hasShortSample && Volatile.Read(ref _longCount) >= MinSamples;
 
     /// <summary>Runs a request and records its round-trip time. Failed requests are not counted.</summary>
     public async Task<T> MeasureAsync<T>(Func<Task<T>> request)
     {
         var start = BootClock.Instance.Now;
         var response = await request().ConfigureAwait(false);
-        if (BootClock.Instance.Now - start < Long)
-            _hasShortOne = true;
-        else if (!_hasShortOne && !AreLong)
-            Interlocked.Increment(ref _longOnes);
+        if (BootClock.Instance.Now - start < LongThreshold)
+            _hasShortSample = true;
+        else if (!_hasShortSample && !AreLong)
+            Interlocked.Increment(ref _longCount);
         return response;
     }
 }

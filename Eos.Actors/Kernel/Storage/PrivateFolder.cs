@@ -3,22 +3,22 @@ namespace Eos.Kernel;
 /// <summary>Restricts a folder that holds keys, metadata or file contents to its owner.</summary>
 internal static class PrivateFolder
 {
-    private const UnixFileMode OfOthers = (UnixFileMode)0x3f; // 0077
+    private const UnixFileMode GroupAndOtherBits = (UnixFileMode)0x3f; // 0077
 
     /// <summary>Removes all permissions from group and others.</summary>
     /// <returns>False if the folder belongs to another user, is read-only, or is shared like <c>/tmp</c>.</returns>
-    public static bool TryClose(string path)
+    public static bool TryRestrict(string path)
     {
         if (OperatingSystem.IsWindows())
             return true;
         try
         {
             var mode = File.GetUnixFileMode(path);
-            if ((mode & OfOthers) == 0)
+            if ((mode & GroupAndOtherBits) == 0)
                 return true;
             if (mode.HasFlag(UnixFileMode.StickyBit))
                 return false;
-            File.SetUnixFileMode(path, mode & ~OfOthers);
+            File.SetUnixFileMode(path, mode & ~GroupAndOtherBits);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

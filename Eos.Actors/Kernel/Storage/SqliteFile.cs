@@ -10,8 +10,8 @@ public sealed class SqliteFile : IDisposable
     private const int NoCheckpointOnClose = 1006; // SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE
     private const int PagesWritten = 9; // SQLITE_DBSTATUS_CACHE_WRITE
     private const int InstructionsPerPoll = 10_000;
-    private const int ShareOfFreeSpace = 8;
-    private static readonly object TemporaryFolder = new();
+    private const int FreeSpaceDivisor = 8;
+    private static readonly object TempDirectoryLock = new();
 
     private readonly sqlite3 _handle;
     private readonly Dictionary<string, SqliteQuery> _queries = [];
@@ -119,7 +119,7 @@ public sealed class SqliteFile : IDisposable
     {
         try
         {
-            return ahead >= defaultValue || ahead >= new DriveInfo(Path).AvailableFreeSpace / ShareOfFreeSpace;
+            return ahead >= defaultValue || ahead >= new DriveInfo(Path).AvailableFreeSpace / FreeSpaceDivisor;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -159,7 +159,7 @@ public sealed class SqliteFile : IDisposable
     public void Vacuum()
     {
         var folder = System.IO.Path.GetDirectoryName(System.IO.Path.GetFullPath(Path))!;
-        lock (TemporaryFolder) // The setting is process-wide.
+        lock (TempDirectoryLock) // The setting is process-wide.
         {
             Run($"PRAGMA temp_store_directory = '{folder.Replace("'", "''", StringComparison.Ordinal)}'");
             try

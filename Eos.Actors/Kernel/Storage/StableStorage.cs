@@ -24,7 +24,7 @@ public static partial class StableStorage
     public const string NewSuffix = ".new";
 
     private const int BadHandle = 9;
-    private const int DoNotNeed = 4;
+    private const int AdviseDontNeed = 4;
     private const int CopySize = 1 << 20;
 
     /// <summary>EINTR.</summary>
@@ -156,7 +156,7 @@ public static partial class StableStorage
             return;
         // Only clean pages can be dropped. Later reads show whether the sync succeeded.
         _ = fsync(file);
-        _ = posix_fadvise(file, 0, 0, DoNotNeed);
+        _ = posix_fadvise(file, 0, 0, AdviseDontNeed);
     }
 
     /// <summary>
@@ -176,7 +176,7 @@ public static partial class StableStorage
 
     private static void Flush(int handle, string path)
     {
-        using var absence = WorkQueue.StepAside();
+        using var absence = WorkQueue.EnterBlockingSection();
         if (OperatingSystem.IsMacOS() && fcntl(handle, FullFsync) == 0)
             return; // Otherwise use fsync, the only call that some file systems support.
         while (fsync(handle) != 0)

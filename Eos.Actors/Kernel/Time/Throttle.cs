@@ -12,37 +12,37 @@ internal sealed class Throttle
     private const int PauseFactor = 3;
 
     /// <summary>How long user activity counts as current. It exceeds the interval at which transfers report.</summary>
-    private static readonly TimeSpan Remembered = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan UserActivityWindow = TimeSpan.FromSeconds(1.5);
 
     /// <summary>The min work time before a pause, since timers cannot measure shorter pauses.</summary>
-    private static readonly TimeSpan LeastWork = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MinWork = TimeSpan.FromMilliseconds(1);
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     private readonly long _created = Now;
     private readonly Lock _lock = new();
     private long _lastUser;
 
     /// <summary>The time at which the latest pause ends, relative to <see cref="_created"/>.</summary>
-    private TimeSpan _free;
+    private TimeSpan _pauseEnd;
 
     public bool HasUsers =>
-        Volatile.Read(ref _lastUser) is var last and not 0 && Stopwatch.GetElapsedTime(last) < Remembered;
+        Volatile.Read(ref _lastUser) is var last and not 0 && Stopwatch.GetElapsedTime(last) < UserActivityWindow;
 
     /// <summary>The current timestamp, for <see cref="YieldAsync"/>.</summary>
     public static long Now => Stopwatch.GetTimestamp();
 
-    public void NoteUser() => Volatile.Write(ref _lastUser, Now);
+    public void RecordUserActivity() => Volatile.Write(ref _lastUser, Now);
 
     /// <summary>Whether <see cref="YieldAsync"/> would pause now.</summary>
-    public bool IsDue(long since) => HasUsers && Stopwatch.GetElapsedTime(since) >= LeastWork;
+    public bool IsDue(long since) => HasUsers && Stopwatch.GetElapsedTime(since) >= MinWork;
 
     /// <summary>Pauses in proportion to the work done since a timestamp, if users are active.</summary>
     /// <returns>The timestamp to pass to the next call.</returns>
     public async ValueTask<long> YieldAsync(long since, CancellationToken cancel)
     {
         var worked = Stopwatch.GetElapsedTime(since);
-        if (worked < LeastWork)
+        if (worked < MinWork)
             return since;
 
         if (HasUsers)
@@ -56,9 +56,9 @@ internal sealed class Throttle
         lock (_lock)
         {
             var began = now - worked;
-            var free = (_free > began ? _free : began) + (worked * (PauseFactor + 1));
-            _free = free < now + LongestPause ? free : now + LongestPause;
-            return _free - now;
+            var free = (_pauseEnd > began ? _pauseEnd : began) + (worked * (PauseFactor + 1));
+            _pauseEnd = free < now + MaxPause ? free : now + MaxPause;
+            return _pauseEnd - now;
         }
     }
 }

@@ -35,7 +35,7 @@ public sealed class Command
         Arity = arity;
         Access = access;
         Run = run;
-        Yields = Kv.Yields.EstimateReply(name, access);
+        Yields = Kv.ReplySizeEstimator.EstimateReply(name, access);
     }
 
     public string Name { get; }
@@ -54,9 +54,9 @@ public static class CommandTable
     private static readonly Dictionary<string, Command> ByName = new[]
     {
         Strings.Commands,
-        AnyKey.Commands,
+        GenericKeyCommands.Commands,
         Hashes.Commands,
-        HashSums.Commands,
+        HashIncrements.Commands,
         Sets.Commands,
         Deques.Commands,
         LocalityHashes.Commands,

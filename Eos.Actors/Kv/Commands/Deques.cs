@@ -30,7 +30,7 @@ internal static class Deques
         new("deque-scan-back", Arity.AtLeast(3), Access.Read, ScanBack),
     ];
 
-    private static Reply Push(UserSpace space, Request r, Func<KeyHead, (KeyHead Head, ulong At)> grow)
+    private static Reply Push(UserSpace space, Request r, Func<KeyDescriptor, (KeyDescriptor Head, ulong At)> grow)
     {
         if (!space.Open(r[1], KeyType.Deque, out var head))
             return Reply.WrongType;
@@ -45,7 +45,7 @@ internal static class Deques
         return Reply.Integer(head.Size);
     }
 
-    private static Reply Pop(UserSpace space, Request r, Func<KeyHead, (KeyHead Head, ulong At)> shrink)
+    private static Reply Pop(UserSpace space, Request r, Func<KeyDescriptor, (KeyDescriptor Head, ulong At)> shrink)
     {
         if (!space.Open(r[1], KeyType.Deque, out var head))
             return Reply.WrongType;
@@ -54,7 +54,7 @@ internal static class Deques
         (head, var at) = shrink(head);
         var place = Keys.Field(r[1], Keys.Number(at));
         var value = Reply.BulkOrNil(space.Rows.Get(place));
-        if (value.Size > space.Room)
+        if (value.Size > space.ReplyBudget)
             return UserSpace.TooLarge;
         space.Rows.Delete(place);
         space.Save(r[1], head);
@@ -101,7 +101,7 @@ internal static class Deques
         var max = Math.Min((ulong)paging.Count, end - head.First);
         var items = new List<Reply>();
         var size = 0L;
-        for (; (ulong)items.Count < max && size < KvLimits.MaxPage && size <= space.Room; size += items[^1].Size)
+        for (; (ulong)items.Count < max && size < KvLimits.MaxPage && size <= space.ReplyBudget; size += items[^1].Size)
             items.Add(Reply.BulkOrNil(space.Rows.Get(Keys.Field(r[1], Keys.Number(--end)))));
         items.Reverse();
         return Reply.Array(end > head.First ? Paging.Next(Keys.Number(end - 1)) : Reply.Bulk("0"), Reply.Array(items));

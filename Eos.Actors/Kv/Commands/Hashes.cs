@@ -21,9 +21,13 @@ internal static class Hashes
         new("hlen", Arity.Exactly(2), Access.Read, (space, r) =>
             space.Open(r[1], KeyType.Hash, out var head) ? Reply.Integer(head.Size) : Reply.WrongType
         ),
-        new("hkeys", Arity.Exactly(2), Access.Read, (space, r) => Each(space, r, row => [Reply.Bulk(row.Key)])),
-        new("hvals", Arity.Exactly(2), Access.Read, (space, r) => Each(space, r, row => [Reply.Bulk(row.Value)])),
-        new("hgetall", Arity.Exactly(2), Access.Read, (space, r) => Each(space, r, Pair)),
+        new("hkeys", Arity.Exactly(2), Access.Read, (space, r) =>
+            ReplyWithAllRows(space, r, row => [Reply.Bulk(row.Key)])
+        ),
+        new("hvals", Arity.Exactly(2), Access.Read, (space, r) =>
+            ReplyWithAllRows(space, r, row => [Reply.Bulk(row.Value)])
+        ),
+        new("hgetall", Arity.Exactly(2), Access.Read, (space, r) => ReplyWithAllRows(space, r, Pair)),
         new("hscan", Arity.AtLeast(3), Access.Read, Scan),
         new("hclone", Arity.Exactly(3), Access.Write, Clone),
     ];
@@ -40,7 +44,7 @@ internal static class Hashes
     public static bool Put(
         UserSpace space,
         ReadOnlySpan<byte> key,
-        ref KeyHead head,
+        ref KeyDescriptor head,
         ReadOnlySpan<byte> field,
         ReadOnlySpan<byte> value
     )
@@ -54,7 +58,7 @@ internal static class Hashes
     }
 
     /// <summary>Removes a field and returns whether it existed. The caller saves the descriptor.</summary>
-    public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyHead head, ReadOnlySpan<byte> field)
+    public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyDescriptor head, ReadOnlySpan<byte> field)
     {
         if (!space.Rows.Delete(Keys.Field(key, field)))
             return false;
@@ -108,7 +112,7 @@ internal static class Hashes
         return Reply.Integer(removed);
     }
 
-    private static Reply Each(UserSpace space, Request r, Func<KvRow, IEnumerable<Reply>> give) =>
+    private static Reply ReplyWithAllRows(UserSpace space, Request r, Func<KvRow, IEnumerable<Reply>> give) =>
         space.Open(r[1], KeyType.Hash, out _)
             ? space.Array(space.Rows.Under(Keys.Fields(r[1])).SelectMany(give))
             : Reply.WrongType;
@@ -123,7 +127,7 @@ internal static class Hashes
         return paging.Scan(
             space,
             from => space.Rows.Under(fields, from),
-            row => paging.Fits(row.Key.Span) ? Pair(row) : []
+            row => paging.Matches(row.Key.Span) ? Pair(row) : []
         );
     }
 

@@ -1,7 +1,7 @@
 namespace Eos.Kv;
 
 /// <summary>Wraps a store and keeps its digest up to date. All changes must go through this class.</summary>
-internal sealed class Rows(IKvStore store)
+internal sealed class DigestTrackingStore(IKvStore store)
 {
     public IKvStore Store => store;
 
@@ -42,30 +42,30 @@ internal sealed class Rows(IKvStore store)
 /// The user or the system part of the store. Every key is prefixed with the space's own byte, so one space cannot reach
 /// the other.
 /// </summary>
-internal sealed class KeySpace(Rows rows, byte space)
+internal sealed class KeySpace(DigestTrackingStore rows, byte space)
 {
     public const byte User = (byte)'u';
     public const byte System = (byte)'s';
 
-    private const int PieceRows = 4096;
-    private const long PieceBytes = 1 << 20;
+    private const int MaxBatchRows = 4096;
+    private const long MaxBatchBytes = 1 << 20;
 
     private byte[] _key = new byte[256];
 
-    public ReadOnlyMemory<byte>? Get(ReadOnlySpan<byte> key) => rows.Store.Get(Inside(key));
+    public ReadOnlyMemory<byte>? Get(ReadOnlySpan<byte> key) => rows.Store.Get(WithSpacePrefix(key));
 
     public bool Has(ReadOnlySpan<byte> key) => Get(key) is not null;
 
-    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Put(Inside(key), value);
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Put(WithSpacePrefix(key), value);
 
     /// <summary>Adds a row that is known not to exist, without reading the store.</summary>
-    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Add(Inside(key), value);
+    public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Add(WithSpacePrefix(key), value);
 
     /// <summary>Deletes a row and returns whether it existed.</summary>
-    public bool Delete(ReadOnlySpan<byte> key) => rows.Delete(Inside(key));
+    public bool Delete(ReadOnlySpan<byte> key) => rows.Delete(WithSpacePrefix(key));
 
     /// <summary>Deletes a row whose value is known.</summary>
-    public void Delete(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Delete(Inside(key), value);
+    public void Delete(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => rows.Delete(WithSpacePrefix(key), value);
 
     /// <summary>
     /// Lazily enumerates the rows under <paramref name="prefix"/>, starting at <paramref name="from"/>, with the prefix
@@ -77,7 +77,7 @@ internal sealed class KeySpace(Rows rows, byte space)
         first[0] = space;
         prefix.CopyTo(first, 1);
         from.CopyTo(first.AsMemory(1 + prefix.Length));
-        var after = After(first.AsSpan(0, 1 + prefix.Length));
+        var after = PrefixEnd(first.AsSpan(0, 1 + prefix.Length));
         foreach (var row in rows.Store.Range(first, after))
             yield return new KvRow(row.Key[(1 + prefix.Length)..], row.Value);
     }
@@ -86,15 +86,18 @@ internal sealed class KeySpace(Rows rows, byte space)
     /// Returns the next batch of rows, limited in count and bytes, or an empty list at the end. The caller may change
     /// the rows while using the list.
     /// </summary>
-    public List<KvRow> Piece(byte[] prefix, ReadOnlyMemory<byte> from, Allowance allowance)
+    public List<KvRow> ReadBatch(byte[] prefix, ReadOnlyMemory<byte> from, DeletionBudget allowance)
     {
         var piece = new List<KvRow>();
         var bytes = 0L;
         foreach (var row in Under(prefix, from))
         {
             piece.Add(row);
-            bytes += Allowance.SizeOf(row);
-            if (piece.Count >= Math.Min(PieceRows, allowance.Rows) || bytes >= Math.Min(PieceBytes, allowance.Bytes))
+            bytes += DeletionBudget.SizeOf(row);
+            if (
+                piece.Count >= Math.Min(MaxBatchRows, allowance.Rows)
+                || bytes >= Math.Min(MaxBatchBytes, allowance.Bytes)
+            )
                 break;
         }
         return piece;
@@ -105,13 +108,13 @@ internal sealed class KeySpace(Rows rows, byte space)
     /// also reads the values that the digest needs.
     /// </summary>
     /// <param name="gone">Called for each deleted row.</param>
-    public ulong Clear(byte[] prefix, Allowance allowance, Action<KvRow>? gone = null)
+    public ulong Clear(byte[] prefix, DeletionBudget allowance, Action<KvRow>? gone = null)
     {
         var count = 0ul;
         for (
             ReadOnlyMemory<byte> from = default;
-            !allowance.IsSpent && Piece(prefix, from, allowance) is { Count: > 0 } piece;
-            from = Behind(piece[^1].Key)
+            !allowance.IsSpent && ReadBatch(prefix, from, allowance) is { Count: > 0 } piece;
+            from = Successor(piece[^1].Key)
         )
             foreach (var row in piece)
             {
@@ -126,10 +129,10 @@ internal sealed class KeySpace(Rows rows, byte space)
     }
 
     /// <summary>Returns the smallest key greater than <c>key</c>.</summary>
-    public static byte[] Behind(ReadOnlyMemory<byte> key) => [.. key.Span, 0];
+    public static byte[] Successor(ReadOnlyMemory<byte> key) => [.. key.Span, 0];
 
     /// <summary>Returns the key with the space's prefix. It is valid until the next call.</summary>
-    private ReadOnlySpan<byte> Inside(ReadOnlySpan<byte> key)
+    private ReadOnlySpan<byte> WithSpacePrefix(ReadOnlySpan<byte> key)
     {
         if (_key.Length <= key.Length)
             _key = new byte[2 * key.Length];
@@ -141,7 +144,7 @@ internal sealed class KeySpace(Rows rows, byte space)
     /// <summary>
     /// Returns the smallest key after all keys with the prefix. It exists, as a space's byte is never 255.
     /// </summary>
-    private static byte[] After(ReadOnlySpan<byte> prefix)
+    private static byte[] PrefixEnd(ReadOnlySpan<byte> prefix)
     {
         var length = prefix.Length;
         while (prefix[length - 1] == 255)

@@ -37,7 +37,7 @@ internal static class LocalityHashes
     public static bool Put(
         UserSpace space,
         ReadOnlySpan<byte> key,
-        ref KeyHead head,
+        ref KeyDescriptor head,
         ReadOnlySpan<byte> field,
         ReadOnlySpan<byte> hint,
         ReadOnlySpan<byte> value
@@ -55,7 +55,7 @@ internal static class LocalityHashes
     }
 
     /// <summary>Removes a field and returns whether it existed. The caller saves the descriptor.</summary>
-    public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyHead head, ReadOnlySpan<byte> field)
+    public static bool Drop(UserSpace space, ReadOnlySpan<byte> key, ref KeyDescriptor head, ReadOnlySpan<byte> field)
     {
         var index = Keys.Hint(key, field);
         if (space.Rows.Get(index) is not { } hint)
@@ -121,8 +121,8 @@ internal static class LocalityHashes
             space.Rows.Under(Keys.Localities(r[1]), FromCursor(paging.From.Span)),
             row =>
             {
-                var (hint, field) = Keys.Unhinted(row.Key.Span);
-                return paging.Fits(hint) ? [Reply.Bulk(hint), Reply.Bulk(field), Reply.Bulk(row.Value)] : [];
+                var (hint, field) = Keys.DecodeHintAndField(row.Key.Span);
+                return paging.Matches(hint) ? [Reply.Bulk(hint), Reply.Bulk(field), Reply.Bulk(row.Value)] : [];
             },
             row => Paging.Next(ToCursor(row.Key.Span))
         );
@@ -131,7 +131,7 @@ internal static class LocalityHashes
     /// <summary>Formats a cursor as <c>hint##field</c>, with <c>|</c> as the escape character, as in QuarkDB.</summary>
     private static byte[] ToCursor(ReadOnlySpan<byte> place)
     {
-        var (hint, field) = Keys.Unhinted(place);
+        var (hint, field) = Keys.DecodeHintAndField(place);
         var bytes = new List<byte>(place.Length + 2);
         foreach (var b in hint)
         {
@@ -155,6 +155,8 @@ internal static class LocalityHashes
                 at++;
             hint.Add(cursor[at]);
         }
-        return cursor.IsEmpty ? [] : Keys.Hinted([.. hint], at < cursor.Length ? cursor[(at + 2)..] : default);
+        return cursor.IsEmpty
+            ? []
+            : Keys.EncodeHintAndField([.. hint], at < cursor.Length ? cursor[(at + 2)..] : default);
     }
 }

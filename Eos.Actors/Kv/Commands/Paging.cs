@@ -67,10 +67,10 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
         return null;
     }
 
-    public bool Fits(KeyType type) =>
-        Type is null || string.Equals(Type, KeyHead.Name(type), StringComparison.OrdinalIgnoreCase);
+    public bool Matches(KeyType type) =>
+        Type is null || string.Equals(Type, KeyDescriptor.Name(type), StringComparison.OrdinalIgnoreCase);
 
-    public bool Fits(ReadOnlySpan<byte> text) => Match is not { } pattern || Pattern.Fits(pattern.Span, text);
+    public bool Matches(ReadOnlySpan<byte> text) => Match is not { } pattern || Pattern.Fits(pattern.Span, text);
 
     /// <summary>Returns a page for SCAN, HSCAN or SSCAN, with a numeric cursor.</summary>
     /// <param name="rows">Enumerates the rows from a given key.</param>
@@ -88,7 +88,7 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
                 return Reply.Array(ScanCursors.Text(Number), Reply.Array());
             from = found;
         }
-        return Page(space, rows(from), give, row => ScanCursors.Text(space.Cursors.Give(row.Key)));
+        return Page(space, rows(from), give, row => ScanCursors.Text(space.Cursors.Issue(row.Key)));
     }
 
     /// <summary>Returns the next cursor and the replies for one page of rows.</summary>
@@ -112,14 +112,14 @@ internal readonly record struct Paging(ReadOnlyMemory<byte> From, int Count, Rea
                 items.Add(item);
                 size += item.Size + 8;
             }
-            if (size > space.Room)
+            if (size > space.ReplyBudget)
                 return UserSpace.TooLarge;
         }
         return Reply.Array(Reply.Bulk("0"), Reply.Array(items));
     }
 
     /// <summary>Returns one page of rows, but at least two, so that resuming at the last one makes progress.</summary>
-    public static IEnumerable<KvRow> Within(IEnumerable<KvRow> rows, Func<KvRow, long> size)
+    public static IEnumerable<KvRow> TakePage(IEnumerable<KvRow> rows, Func<KvRow, long> size)
     {
         var taken = 0L;
         var count = 0;

@@ -30,7 +30,7 @@ public static class Pattern
                 starP = ++p;
                 continue;
             }
-            if (p < pattern.Length && One(pattern[p..], key[at], out var used))
+            if (p < pattern.Length && MatchesByte(pattern[p..], key[at], out var used))
             {
                 p += used;
                 at++;
@@ -46,7 +46,7 @@ public static class Pattern
         return p == pattern.Length;
     }
 
-    private static bool One(ReadOnlySpan<byte> pattern, byte b, out int used)
+    private static bool MatchesByte(ReadOnlySpan<byte> pattern, byte b, out int used)
     {
         used = 1;
         switch (pattern[0])
@@ -57,13 +57,13 @@ public static class Pattern
                 used = 2;
                 return pattern[1] == b;
             case (byte)'[':
-                return Class(pattern, b, out used);
+                return MatchesClass(pattern, b, out used);
             default:
                 return pattern[0] == b;
         }
     }
 
-    private static bool Class(ReadOnlySpan<byte> pattern, byte b, out int used)
+    private static bool MatchesClass(ReadOnlySpan<byte> pattern, byte b, out int used)
     {
         var at = 1;
         var negated = at < pattern.Length && pattern[at] == '^';

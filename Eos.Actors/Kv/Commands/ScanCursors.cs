@@ -19,20 +19,20 @@ internal sealed class ScanCursors
     /// <summary>The max rows that one request searches for a key, so that other requests need not wait.</summary>
     public const int MaxSearched = 100_000;
 
-    private readonly Dictionary<ulong, Place> _places = [];
+    private readonly Dictionary<ulong, CursorPosition> _positions = [];
     private readonly Queue<ulong> _oldest = [];
     private long _bytes;
 
     /// <param name="Key">The next page's first key or, until it is found, where the search resumes.</param>
-    private readonly record struct Place(ReadOnlyMemory<byte> Key, bool IsFound);
+    private readonly record struct CursorPosition(ReadOnlyMemory<byte> Key, bool IsFound);
 
     public static Reply Text(ulong number) => Reply.Bulk(number.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Issues the cursor for the page that starts at <c>key</c>.</summary>
-    public ulong Give(ReadOnlyMemory<byte> key)
+    public ulong Issue(ReadOnlyMemory<byte> key)
     {
         var number = NumberOf(key.Span);
-        Keep(number, new Place(key.ToArray(), IsFound: true));
+        Cache(number, new CursorPosition(key.ToArray(), IsFound: true));
         return number;
     }
 
@@ -40,7 +40,7 @@ internal sealed class ScanCursors
     /// <param name="rows">Enumerates the rows from a given key.</param>
     public ReadOnlyMemory<byte>? Find(ulong number, Func<ReadOnlyMemory<byte>, IEnumerable<KvRow>> rows)
     {
-        var place = _places.GetValueOrDefault(number);
+        var place = _positions.GetValueOrDefault(number);
         if (place.IsFound)
             return place.Key;
         var count = 0;
@@ -49,10 +49,10 @@ internal sealed class ScanCursors
         {
             if (NumberOf(row.Key.Span) == number)
                 return row.Key;
-            bytes += Allowance.SizeOf(row);
+            bytes += DeletionBudget.SizeOf(row);
             if (++count < MaxSearched && bytes < KvLimits.MaxPage)
                 continue;
-            Keep(number, new Place(KeySpace.Behind(row.Key), IsFound: false));
+            Cache(number, new CursorPosition(KeySpace.Successor(row.Key), IsFound: false));
             return null;
         }
         return ReadOnlyMemory<byte>.Empty;
@@ -66,17 +66,17 @@ internal sealed class ScanCursors
     }
 
     /// <summary>Caches a cursor and evicts the oldest, since clients never release cursors.</summary>
-    private void Keep(ulong number, Place place)
+    private void Cache(ulong number, CursorPosition place)
     {
-        if (_places.TryGetValue(number, out var before))
+        if (_positions.TryGetValue(number, out var before))
             _bytes -= before.Key.Length;
         else
             _oldest.Enqueue(number);
-        _places[number] = place;
+        _positions[number] = place;
         _bytes += place.Key.Length;
         while (_oldest.Count > MaxKept || (_bytes > MaxKeptBytes && _oldest.Count > 1))
         {
-            _places.Remove(_oldest.Dequeue(), out var forgotten);
+            _positions.Remove(_oldest.Dequeue(), out var forgotten);
             _bytes -= forgotten.Key.Length;
         }
     }

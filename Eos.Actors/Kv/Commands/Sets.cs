@@ -73,7 +73,7 @@ internal static class Sets
         return paging.Scan(
             space,
             from => space.Rows.Under(members, from),
-            row => paging.Fits(row.Key.Span) ? [Reply.Bulk(row.Key)] : []
+            row => paging.Matches(row.Key.Span) ? [Reply.Bulk(row.Key)] : []
         );
     }
 }

@@ -6,11 +6,11 @@ internal static class Strings
     public static readonly Command[] Commands =
     [
         new("get", Arity.Exactly(2), Access.Read, (space, r) =>
-            space.Is(r[1], KeyType.String) ? Reply.BulkOrNil(space.Whole(r[1])) : Reply.WrongType
+            space.Is(r[1], KeyType.String) ? Reply.BulkOrNil(space.GetValue(r[1])) : Reply.WrongType
         ),
         new("set", Arity.Exactly(3), Access.Write, (space, r) => Set(space, r, 1) ? Reply.Ok : Reply.WrongType),
         new("strlen", Arity.Exactly(2), Access.Read, (space, r) =>
-            space.Is(r[1], KeyType.String) ? Reply.Integer(space.Whole(r[1])?.Length ?? 0) : Reply.WrongType
+            space.Is(r[1], KeyType.String) ? Reply.Integer(space.GetValue(r[1])?.Length ?? 0) : Reply.WrongType
         ),
         new("mget", Arity.AtLeast(2), Access.Read, MultiGet),
         new("mset", Arity.AtLeast(3, step: 2), Access.Write, MultiSet),
@@ -19,14 +19,14 @@ internal static class Strings
         new("incrby", Arity.Exactly(3), Access.Write, (space, r) =>
             r.TryInteger(2, out var by) ? Add(space, r, by) : Reply.Err("value is not an integer or out of range")
         ),
-        new("decrby", Arity.Exactly(3), Access.Write, SubtractGiven),
+        new("decrby", Arity.Exactly(3), Access.Write, DecrementBy),
     ];
 
     private static bool Set(UserSpace space, Request r, int arg)
     {
         if (!space.Is(r[arg], KeyType.String))
             return false;
-        space.PutWhole(r[arg], KeyType.String, r[arg + 1]);
+        space.PutValue(r[arg], KeyType.String, r[arg + 1]);
         return true;
     }
 
@@ -35,7 +35,7 @@ internal static class Strings
         space.Array(
             Enumerable
                 .Range(1, r.Count - 1)
-                .Select(i => space.TypeOf(r[i]) == KeyType.String ? Reply.BulkOrNil(space.Whole(r[i])) : Reply.Nil)
+                .Select(i => space.TypeOf(r[i]) == KeyType.String ? Reply.BulkOrNil(space.GetValue(r[i])) : Reply.Nil)
         );
 
     /// <summary>Sets all keys, or none if any of them has another type.</summary>
@@ -49,7 +49,7 @@ internal static class Strings
         return Reply.Ok;
     }
 
-    private static Reply SubtractGiven(UserSpace space, Request r)
+    private static Reply DecrementBy(UserSpace space, Request r)
     {
         if (!r.TryInteger(2, out var by))
             return Reply.Err("value is not an integer or out of range");
@@ -61,12 +61,12 @@ internal static class Strings
         if (!space.Is(r[1], KeyType.String))
             return Reply.WrongType;
         var value = 0L;
-        if (space.Whole(r[1]) is { } stored && !Request.TryInteger(stored.Span, out value))
+        if (space.GetValue(r[1]) is { } stored && !Request.TryInteger(stored.Span, out value))
             return Reply.Err("value is not an integer or out of range");
         var sum = unchecked(value + by);
         if (((value ^ sum) & (by ^ sum)) < 0)
             return Reply.Err("increment or decrement would overflow");
-        space.PutWhole(r[1], KeyType.String, Request.Decimal(sum));
+        space.PutValue(r[1], KeyType.String, Request.Decimal(sum));
         return Reply.Integer(sum);
     }
 }

@@ -29,7 +29,7 @@ internal static class UserLeases
         if (!space.Is(r[1], KeyType.Lease))
             // The capital A in "Argument" matches QuarkDB.
             return Reply.Err("Invalid Argument: WRONGTYPE Operation against a key holding the wrong kind of value");
-        var held = space.Whole(r[1]);
+        var held = space.GetValue(r[1]);
         if (held is { } lease)
         {
             var deadline = Keys.Number(lease.Span);
@@ -41,9 +41,9 @@ internal static class UserLeases
             space.Rows.Delete(Keys.Expiration(deadline, r[1]));
         }
         var until = space.Clock + (ulong)duration;
-        space.PutWhole(r[1], KeyType.Lease, [.. Keys.Number(until), .. r[2]]);
+        space.PutValue(r[1], KeyType.Lease, [.. Keys.Number(until), .. r[2]]);
         space.Rows.Put(Keys.Expiration(until, r[1]), default);
-        space.Expect(until);
+        space.RegisterExpiry(until);
         return Reply.Simple(held is null ? "ACQUIRED" : "RENEWED");
     }
 
@@ -51,7 +51,7 @@ internal static class UserLeases
     {
         if (!space.Is(r[1], KeyType.Lease))
             return Reply.WrongType;
-        return space.Whole(r[1]) is { } lease
+        return space.GetValue(r[1]) is { } lease
             ? Reply.Array(
                 Reply.Simple("HOLDER: " + Encoding.UTF8.GetString(lease.Span[8..])),
                 Reply.Simple($"REMAINING: {Keys.Number(lease.Span) - space.Clock} ms")

@@ -14,20 +14,20 @@ public sealed record Publication(string Channel, Reply Payload);
 /// </summary>
 internal sealed class UserSpace(KeySpace rows)
 {
-    /// <summary>The error that replaces a reply larger than <see cref="Room"/>.</summary>
+    /// <summary>The error that replaces a reply larger than <see cref="ReplyBudget"/>.</summary>
     public static readonly Reply TooLarge = Reply.Err(
         $"reply too large: the replies to what happens together take at most {KvLimits.MaxReplies} bytes"
     );
 
     private readonly Dictionary<string, Dictionary<string, byte[]>> _changes = new(StringComparer.Ordinal);
-    private ulong? _soonest = 0;
+    private ulong? _nextExpiry = 0;
 
     public KeySpace Rows => rows;
 
     public ScanCursors Cursors { get; } = new();
 
     /// <summary>The max memory for the current command's reply, in bytes.</summary>
-    public long Room { get; set; } = long.MaxValue;
+    public long ReplyBudget { get; set; } = long.MaxValue;
 
     /// <summary>The log time in milliseconds. Only log entries advance it.</summary>
     public ulong Clock { get; private set; }
@@ -41,7 +41,7 @@ internal sealed class UserSpace(KeySpace rows)
         Clock = now;
         DynamicClock = now;
         _changes.Clear();
-        if (_soonest is not { } soonest || soonest > now)
+        if (_nextExpiry is not { } soonest || soonest > now)
             return;
         var over = rows.Under(Keys.Expirations)
             .TakeWhile(row => Keys.Number(row.Key.Span) <= now)
@@ -49,7 +49,7 @@ internal sealed class UserSpace(KeySpace rows)
             .ToList();
         foreach (var key in over)
             Remove(key.Span);
-        _soonest = rows.Under(Keys.Expirations).Select(row => (ulong?)Keys.Number(row.Key.Span)).FirstOrDefault();
+        _nextExpiry = rows.Under(Keys.Expirations).Select(row => (ulong?)Keys.Number(row.Key.Span)).FirstOrDefault();
     }
 
     /// <summary>Begins a read. Reads never remove expired leases.</summary>
@@ -59,7 +59,7 @@ internal sealed class UserSpace(KeySpace rows)
         DynamicClock = Math.Max(applied, now);
     }
 
-    /// <summary>Builds an array reply, or returns <see cref="TooLarge"/> once it exceeds <see cref="Room"/>.</summary>
+    /// <summary>Builds an array reply, or returns <see cref="TooLarge"/> once it exceeds <see cref="ReplyBudget"/>.</summary>
     public Reply Array(IEnumerable<Reply> items)
     {
         var all = new List<Reply>();
@@ -67,7 +67,7 @@ internal sealed class UserSpace(KeySpace rows)
         foreach (var item in items)
         {
             size += item.Size + 8;
-            if (size > Room)
+            if (size > ReplyBudget)
                 return TooLarge;
             all.Add(item);
         }
@@ -75,27 +75,27 @@ internal sealed class UserSpace(KeySpace rows)
     }
 
     /// <summary>Registers the expiry time of a lease.</summary>
-    public void Expect(ulong deadline) => _soonest = Math.Min(_soonest ?? deadline, deadline);
+    public void RegisterExpiry(ulong deadline) => _nextExpiry = Math.Min(_nextExpiry ?? deadline, deadline);
 
     public KeyType TypeOf(ReadOnlySpan<byte> key) =>
         rows.Get(Keys.Descriptor(key)) is { } head ? (KeyType)head.Span[0] : KeyType.None;
 
     /// <summary>Reads a key's descriptor, which is empty for a missing key. Returns false for another type.</summary>
-    public bool Open(ReadOnlySpan<byte> key, KeyType type, out KeyHead head)
+    public bool Open(ReadOnlySpan<byte> key, KeyType type, out KeyDescriptor head)
     {
-        head = new KeyHead(type, 0, 0);
+        head = new KeyDescriptor(type, 0, 0);
         if (rows.Get(Keys.Descriptor(key)) is not { } stored)
             return true;
         if (stored.Span[0] != (byte)type)
             return false;
-        head = KeyHead.Parse(stored.Span);
+        head = KeyDescriptor.Parse(stored.Span);
         return true;
     }
 
     /// <summary>
     /// Stores the descriptor. An empty key is deleted, except a versioned hash, which keeps its version.
     /// </summary>
-    public void Save(ReadOnlySpan<byte> key, KeyHead head)
+    public void Save(ReadOnlySpan<byte> key, KeyDescriptor head)
     {
         if (head.Size == 0 && head.Type != KeyType.VersionedHash)
             rows.Delete(Keys.Descriptor(key));
@@ -106,10 +106,10 @@ internal sealed class UserSpace(KeySpace rows)
     /// <summary>
     /// Returns the value of a string or lease, or null if the key is missing. The caller checks the type.
     /// </summary>
-    public ReadOnlyMemory<byte>? Whole(ReadOnlySpan<byte> key) =>
+    public ReadOnlyMemory<byte>? GetValue(ReadOnlySpan<byte> key) =>
         rows.Get(Keys.Descriptor(key)) is { } row ? row[1..] : default(ReadOnlyMemory<byte>?);
 
-    public void PutWhole(ReadOnlySpan<byte> key, KeyType type, ReadOnlySpan<byte> body) =>
+    public void PutValue(ReadOnlySpan<byte> key, KeyType type, ReadOnlySpan<byte> body) =>
         rows.Put(Keys.Descriptor(key), [(byte)type, .. body]);
 
     public bool Is(ReadOnlySpan<byte> key, KeyType type) =>
@@ -120,14 +120,14 @@ internal sealed class UserSpace(KeySpace rows)
     {
         if (rows.Get(Keys.Descriptor(key)) is not { } descriptor)
             return false;
-        Removal.Of(rows, key, descriptor, Allowance.Everything);
+        KeyRemoval.Remove(rows, key, descriptor, DeletionBudget.Everything);
         return true;
     }
 
     /// <summary>
     /// Records a change to a versioned hash. Returns true for the transaction's first, which raises the version.
     /// </summary>
-    public bool Changed(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
+    public bool RecordChange(ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
         var name = Encoding.Latin1.GetString(key);
         var first = !_changes.TryGetValue(name, out var fields);
@@ -149,7 +149,7 @@ internal sealed class UserSpace(KeySpace rows)
                 .. from change in _changes.OrderBy(c => c.Key, StringComparer.Ordinal)
                 let key = Encoding.Latin1.GetBytes(change.Key)
                 where TypeOf(key) == KeyType.VersionedHash
-                let version = KeyHead.Parse(rows.Get(Keys.Descriptor(key))!.Value.Span).First
+                let version = KeyDescriptor.Parse(rows.Get(Keys.Descriptor(key))!.Value.Span).First
                 let fields = change
                     .Value.OrderBy(f => f.Key, StringComparer.Ordinal)
                     .SelectMany(f => new[] { Reply.Bulk(Encoding.Latin1.GetBytes(f.Key)), Reply.Bulk(f.Value) })

@@ -50,12 +50,12 @@ internal static class VersionedHashes
     private static Reply Changed(
         UserSpace space,
         Request r,
-        KeyHead head,
+        KeyDescriptor head,
         ReadOnlySpan<byte> field,
         ReadOnlySpan<byte> value
     )
     {
-        if (space.Changed(r[1], field, value) || head.First == 0)
+        if (space.RecordChange(r[1], field, value) || head.First == 0)
             head = head with { First = head.First + 1 };
         space.Save(r[1], head);
         return Reply.Integer(head.First);

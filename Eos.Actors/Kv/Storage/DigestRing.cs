@@ -9,20 +9,20 @@ namespace Eos.Kv;
 /// </summary>
 internal sealed class DigestRing(ulong interval)
 {
-    private const int Kept = 64;
+    private const int Capacity = 64;
 
     private ImmutableQueue<(LogIndex Index, KvDigest Digest)> _known = [];
     private int _count;
 
-    public void Note(LogIndex index, KvDigest digest)
+    public void Record(LogIndex index, KvDigest digest)
     {
         if (index.Value % interval != 0)
             return;
         var next = _known.Enqueue((index, digest));
-        if (++_count > Kept)
+        if (++_count > Capacity)
         {
             next = next.Dequeue();
-            _count = Kept;
+            _count = Capacity;
         }
         Volatile.Write(ref _known, next);
     }

@@ -10,16 +10,17 @@ internal sealed class ExportHold(TimeSpan hold, Func<TimeSpan> clock)
     /// <summary>
     /// The max number of hold periods without progress. After the last byte, the member still has to build its state.
     /// </summary>
-    private const int HoldsInPlace = 60;
+    private const int MaxHoldsWithoutProgress = 60;
 
-    private volatile Reading? _last;
+    private volatile ReadProgress? _last;
 
-    private sealed record Reading(TimeSpan At, ulong Furthest, TimeSpan Moved);
+    private sealed record ReadProgress(TimeSpan At, ulong Furthest, TimeSpan Moved);
 
-    public bool IsHeld => _last is { } last && clock() - last.At < hold && clock() - last.Moved < hold * HoldsInPlace;
+    public bool IsHeld =>
+        _last is { } last && clock() - last.At < hold && clock() - last.Moved < hold * MaxHoldsWithoutProgress;
 
     /// <summary>Starts the hold for a new snapshot.</summary>
-    public void Begin() => _last = new Reading(clock(), 0, clock());
+    public void Begin() => _last = new ReadProgress(clock(), 0, clock());
 
     public void Read(ulong offset) =>
         _last =
@@ -28,5 +29,5 @@ internal sealed class ExportHold(TimeSpan hold, Func<TimeSpan> clock)
                 {
                     At = clock(),
                 }
-                : new Reading(clock(), offset, clock());
+                : new ReadProgress(clock(), offset, clock());
 }

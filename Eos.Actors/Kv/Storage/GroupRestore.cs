@@ -51,10 +51,10 @@ public static class GroupRestore
         try
         {
             Copy(order.From, copy);
-            var restored = await FoundAsync(order, copy, state, log).ConfigureAwait(false);
+            var restored = await CreateGroupAsync(order, copy, state, log).ConfigureAwait(false);
             if (Directory.Exists(order.Folder))
                 Directory.Delete(order.Folder);
-            Put(copy, order.Folder);
+            MoveIntoPlace(copy, order.Folder);
             return restored;
         }
         catch (StateRefused e)
@@ -85,7 +85,7 @@ public static class GroupRestore
     }
 
     /// <summary>Moves the folder into place durably, or moves it back on error.</summary>
-    private static void Put(string copy, string folder)
+    private static void MoveIntoPlace(string copy, string folder)
     {
         Directory.Move(copy, folder);
         try
@@ -113,7 +113,7 @@ public static class GroupRestore
             File.Copy(Path.Combine(from, file), Path.Combine(to, file));
     }
 
-    private static async Task<Restored> FoundAsync(
+    private static async Task<Restored> CreateGroupAsync(
         Order order,
         string folder,
         StateSettings settings,
@@ -130,7 +130,7 @@ public static class GroupRestore
             );
         if (File.Exists(log))
             await OfflineReplay.RunAsync(state, log, former, settings, logSettings).ConfigureAwait(false);
-        var mark = Whole(state, settings);
+        var mark = VerifyState(state, settings);
         if (mark.Position == LogPosition.Start)
             throw new EosException(
                 Errno.NoData,
@@ -143,12 +143,12 @@ public static class GroupRestore
             Position = mark.Position with { Index = mark.Position.Index + Gap },
             Membership = Membership.FromVoters([order.Member]),
         };
-        StateDatabase.HandOver(state, order.Cluster, founded, settings);
+        StateDatabase.ChangeCluster(state, order.Cluster, founded, settings);
         await BeginLogAsync(log, new RaftLogIdentity(order.Cluster, order.Member), founded, logSettings)
             .ConfigureAwait(false);
         // Copying and closing files does not report disk errors, so read the state back from disk and verify it.
         StableStorage.Forget(state);
-        Whole(state, settings);
+        VerifyState(state, settings);
         StableStorage.FlushFolder(folder);
         return new Restored(
             former,
@@ -160,11 +160,11 @@ public static class GroupRestore
     }
 
     /// <summary>Verifies all rows of a state file and returns its log position and digest.</summary>
-    private static StateMark Whole(string file, StateSettings settings)
+    private static StateMark VerifyState(string file, StateSettings settings)
     {
         using var db = StateDatabase.OpenAlone(file, settings, settings.PageCacheBytes);
         var mark = StateMark.Load(db);
-        return StateCare.Trouble(db, mark, () => false) is { } trouble
+        return StateMaintenance.FindDamage(db, mark, () => false) is { } trouble
             ? throw StateRefused.Damaged(file, trouble)
             : mark;
     }

@@ -8,8 +8,8 @@ namespace Eos.Kv;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemoryStore : IKvStore
 {
-    private readonly Dictionary<byte[], byte[]> _rows = new(KeyBytes.Instance);
-    private readonly SortedSet<byte[]> _order = new(KeyBytes.Instance);
+    private readonly Dictionary<byte[], byte[]> _rows = new(ByteKeyComparer.Instance);
+    private readonly SortedSet<byte[]> _order = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _bySpan;
 
     public MemoryStore() => _bySpan = _rows.GetAlternateLookup<ReadOnlySpan<byte>>();

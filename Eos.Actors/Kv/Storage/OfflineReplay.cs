@@ -9,10 +9,10 @@ namespace Eos.Kv;
 /// </summary>
 internal sealed class OfflineReplay : IStateMachineOwner
 {
-    private const ulong Piece = 4 << 20;
+    private const ulong ReadBytes = 4 << 20;
 
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile TaskCompletionSource _moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _progressed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong _applied;
 
     private OfflineReplay() { }
@@ -31,7 +31,11 @@ internal sealed class OfflineReplay : IStateMachineOwner
     {
         var owner = RaftLogFile.OwnerOf(log, logSettings);
         if (owner.Cluster != cluster)
-            throw RaftLogRefused.File(log, $"belongs to cluster {owner.Cluster}, but the state file belongs to {cluster}", "");
+            throw RaftLogRefused.File(
+                log,
+                $"belongs to cluster {owner.Cluster}, but the state file belongs to {cluster}",
+                ""
+            );
         var replay = new OfflineReplay();
         LogIndex end;
         using (var source = RaftLog.Open(log, owner, create: false, logSettings, replay.Disk))
@@ -61,7 +65,7 @@ internal sealed class OfflineReplay : IStateMachineOwner
     public void Applied(LogIndex upTo)
     {
         Volatile.Write(ref _applied, upTo.Value);
-        _moved.TrySetResult();
+        _progressed.TrySetResult();
     }
 
     public void Kept(SnapshotInfo snapshot) { }
@@ -82,8 +86,8 @@ internal sealed class OfflineReplay : IStateMachineOwner
     private async Task<RaftLogSlice> ReadAsync(RaftLog log, LogIndex from)
     {
         var found = new TaskCompletionSource<RaftLogSlice>(TaskCreationOptions.RunContinuationsAsynchronously);
-        log.Read(from, Piece, found.SetResult);
-        await Either(found.Task).ConfigureAwait(false);
+        log.Read(from, ReadBytes, found.SetResult);
+        await WaitOrFailAsync(found.Task).ConfigureAwait(false);
         return await found.Task.ConfigureAwait(false);
     }
 
@@ -95,12 +99,12 @@ internal sealed class OfflineReplay : IStateMachineOwner
         var last = slice.Batches[^1].Last;
         while (true)
         {
-            _moved = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _progressed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             if (Volatile.Read(ref _applied) >= last.Value)
                 return last.Next;
-            await Either(_moved.Task).ConfigureAwait(false);
+            await WaitOrFailAsync(_progressed.Task).ConfigureAwait(false);
         }
     }
 
-    private async Task Either(Task what) => await await Task.WhenAny(what, _failed.Task).ConfigureAwait(false);
+    private async Task WaitOrFailAsync(Task what) => await await Task.WhenAny(what, _failed.Task).ConfigureAwait(false);
 }

@@ -20,7 +20,9 @@ internal sealed class SnapshotErrors(string file, IStateMachineOwner owner, Time
         catch (Exception e) when (IsDiskError(e))
         {
             if (_failedAt is null)
-                owner.Snapshots(new IOException($"a snapshot could not be stored or read next to {file}: {e.Message}", e));
+                owner.Snapshots(
+                    new IOException($"a snapshot could not be stored or read next to {file}: {e.Message}", e)
+                );
             _failedAt = Stopwatch.GetTimestamp();
             return;
         }

@@ -28,7 +28,9 @@ internal sealed class StateBuilder : IDisposable
         void Begin(StateMark mark)
         {
             if (mark.Position != position)
-                throw new InvalidDataException($"the snapshot is at log position {mark.Position} instead of {position}");
+                throw new InvalidDataException(
+                    $"the snapshot is at log position {mark.Position} instead of {position}"
+                );
             _db = StateDatabase.OpenBuilder(target, cluster, mark, settings);
             _db.Run("BEGIN");
             _loader = new StateLoader(_db);

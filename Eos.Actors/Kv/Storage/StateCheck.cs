@@ -28,7 +28,7 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
     {
         var damage = File.Exists(file) ? FindDamage() : null;
         if (damage is not null && !canRebuild)
-            throw new StateRefused(file, damage, StateRefused.DamageCure) { IsDamage = true };
+            throw new StateRefused(file, damage, StateRefused.DamageRemedy) { IsDamage = true };
 
         if (damage is not null)
             MoveAside();
@@ -61,12 +61,12 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
         {
             using var db = StateDatabase.OpenReader(file, settings, settings.PageCacheBytes);
             db.Run(isStrict ? "BEGIN IMMEDIATE" : "BEGIN");
-            if (StateDatabase.Identify(db, cluster).Format == StateDatabase.FormatOfOneTable && !isStrict)
+            if (StateDatabase.Identify(db, cluster).Format == StateDatabase.SingleTableFormat && !isStrict)
                 return null;
 
             var mark = StateMark.Load(db);
             var trouble = readsAll
-                ? db.FindCorruption() ?? StateCare.Trouble(db, mark, () => false) ?? FindHiddenRow(db)
+                ? db.FindCorruption() ?? StateMaintenance.FindDamage(db, mark, () => false) ?? FindHiddenRow(db)
                 : null;
             return trouble is null ? null : $"is damaged: {trouble}";
         }
@@ -77,13 +77,13 @@ internal sealed class StateCheck(string file, string cluster, StateSettings sett
         }
         catch (StateRefused e)
         {
-            return e.IsDamage || (isStrict && !StateRefused.MayPass(e)) ? e.What : null;
+            return e.IsDamage || (isStrict && !StateRefused.IsTransient(e)) ? e.What : null;
         }
     }
 
     /// <summary>Finds a key that a bit flip turned into text. It still fits the digest, but lookups miss it.</summary>
     private static string? FindHiddenRow(SqliteFile db) =>
-        StateCare.All(db, () => false).Any(row => StateTables.Get(db, row.Key.Span) is null)
+        StateMaintenance.All(db, () => false).Any(row => StateTables.Get(db, row.Key.Span) is null)
             ? "a row cannot be found by its key"
             : null;
 

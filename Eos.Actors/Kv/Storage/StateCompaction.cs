@@ -103,14 +103,14 @@ internal sealed class StateCompaction : IDisposable
 
         // A flush may end up in both the copy and the spool, which is harmless.
         _writer.SpoolTo(_changes);
-        _writer.LongReading(begins: true);
+        _writer.TrackLongRead(begins: true);
         try
         {
-            StateCare.CopyInto(db, _copy, isClosing);
+            StateMaintenance.CopyInto(db, _copy, isClosing);
         }
         finally
         {
-            _writer.LongReading(begins: false);
+            _writer.TrackLongRead(begins: false);
         }
     }
 
@@ -121,7 +121,9 @@ internal sealed class StateCompaction : IDisposable
         var needed = pages * db.Number("PRAGMA page_size") * 3 / 2;
         var free = new DriveInfo(Path.GetDirectoryName(_file)!).AvailableFreeSpace;
         if (free < needed)
-            throw new IOException($"not enough free space for compaction: {needed} bytes are needed, {free} are available");
+            throw new IOException(
+                $"not enough free space for compaction: {needed} bytes are needed, {free} are available"
+            );
     }
 
     private void CatchUp(Func<bool> isClosing)

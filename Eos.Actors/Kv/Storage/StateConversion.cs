@@ -23,7 +23,7 @@ internal static class StateConversion
         db.Run("COMMIT");
     }
 
-    public static bool IsUnderWay(SqliteFile db) =>
+    public static bool IsInProgress(SqliteFile db) =>
         db.Number("SELECT count(*) FROM sqlite_master WHERE name = 'conversion'") > 0;
 
     /// <summary>
@@ -62,7 +62,7 @@ internal static class StateConversion
         for (var moved = 0L; moved < BytesPerStep && rows.Next(); )
         {
             last = rows.Blob(0);
-            if (rows.Long(1) is > StateTables.SmallRecord and var size)
+            if (rows.Long(1) is > StateTables.MaxSmallRecordBytes and var size)
                 moved += size;
         }
         return last;

@@ -11,7 +11,7 @@ namespace Eos.Kv;
 public sealed class StateRefused(string file, string what, string cure, Exception? cause = null)
     : Exception($"the state {file} {what}{cure}", cause)
 {
-    internal const string DamageCure =
+    internal const string DamageRemedy =
         ". A member rebuilds its state by itself if there are other members, or if its log is complete. Otherwise "
         + "restore a backup: eos restore BACKUP --data FOLDER --cluster NEW-ID (see the runbook)";
 
@@ -22,7 +22,7 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
     public string What => what;
 
     internal static StateRefused Damaged(string file, string what, Exception? cause = null) =>
-        new(file, $"is damaged: {what}", DamageCure, cause) { IsDamage = true };
+        new(file, $"is damaged: {what}", DamageRemedy, cause) { IsDamage = true };
 
     internal static StateRefused FromFailure(SqliteFailure e, string file) =>
         e switch
@@ -33,19 +33,24 @@ public sealed class StateRefused(string file, string what, string cure, Exceptio
         };
 
     internal static StateRefused Unusable(string file, Exception e) =>
-        new(file, $"can't be opened: {e.Message}", ". Make sure that its folder exists, is writable and has free space", e);
+        new(
+            file,
+            $"can't be opened: {e.Message}",
+            ". Make sure that its folder exists, is writable and has free space",
+            e
+        );
 
     /// <summary>Checks whether the failure is a disk error, which may be transient.</summary>
-    internal static bool MayPass(Exception failure) =>
+    internal static bool IsTransient(Exception failure) =>
         failure is SqliteFailure { IsDamage: false } or IOException or UnauthorizedAccessException
-        || failure is StateRefused { InnerException: { } cause } && MayPass(cause);
+        || failure is StateRefused { InnerException: { } cause } && IsTransient(cause);
 }
 
 /// <summary>Opens connections to a state file and validates its identity, in constant time.</summary>
 internal static class StateDatabase
 {
     private const int ApplicationId = 0x456f7353; // "EosS", in the header of the file
-    public const int FormatOfOneTable = 1;
+    public const int SingleTableFormat = 1;
 
     /// <summary>
     /// The format in the file's header; see docs/reference/compatibility.md. Format 3 has the tables of format 2,
@@ -59,17 +64,21 @@ internal static class StateDatabase
     /// <exception cref="StateRefused">The file is unusable.</exception>
     public static SqliteFile OpenWriter(string file, StateOrigin origin, StateSettings settings)
     {
-        Settle(file, settings);
-        return Guarded(file, settings, create: true, db =>
+        RewriteWal(file, settings);
+        return OpenAndPrepare(file, settings, create: true, db =>
         {
             var isNew = db.Number("PRAGMA application_id") == 0 && db.Number("SELECT count(*) FROM sqlite_master") == 0;
             if (isNew)
                 CreateSchema(db, settings);
             else
                 Open(db, origin.Cluster);
-            Pace(db, settings);
+            ConfigureWriter(db, settings);
             if (isNew)
-                Begin(db, origin.Cluster, new StateMark(LogPosition.Start, TimeSpan.Zero, origin.Founders, default));
+                Initialize(
+                    db,
+                    origin.Cluster,
+                    new StateMark(LogPosition.Start, TimeSpan.Zero, origin.Founders, default)
+                );
         });
     }
 
@@ -77,7 +86,7 @@ internal static class StateDatabase
     /// Rewrites a closed file after a disk error. On return, its contents are durable and the WAL is empty.
     /// </summary>
     /// <exception cref="StateRefused">
-    /// The disk is still failing (<see cref="StateRefused.MayPass"/>), or the file is damaged.
+    /// The disk is still failing (<see cref="StateRefused.IsTransient"/>), or the file is damaged.
     /// </exception>
     public static void Recover(string file, StateOrigin origin, StateSettings settings)
     {
@@ -109,23 +118,23 @@ internal static class StateDatabase
 
     /// <summary>Opens a file that has no writer.</summary>
     public static SqliteFile OpenAlone(string file, StateSettings settings, long pageCache) =>
-        Guarded(file, settings, create: false, db => CachePages(db, pageCache));
+        OpenAndPrepare(file, settings, create: false, db => CachePages(db, pageCache));
 
     /// <summary>Returns the file's cluster id, and upgrades an older format so that it can be read.</summary>
     /// <exception cref="StateRefused">The file is unusable.</exception>
     public static string OwnerOf(string file, StateSettings settings)
     {
         var owner = "";
-        Guarded(file, settings, create: false, db => owner = Open(db)).Dispose();
+        OpenAndPrepare(file, settings, create: false, db => owner = Open(db)).Dispose();
         return owner;
     }
 
     /// <summary>Durably assigns the state to another cluster, with the given mark.</summary>
-    public static void HandOver(string file, string cluster, StateMark mark, StateSettings settings)
+    public static void ChangeCluster(string file, string cluster, StateMark mark, StateSettings settings)
     {
-        using var db = Guarded(file, settings, create: false, db =>
+        using var db = OpenAndPrepare(file, settings, create: false, db =>
         {
-            Pace(db, settings);
+            ConfigureWriter(db, settings);
             db.Run("PRAGMA synchronous = FULL");
             db.Run("BEGIN IMMEDIATE");
             db.Query("UPDATE identity SET cluster = ?1").Bind(1, cluster).Run();
@@ -137,12 +146,12 @@ internal static class StateDatabase
 
     /// <summary>Creates a file for a bulk load, without a WAL. The caller syncs it.</summary>
     public static SqliteFile OpenBuilder(string file, string cluster, StateMark mark, StateSettings settings) =>
-        Guarded(file, settings, create: true, db =>
+        OpenAndPrepare(file, settings, create: true, db =>
         {
             CreateSchema(db, settings);
             db.Run("PRAGMA journal_mode = OFF");
             db.Run("PRAGMA synchronous = OFF");
-            Begin(db, cluster, mark);
+            Initialize(db, cluster, mark);
         });
 
     /// <summary>
@@ -166,7 +175,12 @@ internal static class StateDatabase
             File.Move(replacement + PageChecksums.Suffix, file + PageChecksums.Suffix);
     }
 
-    private static SqliteFile Guarded(string file, StateSettings settings, bool create, Action<SqliteFile> prepare)
+    private static SqliteFile OpenAndPrepare(
+        string file,
+        StateSettings settings,
+        bool create,
+        Action<SqliteFile> prepare
+    )
     {
         SqliteFile? db = null;
         try
@@ -189,12 +203,12 @@ internal static class StateDatabase
     /// pages and rewrites the WAL from the disk. The database needs no rewrite, because the WAL has all its unsynced
     /// pages.
     /// </summary>
-    private static void Settle(string file, StateSettings settings)
+    private static void RewriteWal(string file, StateSettings settings)
     {
         var ahead = new FileInfo(file + "-wal");
         if (!File.Exists(file) || ahead is not { Exists: true, Length: > 0 })
             return;
-        using var db = Guarded(file, settings, create: false, db =>
+        using var db = OpenAndPrepare(file, settings, create: false, db =>
         {
             db.LeaveWriteAhead();
             db.Run("PRAGMA locking_mode = EXCLUSIVE"); // Others could read stale pages.
@@ -218,7 +232,7 @@ internal static class StateDatabase
         db.Run("PRAGMA auto_vacuum = INCREMENTAL");
     }
 
-    private static void Pace(SqliteFile db, StateSettings settings)
+    private static void ConfigureWriter(SqliteFile db, StateSettings settings)
     {
         db.Run("PRAGMA journal_mode = WAL");
         db.Run("PRAGMA synchronous = NORMAL");
@@ -230,7 +244,7 @@ internal static class StateDatabase
     private static void CachePages(SqliteFile db, long bytes) =>
         db.Run($"PRAGMA cache_size = -{Math.Max(1, bytes >> 10)}");
 
-    private static void Begin(SqliteFile db, string cluster, StateMark mark)
+    private static void Initialize(SqliteFile db, string cluster, StateMark mark)
     {
         db.Run("BEGIN IMMEDIATE");
         db.Run($"PRAGMA application_id = {ApplicationId}");
@@ -254,7 +268,7 @@ internal static class StateDatabase
     private static string Open(SqliteFile db, string? cluster = null)
     {
         var (owner, format) = Identify(db, cluster);
-        if (format == FormatOfOneTable)
+        if (format == SingleTableFormat)
             StateConversion.Begin(db);
         else if (format < Format)
             db.Run($"PRAGMA user_version = {Format}");
@@ -273,7 +287,7 @@ internal static class StateDatabase
                 ": give the node a data folder of its own, or move the file away"
             );
         var format = db.Number("PRAGMA user_version");
-        if (format is < FormatOfOneTable or > Format)
+        if (format is < SingleTableFormat or > Format)
             throw new StateRefused(
                 db.Path,
                 $"has format {format}, but this version of Eos supports up to {Format}",

@@ -16,7 +16,7 @@ internal sealed class StateExport(
     string file,
     string cluster,
     StateSettings settings,
-    StateErrands errands,
+    StateWorker errands,
     Action<SnapshotInfo> kept
 )
 {
@@ -25,14 +25,14 @@ internal sealed class StateExport(
     private readonly List<Action<SnapshotInfo>> _waiting = [];
     private readonly ExportHold _hold = new(settings.SnapshotHold, () => Stopwatch.GetElapsedTime(0));
     private SnapshotInfo? _ready;
-    private volatile bool _making;
+    private volatile bool _isCreating;
     private int _queuedReads;
     private bool _wasSentWhole;
 
     private string Path => file + "-export";
 
     /// <summary>Whether a member is fetching the snapshot, so that the log after it must be retained.</summary>
-    public bool IsHeld => _making || Volatile.Read(ref _queuedReads) > 0 || _hold.IsHeld;
+    public bool IsHeld => _isCreating || Volatile.Read(ref _queuedReads) > 0 || _hold.IsHeld;
 
     /// <summary>
     /// Queues a read, which holds the snapshot while queued, since a backup ahead of it may outlast the hold.
@@ -52,9 +52,9 @@ internal sealed class StateExport(
     }
 
     /// <summary>Deletes the snapshot if no member is fetching it.</summary>
-    public void Forget()
+    public void DeleteIfIdle()
     {
-        if (_ready is null || _making || IsHeld)
+        if (_ready is null || _isCreating || IsHeld)
             return;
         _ready = null;
         GradualDeletion.Delete(Path);
@@ -66,12 +66,12 @@ internal sealed class StateExport(
             DropIfDamaged();
         if (_ready is not { } ready || asked.Position.Index > ready.Position.Index)
         {
-            _waiting.Add(made => Give(made, asked, offset, maxBytes, found));
-            if (!_making)
-                Make(writer);
+            _waiting.Add(made => SendChunk(made, asked, offset, maxBytes, found));
+            if (!_isCreating)
+                CreateSnapshot(writer);
             return;
         }
-        Give(ready, asked, offset, maxBytes, found);
+        SendChunk(ready, asked, offset, maxBytes, found);
     }
 
     /// <summary>Discards a damaged snapshot. A member that received one requests it again from the start.</summary>
@@ -82,7 +82,13 @@ internal sealed class StateExport(
             _ready = null;
     }
 
-    private void Give(SnapshotInfo ready, SnapshotInfo asked, ulong offset, int maxBytes, Action<SnapshotPiece> found)
+    private void SendChunk(
+        SnapshotInfo ready,
+        SnapshotInfo asked,
+        ulong offset,
+        int maxBytes,
+        Action<SnapshotPiece> found
+    )
     {
         if (asked.Position != ready.Position || asked.Size != ready.Size || offset > ready.Size)
             offset = 0;
@@ -95,32 +101,32 @@ internal sealed class StateExport(
     }
 
     /// <summary>Writes a consistent snapshot, which is served once the state is durable up to its position.</summary>
-    private void Make(StateWriter writer)
+    private void CreateSnapshot(StateWriter writer)
     {
-        _making = true;
-        writer.LongReading(begins: true);
+        _isCreating = true;
+        writer.TrackLongRead(begins: true);
         try
         {
             Clean();
             _ready = null;
             var info = WriteOut().Info((ulong)new FileInfo(Path).Length);
-            writer.Sync(() => errands.Run(() => Made(info)), _ => errands.Run(GiveUp));
+            writer.Sync(() => errands.Run(() => OnSnapshotReady(info)), _ => errands.Run(Abort));
         }
         catch
         {
-            GiveUp();
+            Abort();
             throw;
         }
         finally
         {
-            writer.LongReading(begins: false);
+            writer.TrackLongRead(begins: false);
         }
     }
 
     /// <summary>Drops the pending requests, which members retry, and deletes the partial file.</summary>
-    private void GiveUp()
+    private void Abort()
     {
-        _making = false;
+        _isCreating = false;
         _waiting.Clear();
         Clean();
     }
@@ -133,7 +139,7 @@ internal sealed class StateExport(
         using (var target = new FileStream(Path + ".new", FileMode.Create, FileAccess.Write, FileShare.None, Buffer))
         {
             var writeback = new Writeback(() => target.SafeFileHandle);
-            var rows = StateCare.Verified(db, mark, () => errands.IsClosing);
+            var rows = StateMaintenance.ReadVerified(db, mark, () => errands.IsClosing);
             StateImage.Write(target, cluster, mark, rows, writeback.Add);
             target.Flush();
             StableStorage.FlushFile(target.SafeFileHandle, Path);
@@ -143,11 +149,11 @@ internal sealed class StateExport(
         return mark;
     }
 
-    private void Made(SnapshotInfo info)
+    private void OnSnapshotReady(SnapshotInfo info)
     {
         _ready = info;
         _hold.Begin();
-        _making = false;
+        _isCreating = false;
         kept(info);
         var waiting = _waiting.ToArray();
         _waiting.Clear();

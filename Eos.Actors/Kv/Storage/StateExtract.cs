@@ -32,7 +32,7 @@ internal static class StateExtract
             copy.Run("BEGIN");
             var loader = new StateLoader(copy);
             var digest = mark.Machine.Digest;
-            foreach (var row in StateCare.All(source, isClosing))
+            foreach (var row in StateMaintenance.All(source, isClosing))
                 digest = Copy(row, loader, filter, digest);
             loader.Flush();
             mark = mark with { Machine = mark.Machine with { Digest = digest } };

@@ -10,21 +10,21 @@ internal sealed record StateOrigin(string Cluster, Membership Founders);
 
 /// <summary>The callbacks of a state file.</summary>
 /// <param name="Kept">Called on the writer's thread when a mark is durable.</param>
-/// <param name="Wake">Called on the writer's thread when <see cref="StateFile.Rest"/> has work.</param>
+/// <param name="Wake">Called on the writer's thread when <see cref="StateFile.FlushIfDue"/> has work.</param>
 /// <param name="Owner">Receives disk errors.</param>
 internal sealed record StateFileEvents(Action<StateMark> Kept, Action Wake, IStateMachineOwner Owner);
 
 /// <summary>
 /// A write-behind store on a SQLite file. Changes are buffered in memory, and a <see cref="StateWriter"/> writes whole
 /// batches with their resulting mark, each row only once. Reads check memory, then the file. One thread uses it,
-/// calling <see cref="Seal"/> after each batch and <see cref="Rest"/> between rounds.
+/// calling <see cref="Seal"/> after each batch and <see cref="FlushIfDue"/> between rounds.
 /// </summary>
 internal sealed class StateFile : IKvStore, IDisposable
 {
     /// <summary>
     /// The multiple of the backlog limits that may accumulate during a flush while clients slow down.
     /// </summary>
-    private const double Slack = 4;
+    private const double BacklogFactor = 4;
 
     private readonly string _file;
     private readonly StateMark _opened;
@@ -33,19 +33,19 @@ internal sealed class StateFile : IKvStore, IDisposable
     private readonly Action _wake;
     private readonly List<(LogIndex UpTo, Action Done)> _awaited = [];
     private readonly StateReader _reader;
-    private readonly StateRows _rows;
+    private readonly StateRowCache _rows;
 
     private StateFlush? _writing;
     private StateFlush? _done; // Set by the writer thread.
     private StateMark _sealed;
     private StateMark _written;
-    private StateMark? _keeping;
-    private StateMark? _safe; // Set by the writer thread.
-    private Replay _behind; // Applied since the current flush began.
-    private Replay _writingBehind; // Included in the current flush.
+    private StateMark? _syncRequested;
+    private StateMark? _durable; // Set by the writer thread.
+    private Replay _backlog; // Applied since the current flush began.
+    private Replay _flushBacklog; // Included in the current flush.
     private long _changes; // Rows changed since the last batch ended.
-    private long _bytesSinceKept;
-    private long _keptAt = Stopwatch.GetTimestamp();
+    private long _bytesSinceSync;
+    private long _syncedAt = Stopwatch.GetTimestamp();
     private long _sealedAt;
 
     private StateFile(SqliteFile db, StateSettings settings, StateFileEvents events)
@@ -58,8 +58,14 @@ internal sealed class StateFile : IKvStore, IDisposable
         Mark = _sealed.Machine;
         Checksums = PageChecksums.Of(db);
         _reader = new StateReader(StateDatabase.OpenReader(db.Path, settings, settings.PageCacheBytes));
-        _rows = new StateRows(_reader, settings.CacheBytes) { FileIsEmpty = Mark.Digest.Rows == 0 };
-        var writerEvents = new StateWriterEvents(Written, Kept, events.Owner.Disk, events.Wake, events.Owner.Failed);
+        _rows = new StateRowCache(_reader, settings.CacheBytes) { FileIsEmpty = Mark.Digest.Rows == 0 };
+        var writerEvents = new StateWriterEvents(
+            OnWritten,
+            OnDurable,
+            events.Owner.Disk,
+            events.Wake,
+            events.Owner.Failed
+        );
         Writer = new StateWriter(db, settings, writerEvents);
     }
 
@@ -69,9 +75,9 @@ internal sealed class StateFile : IKvStore, IDisposable
     public StateMark Sealed => _sealed;
 
     /// <summary>The log position up to which the file is known to be durable.</summary>
-    public LogPosition Firm => (Volatile.Read(ref _safe) ?? _opened).Position;
+    public LogPosition DurablePosition => (Volatile.Read(ref _durable) ?? _opened).Position;
 
-    /// <summary>Whether writes after <see cref="Firm"/> may be lost. If so, the file may only be closed.</summary>
+    /// <summary>Whether writes after <see cref="DurablePosition"/> may be lost. If so, the file may only be closed.</summary>
     public bool IsLost => Writer.IsLost;
 
     public bool IsClosed { get; private set; }
@@ -105,7 +111,7 @@ internal sealed class StateFile : IKvStore, IDisposable
 
     public void Add(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        _rows.NoteAbsent(key);
+        _rows.MarkAbsent(key);
         Put(key, value);
     }
 
@@ -121,7 +127,7 @@ internal sealed class StateFile : IKvStore, IDisposable
         if (_sealed == _written)
             _sealedAt = Stopwatch.GetTimestamp();
         _sealed = new StateMark(batch.Position, batch.LogTime, batch.Membership ?? _sealed.Membership, Mark);
-        _behind += new Replay(_changes, batch.Payload.Length);
+        _backlog += new Replay(_changes, batch.Payload.Length);
         _changes = 0;
     }
 
@@ -129,18 +135,18 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// Whether the unwritten rows or the replay after a crash exceed their limit, so that applying must pause or
     /// clients must slow down.
     /// </summary>
-    public bool IsBehind => IsMuch(_rows.ChangedBytes + _rows.WritingBytes, _behind + _writingBehind, 1);
+    public bool IsBehind => ExceedsBacklog(_rows.ChangedBytes + _rows.WritingBytes, _backlog + _flushBacklog, 1);
 
     /// <summary>
     /// Whether the backlog since the current flush began is so large that nothing may be applied. This happens if the
     /// disk fails or clients don't slow down.
     /// </summary>
-    public bool IsFull => IsMuch(_rows.ChangedBytes, _behind, Slack);
+    public bool IsFull => ExceedsBacklog(_rows.ChangedBytes, _backlog, BacklogFactor);
 
     /// <summary>
     /// The time until the next flush is due, or null to wait until woken or until an entry is applied.
     /// </summary>
-    public TimeSpan? Idle
+    public TimeSpan? TimeUntilFlush
     {
         get
         {
@@ -151,9 +157,9 @@ internal sealed class StateFile : IKvStore, IDisposable
             var due = TimeSpan.MaxValue;
             if (_sealed != _written)
                 due = _settings.FlushInterval - Stopwatch.GetElapsedTime(_sealedAt);
-            if (_keeping?.Position != _sealed.Position && _sealed.Position.Index > LogIndex.None)
+            if (_syncRequested?.Position != _sealed.Position && _sealed.Position.Index > LogIndex.None)
             {
-                var keep = _settings.Keep.Interval - Stopwatch.GetElapsedTime(_keptAt);
+                var keep = _settings.Keep.Interval - Stopwatch.GetElapsedTime(_syncedAt);
                 if (keep < due)
                     due = keep;
             }
@@ -167,15 +173,16 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// Retires a finished flush, starts the next if due, and trims the cache. Call it between rounds, at a batch
     /// boundary.
     /// </summary>
-    public void Rest()
+    public void FlushIfDue()
     {
         _reader.Release();
         if (_writing is not null && Volatile.Read(ref _done) is { } done)
             Retire(done);
-        Tell();
-        var isDue = _awaited.Count > 0 || Idle == TimeSpan.Zero || IsMuch(_rows.ChangedBytes, _behind, 0.5);
+        NotifyWaiters();
+        var isDue =
+            _awaited.Count > 0 || TimeUntilFlush == TimeSpan.Zero || ExceedsBacklog(_rows.ChangedBytes, _backlog, 0.5);
         if (_writing is null && isDue)
-            Flush(IsKeepDue);
+            Flush(IsSyncDue);
         _rows.Evict();
     }
 
@@ -193,7 +200,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     public StateFigures Figures() =>
         new(
             _sealed.Info(),
-            Volatile.Read(ref _safe)?.Info(),
+            Volatile.Read(ref _durable)?.Info(),
             Mark.Digest.ToString(),
             Mark.Digest.Rows,
             _rows.Bytes,
@@ -207,7 +214,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     public void Close()
     {
         _reader.Release();
-        if (_keeping?.Position != _sealed.Position)
+        if (_syncRequested?.Position != _sealed.Position)
             Flush(keep: true);
         Dispose();
     }
@@ -221,7 +228,7 @@ internal sealed class StateFile : IKvStore, IDisposable
     }
 
     /// <summary>Checks whether the backlog has reached a multiple of its limits.</summary>
-    private bool IsMuch(long rows, Replay behind, double times) =>
+    private bool ExceedsBacklog(long rows, Replay behind, double times) =>
         rows >= _settings.BehindBytes * times
         || behind.Changes >= _settings.Replay.Changes * times
         || behind.LogBytes >= _settings.Replay.LogBytes * times;
@@ -232,23 +239,23 @@ internal sealed class StateFile : IKvStore, IDisposable
         _rows.Set(key, value);
     }
 
-    private bool IsKeepDue =>
-        _sealed.Position.Index - (_keeping?.Position.Index ?? LogIndex.None) >= _settings.Keep.Entries
-        || _bytesSinceKept + _rows.ChangedBytes >= _settings.Keep.Bytes
-        || Stopwatch.GetElapsedTime(_keptAt) >= _settings.Keep.Interval;
+    private bool IsSyncDue =>
+        _sealed.Position.Index - (_syncRequested?.Position.Index ?? LogIndex.None) >= _settings.Keep.Entries
+        || _bytesSinceSync + _rows.ChangedBytes >= _settings.Keep.Bytes
+        || Stopwatch.GetElapsedTime(_syncedAt) >= _settings.Keep.Interval;
 
     private void Flush(bool keep)
     {
-        _bytesSinceKept += _rows.ChangedBytes;
-        _writingBehind = _behind;
-        _behind = default;
+        _bytesSinceSync += _rows.ChangedBytes;
+        _flushBacklog = _backlog;
+        _backlog = default;
         _writing = new StateFlush(_rows.TakeChanged(), _sealed, keep);
         Writer.Write(_writing);
         if (!keep)
             return;
-        _keeping = _sealed;
-        _bytesSinceKept = 0;
-        _keptAt = Stopwatch.GetTimestamp();
+        _syncRequested = _sealed;
+        _bytesSinceSync = 0;
+        _syncedAt = Stopwatch.GetTimestamp();
     }
 
     private void Retire(StateFlush done)
@@ -256,24 +263,24 @@ internal sealed class StateFile : IKvStore, IDisposable
         _writing = null;
         _done = null;
         _written = done.Mark;
-        _writingBehind = default;
+        _flushBacklog = default;
         _rows.Written();
         _rows.FileIsEmpty = done.Mark.Machine.Digest.Rows == 0;
     }
 
-    private void Written(StateFlush flush)
+    private void OnWritten(StateFlush flush)
     {
         Volatile.Write(ref _done, flush);
         _wake();
     }
 
-    private void Kept(StateMark mark)
+    private void OnDurable(StateMark mark)
     {
-        Volatile.Write(ref _safe, mark);
+        Volatile.Write(ref _durable, mark);
         _kept(mark);
     }
 
-    private void Tell()
+    private void NotifyWaiters()
     {
         var told = _awaited.Where(a => a.UpTo <= _written.Position.Index).ToList();
         if (told.Count == 0)

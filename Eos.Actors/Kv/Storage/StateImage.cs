@@ -13,10 +13,10 @@ namespace Eos.Kv;
 internal static class StateImage
 {
     private const uint End = uint.MaxValue;
-    private const int Longest = 1 << 30;
+    private const int MaxLength = 1 << 30;
 
     /// <summary>The size of a row's header, and of the trailer.</summary>
-    private const int Lengths = 2 * sizeof(uint);
+    private const int RowHeaderSize = 2 * sizeof(uint);
 
     private static ReadOnlySpan<byte> Magic => "EosSnap1"u8;
 
@@ -62,7 +62,7 @@ internal static class StateImage
         Action<long> written
     )
     {
-        var output = new Sum(target);
+        var output = new ChecksummedImageStream(target);
         var head = HeadCodec.Encode(new Head(cluster, mark));
         output.Write(Magic);
         output.Number((uint)head.Length);
@@ -73,7 +73,7 @@ internal static class StateImage
             output.Number((uint)row.Value.Length);
             output.Write(row.Key.Span);
             output.Write(row.Value.Span);
-            written(Lengths + row.Key.Length + row.Value.Length);
+            written(RowHeaderSize + row.Key.Length + row.Value.Length);
         }
         output.Number(End);
         output.Number(output.Value);
@@ -93,12 +93,12 @@ internal static class StateImage
         Action<byte[], byte[]> store
     )
     {
-        var input = new Sum(source);
+        var input = new ChecksummedImageStream(source);
         yield return Magic.Length + sizeof(uint);
         if (!input.Read(Magic.Length).AsSpan().SequenceEqual(Magic))
             throw new InvalidDataException("the data is not a snapshot, or has an unsupported version");
         var headLength = input.Number();
-        yield return source.Position + headLength + Lengths;
+        yield return source.Position + headLength + RowHeaderSize;
         var head = HeadCodec.Decode(input.Read(headLength));
         if (head.Cluster != cluster)
             throw new InvalidDataException($"the snapshot belongs to cluster {head.Cluster}");
@@ -108,7 +108,7 @@ internal static class StateImage
         for (var length = input.Number(); length != End; length = input.Number())
         {
             var size = input.Number();
-            yield return source.Position + length + size + Lengths;
+            yield return source.Position + length + size + RowHeaderSize;
             var key = input.Read(length);
             var value = input.Read(size);
             if (digest.Rows > 0 && last.AsSpan().SequenceCompareTo(key) >= 0)
@@ -121,7 +121,9 @@ internal static class StateImage
         if (input.Number() != expected)
             throw new InvalidDataException("the snapshot's checksum is wrong");
         if (digest != head.Mark.Machine.Digest)
-            throw new InvalidDataException($"the snapshot's rows have the digest {digest} instead of {head.Mark.Machine.Digest}");
+            throw new InvalidDataException(
+                $"the snapshot's rows have the digest {digest} instead of {head.Mark.Machine.Digest}"
+            );
     }
 
     /// <summary>Checks whether the file exists and matches its trailing checksum.</summary>
@@ -132,7 +134,7 @@ internal static class StateImage
             return false;
 
         using var source = File.OpenRead(path);
-        var input = new Sum(source);
+        var input = new ChecksummedImageStream(source);
         for (var left = source.Length - sizeof(uint); left > 0; left -= Piece)
             input.Read((int)Math.Min(left, Piece));
         var expected = input.Value;
@@ -140,7 +142,7 @@ internal static class StateImage
     }
 
     /// <summary>Wraps a stream and computes the checksum of the bytes read or written.</summary>
-    private sealed class Sum(Stream stream)
+    private sealed class ChecksummedImageStream(Stream stream)
     {
         private uint _crc = Castagnoli.Start;
 
@@ -160,7 +162,9 @@ internal static class StateImage
         }
 
         public byte[] Read(uint count) =>
-            count <= Longest ? Read((int)count) : throw new InvalidDataException($"the snapshot has an invalid length of {count}");
+            count <= MaxLength
+                ? Read((int)count)
+                : throw new InvalidDataException($"the snapshot has an invalid length of {count}");
 
         public byte[] Read(int count)
         {

@@ -10,27 +10,27 @@ namespace Eos.Kv;
 /// </summary>
 internal sealed class StateImport(string file, string cluster, StateSettings settings) : IDisposable
 {
-    private const long PiecesAtOnce = 8;
+    private const long ChunksPerStep = 8;
 
     private StateBuilder? _builder;
 
     /// <summary>The path of the newly built state file.</summary>
-    public string Built => file + "-new";
+    public string NewStatePath => file + "-new";
 
     /// <summary>Deletes files left by an earlier run, except partial snapshots that are newer than the state.</summary>
     public void Clean(LogIndex state)
     {
         DropBuilt();
-        foreach (var (path, index) in Gathered())
+        foreach (var (path, index) in ListPartialSnapshots())
             if (index <= state.Value)
                 File.Delete(path);
     }
 
     /// <summary>Stores a chunk unless it would leave a gap. Returns the number of bytes stored so far.</summary>
-    public ulong Keep(SnapshotChunk piece)
+    public ulong StoreChunk(SnapshotChunk piece)
     {
         var path = PathOf(piece.Snapshot);
-        foreach (var (other, _) in Gathered())
+        foreach (var (other, _) in ListPartialSnapshots())
             if (other != path)
                 File.Delete(other);
         using var handle = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
@@ -55,11 +55,11 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
             if (_builder?.Source != PathOf(snapshot))
             {
                 DropBuilt();
-                _builder = new StateBuilder(PathOf(snapshot), Built, cluster, snapshot.Position, settings);
+                _builder = new StateBuilder(PathOf(snapshot), NewStatePath, cluster, snapshot.Position, settings);
             }
             if (here < snapshot.Size)
             {
-                _builder.ReadUpTo(Math.Min((long)here, _builder.Position + (PiecesAtOnce * piece.Bytes.Length)));
+                _builder.ReadUpTo(Math.Min((long)here, _builder.Position + (ChunksPerStep * piece.Bytes.Length)));
                 return true;
             }
             _builder.Finish();
@@ -91,13 +91,13 @@ internal sealed class StateImport(string file, string cluster, StateSettings set
     {
         Dispose();
         foreach (var suffix in new[] { "", "-wal", "-shm", "-journal" })
-            File.Delete(Built + suffix);
+            File.Delete(NewStatePath + suffix);
     }
 
     private string PathOf(SnapshotInfo snapshot) =>
         $"{file}-import-{snapshot.Position.Term}-{snapshot.Position.Index}-{snapshot.Size}";
 
-    private IEnumerable<(string Path, ulong Index)> Gathered() =>
+    private IEnumerable<(string Path, ulong Index)> ListPartialSnapshots() =>
         Directory
             .GetFiles(Path.GetDirectoryName(file)!, Path.GetFileName(file) + "-import-*")
             .Select(path => (path, ulong.TryParse(path.Split('-')[^2], out var index) ? index : 0));

@@ -29,7 +29,7 @@ internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Members
             .Bind(7, Machine.Digest.High)
             .Bind(8, Machine.Digest.Low)
             .Bind(9, Machine.Digest.Rows)
-            .Bind(10, Sum(members))
+            .Bind(10, ComputeChecksum(members))
             .Run();
     }
 
@@ -55,12 +55,12 @@ internal sealed record StateMark(LogPosition Position, TimeSpan LogTime, Members
             Membership.FromVoters([]),
             machine
         );
-        if (row.Long(9) != mark.Sum(members))
+        if (row.Long(9) != mark.ComputeChecksum(members))
             throw StateRefused.Damaged(db.Path, "the row with its log position has a wrong checksum");
         return mark with { Membership = RaftWire.Members.Decode(members) };
     }
 
-    private long Sum(byte[] members)
+    private long ComputeChecksum(byte[] members)
     {
         Span<long> numbers =
         [

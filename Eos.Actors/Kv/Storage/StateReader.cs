@@ -8,18 +8,18 @@ namespace Eos.Kv;
 /// </summary>
 internal sealed class StateReader : IDisposable
 {
-    private const int FirstPage = 16;
-    private const int LastPage = 1024;
+    private const int InitialPageRows = 16;
+    private const int MaxPageRows = 1024;
     private const long PageBytes = 1 << 20;
 
     private readonly SqliteFile _db;
-    private bool _held;
+    private bool _inTransaction;
 
     public StateReader(SqliteFile db) => _db = db;
 
     public byte[]? Get(ReadOnlySpan<byte> key)
     {
-        Hold();
+        EnsureTransaction();
         return StateTables.Get(_db, key);
     }
 
@@ -29,9 +29,9 @@ internal sealed class StateReader : IDisposable
     /// </summary>
     public IEnumerable<KvRow> Range(byte[] from, byte[] until)
     {
-        Hold();
-        var size = FirstPage;
-        for (var page = new List<KvRow>(size); ; size = Math.Min(size * 4, LastPage))
+        EnsureTransaction();
+        var size = InitialPageRows;
+        for (var page = new List<KvRow>(size); ; size = Math.Min(size * 4, MaxPageRows))
         {
             page.Clear();
             var more = Page(from, until, size, page);
@@ -39,22 +39,22 @@ internal sealed class StateReader : IDisposable
                 yield return row;
             if (!more)
                 yield break;
-            from = KeySpace.Behind(page[^1].Key);
+            from = KeySpace.Successor(page[^1].Key);
         }
     }
 
     /// <summary>Ends the read transaction, so that later reads see new commits and the WAL can be reset.</summary>
     public void Release()
     {
-        if (!_held)
+        if (!_inTransaction)
             return;
-        _held = false;
+        _inTransaction = false;
         _db.Run("COMMIT");
     }
 
     public void Dispose()
     {
-        _held = false;
+        _inTransaction = false;
         _db.Dispose();
     }
 
@@ -66,16 +66,16 @@ internal sealed class StateReader : IDisposable
         while (bytes < PageBytes && rows.Next())
         {
             page.Add(new KvRow(rows.Blob(0), rows.Blob(1)));
-            bytes += Allowance.SizeOf(page[^1]);
+            bytes += DeletionBudget.SizeOf(page[^1]);
         }
         return bytes >= PageBytes || page.Count == size;
     }
 
-    private void Hold()
+    private void EnsureTransaction()
     {
-        if (_held)
+        if (_inTransaction)
             return;
         _db.Run("BEGIN");
-        _held = true;
+        _inTransaction = true;
     }
 }

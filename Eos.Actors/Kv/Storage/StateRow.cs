@@ -35,12 +35,12 @@ internal readonly record struct ChangedRow(byte[] Key, byte[]? Value, bool IsNew
 }
 
 /// <summary>Compares row keys by their bytes, and supports lookups by span.</summary>
-internal sealed class KeyBytes
+internal sealed class ByteKeyComparer
     : IEqualityComparer<byte[]>,
         IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>,
         IComparer<byte[]>
 {
-    public static readonly KeyBytes Instance = new();
+    public static readonly ByteKeyComparer Instance = new();
 
     public int Compare(byte[]? x, byte[]? y) => x.AsSpan().SequenceCompareTo(y);
 

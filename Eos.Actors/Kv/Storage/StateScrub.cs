@@ -13,13 +13,13 @@ internal sealed class StateScrub : IDisposable
 
     private readonly string _file;
     private readonly StateSettings _settings;
-    private readonly StateErrands _errands;
+    private readonly StateWorker _errands;
     private readonly Func<StateWriter> _writer;
     private readonly Timer _timer;
     private Pass? _pass;
 
     /// <param name="writer">Returns the file's current writer.</param>
-    public StateScrub(string file, StateSettings settings, StateErrands errands, Func<StateWriter> writer)
+    public StateScrub(string file, StateSettings settings, StateWorker errands, Func<StateWriter> writer)
     {
         _file = file;
         _settings = settings;
@@ -60,7 +60,7 @@ internal sealed class StateScrub : IDisposable
         _pass = null;
         pass.Rows.Dispose();
         pass.Db.Dispose();
-        pass.Writer.LongReading(begins: false);
+        pass.Writer.TrackLongRead(begins: false);
     }
 
     /// <summary>Call this after the background thread has stopped.</summary>
@@ -78,7 +78,7 @@ internal sealed class StateScrub : IDisposable
 
         var db = StateDatabase.OpenReader(_file, _settings, BytesPerStep);
         var pass = _pass = new Pass(db, writer, Read(db).GetEnumerator());
-        writer.LongReading(begins: true);
+        writer.TrackLongRead(begins: true);
         Step(pass);
     }
 
@@ -87,7 +87,7 @@ internal sealed class StateScrub : IDisposable
         PageChecksums.Of(db).DropCache();
         db.Run("BEGIN");
         StateDatabase.Identify(db, cluster: null);
-        foreach (var row in StateCare.Verified(db, StateMark.Load(db), () => false))
+        foreach (var row in StateMaintenance.ReadVerified(db, StateMark.Load(db), () => false))
             yield return row;
     }
 
@@ -113,7 +113,7 @@ internal sealed class StateScrub : IDisposable
 
     private static bool Advance(IEnumerator<KvRow> rows)
     {
-        for (var bytes = 0L; bytes < BytesPerStep; bytes += Allowance.SizeOf(rows.Current))
+        for (var bytes = 0L; bytes < BytesPerStep; bytes += DeletionBudget.SizeOf(rows.Current))
             if (!rows.MoveNext())
                 return false;
         return true;

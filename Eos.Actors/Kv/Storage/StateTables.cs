@@ -12,13 +12,13 @@ internal static class StateTables
     /// <summary>
     /// The max size of key plus value in <c>rows</c>, in bytes. It can be changed, as readers check both tables.
     /// </summary>
-    public const int SmallRecord = 200;
+    public const int MaxSmallRecordBytes = 200;
 
     /// <summary>
     /// The max key size in <c>large_rows</c>, in bytes, so that an index entry needs no overflow page with 4 KiB pages.
     /// It is part of the format.
     /// </summary>
-    public const int ShortKey = 900;
+    public const int MaxShortKeyBytes = 900;
 
     private static readonly Table Small = new("rows"),
         Large = new("large_rows"),
@@ -53,7 +53,7 @@ internal static class StateTables
         Get(db, Small, key) ?? Get(db, LargeFor(key), key);
 
     public static bool IsSmall(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        key.Length + value.Length <= SmallRecord;
+        key.Length + value.Length <= MaxSmallRecordBytes;
 
     /// <summary>Checks whether any record is outside <c>rows</c>.</summary>
     public static bool HasLarge(SqliteFile db) =>
@@ -92,16 +92,21 @@ internal static class StateTables
     /// </summary>
     public static void MoveLarge(SqliteFile db, ReadOnlySpan<byte> after, ReadOnlySpan<byte> last)
     {
-        var from = $"FROM {Small.Name} WHERE k > ?1 AND k <= ?2 AND length(k) + length(v) > {SmallRecord}";
-        Run(db, $"INSERT INTO {Large.Name} (k, v) SELECT k, v {from} AND length(k) <= {ShortKey}", after, last);
-        Run(db, $"INSERT INTO {LongKey.Name} (k, v) SELECT k, v {from} AND length(k) > {ShortKey}", after, last);
+        var from = $"FROM {Small.Name} WHERE k > ?1 AND k <= ?2 AND length(k) + length(v) > {MaxSmallRecordBytes}";
+        Run(db, $"INSERT INTO {Large.Name} (k, v) SELECT k, v {from} AND length(k) <= {MaxShortKeyBytes}", after, last);
+        Run(
+            db,
+            $"INSERT INTO {LongKey.Name} (k, v) SELECT k, v {from} AND length(k) > {MaxShortKeyBytes}",
+            after,
+            last
+        );
         Run(db, $"DELETE {from}", after, last);
     }
 
     private static void Run(SqliteFile db, string sql, ReadOnlySpan<byte> after, ReadOnlySpan<byte> last) =>
         db.Query(sql).Bind(1, after).Bind(2, last).Run();
 
-    private static Table LargeFor(ReadOnlySpan<byte> key) => key.Length <= ShortKey ? Large : LongKey;
+    private static Table LargeFor(ReadOnlySpan<byte> key) => key.Length <= MaxShortKeyBytes ? Large : LongKey;
 
     private static byte[]? Get(SqliteFile db, Table table, ReadOnlySpan<byte> key)
     {

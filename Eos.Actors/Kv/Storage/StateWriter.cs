@@ -36,7 +36,7 @@ internal sealed record StateWriterEvents(
 /// </remarks>
 internal sealed class StateWriter : IDisposable
 {
-    private const int TidyPages = 256;
+    private const int PagesPerVacuum = 256;
 
     /// <param name="GivenUp">Called if the file is closed before <paramref name="Work"/> completes.</param>
     private sealed record Job(Action<SqliteFile> Work, Action<Exception> GivenUp);
@@ -56,8 +56,8 @@ internal sealed class StateWriter : IDisposable
 
     // Used only by the writer thread.
     private readonly SqliteFile _db;
-    private bool _untidy = true; // An earlier run may have left free pages.
-    private bool _isOld; // Part of the file is still in an older format.
+    private bool _mayHaveFreePages = true; // An earlier run may have left free pages.
+    private bool _isConverting; // Part of the file is still in an older format.
     private bool? _hasLarge; // Null until known.
     private bool _failing;
 
@@ -67,7 +67,7 @@ internal sealed class StateWriter : IDisposable
         _file = db.Path;
         _settings = settings;
         _events = events;
-        _isOld = StateConversion.IsUnderWay(db);
+        _isConverting = StateConversion.IsInProgress(db);
         _thread = new Thread(Run) { IsBackground = true, Name = "state-writer" };
         _thread.Start();
     }
@@ -87,7 +87,7 @@ internal sealed class StateWriter : IDisposable
 
     /// <summary>Runs a job on the connection between flushes, retrying while the disk is full.</summary>
     /// <param name="givenUp">Called if the file is closed or the disk fails before the job completes.</param>
-    public void Do(Action<SqliteFile> work, Action<Exception> givenUp)
+    public void RunJob(Action<SqliteFile> work, Action<Exception> givenUp)
     {
         Exception? ended;
         lock (_gate)
@@ -107,7 +107,7 @@ internal sealed class StateWriter : IDisposable
     /// only if a page changes. This method must not open the database file: closing it would release SQLite's locks.
     /// </remarks>
     public void Sync(Action done, Action<Exception> givenUp) =>
-        Do(
+        RunJob(
             _ =>
             {
                 var wal = _file + "-wal";
@@ -121,7 +121,7 @@ internal sealed class StateWriter : IDisposable
 
     /// <summary>Attempts a WAL checkpoint, and calls back whatever the outcome.</summary>
     public void Checkpoint(Action done) =>
-        Do(
+        RunJob(
             db =>
             {
                 Checkpoint(db, from: 0);
@@ -134,7 +134,7 @@ internal sealed class StateWriter : IDisposable
     public void SpoolTo(ChangeSpool? spool) => _spool = spool;
 
     /// <summary>Registers the start or end of a long read, during which checkpoints do not wait for readers.</summary>
-    public void LongReading(bool begins) =>
+    public void TrackLongRead(bool begins) =>
         _ = begins ? Interlocked.Increment(ref _longReaders) : Interlocked.Decrement(ref _longReaders);
 
     /// <summary>Writes the queued flushes, unless the disk fails, and closes the file. It is idempotent.</summary>
@@ -156,12 +156,12 @@ internal sealed class StateWriter : IDisposable
             if (flush is not null)
                 Guarded(db => Write(db, flush));
             else if (job is not null)
-                Guarded(db => Do(db, job));
+                Guarded(db => RunJob(db, job));
             var hasWaiting = flush is not null || job is not null;
-            if (_isOld && !(_failing && hasWaiting))
+            if (_isConverting && !(_failing && hasWaiting))
                 Convert(Stopwatch.GetElapsedTime(begun));
-            if (_untidy && !_failing)
-                Guarded(Tidy);
+            if (_mayHaveFreePages && !_failing)
+                Guarded(ReleaseFreePages);
         }
         Close();
     }
@@ -173,15 +173,15 @@ internal sealed class StateWriter : IDisposable
     {
         var begun = Stopwatch.GetTimestamp();
         do Guarded(ConvertPiece);
-        while (_isOld && !_failing && !Volatile.Read(ref _closing) && Stopwatch.GetElapsedTime(begun) < time);
+        while (_isConverting && !_failing && !Volatile.Read(ref _closing) && Stopwatch.GetElapsedTime(begun) < time);
     }
 
     private void ConvertPiece(SqliteFile db)
     {
         var isOld = true;
         Transact(db, () => isOld = StateConversion.Step(db), keep: false);
-        _isOld = isOld;
-        _untidy = true;
+        _isConverting = isOld;
+        _mayHaveFreePages = true;
         Checkpoint(db, _settings.CheckpointAfter);
     }
 
@@ -200,7 +200,7 @@ internal sealed class StateWriter : IDisposable
         }
     }
 
-    private bool HasWork => _flushes.Count > 0 || _jobs.Count > 0 || _untidy || _isOld;
+    private bool HasWork => _flushes.Count > 0 || _jobs.Count > 0 || _mayHaveFreePages || _isConverting;
 
     /// <summary>Runs work on the connection and handles disk errors.</summary>
     private void Guarded(Action<SqliteFile> work)
@@ -213,7 +213,7 @@ internal sealed class StateWriter : IDisposable
         }
         catch (Exception e)
         {
-            Undo(e);
+            HandleError(e);
             return;
         }
         if (_failing)
@@ -233,7 +233,7 @@ internal sealed class StateWriter : IDisposable
             flush.Keep
         );
         _spool?.Append(flush.Rows);
-        _untidy = true;
+        _mayHaveFreePages = true;
         if (flush.Keep)
             _events.Kept(flush.Mark);
         lock (_gate)
@@ -242,7 +242,7 @@ internal sealed class StateWriter : IDisposable
         Checkpoint(db, _settings.CheckpointAfter);
     }
 
-    private void Do(SqliteFile db, Job job)
+    private void RunJob(SqliteFile db, Job job)
     {
         job.Work(db);
         lock (_gate)
@@ -264,7 +264,7 @@ internal sealed class StateWriter : IDisposable
     /// <summary>Writes the rows. New rows need one search instead of two, as do all while none is large.</summary>
     private void Put(SqliteFile db, List<ChangedRow> rows)
     {
-        if (!_isOld)
+        if (!_isConverting)
             _hasLarge ??= StateTables.HasLarge(db);
         rows.Sort();
         foreach (var (key, value, isNew) in rows)
@@ -284,15 +284,15 @@ internal sealed class StateWriter : IDisposable
     }
 
     /// <summary>Returns some free pages to the file system if they outnumber the used ones.</summary>
-    private void Tidy(SqliteFile db)
+    private void ReleaseFreePages(SqliteFile db)
     {
         var free = db.Number("PRAGMA freelist_count");
         var pages = db.Number("PRAGMA page_count");
-        var give = free - Math.Max(TidyPages, pages - free);
+        var give = free - Math.Max(PagesPerVacuum, pages - free);
         if (give > 0)
-            db.Run($"PRAGMA incremental_vacuum({Math.Min(give, TidyPages)})");
-        _untidy = give > TidyPages;
-        if (give > 0 && !_untidy)
+            db.Run($"PRAGMA incremental_vacuum({Math.Min(give, PagesPerVacuum)})");
+        _mayHaveFreePages = give > PagesPerVacuum;
+        if (give > 0 && !_mayHaveFreePages)
             db.Run("PRAGMA wal_checkpoint(PASSIVE)");
     }
 
@@ -311,16 +311,16 @@ internal sealed class StateWriter : IDisposable
                     : "PRAGMA wal_checkpoint(PASSIVE)"
             );
         }
-        catch (SqliteFailure e) when (IsPause(e)) { }
+        catch (SqliteFailure e) when (IsRetryable(e)) { }
     }
 
     /// <summary>Checks whether the error leaves earlier writes intact, so that the same connection can retry.</summary>
-    private static bool IsPause(Exception failure) =>
+    private static bool IsRetryable(Exception failure) =>
         failure is SqliteFailure { IsFull: true } or SqliteFailure { IsBusy: true };
 
-    private void Undo(Exception failure)
+    private void HandleError(Exception failure)
     {
-        if (IsPause(failure) && IsRolledBack())
+        if (IsRetryable(failure) && TryRollBack())
         {
             if (!_failing)
                 _events.Disk(failure);
@@ -328,7 +328,7 @@ internal sealed class StateWriter : IDisposable
             return;
         }
         End(failure);
-        if (!StateRefused.MayPass(failure))
+        if (!StateRefused.IsTransient(failure))
         {
             _events.Failed(failure is SqliteFailure damage ? StateRefused.FromFailure(damage, _file) : failure);
             return;
@@ -340,7 +340,7 @@ internal sealed class StateWriter : IDisposable
         _events.Lost();
     }
 
-    private bool IsRolledBack()
+    private bool TryRollBack()
     {
         try
         {

@@ -32,7 +32,7 @@ internal sealed class Feeds(KeySpace rows)
 
     public static byte[] Change(DirectoryId tree, ulong number) => [.. Changes(tree), .. Keys.Number(number)];
 
-    public static byte[] Place(DirectoryId tree, DirectoryId directory) =>
+    public static byte[] LastLocationKey(DirectoryId tree, DirectoryId directory) =>
         [.. Key(tree), 2, .. Keys.Number(directory.Value)];
 
     public static ulong NumberOf(KvRow change) => Keys.Number(change.Key.Span[^8..]);
@@ -41,7 +41,7 @@ internal sealed class Feeds(KeySpace rows)
         author == 0 || state == (author == ByMirror ? TreeState.Following : TreeState.Writable);
 
     /// <summary>Rejects changes that a directory made before it saw its tree's demotion or promotion.</summary>
-    public Refused? Refuse(ImmutableArray<IndexOp> changes)
+    public Refused? Validate(ImmutableArray<IndexOp> changes)
     {
         foreach (var change in changes)
         {
@@ -84,7 +84,7 @@ internal sealed class Feeds(KeySpace rows)
         var prefix = question.Prefix.ToArray();
         var from =
             question.After.Length > 0 && question.After.Span.StartsWith(prefix)
-                ? KeySpace.Behind(question.After[prefix.Length..])
+                ? KeySpace.Successor(question.After[prefix.Length..])
                 : [];
         var (found, room) = (ImmutableArray.CreateBuilder<KvRow>(), MaxBytes);
         foreach (var row in rows.Under(RowOf(prefix), from))

@@ -33,7 +33,7 @@ internal sealed class LongIndexForm : IIndexForm
     public byte[] KeyOf(string index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> journal)
     {
         var slot = Slots.ComputeSlot(journal);
-        return [.. Head(index), .. Keys.Hinted(key, [(byte)(slot >> 8), (byte)slot, .. journal])];
+        return [.. KeyPrefix(index), .. Keys.EncodeHintAndField(key, [(byte)(slot >> 8), (byte)slot, .. journal])];
     }
 
     public byte[] ValueOf(IndexRow row, ReadOnlySpan<byte> journal) =>
@@ -42,20 +42,20 @@ internal sealed class LongIndexForm : IIndexForm
     public IEnumerable<IndexRow> Read(KeySpace rows, string index, byte[] prefix, byte[] from)
     {
         var common = Escaped(prefix);
-        byte[] under = [.. Head(index), .. common];
+        byte[] under = [.. KeyPrefix(index), .. common];
         return rows.Under(under, Escaped(from).AsMemory(common.Length))
             .Select(row => Parse([.. under, .. row.Key.Span], row.Value));
     }
 
     public IndexRow Parse(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value) =>
         new(
-            Keys.Unhinted(key[(5 + BinaryPrimitives.ReadInt32BigEndian(key[1..]))..]).Hint,
+            Keys.DecodeHintAndField(key[(5 + BinaryPrimitives.ReadInt32BigEndian(key[1..]))..]).Hint,
             value.Span[0] == 1,
             Keys.Number(value.Span[1..]),
             value[9..]
         );
 
-    private static byte[] Head(string index)
+    private static byte[] KeyPrefix(string index)
     {
         var name = SystemKeys.Bytes(index);
         var key = new byte[5 + name.Length];
@@ -65,7 +65,7 @@ internal sealed class LongIndexForm : IIndexForm
         return key;
     }
 
-    private static byte[] Escaped(ReadOnlySpan<byte> key) => Keys.Hinted(key, default)[..^2];
+    private static byte[] Escaped(ReadOnlySpan<byte> key) => Keys.EncodeHintAndField(key, default)[..^2];
 }
 
 /// <summary>
@@ -79,27 +79,27 @@ internal sealed class ShortIndexForm : IIndexForm
     private const byte NameEnd = 0xff;
 
     private const byte OtherJournal = 0xff;
-    private const int EntryLength = 0x0f;
-    private const int OfNumber = 0x10;
-    private const int WithoutDirectory = 0x20;
+    private const int EntryLengthMask = 0x0f;
+    private const int IsNumberFlag = 0x10;
+    private const int DirectoryOmittedFlag = 0x20;
 
-    private static ReadOnlySpan<byte> Directories => "dir-"u8;
+    private static ReadOnlySpan<byte> DirectoryPrefix => "dir-"u8;
 
     public byte[] KeyOf(string index, ReadOnlySpan<byte> key, ReadOnlySpan<byte> journal)
     {
         if (DirectoryOf(journal) is not { } directory)
-            return [.. Head(index), .. ZeroRuns.Encode(key), OtherJournal, .. journal];
+            return [.. KeyPrefix(index), .. ZeroRuns.Encode(key), OtherJournal, .. journal];
         var number = directory.AsSpan().TrimStart((byte)0);
-        return [.. Head(index), .. ZeroRuns.Encode(key), (byte)number.Length, .. number];
+        return [.. KeyPrefix(index), .. ZeroRuns.Encode(key), (byte)number.Length, .. number];
     }
 
     public byte[] ValueOf(IndexRow row, ReadOnlySpan<byte> journal)
     {
         var entry = Keys.Number(row.Entry).AsSpan().TrimStart((byte)0);
-        var flags = entry.Length | (row.IsNumber ? OfNumber : 0);
+        var flags = entry.Length | (row.IsNumber ? IsNumberFlag : 0);
         var value = row.Value.Span;
         return DirectoryOf(journal) is { } directory && value.StartsWith(directory)
-            ? [(byte)(flags | WithoutDirectory), .. entry, .. value[directory.Length..]]
+            ? [(byte)(flags | DirectoryOmittedFlag), .. entry, .. value[directory.Length..]]
             : [(byte)flags, .. entry, .. value];
     }
 
@@ -107,7 +107,7 @@ internal sealed class ShortIndexForm : IIndexForm
     {
         // Trailing zeros of the prefix may be part of a longer run.
         var common = ZeroRuns.Encode(prefix.AsSpan().TrimEnd((byte)0))[..^ZeroRuns.EndLength];
-        byte[] under = [.. Head(index), .. common];
+        byte[] under = [.. KeyPrefix(index), .. common];
         return rows.Under(under, ZeroRuns.Encode(from).AsMemory(common.Length))
             .Select(row => Parse([.. under, .. row.Key.Span], row.Value))
             .TakeWhile(row => row.Key.AsSpan().StartsWith(prefix));
@@ -118,11 +118,11 @@ internal sealed class ShortIndexForm : IIndexForm
         var stored = key[(key.IndexOf(NameEnd) + 1)..];
         var decoded = ZeroRuns.Decode(stored, out var length);
         var flags = value.Span[0];
-        var entry = value.Span.Slice(1, flags & EntryLength);
+        var entry = value.Span.Slice(1, flags & EntryLengthMask);
         var rest = value[(1 + entry.Length)..];
-        if ((flags & WithoutDirectory) != 0)
+        if ((flags & DirectoryOmittedFlag) != 0)
             rest = (byte[])[.. Padded(stored[(length + 1)..]), .. rest.Span];
-        return new IndexRow(decoded, (flags & OfNumber) != 0, Keys.Number(Padded(entry)), rest);
+        return new IndexRow(decoded, (flags & IsNumberFlag) != 0, Keys.Number(Padded(entry)), rest);
     }
 
     private static byte[] Padded(ReadOnlySpan<byte> number)
@@ -134,13 +134,17 @@ internal sealed class ShortIndexForm : IIndexForm
 
     /// <summary>Returns the 8-byte id in a name of "dir-" and 16 lowercase hex digits, or else null.</summary>
     private static byte[]? DirectoryOf(ReadOnlySpan<byte> journal) =>
-        journal.Length == Directories.Length + 16
-        && journal.StartsWith(Directories)
-        && !journal[Directories.Length..].ContainsAnyExcept("0123456789abcdef"u8)
+        journal.Length == DirectoryPrefix.Length + 16
+        && journal.StartsWith(DirectoryPrefix)
+        && !journal[DirectoryPrefix.Length..].ContainsAnyExcept("0123456789abcdef"u8)
             ? Keys.Number(
-                ulong.Parse(journal[Directories.Length..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
+                ulong.Parse(
+                    journal[DirectoryPrefix.Length..],
+                    NumberStyles.AllowHexSpecifier,
+                    CultureInfo.InvariantCulture
+                )
             )
             : null;
 
-    private static byte[] Head(string index) => [(byte)'I', .. SystemKeys.Bytes(index), NameEnd];
+    private static byte[] KeyPrefix(string index) => [(byte)'I', .. SystemKeys.Bytes(index), NameEnd];
 }

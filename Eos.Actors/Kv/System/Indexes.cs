@@ -59,18 +59,18 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
         if (question.After.Length > 0)
         {
             if (question.After.Span.StartsWith(prefix))
-                from = KeySpace.Behind(question.After);
+                from = KeySpace.Successor(question.After);
             else if (question.After.Span.SequenceCompareTo(prefix) > 0)
                 return new IndexRows([], false);
         }
         var stored = Short.Read(rows, question.Index, prefix, from);
         if (MayHaveLong)
-            stored = InOrder(Long.Read(rows, question.Index, prefix, from), stored);
+            stored = MergeSorted(Long.Read(rows, question.Index, prefix, from), stored);
 
         var found = ImmutableArray.CreateBuilder<KvRow>();
         var max = Math.Clamp(question.MaxRows, 1, MaxRows);
         var room = MaxPage;
-        foreach (var row in Merged(stored))
+        foreach (var row in CombineByKey(stored))
         {
             if (found.Count == max || (room -= row.Key.Length + row.Value.Length) < 0)
                 return new IndexRows(found.ToImmutable(), true);
@@ -104,7 +104,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
         return rows.Get(key) is { } value && form.Parse(key, value) is { IsNumber: true } row ? Number(row) : 0;
     }
 
-    private static IEnumerable<IndexRow> InOrder(IEnumerable<IndexRow> some, IEnumerable<IndexRow> others)
+    private static IEnumerable<IndexRow> MergeSorted(IEnumerable<IndexRow> some, IEnumerable<IndexRow> others)
     {
         using var other = others.GetEnumerator();
         var hasOther = other.MoveNext();
@@ -119,7 +119,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
     }
 
     /// <summary>Merges rows that are sorted by key into one row per key.</summary>
-    private static IEnumerable<IndexRow> Merged(IEnumerable<IndexRow> found)
+    private static IEnumerable<IndexRow> CombineByKey(IEnumerable<IndexRow> found)
     {
         IndexRow? open = null;
         foreach (var row in found)

@@ -14,11 +14,11 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     private const int MaxPage = 16 << 20;
 
     /// <summary>A journal's header row: its highest and first sequence numbers, and its writer's fence.</summary>
-    private readonly record struct End(long Highest, long First, ulong Token, ReadOnlyMemory<byte> Lease)
+    private readonly record struct JournalHeader(long Highest, long First, ulong Token, ReadOnlyMemory<byte> Lease)
     {
-        public static readonly End None = new(0, 1, 0, default);
+        public static readonly JournalHeader None = new(0, 1, 0, default);
 
-        public static End Parse(ReadOnlyMemory<byte> row) =>
+        public static JournalHeader Parse(ReadOnlyMemory<byte> row) =>
             new((long)Keys.Number(row.Span), (long)Keys.Number(row.Span[8..]), Keys.Number(row.Span[16..]), row[24..]);
 
         public byte[] ToBytes()
@@ -37,7 +37,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
         var id = SystemKeys.Bytes(entry.PersistenceId);
         var lease = SystemKeys.Bytes(entry.Fence.Lease);
         if (!leases.Holds(lease, entry.Fence.Token, at.Now))
-            return new Refused(Errno.Stale, leases.Stale(entry.Fence, at.Now));
+            return new Refused(Errno.Stale, leases.DescribeStaleFence(entry.Fence, at.Now));
         var end = Find(id) with { Token = entry.Fence.Token, Lease = lease };
         rows.Put(SystemKeys.Journal(id), end.ToBytes());
         return new Claimed(end.Highest);
@@ -47,14 +47,14 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
         var end = Find(id);
-        if (Refuse(end, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (ValidateWriter(end, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         if (end.Highest != entry.ExpectedSequenceNr)
             return new Refused(
                 Errno.Stale,
                 $"journal '{entry.PersistenceId}' ends at {end.Highest}, not at {entry.ExpectedSequenceNr}"
             );
-        if (indexes.Feeds.Refuse(entry.Index) is { } late)
+        if (indexes.Feeds.Validate(entry.Index) is { } late)
             return late;
 
         var number = end.Highest;
@@ -75,7 +75,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
         var end = Find(id);
-        if (Refuse(end, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (ValidateWriter(end, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         var first = Math.Min(entry.ToSequenceNr, end.Highest) + 1;
         if (first <= end.First)
@@ -111,20 +111,21 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     }
 
     /// <summary>Lazily lists the journals after the given id, in row order, with their last sequence numbers.</summary>
-    public IEnumerable<(ReadOnlyMemory<byte> Id, long Highest)> Behind(string after)
+    public IEnumerable<(ReadOnlyMemory<byte> Id, long Highest)> ListAfter(string after)
     {
         var from =
             after.Length == 0
                 ? default
-                : (ReadOnlyMemory<byte>)KeySpace.Behind(SystemKeys.Journal(SystemKeys.Bytes(after)).AsMemory(1));
-        return rows.Under(SystemKeys.Journals, from).Select(row => (row.Key[2..], End.Parse(row.Value).Highest));
+                : (ReadOnlyMemory<byte>)KeySpace.Successor(SystemKeys.Journal(SystemKeys.Bytes(after)).AsMemory(1));
+        return rows.Under(SystemKeys.Journals, from)
+            .Select(row => (row.Key[2..], JournalHeader.Parse(row.Value).Highest));
     }
 
     /// <summary>Returns an error if the fence may not write for the persistence id, or null if it may.</summary>
-    public Refused? Refuse(ReadOnlySpan<byte> id, string name, Fence fence, TimeSpan now) =>
-        Refuse(Find(id), name, fence, now);
+    public Refused? ValidateWriter(ReadOnlySpan<byte> id, string name, Fence fence, TimeSpan now) =>
+        ValidateWriter(Find(id), name, fence, now);
 
-    private Refused? Refuse(End end, string name, Fence fence, TimeSpan now)
+    private Refused? ValidateWriter(JournalHeader end, string name, Fence fence, TimeSpan now)
     {
         var lease = SystemKeys.Bytes(fence.Lease);
         if (end.Token != fence.Token || !end.Lease.Span.SequenceEqual(lease))
@@ -136,8 +137,11 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
                 $"journal '{name}' is claimed by {owner}, not by lease '{fence.Lease}' under token {fence.Token}"
             );
         }
-        return leases.Holds(lease, fence.Token, now) ? null : new Refused(Errno.Stale, leases.Stale(fence, now));
+        return leases.Holds(lease, fence.Token, now)
+            ? null
+            : new Refused(Errno.Stale, leases.DescribeStaleFence(fence, now));
     }
 
-    private End Find(ReadOnlySpan<byte> id) => rows.Get(SystemKeys.Journal(id)) is { } row ? End.Parse(row) : End.None;
+    private JournalHeader Find(ReadOnlySpan<byte> id) =>
+        rows.Get(SystemKeys.Journal(id)) is { } row ? JournalHeader.Parse(row) : JournalHeader.None;
 }

@@ -12,20 +12,20 @@ namespace Eos.Kv;
 internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
 {
     /// <summary>A snapshot's header row: its key (sequence number and time) and its total and stored chunks.</summary>
-    private readonly record struct Head(ReadOnlyMemory<byte> Version, int Chunks, int Here)
+    private readonly record struct SnapshotHeader(ReadOnlyMemory<byte> Version, int Chunks, int StoredChunks)
     {
         public long SequenceNr => Version.IsEmpty ? 0 : (long)Keys.Number(Version.Span);
         public long Timestamp => SystemKeys.Time(Version.Span[8..]);
-        public bool Complete => Here == Chunks;
+        public bool Complete => StoredChunks == Chunks;
 
-        public static Head Parse(ReadOnlyMemory<byte> version, ReadOnlySpan<byte> row) =>
+        public static SnapshotHeader Parse(ReadOnlyMemory<byte> version, ReadOnlySpan<byte> row) =>
             new(version, BinaryPrimitives.ReadInt32BigEndian(row), BinaryPrimitives.ReadInt32BigEndian(row[4..]));
 
         public byte[] ToBytes()
         {
             var row = new byte[8];
             BinaryPrimitives.WriteInt32BigEndian(row, Chunks);
-            BinaryPrimitives.WriteInt32BigEndian(row.AsSpan(4), Here);
+            BinaryPrimitives.WriteInt32BigEndian(row.AsSpan(4), StoredChunks);
             return row;
         }
     }
@@ -33,12 +33,12 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
     public IAnswer Put(PutSnapshot entry, Moment at)
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
-        if (journals.Refuse(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (journals.ValidateWriter(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         byte[] version = [.. Keys.Number((ulong)entry.SequenceNr), .. SystemKeys.Time(entry.Timestamp)];
         var head = rows.Get(SystemKeys.Snapshot(id, version)) is { } row
-            ? Head.Parse(version, row.Span)
-            : new Head(version, entry.Chunks, 0);
+            ? SnapshotHeader.Parse(version, row.Span)
+            : new SnapshotHeader(version, entry.Chunks, 0);
         if (head.Chunks != entry.Chunks)
             return new Refused(
                 Errno.Invalid,
@@ -48,7 +48,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         if (rows.Has(chunk))
             return Done.Instance;
         rows.Add(chunk, entry.Bytes.Span);
-        head = head with { Here = head.Here + 1 };
+        head = head with { StoredChunks = head.StoredChunks + 1 };
         rows.Put(SystemKeys.Snapshot(id, version), head.ToBytes());
         if (head.Complete)
             Supersede(id, head);
@@ -58,7 +58,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
     public IAnswer Drop(DropSnapshots entry, Moment at)
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
-        if (journals.Refuse(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (journals.ValidateWriter(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         foreach (var head in All(id).ToList())
         {
@@ -104,7 +104,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         var found = ImmutableArray.CreateBuilder<string>();
         var looks = 0;
         var prefix = SystemKeys.Bytes(question.Prefix);
-        foreach (var (id, highest) in journals.Behind(question.After))
+        foreach (var (id, highest) in journals.ListAfter(question.After))
         {
             var name = SystemKeys.Text(id.Span);
             if (
@@ -118,7 +118,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         return new LongJournalsFound(found.ToImmutable(), "");
     }
 
-    private void Supersede(byte[] id, Head by)
+    private void Supersede(byte[] id, SnapshotHeader by)
     {
         foreach (var head in All(id).ToList())
         {
@@ -129,7 +129,7 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
         }
     }
 
-    private void Remove(byte[] id, Head head)
+    private void Remove(byte[] id, SnapshotHeader head)
     {
         for (var chunk = 0; chunk < head.Chunks; chunk++)
             rows.Delete(SystemKeys.Chunk(id, head.Version.Span, chunk));
@@ -137,10 +137,10 @@ internal sealed class PersistedSnapshots(KeySpace rows, Journals journals)
     }
 
     /// <summary>Returns the snapshots of a persistence id, ordered by sequence number and then by time.</summary>
-    private IEnumerable<Head> All(byte[] id) =>
-        rows.Under(SystemKeys.Snapshots(id)).Select(row => Head.Parse(row.Key, row.Value.Span));
+    private IEnumerable<SnapshotHeader> All(byte[] id) =>
+        rows.Under(SystemKeys.Snapshots(id)).Select(row => SnapshotHeader.Parse(row.Key, row.Value.Span));
 
-    private static bool Within(Head head, long minNumber, long maxNumber, long minTime, long maxTime) =>
+    private static bool Within(SnapshotHeader head, long minNumber, long maxNumber, long minTime, long maxTime) =>
         head.SequenceNr >= minNumber
         && head.SequenceNr <= maxNumber
         && head.Timestamp >= minTime

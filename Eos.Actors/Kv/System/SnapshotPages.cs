@@ -16,7 +16,7 @@ internal sealed class SnapshotPages(KeySpace rows, Journals journals)
     public IAnswer Put(PutPages entry, Moment at)
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
-        if (journals.Refuse(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (journals.ValidateWriter(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         foreach (var page in entry.Pages)
             rows.Put(SystemKeys.Page(id, page.Key), page.Bytes.Span);
@@ -26,7 +26,7 @@ internal sealed class SnapshotPages(KeySpace rows, Journals journals)
     public IAnswer Drop(DropPages entry, Moment at)
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
-        if (journals.Refuse(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
+        if (journals.ValidateWriter(id, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         foreach (var key in entry.Keys)
             rows.Delete(SystemKeys.Page(id, key));

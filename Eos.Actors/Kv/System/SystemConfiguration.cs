@@ -25,7 +25,7 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
     public IAnswer Set(SetConfiguration entry, Moment at)
     {
         if (entry.Fence is { } fence && !leases.Holds(SystemKeys.Bytes(fence.Lease), fence.Token, at.Now))
-            return new Refused(Errno.Stale, leases.Stale(fence, at.Now));
+            return new Refused(Errno.Stale, leases.DescribeStaleFence(fence, at.Now));
         var version = Version();
         if (entry.IfVersion is { } expected && expected != version)
             return new Refused(Errno.Stale, $"the configuration has version {version}, not {expected}");
@@ -50,7 +50,7 @@ internal sealed class SystemConfiguration(KeySpace rows, SystemLeases leases)
         var prefix = SystemKeys.Setting(SystemKeys.Bytes(question.Prefix));
         var from =
             question.After.StartsWith(question.Prefix, StringComparison.Ordinal) && question.After.Length > 0
-                ? KeySpace.Behind(SystemKeys.Bytes(question.After[question.Prefix.Length..]))
+                ? KeySpace.Successor(SystemKeys.Bytes(question.After[question.Prefix.Length..]))
                 : [];
         var found = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         var room = question.MaxBytes > 0 ? question.MaxBytes : long.MaxValue;

@@ -14,7 +14,7 @@ namespace Eos.Kv;
 internal static class SystemKeys
 {
     public static readonly byte[] Leases = "l"u8.ToArray();
-    public static readonly byte[] Reviews = "x"u8.ToArray();
+    public static readonly byte[] ExpiryChecks = "x"u8.ToArray();
     public static readonly byte[] Configuration = "c"u8.ToArray();
     public static readonly byte[] Journals = "j"u8.ToArray();
     public static readonly byte[] Version = "v"u8.ToArray();
@@ -35,7 +35,7 @@ internal static class SystemKeys
 
     public static byte[] Outcome(Guid client, ulong number) => Join('o', client, Keys.Number(number));
 
-    public static byte[] Review(TimeSpan at, Guid client) =>
+    public static byte[] ExpiryCheck(TimeSpan at, Guid client) =>
         [(byte)'x', .. Time(at), .. client.ToByteArray(bigEndian: true)];
 
     /// <summary>Builds the key of a journal's header row: <c>j</c>, the slot and the id.</summary>
@@ -49,7 +49,7 @@ internal static class SystemKeys
     }
 
     /// <summary>Builds the key prefix for one kind of an id's rows, with <c>room</c> spare bytes at the end.</summary>
-    public static byte[] OfId(char kind, ReadOnlySpan<byte> id, int room = 0)
+    public static byte[] IdPrefix(char kind, ReadOnlySpan<byte> id, int room = 0)
     {
         var key = new byte[7 + id.Length + room];
         key[0] = (byte)kind;
@@ -59,32 +59,33 @@ internal static class SystemKeys
         return key;
     }
 
-    public static byte[] Events(ReadOnlySpan<byte> id) => OfId('e', id);
+    public static byte[] Events(ReadOnlySpan<byte> id) => IdPrefix('e', id);
 
     public static byte[] Event(ReadOnlySpan<byte> id, long number)
     {
-        var key = OfId('e', id, 8);
+        var key = IdPrefix('e', id, 8);
         BinaryPrimitives.WriteInt64BigEndian(key.AsSpan(7 + id.Length), number);
         return key;
     }
 
-    public static byte[] Snapshots(ReadOnlySpan<byte> id) => OfId('p', id);
+    public static byte[] Snapshots(ReadOnlySpan<byte> id) => IdPrefix('p', id);
 
-    public static byte[] Snapshot(ReadOnlySpan<byte> id, ReadOnlySpan<byte> version) => [.. OfId('p', id), .. version];
+    public static byte[] Snapshot(ReadOnlySpan<byte> id, ReadOnlySpan<byte> version) =>
+        [.. IdPrefix('p', id), .. version];
 
     public static byte[] Chunk(ReadOnlySpan<byte> id, ReadOnlySpan<byte> version, int chunk)
     {
-        var key = OfId('q', id, version.Length + 4);
+        var key = IdPrefix('q', id, version.Length + 4);
         version.CopyTo(key.AsSpan(7 + id.Length));
         BinaryPrimitives.WriteInt32BigEndian(key.AsSpan(key.Length - 4), chunk);
         return key;
     }
 
-    public static byte[] Pages(ReadOnlySpan<byte> id) => OfId('g', id);
+    public static byte[] Pages(ReadOnlySpan<byte> id) => IdPrefix('g', id);
 
     public static byte[] Page(ReadOnlySpan<byte> id, ulong key)
     {
-        var row = OfId('g', id, 8);
+        var row = IdPrefix('g', id, 8);
         BinaryPrimitives.WriteUInt64BigEndian(row.AsSpan(7 + id.Length), key);
         return row;
     }

@@ -17,7 +17,7 @@ internal sealed class SystemLeases(KeySpace rows)
     /// <summary>
     /// A lease row. A bound lease stores its session's name and token, and expires with that session.
     /// </summary>
-    private readonly record struct Held(
+    private readonly record struct LeaseRecord(
         ulong Token,
         TimeSpan Until,
         ulong SessionToken,
@@ -27,10 +27,10 @@ internal sealed class SystemLeases(KeySpace rows)
     {
         public bool Bound => SessionToken != 0;
 
-        public static Held Parse(ReadOnlyMemory<byte> row)
+        public static LeaseRecord Parse(ReadOnlyMemory<byte> row)
         {
             var session = 26 + BinaryPrimitives.ReadUInt16BigEndian(row.Span[24..]);
-            return new Held(
+            return new LeaseRecord(
                 Keys.Number(row.Span),
                 new TimeSpan((long)Keys.Number(row.Span[8..])),
                 Keys.Number(row.Span[16..]),
@@ -66,7 +66,7 @@ internal sealed class SystemLeases(KeySpace rows)
             Current(SystemKeys.Bytes(entry.Name), at.Now) is { } current
             && HasSession(entry.Sessions, current.Holder.Span, at.Now)
                 ? current
-                : default(Held?);
+                : default(LeaseRecord?);
         return Acquire(new AcquireLease(entry.Name, entry.Holder, entry.Duration), held, at);
     }
 
@@ -75,7 +75,7 @@ internal sealed class SystemLeases(KeySpace rows)
         var name = SystemKeys.Bytes(entry.Name);
         if (Current(name, at.Now) is { Bound: false } held && held.Token == entry.Token)
             return Extend(entry.Name, name, held, at.Now + entry.Duration);
-        return new Refused(Errno.Stale, Stale(new Fence(entry.Name, entry.Token), at.Now));
+        return new Refused(Errno.Stale, DescribeStaleFence(new Fence(entry.Name, entry.Token), at.Now));
     }
 
     /// <summary>Acquires a lease bound to a session. The same holder in the same session keeps its token.</summary>
@@ -85,11 +85,15 @@ internal sealed class SystemLeases(KeySpace rows)
         var holder = SystemKeys.Bytes(entry.Holder);
         var session = SystemKeys.Bytes(entry.Session.Lease);
         if (Current(session, at.Now) is not { } node || node.Token != entry.Session.Token)
-            return new Refused(Errno.Stale, Stale(entry.Session, at.Now));
+            return new Refused(Errno.Stale, DescribeStaleFence(entry.Session, at.Now));
         if (node.Bound)
             return new Refused(Errno.Invalid, $"lease '{entry.Session.Lease}' is bound itself and can't bind others");
         if (Current(name, at.Now) is not { } held)
-            return Grant(entry.Name, name, new Held(at.Index.Value, node.Until, entry.Session.Token, session, holder));
+            return Grant(
+                entry.Name,
+                name,
+                new LeaseRecord(at.Index.Value, node.Until, entry.Session.Token, session, holder)
+            );
         var same =
             held.SessionToken == entry.Session.Token
             && held.Session.Span.SequenceEqual(session)
@@ -105,18 +109,18 @@ internal sealed class SystemLeases(KeySpace rows)
         return Done.Instance;
     }
 
-    public IAnswer Look(LookAtLeases question, TimeSpan now) =>
+    public IAnswer List(LookAtLeases question, TimeSpan now) =>
         new Leases(
             [
                 .. rows.Under([.. SystemKeys.Leases, .. SystemKeys.Bytes(question.Prefix)])
                     .Select(row =>
                     {
-                        var held = Held.Parse(row.Value);
+                        var held = LeaseRecord.Parse(row.Value);
                         return new LeaseRow(
                             question.Prefix + SystemKeys.Text(row.Key.Span),
                             SystemKeys.Text(held.Holder.Span),
                             held.Token,
-                            End(held) - now
+                            ExpiryOf(held) - now
                         );
                     }),
             ],
@@ -128,22 +132,26 @@ internal sealed class SystemLeases(KeySpace rows)
         Current(lease, now) is { } held && held.Token == token;
 
     /// <summary>Returns the error text that explains why a fence may not write.</summary>
-    public string Stale(Fence fence, TimeSpan now) =>
+    public string DescribeStaleFence(Fence fence, TimeSpan now) =>
         Find(SystemKeys.Bytes(fence.Lease)) switch
         {
             null => $"lease '{fence.Lease}' is held by nobody, not under token {fence.Token}",
             { } held when held.Token != fence.Token =>
                 $"lease '{fence.Lease}' has token {held.Token}, not {fence.Token}",
             { } held => $"lease '{fence.Lease}' under token {fence.Token} has been over for "
-                + $"{(now - End(held)).TotalMilliseconds:0} ms",
+                + $"{(now - ExpiryOf(held)).TotalMilliseconds:0} ms",
         };
 
-    private IAnswer Acquire(AcquireLease entry, Held? current, Moment at)
+    private IAnswer Acquire(AcquireLease entry, LeaseRecord? current, Moment at)
     {
         var name = SystemKeys.Bytes(entry.Name);
         var holder = SystemKeys.Bytes(entry.Holder);
         if (current is not { } held)
-            return Grant(entry.Name, name, new Held(at.Index.Value, at.Now + entry.Duration, 0, default, holder));
+            return Grant(
+                entry.Name,
+                name,
+                new LeaseRecord(at.Index.Value, at.Now + entry.Duration, 0, default, holder)
+            );
         return !held.Bound && held.Holder.Span.SequenceEqual(holder)
             ? Extend(entry.Name, name, held, at.Now + entry.Duration)
             : Busy(entry.Name, held, at.Now);
@@ -152,7 +160,7 @@ internal sealed class SystemLeases(KeySpace rows)
     private bool HasSession(string sessions, ReadOnlySpan<byte> holder, TimeSpan now) =>
         Current([.. SystemKeys.Bytes(sessions), .. holder], now) is not null;
 
-    private LeaseGranted Grant(string text, byte[] name, Held held)
+    private LeaseGranted Grant(string text, byte[] name, LeaseRecord held)
     {
         rows.Put(SystemKeys.Lease(name), held.ToBytes());
         return new LeaseGranted(text, held.Token, held.Until);
@@ -161,21 +169,22 @@ internal sealed class SystemLeases(KeySpace rows)
     /// <summary>
     /// Extends a lease but never shortens it: renewals may be applied out of order, and the holder relies on each one.
     /// </summary>
-    private LeaseGranted Extend(string text, byte[] name, Held held, TimeSpan until) =>
+    private LeaseGranted Extend(string text, byte[] name, LeaseRecord held, TimeSpan until) =>
         until > held.Until
             ? Grant(text, name, held with { Until = until })
             : new LeaseGranted(text, held.Token, held.Until);
 
-    private LeaseHeld Busy(string name, Held held, TimeSpan now) =>
-        new(name, SystemKeys.Text(held.Holder.Span), held.Token, End(held) - now);
+    private LeaseHeld Busy(string name, LeaseRecord held, TimeSpan now) =>
+        new(name, SystemKeys.Text(held.Holder.Span), held.Token, ExpiryOf(held) - now);
 
-    private Held? Find(ReadOnlySpan<byte> name) => rows.Get(SystemKeys.Lease(name)) is { } row ? Held.Parse(row) : null;
+    private LeaseRecord? Find(ReadOnlySpan<byte> name) =>
+        rows.Get(SystemKeys.Lease(name)) is { } row ? LeaseRecord.Parse(row) : null;
 
-    private Held? Current(ReadOnlySpan<byte> name, TimeSpan now) =>
-        Find(name) is { } held && End(held) > now ? held : null;
+    private LeaseRecord? Current(ReadOnlySpan<byte> name, TimeSpan now) =>
+        Find(name) is { } held && ExpiryOf(held) > now ? held : null;
 
     /// <summary>Returns the lease's expiry time, or zero if the session that it is bound to is gone.</summary>
-    private TimeSpan End(Held held)
+    private TimeSpan ExpiryOf(LeaseRecord held)
     {
         if (!held.Bound)
             return held.Until;

@@ -56,7 +56,7 @@ internal sealed class SystemSpace
     public IAnswer Answer(IQuestion question, TimeSpan now) =>
         question switch
         {
-            LookAtLeases x => _leases.Look(x, now),
+            LookAtLeases x => _leases.List(x, now),
             ReadJournal x => _journals.Read(x),
             ScanIndex x => _indexes.Scan(x),
             FindSnapshot x => _snapshots.Find(x),

@@ -13,7 +13,7 @@ namespace Eos.Kv;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class KvWire
 {
-    private static readonly Kinds<IEntry> Entries = new(
+    private static readonly WireTypeTable<IEntry> Entries = new(
         "entry",
         [
             (1, KvEntryWire.UserCommands),
@@ -36,7 +36,7 @@ public static class KvWire
         ]
     );
 
-    private static readonly Kinds<IQuestion> Questions = new(
+    private static readonly WireTypeTable<IQuestion> Questions = new(
         "question",
         [
             (1, KvQuestionWire.UserReads),
@@ -52,7 +52,7 @@ public static class KvWire
         ]
     );
 
-    private static readonly Kinds<IAnswer> Answers = new(
+    private static readonly WireTypeTable<IAnswer> Answers = new(
         "answer",
         [
             (1, KvAnswerWire.Replies),
@@ -100,7 +100,7 @@ public static class KvWire
     public static IEnumerable<Manifest> Manifests =>
         [.. Entries.Manifests, .. Questions.Manifests, .. Answers.Manifests];
 
-    public static ReadOnlyMemory<byte> Encode(IEntry entry) => Entries.Encode(entry, KvEntryWire.Room(entry));
+    public static ReadOnlyMemory<byte> Encode(IEntry entry) => Entries.Encode(entry, KvEntryWire.EstimateSize(entry));
 
     public static ReadOnlyMemory<byte> Encode(IQuestion question) => Questions.Encode(question, 128);
 

@@ -14,7 +14,7 @@ namespace Eos.Namespace;
 public static class QuotaRules
 {
     /// <summary>The fraction of a limit above which the status is "warning".</summary>
-    private const double Warning = 0.95;
+    private const double WarningThreshold = 0.95;
 
     /// <summary>The attribute that enforces a quota node even if the space has quota off. Not inherited.</summary>
     internal const string EnforceKey = "sys.quota.enforce";
@@ -45,7 +45,7 @@ public static class QuotaRules
     {
         if (!MayEnd(c.Call.Caller))
             return c.Refuse(Errno.NotPermitted, "only root and adm may remove quota nodes");
-        return s.Self!.IsQuotaNode ? Accept(c, new QuotaEnded(c.StampAt(facts))) : NoNode(c);
+        return s.Self!.IsQuotaNode ? Accept(c, new QuotaEnded(c.StampAt(facts))) : RejectNotQuotaNode(c);
     }
 
     public static Decision CorrectQuota(DirectoryState s, CorrectQuota c, Facts facts)
@@ -53,7 +53,7 @@ public static class QuotaRules
         if (!c.Call.Caller.IsRoot)
             return c.Refuse(Errno.NotPermitted, "only root may correct quota usage");
         if (!s.Self!.IsQuotaNode)
-            return NoNode(c);
+            return RejectNotQuotaNode(c);
         var sums = QuotaNode.Empty.UsageOf(c.Subject, s.Totals.Own, s.Totals.Below.Usage);
         var old = s.Quota.Corrections.GetValueOrDefault(c.Subject);
         var correction = new QuotaCorrection(
@@ -71,7 +71,7 @@ public static class QuotaRules
     {
         if (!c.Call.Caller.IsRoot)
             return c.Refuse(Errno.NotPermitted, "only root may recount quota usage");
-        return s.Self!.IsQuotaNode ? Accept(c, new QuotaRecounted(c.StampAt(facts))) : NoNode(c);
+        return s.Self!.IsQuotaNode ? Accept(c, new QuotaRecounted(c.StampAt(facts))) : RejectNotQuotaNode(c);
     }
 
     public static Decision RecountTotals(DirectoryState s, RecountTotals c, Facts facts)
@@ -89,7 +89,12 @@ public static class QuotaRules
             return new QuotaSaid(q.Directory, q.Op, "", null);
         var subjects = SubjectsOf(s.Quota, q.Owner);
         if (subjects.Count == 0 && !q.AllowsUnlimited)
-            return new QuotaSaid(q.Directory, q.Op, $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota on this quota node", null);
+            return new QuotaSaid(
+                q.Directory,
+                q.Op,
+                $"uid={q.Owner.Uid} gid={q.Owner.Gid} has no quota on this quota node",
+                null
+            );
 
         var left = default(ulong?);
         foreach (var subject in subjects)
@@ -139,20 +144,20 @@ public static class QuotaRules
             return "ignored";
         if (used >= limit)
             return "exceeded";
-        return used > limit * Warning ? "warning" : "ok";
+        return used > limit * WarningThreshold ? "warning" : "ok";
     }
 
     /// <summary>Subtracts a share, clamping at zero, because the totals lag and may not include it yet.</summary>
     private static Usage Without(Usage usage, Usage share) =>
         new(
-            Less(usage.Files, share.Files),
-            Less(usage.Logical, share.Logical),
-            Less(usage.Physical, share.Physical),
-            Less(usage.BookedFiles, share.BookedFiles),
-            Less(usage.BookedBytes, share.BookedBytes)
+            SubtractClamped(usage.Files, share.Files),
+            SubtractClamped(usage.Logical, share.Logical),
+            SubtractClamped(usage.Physical, share.Physical),
+            SubtractClamped(usage.BookedFiles, share.BookedFiles),
+            SubtractClamped(usage.BookedBytes, share.BookedBytes)
         );
 
-    private static ulong Less(ulong value, ulong part) => value > part ? value - part : 0;
+    private static ulong SubtractClamped(ulong value, ulong part) => value > part ? value - part : 0;
 
     /// <summary>
     /// Returns the name of the exceeded limit, or null. As in EOS, a user may have one file more than the limit and a
@@ -171,7 +176,7 @@ public static class QuotaRules
     private static string NameOf(QuotaSubject subject) =>
         subject == QuotaSubject.Project ? "this directory tree" : subject.ToString();
 
-    private static Decision NoNode(ICommand c) => c.Refuse(Errno.Invalid, "not a quota node");
+    private static Decision RejectNotQuotaNode(ICommand c) => c.Refuse(Errno.Invalid, "not a quota node");
 
     private static Decision Accept(ICommand c, IEvent e) => Decision.Accept(e, c.Done());
 }

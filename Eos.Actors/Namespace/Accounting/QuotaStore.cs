@@ -62,7 +62,7 @@ public static class QuotaStore
     );
 
     /// <summary>The codec for field 35 of a directory's snapshot.</summary>
-    internal static readonly Shape<QuotaNode> Book = new(
+    internal static readonly Shape<QuotaNode> NodeCodec = new(
         "quota-book",
         (v, w) =>
         {
@@ -197,14 +197,14 @@ public static class QuotaStore
                 (m, w) =>
                 {
                     w.Part(3, RecordShapes.Directory, m.Self);
-                    w.Part(4, Book, m.Book);
+                    w.Part(4, NodeCodec, m.Book);
                     w.Parts(5, TotalsStore.UsageCodec, m.Usage);
                 },
                 r => new QuotaRead(
                     DirectoryWire.To(r),
                     DirectoryWire.OpOf(r),
                     r.Part(3, RecordShapes.Directory),
-                    r.Part(4, Book),
+                    r.Part(4, NodeCodec),
                     r.Parts(5, TotalsStore.UsageCodec)
                 )
             ),

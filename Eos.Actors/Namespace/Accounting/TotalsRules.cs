@@ -53,7 +53,7 @@ public static class TotalsRules
         if (s.Life is not (Life.Live or Life.Sealed) || !s.Totals.Rows.TryGetValue(child, out var row))
             return (pending, Decision.Nothing);
         if (version <= row.Version)
-            return (pending, new Decision([], null, [Confirm(s, child, row.Version)]));
+            return (pending, new Decision([], null, [Acknowledge(s, child, row.Version)]));
         if (pending.Inbox.TryGetValue(child, out var waiting) && waiting.Row.Version >= version)
             return (pending, Decision.Nothing);
         return (pending with { Inbox = pending.Inbox.SetItem(child, m.Report) }, Decision.Nothing);
@@ -86,7 +86,7 @@ public static class TotalsRules
             return TimeTo(nextInterval);
         if (s.Life is not (Life.Live or Life.Sealed) || !HasParent(s) || !s.Totals.IsDue)
             return null;
-        if (ParentKnowsAll(pending, s))
+        if (IsParentUpToDate(pending, s))
             return TimeTo(pending.LastActivity + settings.SettleAfter);
         return TimeTo(pending.Sent is { } sent ? sent.At + RetryAfter(settings, sent.Tries) : nextInterval);
 
@@ -115,11 +115,11 @@ public static class TotalsRules
         var after = s;
 
         var news = s.Totals.News(pending.Inbox.Values);
-        var heard = FirstOf(news);
+        var heard = TakeBatch(news);
         if (!heard.IsEmpty)
         {
             var stored = new TotalsHeard(stamp, heard);
-            var confirmations = heard.Select(report => Confirm(s, report.Child, report.Row.Version));
+            var confirmations = heard.Select(report => Acknowledge(s, report.Child, report.Row.Version));
             decision = Decision.Accept(stored, null, [.. confirmations]);
             after = s.Apply(stored);
         }
@@ -127,7 +127,7 @@ public static class TotalsRules
         var next = isAll ? pending.WithoutInbox() : pending.WithoutReportsOf(heard);
 
         var isNew = after.Totals.IsDue || after.Totals.Version != s.Totals.Version;
-        if (HasParent(after) && !ParentKnowsAll(next, after) && isNew)
+        if (HasParent(after) && !IsParentUpToDate(next, after) && isNew)
         {
             if (next.Sent is not { } sent || now - sent.At >= RetryAfter(settings, sent.Tries))
             {
@@ -137,7 +137,7 @@ public static class TotalsRules
         }
         else if (
             after.Totals.IsDue
-            && ParentKnowsAll(next, after)
+            && IsParentUpToDate(next, after)
             && now - pending.LastActivity >= settings.SettleAfter
         )
         {
@@ -149,7 +149,7 @@ public static class TotalsRules
     }
 
     /// <summary>Returns as many reports as fit in one event, and at least one.</summary>
-    private static ImmutableArray<ChildReport> FirstOf(ImmutableArray<ChildReport> reports)
+    private static ImmutableArray<ChildReport> TakeBatch(ImmutableArray<ChildReport> reports)
     {
         var count = 0;
         var rows = 0;
@@ -163,13 +163,13 @@ public static class TotalsRules
     private static bool HasParent(DirectoryState s) =>
         s.Self is { } self && self.Id != DirectoryId.Root && self.Parent != default;
 
-    private static bool ParentKnowsAll(PendingReports pending, DirectoryState s) =>
+    private static bool IsParentUpToDate(PendingReports pending, DirectoryState s) =>
         pending.Kept is { } kept && kept.Parent == s.Self!.Parent && kept.Version >= s.Totals.Version;
 
     /// <summary>Returns the retry delay: three intervals at first, doubling with each attempt up to a limit.</summary>
     private static TimeSpan RetryAfter(TotalsSettings settings, int tries) =>
         settings.Interval * (3 << Math.Min(tries - 1, MaxDoublings));
 
-    private static Effect Confirm(DirectoryState s, DirectoryId child, ulong version) =>
+    private static Effect Acknowledge(DirectoryState s, DirectoryId child, ulong version) =>
         new Effect.SendTotals(new TotalsKept(child, s.Self!.Id, version));
 }

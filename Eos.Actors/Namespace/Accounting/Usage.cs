@@ -70,9 +70,9 @@ public static class UsageTable
     /// <summary>Adds several tables into one.</summary>
     public static ImmutableArray<OwnerUsage> Sum(IEnumerable<ImmutableArray<OwnerUsage>> tables)
     {
-        var sums = new SortedDictionary<Owner, Usage>(Order.Instance);
+        var sums = new SortedDictionary<Owner, Usage>(OwnerComparer.Instance);
         foreach (var table in tables)
-            Gather(sums, table, +1);
+            Accumulate(sums, table, +1);
         return Table(sums);
     }
 
@@ -83,12 +83,12 @@ public static class UsageTable
         IEnumerable<ImmutableArray<OwnerUsage>> come
     )
     {
-        var sums = new SortedDictionary<Owner, Usage>(Order.Instance);
-        Gather(sums, table, +1);
+        var sums = new SortedDictionary<Owner, Usage>(OwnerComparer.Instance);
+        Accumulate(sums, table, +1);
         foreach (var one in come)
-            Gather(sums, one, +1);
+            Accumulate(sums, one, +1);
         foreach (var one in gone)
-            Gather(sums, one, -1);
+            Accumulate(sums, one, -1);
         return Table(sums);
     }
 
@@ -103,7 +103,7 @@ public static class UsageTable
         while (low <= high)
         {
             var middle = (low + high) >> 1;
-            var order = Order.Instance.Compare(table[middle].Owner, owner);
+            var order = OwnerComparer.Instance.Compare(table[middle].Owner, owner);
             if (order == 0)
             {
                 var changed = change(table[middle].Usage);
@@ -120,7 +120,7 @@ public static class UsageTable
         return fresh == default ? table : table.Insert(low, new OwnerUsage(owner, fresh));
     }
 
-    private static void Gather(SortedDictionary<Owner, Usage> sums, ImmutableArray<OwnerUsage> table, int sign)
+    private static void Accumulate(SortedDictionary<Owner, Usage> sums, ImmutableArray<OwnerUsage> table, int sign)
     {
         foreach (var (owner, usage) in table)
         {
@@ -132,9 +132,9 @@ public static class UsageTable
     private static ImmutableArray<OwnerUsage> Table(SortedDictionary<Owner, Usage> sums) =>
         [.. sums.Where(s => s.Value != default).Select(s => new OwnerUsage(s.Key, s.Value))];
 
-    private sealed class Order : IComparer<Owner>
+    private sealed class OwnerComparer : IComparer<Owner>
     {
-        public static readonly Order Instance = new();
+        public static readonly OwnerComparer Instance = new();
 
         public int Compare(Owner x, Owner y) => x.Uid != y.Uid ? x.Uid.CompareTo(y.Uid) : x.Gid.CompareTo(y.Gid);
     }

@@ -34,7 +34,7 @@ public static class AttributeRules
     /// <summary>
     /// The recycle bin's attributes. They are exempt from the size limit, so that any entry can be removed.
     /// </summary>
-    private static readonly string[] OfRecycleBin =
+    private static readonly string[] RecycleBinKeys =
     [
         RecycleNames.PathKey,
         RecycleNames.TraceKey,
@@ -55,7 +55,7 @@ public static class AttributeRules
             (c, refusal) = DavRules.Resolve(s.Self!, file, c, facts.Now);
         refusal ??= ValidateValues(c, attributes);
         refusal ??= ValidateSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
-        if (c.Set.Keys.FirstOrDefault(IsOfAccounts) is { } recent)
+        if (c.Set.Keys.FirstOrDefault(RequiresAccountsFormat) is { } recent)
             refusal ??= Levels.RequireAccounts(facts.Format, recent);
         if (refusal is not null)
             return c.Refuse(refusal);
@@ -65,7 +65,7 @@ public static class AttributeRules
     }
 
     /// <summary>Checks whether nodes of an older release would ignore this attribute.</summary>
-    private static bool IsOfAccounts(string key) =>
+    private static bool RequiresAccountsFormat(string key) =>
         PosixAcl.IsKey(key) || key is PosixRules.Key or EntryAcl.OwnerKey or QuotaRules.EnforceKey or BucketPolicy.Key;
 
     private static Refusal? ValidateKeys(DirectoryState s, SetAttributes c, FileRecord? file, bool isOfDav)
@@ -99,7 +99,8 @@ public static class AttributeRules
         var (attributes, file, refusal) = Find(s, c);
         if (refusal is not null)
             return c.Refuse(refusal);
-        var shares = c.MayShare && !attributes.ContainsKey(EntryAcl.EvaluateKey) && facts.Format >= Levels.OfAccounts;
+        var shares =
+            c.MayShare && !attributes.ContainsKey(EntryAcl.EvaluateKey) && facts.Format >= Levels.AccountsFormat;
         var key =
             shares ? EntryAcl.OwnerKey
             : c.OfUser ? EntryAcl.UserKey
@@ -233,13 +234,13 @@ public static class AttributeRules
         );
         return EntryRoles.OfName(name) switch
         {
-            EntryRole.StagedUpload => SizeRules.ForParts(attributes.RemoveRange(NotOfHidden)),
-            EntryRole.VersionDirectory => attributes.RemoveRange(NotOfHidden),
+            EntryRole.StagedUpload => SizeRules.ForParts(attributes.RemoveRange(NotInheritedByHidden)),
+            EntryRole.VersionDirectory => attributes.RemoveRange(NotInheritedByHidden),
             _ => attributes,
         };
     }
 
-    private static readonly string[] NotOfHidden =
+    private static readonly string[] NotInheritedByHidden =
     [
         "sys.versioning",
         "user.versioning",
@@ -257,12 +258,12 @@ public static class AttributeRules
     }
 
     private static Refusal? ValidateLength(string key, string value) =>
-        Encoding.UTF8.GetByteCount(value) is > MaxValue and var length && !IsBinaryWithin(value)
+        Encoding.UTF8.GetByteCount(value) is > MaxValue and var length && !IsBinaryWithinLimit(value)
             ? new Refusal(Errno.Invalid, $"the value of '{key}' has {length} bytes, the limit is {MaxValue}")
             : null;
 
     /// <summary>Checks whether the value is binary and its decoded size is within the limit.</summary>
-    private static bool IsBinaryWithin(string value) =>
+    private static bool IsBinaryWithinLimit(string value) =>
         value.StartsWith(AttributeKeys.BinaryPrefix, StringComparison.Ordinal)
         && Base64.IsValid(value.AsSpan(AttributeKeys.BinaryPrefix.Length), out var length)
         && length <= MaxValue;
@@ -278,7 +279,7 @@ public static class AttributeRules
 
     private static long SizeOf(ImmutableSortedDictionary<string, string> attributes) =>
         attributes
-            .Where(a => !OfRecycleBin.Contains(a.Key))
+            .Where(a => !RecycleBinKeys.Contains(a.Key))
             .Sum(a => (long)Encoding.UTF8.GetByteCount(a.Key) + Encoding.UTF8.GetByteCount(a.Value));
 
     internal static bool IsKey(string key) =>

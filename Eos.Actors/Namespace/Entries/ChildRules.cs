@@ -38,7 +38,7 @@ public static class ChildRules
             OwnershipRules.OwnerOfNew(c.Call.Caller, parent),
             c.Mode is { } wanted ? (wanted & 0x3ff) | Permission.Inherit : parent.Mode,
             Times.At(facts.Now),
-            DavRules.PassOn(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
+            DavRules.InheritDeepLocks(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
         seed = PosixCreation.Directory(parent, seed, c.Mode);
         if (c.IsPosix && !parent.IsPosix())

@@ -49,7 +49,7 @@ public sealed class EntryPage
     private ImmutableArray<byte[]> _records;
 
     /// <summary>The ids of the entries in record order, or null before the first lookup by id.</summary>
-    private ulong[]? _numbers;
+    private ulong[]? _ids;
 
     internal EntryPage(PageHead head, ImmutableArray<byte[]> records)
     {
@@ -77,7 +77,7 @@ public sealed class EntryPage
 
     public bool IsHere => !_records.IsDefault;
 
-    /// <summary>Whether the records were accessed since the last call to <see cref="Rest"/>.</summary>
+    /// <summary>Whether the records were accessed since the last call to <see cref="ClearTouched"/>.</summary>
     internal bool WasTouched { get; private set; } = true;
 
     internal ImmutableArray<byte[]> Records
@@ -94,15 +94,15 @@ public sealed class EntryPage
     internal IEnumerable<DirectoryEntry> Entries => Records.Select(EntryRecord.Read);
 
     /// <summary>Returns the file and directory with the given id. Only the first call decodes all records.</summary>
-    internal IEnumerable<DirectoryEntry> WithNumber(ulong number)
+    internal IEnumerable<DirectoryEntry> FindById(ulong number)
     {
         var records = Records;
-        var numbers = _numbers ??= [.. Entries.Select(NumberOf)];
+        var numbers = _ids ??= [.. Entries.Select(IdOf)];
         for (var at = -1; (at = Array.IndexOf(numbers, number, at + 1)) >= 0; )
             yield return EntryRecord.Read(records[at]);
     }
 
-    private static ulong NumberOf(DirectoryEntry entry) =>
+    private static ulong IdOf(DirectoryEntry entry) =>
         entry switch
         {
             FileEntry file => file.File.Id.Value,
@@ -153,10 +153,10 @@ public sealed class EntryPage
     internal void Unload()
     {
         if (Key != 0)
-            (_records, _numbers) = (default, null);
+            (_records, _ids) = (default, null);
     }
 
-    internal void Rest() => WasTouched = false;
+    internal void ClearTouched() => WasTouched = false;
 
     /// <summary>The records, if they are loaded. Reading this property does not count as an access.</summary>
     public ImmutableArray<byte[]> Held => _records;

@@ -27,11 +27,11 @@ public sealed partial class EntryPages
     /// <summary>Caches the last lookup, since one command's rules look up the same name many times.</summary>
     private Lookup? _lastFound;
 
-    private EntryPages(ImmutableList<EntryPage> pages, int count, EntryNumbers? numbers = null)
+    private EntryPages(ImmutableList<EntryPage> pages, int count, EntryIdIndex? numbers = null)
     {
         _pages = pages;
         Count = count;
-        _numbers = numbers;
+        _idIndex = numbers;
     }
 
     public int Count { get; }
@@ -41,7 +41,7 @@ public sealed partial class EntryPages
 
     /// <summary>The directory's estimated memory use in bytes, including its pages and loaded records.</summary>
     public long Bytes =>
-        8192 + _pages.Sum(p => 256L + (p.IsHere ? p.Weight + 40L * p.Count : 0)) + (_numbers?.Bytes ?? 0);
+        8192 + _pages.Sum(p => 256L + (p.IsHere ? p.Weight + 40L * p.Count : 0)) + (_idIndex?.Bytes ?? 0);
 
     /// <summary>The pages in order, as a snapshot stores them.</summary>
     public IReadOnlyList<EntryPage> Pages => _pages;
@@ -109,18 +109,18 @@ public sealed partial class EntryPages
     /// <summary>Adds an entry, or replaces the one with the same name.</summary>
     public EntryPages Set(DirectoryEntry entry)
     {
-        if (_numbers is null)
+        if (_idIndex is null)
             return Put(entry);
-        var others = Find(entry.Name) is { } old ? _numbers.Without(old) : _numbers;
+        var others = Find(entry.Name) is { } old ? _idIndex.Without(old) : _idIndex;
         return Put(entry).With(others.With(entry).Bounded());
     }
 
     /// <summary>Removes the named entry, or returns this instance if there is none.</summary>
     public EntryPages Remove(string name)
     {
-        if (_numbers is null)
+        if (_idIndex is null)
             return Drop(name);
-        return Find(name) is { } old ? Drop(name).With(_numbers.Without(old).Bounded()) : this;
+        return Find(name) is { } old ? Drop(name).With(_idIndex.Without(old).Bounded()) : this;
     }
 
     private EntryPages Put(DirectoryEntry entry)

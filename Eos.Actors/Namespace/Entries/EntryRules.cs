@@ -25,7 +25,7 @@ public static class EntryRules
             return c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory");
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, entry) is { } denied)
             return c.Refuse(denied);
-        if (HardLinkRules.ValidateTaking(s, entry) is { } shared)
+        if (HardLinkRules.ValidateRemoval(s, entry) is { } shared)
             return c.Refuse(shared);
         if (!file.IsLink && c.Only is { } only && only != file.Id)
             return c.Refuse(Errno.Stale, $"'{c.Name}' has been replaced by another file");
@@ -73,7 +73,7 @@ public static class EntryRules
             return c.Refuse(denied);
         if (c.From == c.To)
             return Decision.Answer(c.Done());
-        if (HardLinkRules.ValidateTaking(s, source) is { } shared)
+        if (HardLinkRules.ValidateRemoval(s, source) is { } shared)
             return c.Refuse(shared);
         if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode)
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
@@ -92,8 +92,8 @@ public static class EntryRules
         return
             source is FileEntry { File.IsLink: false }
             && c.Displaces is { Versions: not null }
-            && facts.Format >= Levels.OfEntryRoles
-            ? decision.And(FormerName.Note(renamed))
+            && facts.Format >= Levels.EntryRolesFormat
+            ? decision.And(FormerName.Record(renamed))
             : decision;
     }
 
@@ -154,7 +154,7 @@ public static class EntryRules
         var intent = old is null ? Intent.Create : Intent.Replace;
         if (AccessRules.Check(c.Call.Caller, s.Self!, intent, old) is { } denied)
             return c.Refuse(denied);
-        if (HardLinkRules.ValidateTaking(s, old) is { } shared)
+        if (HardLinkRules.ValidateRemoval(s, old) is { } shared)
             return c.Refuse(shared);
 
         var link = EmptyFile(s, c.Call, c.File, LinkMode, default, facts) with { Link = c.Target };
@@ -226,7 +226,7 @@ public static class EntryRules
         {
             Attributes = file.Attributes.SetItems(c.Attributes),
             Special = c.Special,
-            Opened = c.Delegates ? OpenStateRules.OfNew(c.Call.Op, facts.Now) : null,
+            Opened = c.Delegates ? OpenStateRules.ForNewFile(c.Call.Op, facts.Now) : null,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),
         };
         return KeyHistory.Keep(

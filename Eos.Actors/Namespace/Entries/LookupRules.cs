@@ -16,7 +16,7 @@ public static class LookupRules
             q.Op,
             s.Self!,
             s.Counts,
-            entry is null ? null : s.Shown(entry),
+            entry is null ? null : s.WithUnlinkedLocations(entry),
             q.Earlier is { } earlier ? OutcomeOf(s, earlier) : null
         )
         {
@@ -31,7 +31,13 @@ public static class LookupRules
     {
         var limit = (int)Math.Clamp(q.Limit, 1, EntryPages.MaxEntries);
         var (entries, more) = s.Entries.PageAfter(q.After, limit);
-        return new Page(q.Directory, q.Op, s.Self!, s.Unlinked.IsEmpty ? entries : [.. entries.Select(s.Shown)], more)
+        return new Page(
+            q.Directory,
+            q.Op,
+            s.Self!,
+            s.Unlinked.IsEmpty ? entries : [.. entries.Select(s.WithUnlinkedLocations)],
+            more
+        )
         {
             Counts = s.Counts,
             Tree = s.TreeCounts,

@@ -68,7 +68,7 @@ internal sealed class NumberTable
         private readonly List<Row> _rows = [];
         private readonly ArrayBufferWriter<byte> _names = new();
         private readonly List<ImmutableArray<FsId>> _locations = [];
-        private readonly Dictionary<ImmutableArray<FsId>, int> _known = new(SameLocations.Instance);
+        private readonly Dictionary<ImmutableArray<FsId>, int> _known = new(LocationListComparer.Instance);
 
         public void Add(ulong number, NumberedEntry entry)
         {
@@ -94,9 +94,9 @@ internal sealed class NumberTable
         }
     }
 
-    private sealed class SameLocations : IEqualityComparer<ImmutableArray<FsId>>
+    private sealed class LocationListComparer : IEqualityComparer<ImmutableArray<FsId>>
     {
-        public static readonly SameLocations Instance = new();
+        public static readonly LocationListComparer Instance = new();
 
         public bool Equals(ImmutableArray<FsId> x, ImmutableArray<FsId> y) => x.AsSpan().SequenceEqual(y.AsSpan());
 

@@ -19,9 +19,9 @@ public static class SpaceAttributes
     public static ImmutableSortedDictionary<string, string> Over(
         ImmutableSortedDictionary<string, string> own,
         IEnumerable<KeyValuePair<string, string>> ofSpace
-    ) => ofSpace.Aggregate(own, (all, given) => Joined(all, given.Key, given.Value));
+    ) => ofSpace.Aggregate(own, (all, given) => Merge(all, given.Key, given.Value));
 
-    private static ImmutableSortedDictionary<string, string> Joined(
+    private static ImmutableSortedDictionary<string, string> Merge(
         ImmutableSortedDictionary<string, string> all,
         string key,
         string value

@@ -25,7 +25,7 @@ public static class ConversionRules
         // An earlier conversion does not block this one, because its initiator may have crashed.
         if (WriterRules.IsBeingWritten(s, c.Name))
             return c.Refuse(Errno.Busy, $"'{c.Name}' is being written");
-        if (DeletionRules.InTheWay(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
+        if (DeletionRules.BlockingOrders(s, c.Plan.File, c.Plan.Locations) is { IsEmpty: false } orders)
             return c.Refuse(Errno.Busy, "old replicas of the file are not deleted yet") with { Effects = orders };
 
         var open = new OpenRecord(

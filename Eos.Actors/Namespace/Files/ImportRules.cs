@@ -8,7 +8,7 @@ namespace Eos.Namespace;
 /// <summary>Handles imports: uploads that specify the file's owner, mode, time and attributes.</summary>
 internal static class ImportRules
 {
-    private const uint Bits = 0x3ff;
+    private const uint ModeBits = 0x3ff;
 
     /// <summary>Checks that the caller may replace any existing file and set the imported properties.</summary>
     public static Refusal? Validate(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
@@ -54,7 +54,7 @@ internal static class ImportRules
                 Import = import with
                 {
                     Mode =
-                        (import.Mode & Bits)
+                        (import.Mode & ModeBits)
                         | OwnershipRules.AllowedSetIds(
                             caller,
                             OwnershipRules.OwnerOfNew(caller, directory),
@@ -83,7 +83,7 @@ internal static class ImportRules
         return file with
         {
             Owner = import.Owner ?? file.Owner,
-            Mode = import.Mode & Bits,
+            Mode = import.Mode & ModeBits,
             SetIds = import.Mode & SetIds.Both,
             Times = file.Times with { Modified = import.Modified },
             Attributes = attributes,

@@ -12,10 +12,10 @@ namespace Eos.Namespace;
 public static class OpenRules
 {
     /// <summary>The min interval between stored renewals. Data servers renew an open every 10 s.</summary>
-    private static readonly TimeSpan RenewalsStoredEvery = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan StoredRenewalInterval = TimeSpan.FromSeconds(8);
 
     /// <summary>The time without a stored renewal after which the client is presumed to be gone.</summary>
-    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(32);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(32);
 
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
@@ -71,7 +71,7 @@ public static class OpenRules
             return new Refusal(Errno.Exists, $"'{c.Name}' exists");
         if (c.Plan.IsHeldOpen)
             return AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, (entry as FileEntry)?.File);
-        var isNew = entry is null || RewriteRules.FillsOwn(s.Self!, c, entry);
+        var isNew = entry is null || RewriteRules.FillsOwnEmptyFile(s.Self!, c, entry);
         var judged = c.Plan.Continues || c.Plan.Updates is not null ? PosixRules.AsOpened(c.Call.Caller, entry) : entry;
         var denied = AccessRules.Check(c.Call.Caller, s.Self!, isNew ? Intent.Create : Intent.Update, judged);
         var takesOver = entry is not null && c.Plan.Headers?.ContainsKey(PosixRules.Key) == true;
@@ -82,7 +82,7 @@ public static class OpenRules
     private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
     {
         var caller = c.Call.Caller;
-        if (IsOther(c.Plan, replaced))
+        if (IsUnexpectedFile(c.Plan, replaced))
             return new Refusal(Errno.Stale, $"'{c.Name}' was replaced or modified");
         if (replaced is not null && LockRules.Against(replaced.File, caller.Uid, caller.App, facts.Now) is { } locked)
             return locked;
@@ -101,33 +101,34 @@ public static class OpenRules
 
     /// <summary>Checks whether an open was granted or renewed recently.</summary>
     internal static bool IsInUse(OpenRecord open, Facts facts) =>
-        open.Expires > facts.Now && SinceStored(open, facts) < SilentAfter;
+        open.Expires > facts.Now && SinceStored(open, facts) < IdleTimeout;
 
     /// <summary>Marks stalled uploads as idle, which frees their quota until they are renewed.</summary>
     internal static IEnumerable<IEvent> ReleaseIdle(DirectoryState s, Stamp stamp, Facts facts) =>
         from open in s.Opens.Values
-        where facts.Format >= Levels.OfEntryRoles && !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
+        where
+            facts.Format >= Levels.EntryRolesFormat && !open.IsIdle && open.Expires > facts.Now && !IsInUse(open, facts)
         orderby open.Name
         select new OpenRenewed(stamp, open.Id, open.Expires) { IsIdle = true };
 
     /// <summary>Returns the time until the next open becomes idle, at most <paramref name="max"/>.</summary>
     internal static TimeSpan TimeToNextIdle(DirectoryState s, Facts facts, TimeSpan max) =>
-        facts.Format < Levels.OfEntryRoles
+        facts.Format < Levels.EntryRolesFormat
             ? max
             : s
                 .Opens.Values.Where(open => !open.IsIdle && open.Expires > facts.Now)
                 .Select(open =>
-                    TimeSpan.FromSeconds(1 + Math.Max(0, (SilentAfter - SinceStored(open, facts)).TotalSeconds))
+                    TimeSpan.FromSeconds(1 + Math.Max(0, (IdleTimeout - SinceStored(open, facts)).TotalSeconds))
                 )
-                .Append(HasBookingsBelow(s, facts) ? RenewalsStoredEvery : max)
+                .Append(HasBookingsBelow(s, facts) ? StoredRenewalInterval : max)
                 .Append(max)
                 .Min();
 
     internal static bool HasBookingsBelow(DirectoryState s, Facts facts) =>
-        facts.Format >= Levels.OfEntryRoles && HasBookings(s.Totals.Below);
+        facts.Format >= Levels.EntryRolesFormat && HasBookings(s.Totals.Below);
 
     /// <summary>Activates sub-directories with quota bookings, whose opens would outlive a node failure.</summary>
-    internal static IEnumerable<Effect> WakeBookers(DirectoryState s, Facts facts, OpId op) =>
+    internal static IEnumerable<Effect> ActivateChildrenWithBookings(DirectoryState s, Facts facts, OpId op) =>
         HasBookingsBelow(s, facts)
             ? from row in s.Totals.Rows
             where HasBookings(row.Value.Totals)
@@ -150,7 +151,7 @@ public static class OpenRules
         var done = new Done(c.Directory, c.Call.Op);
         var life = facts.Settings.OpenExpiry;
         var since = SinceStored(open, facts);
-        return since < RenewalsStoredEvery && since < life / 2
+        return since < StoredRenewalInterval && since < life / 2
             ? Decision.Answer(done)
             : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
     }
@@ -161,7 +162,7 @@ public static class OpenRules
         if (s.Life is Life.Unborn or Life.Gone or Life.Sealed)
             return Refuse(c, new Refusal(Errno.NoEntry, "the directory was removed"));
         if (!s.Opens.TryGetValue(c.Open, out var open))
-            return AnswerWithoutOpen(s, c);
+            return ReplyWithoutOpen(s, c);
         if (ValidateUpload(c, open, facts) is { } wrongUpload)
             return Refuse(c, wrongUpload);
         if (IsNameHeld(s, open))
@@ -223,7 +224,7 @@ public static class OpenRules
 
         var committed = new FileCommitted(stamp, c.Open, c.Size, c.Checksum, c.Locations, c.Modified)
         {
-            Next = c.Next is { } next ? Continued(open, next, c.Locations, facts) : null,
+            Next = c.Next is { } next ? CreateFollowUpOpen(open, next, c.Locations, facts) : null,
         };
         var decision = new Decision(
             [.. preserving, committed],
@@ -236,7 +237,12 @@ public static class OpenRules
     }
 
     /// <summary>Returns the follow-up open with which the same client continues updating the file.</summary>
-    private static OpenRecord Continued(OpenRecord open, OpenId next, ImmutableArray<FsId> locations, Facts facts) =>
+    private static OpenRecord CreateFollowUpOpen(
+        OpenRecord open,
+        OpenId next,
+        ImmutableArray<FsId> locations,
+        Facts facts
+    ) =>
         open with
         {
             Id = next,
@@ -245,7 +251,7 @@ public static class OpenRules
         };
 
     /// <summary>Replies to a commit whose open has ended, by this same commit or otherwise.</summary>
-    private static Decision AnswerWithoutOpen(DirectoryState s, FstProtocol.CommitFile c)
+    private static Decision ReplyWithoutOpen(DirectoryState s, FstProtocol.CommitFile c)
     {
         if (!WasCommitted(s, c))
             return Refuse(
@@ -264,14 +270,17 @@ public static class OpenRules
     {
         if (open.File != c.File)
             return new Refusal(Errno.Invalid, $"the open is for file {open.File}, not {c.File}");
-        if (!IsEnough(c.Locations.ToHashSet(), open.Plan))
+        if (!HasEnoughCopies(c.Locations.ToHashSet(), open.Plan))
             return new Refusal(Errno.Invalid, "the replicas are not on the planned filesystems");
         if (open.Expires <= facts.Now)
             return new Refusal(Errno.Busy, "the upload took too long");
         if (open.Plan.Size is { } promised && promised != c.Size)
             return new Refusal(Errno.Invalid, $"{promised} bytes were announced, but {c.Size} were received");
         if (c.Size > open.Plan.Limit)
-            return new Refusal(Errno.QuotaExceeded, $"the upload has {c.Size} bytes, but the remaining quota is {open.Plan.Limit}");
+            return new Refusal(
+                Errno.QuotaExceeded,
+                $"the upload has {c.Size} bytes, but the remaining quota is {open.Plan.Limit}"
+            );
         return null;
     }
 
@@ -279,13 +288,13 @@ public static class OpenRules
     /// Checks for all replicas of a new file, or the minimum for stripes and updates, whose missing copies are created
     /// later.
     /// </summary>
-    private static bool IsEnough(HashSet<FsId> stored, OpenPlan plan) =>
+    private static bool HasEnoughCopies(HashSet<FsId> stored, OpenPlan plan) =>
         plan.Layout.IsCoded || plan.Updates is not null
-            ? stored.IsSubsetOf(plan.Locations) && stored.Count >= LeastToUpdate(plan.Layout, plan.Locations.Length)
+            ? stored.IsSubsetOf(plan.Locations) && stored.Count >= MinCopiesToUpdate(plan.Layout, plan.Locations.Length)
             : stored.SetEquals(plan.Locations);
 
     /// <summary>Returns the min copies to write: two replicas if present, or one spare stripe.</summary>
-    internal static int LeastToUpdate(LayoutId layout, int places) =>
+    internal static int MinCopiesToUpdate(LayoutId layout, int places) =>
         layout.IsCoded ? layout.Needed + 1 : Math.Min(2, places);
 
     /// <summary>Checks whether a pending move has reserved the file's name or its version directory.</summary>
@@ -305,7 +314,7 @@ public static class OpenRules
             return new Refusal(Errno.IsADirectory, $"'{open.Name}' has become a directory");
         if (entry is not null && open.Fresh)
             return new Refusal(Errno.Exists, $"'{open.Name}' exists");
-        if (IsOther(open.Plan, entry))
+        if (IsUnexpectedFile(open.Plan, entry))
             return new Refusal(Errno.Stale, $"'{open.Name}' was replaced or modified");
         if (
             (KeyRules.ValidateNew(s, open.Name, open.Plan) ?? SizeRules.Against(s.Self!.Attributes, c.Size)) is
@@ -335,7 +344,7 @@ public static class OpenRules
         ];
 
     /// <summary>Checks whether the entry differs from the file or contents that the plan expects.</summary>
-    private static bool IsOther(OpenPlan plan, DirectoryEntry? entry)
+    private static bool IsUnexpectedFile(OpenPlan plan, DirectoryEntry? entry)
     {
         var file = (entry as FileEntry)?.File;
         if (plan.Replaces is { } wanted && file?.Id != wanted)

@@ -17,8 +17,8 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class OpenStateRules
 {
-    public static readonly TimeSpan DelegationLife = TimeSpan.FromSeconds(30),
-        HoldLife = TimeSpan.FromSeconds(45);
+    public static readonly TimeSpan DelegationLifetime = TimeSpan.FromSeconds(30),
+        HoldLifetime = TimeSpan.FromSeconds(45);
 
     /// <summary>
     /// How long an open protects the data before its first renewal, and how long a file stays shared after a recall.
@@ -31,13 +31,13 @@ internal static class OpenStateRules
     private const int MaxHolders = 4,
         MaxFenced = 16;
 
-    private static readonly Refusal Fenced = new(
+    private static readonly Refusal FencedError = new(
         Errno.InputOutput,
         "the mount was unresponsive for too long, and another client has opened the file since"
     );
 
-    public static OpenState OfNew(OpId op, Instant now) =>
-        new() { Delegation = new(MountIds.Of(op), now + DelegationLife) };
+    public static OpenState ForNewFile(OpId op, Instant now) =>
+        new() { Delegation = new(MountIds.Of(op), now + DelegationLifetime) };
 
     public static Decision Hold(DirectoryState s, Hold c, Facts facts)
     {
@@ -45,7 +45,7 @@ internal static class OpenStateRules
             return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
         var before = file.Opened ?? OpenState.None;
         if (c.HasChanges && before.Fenced.Contains(c.Mount))
-            return c.Refuse(Fenced);
+            return c.Refuse(FencedError);
 
         var after = Change(before, c, WriterRules.IsBeingWritten(s, c.Name), facts.Now);
         if (after == before)
@@ -54,7 +54,7 @@ internal static class OpenStateRules
         return Decision.Accept(
             set,
             new Held(c.Directory, c.Call.Op, file with { Opened = set.State }),
-            c.Name.Length == 0 ? DeletionRules.InTheWay(s, c.File, s.UnlinkedOf(c.File)) : []
+            c.Name.Length == 0 ? DeletionRules.BlockingOrders(s, c.File, s.UnlinkedOf(c.File)) : []
         );
     }
 
@@ -65,7 +65,7 @@ internal static class OpenStateRules
         if (entry?.File.Opened is not { } before || c.Plan.Converts is not null)
             return null;
         if (before.Fenced.Contains(mount))
-            return c.Refuse(Fenced);
+            return c.Refuse(FencedError);
         if (!before.IsDelegatedToOther(mount))
             return null;
         var after = Recall(before, mount, WriterRules.IsBeingWritten(s, c.Name), facts.Now);
@@ -87,7 +87,7 @@ internal static class OpenStateRules
 
         var mount = MountIds.Of(c.Open.Op);
         if (before.Fenced.Contains(mount))
-            return Decision.Answer(new FstProtocol.CommitRefused(c.Op, Fenced.Why, Fenced.Text));
+            return Decision.Answer(new FstProtocol.CommitRefused(c.Op, FencedError.Why, FencedError.Text));
         var after = Return(before, mount, facts.Now) with { Successor = open.Plan.Continues ? open.File : default };
         var ended = EventFor(new Stamp(c.Op, 0, facts.Now), open.Name, file, after);
         var decision = OpenRules.CommitFile(s.Apply(ended), c, facts);
@@ -114,7 +114,7 @@ internal static class OpenStateRules
             .Select(kept => new OpenStateSet(stamp, "", kept.Key, null) { IsUrgent = true });
 
     /// <summary>Checks whether storing the events can be deferred, because mounts resend their holds.</summary>
-    public static bool AreSoft(ImmutableArray<IEvent> events) => events is [OpenStateSet { IsUrgent: false }];
+    public static bool CanDefer(ImmutableArray<IEvent> events) => events is [OpenStateSet { IsUrgent: false }];
 
     public static DirectoryState Apply(DirectoryState s, OpenStateSet x)
     {
@@ -182,10 +182,10 @@ internal static class OpenStateRules
         if (others.Length >= MaxHolders)
             return state with
             {
-                KeptUntil = Extend(state.KeptUntil, HoldLife, now),
-                SharedUntil = Extend(state.SharedUntil, HoldLife, now),
+                KeptUntil = Extend(state.KeptUntil, HoldLifetime, now),
+                SharedUntil = Extend(state.SharedUntil, HoldLifetime, now),
             };
-        var until = Extend(own?.Until ?? default, HoldLife, now);
+        var until = Extend(own?.Until ?? default, HoldLifetime, now);
         return until == own?.Until ? state : state with { Holders = others.Add(new(mount, until)) };
     }
 
@@ -197,7 +197,7 @@ internal static class OpenStateRules
     private static OpenState Delegate(OpenState state, ulong mount, Instant now) =>
         state with
         {
-            Delegation = new(mount, Extend(state.Delegation?.Until ?? default, DelegationLife, now)),
+            Delegation = new(mount, Extend(state.Delegation?.Until ?? default, DelegationLifetime, now)),
         };
 
     /// <summary>Ends a delegation. A recalled file stays shared briefly, to let the waiting client in.</summary>

@@ -9,27 +9,32 @@ namespace Eos.Namespace;
 /// </summary>
 internal sealed class OpenWriters
 {
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(45);
 
-    private readonly Dictionary<FileId, (FsId Fs, Instant Until)> _noted = [];
+    private readonly Dictionary<FileId, (FsId Fs, Instant Until)> _writers = [];
     private Instant _nextSweep;
 
     /// <summary>Records the writer if the reply names one, and otherwise adds the known writer to it.</summary>
-    public Found Exchange(Found found, Instant now)
+    public Found RecordOrFill(Found found, Instant now)
     {
         if (found.Entry is not FileEntry { File.Id: var file })
             return found;
         if (_nextSweep <= now)
             Sweep(now);
         if (found.Writer is { } fs)
-            _noted[file] = (fs, now + Life);
-        return _noted.TryGetValue(file, out var noted) && noted.Until > now ? found with { Writer = noted.Fs } : found;
+            _writers[file] = (fs, now + Lifetime);
+        return _writers.TryGetValue(file, out var noted) && noted.Until > now
+            ? found with
+            {
+                Writer = noted.Fs,
+            }
+            : found;
     }
 
     private void Sweep(Instant now)
     {
-        _nextSweep = now + Life;
-        foreach (var (file, _) in _noted.Where(noted => noted.Value.Until <= now).ToList())
-            _noted.Remove(file);
+        _nextSweep = now + Lifetime;
+        foreach (var (file, _) in _writers.Where(noted => noted.Value.Until <= now).ToList())
+            _writers.Remove(file);
     }
 }

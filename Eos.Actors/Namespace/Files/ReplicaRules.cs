@@ -25,7 +25,7 @@ public static class ReplicaRules
         var content = entry.File.Content;
         if (content.Size != c.Size || content.Checksum != c.Checksum)
             return No(Errno.Invalid, "the size or checksum of the replica does not match the file");
-        if (DeletionRules.InTheWay(s, c.Replica.File, c.Fs) is [var order])
+        if (DeletionRules.BlockingOrders(s, c.Replica.File, c.Fs) is [var order])
             return No(Errno.Busy, "an earlier replica on that filesystem is not deleted yet").And(order);
 
         var done = new FstProtocol.Committed(c.Op, c.Replica.File);
@@ -102,14 +102,17 @@ public static class ReplicaRules
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         var locations = entry.File.Content.Locations;
         if (c.IsUnregistered && (locations.Contains(c.Fs) || s.Current.ContainsKey(c.Name)))
-            return c.Refuse(Errno.TryAgain, $"'{c.Name}' is being written, or its replica on filesystem {c.Fs} is now registered");
+            return c.Refuse(
+                Errno.TryAgain,
+                $"'{c.Name}' is being written, or its replica on filesystem {c.Fs} is now registered"
+            );
         if (!c.IsUnregistered && !locations.Contains(c.Fs))
             return c.Refuse(Errno.NoEntry, $"'{c.Name}' has no replica on filesystem {c.Fs}");
-        if (c.Keeping is { } verified && !StillHas(entry.File, verified))
+        if (c.Keeping is { } verified && !MatchesVerified(entry.File, verified))
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' has changed since its replicas were verified");
         if (Validate(c.Condition, s, entry, facts) is { } unmet)
             return c.Refuse(unmet);
-        return !c.IsUnregistered && WhyNeeded(entry.File, c.Name, c.Fs) is { } needed
+        return !c.IsUnregistered && ValidateRedundancy(entry.File, c.Name, c.Fs) is { } needed
             ? c.Refuse(needed)
             : Decision.Accept(
                 new ReplicaDetached(c.StampAt(facts), c.Name, entry.File.Id, c.Fs),
@@ -129,7 +132,7 @@ public static class ReplicaRules
     }
 
     /// <summary>Returns EBUSY if the file has no spare replica or stripe, counting damaged ones too.</summary>
-    internal static Refusal? WhyNeeded(FileRecord file, string name, FsId fs)
+    internal static Refusal? ValidateRedundancy(FileRecord file, string name, FsId fs)
     {
         var count = file.Content.Locations.Length;
         if (file.Content.Layout is { IsCoded: true } coded && count <= coded.Needed)
@@ -151,7 +154,7 @@ public static class ReplicaRules
         return facts.Now - began < condition.YieldFor ? new Refusal(Errno.Busy, "the file is being written") : null;
     }
 
-    private static bool StillHas(FileRecord file, VerifiedReplicas verified) =>
+    private static bool MatchesVerified(FileRecord file, VerifiedReplicas verified) =>
         file.Id == verified.File
         && file.Open == verified.Open
         && file.Content.Generation == verified.Generation

@@ -29,7 +29,7 @@ internal static class RewriteRules
         };
 
     /// <summary>Checks whether a mount may defer a mode or atime change to the commit of a new file.</summary>
-    public static bool TakesSettings(DirectoryRecord directory, Caller caller, FileRecord file) =>
+    public static bool CanDeferSettings(DirectoryRecord directory, Caller caller, FileRecord file) =>
         file is { Content.Size: 0, Attributes.IsEmpty: true }
         && OwnershipRules.MayChangeMode(caller, directory, file) is null
         && !AttributeRules.Effective(caller, directory).ContainsKey(OwnershipRules.MaskKey);
@@ -54,7 +54,7 @@ internal static class RewriteRules
         OpenPlan plan,
         DirectoryEntry? entry
     ) =>
-        plan.Settings is null || (entry is FileEntry { File: var file } && TakesSettings(directory, caller, file))
+        plan.Settings is null || (entry is FileEntry { File: var file } && CanDeferSettings(directory, caller, file))
             ? plan
             : plan with
             {
@@ -65,7 +65,7 @@ internal static class RewriteRules
     /// Prepares a file to become a version. If the upload inherits its inode, the version gets the upload's unused one.
     /// </summary>
     public static FileEntry AsVersion(FileEntry old, OpenRecord open, Facts facts) =>
-        open.Plan.Continues && facts.Format >= Levels.OfOpenState
+        open.Plan.Continues && facts.Format >= Levels.OpenStateFormat
             ? old with
             {
                 File = old.File with { Origin = open.File },
@@ -73,7 +73,7 @@ internal static class RewriteRules
             : old;
 
     /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
-    public static bool FillsOwn(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
+    public static bool FillsOwnEmptyFile(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
         c.Plan.Continues
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid
@@ -104,7 +104,7 @@ internal static class RewriteRules
     /// <summary>Returns the file record after an in-place update.</summary>
     /// <param name="left">The locations that missed the update.</param>
     public static FileRecord Updated(FileRecord file, OpenRecord open, FileCommitted x, ImmutableArray<FsId> left) =>
-        Marked(file, open, x.Size) with
+        WithAppendsOrHoles(file, open, x.Size) with
         {
             Open = x.Open,
             SetIds = 0,
@@ -122,7 +122,7 @@ internal static class RewriteRules
             },
         };
 
-    private static FileRecord Marked(FileRecord file, OpenRecord open, ulong size) =>
+    private static FileRecord WithAppendsOrHoles(FileRecord file, OpenRecord open, ulong size) =>
         open.Plan.IsAppend
             ? file with
             {

@@ -19,15 +19,18 @@ public static class SizeRules
                 Errno.FileTooLarge,
                 $"the file has {size} bytes, but the directory allows {Largest(attributes)} bytes at most"
             )
-        : Number(attributes, MinSizeKey) is { } least && size < least
-            ? new Refusal(Errno.Invalid, $"the file has {size} bytes, but the directory requires at least {least} bytes")
+        : ReadLimit(attributes, MinSizeKey) is { } least && size < least
+            ? new Refusal(
+                Errno.Invalid,
+                $"the file has {size} bytes, but the directory requires at least {least} bytes"
+            )
         : null;
 
     public static ulong Largest(IReadOnlyDictionary<string, string> attributes) =>
-        Number(attributes, MaxSizeKey) ?? ulong.MaxValue;
+        ReadLimit(attributes, MaxSizeKey) ?? ulong.MaxValue;
 
     internal static ulong Smallest(IReadOnlyDictionary<string, string> attributes) =>
-        Number(attributes, MinSizeKey) ?? 0;
+        ReadLimit(attributes, MinSizeKey) ?? 0;
 
     /// <summary>Lifts the minimum size for multipart upload parts. Only the finished file must meet it.</summary>
     internal static ImmutableSortedDictionary<string, string> ForParts(
@@ -44,7 +47,7 @@ public static class SizeRules
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of bytes")
             : null;
 
-    private static ulong? Number(IReadOnlyDictionary<string, string> attributes, string key) =>
+    private static ulong? ReadLimit(IReadOnlyDictionary<string, string> attributes, string key) =>
         attributes.TryGetValue(key, out var value)
         && ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? number

@@ -37,19 +37,22 @@ internal sealed class UnstoredOpens(long recoveredAt)
     /// <summary>The opens reported to filesystems as unknown, whose data may have been dropped.</summary>
     private readonly HashSet<OpenId> _disowned = [];
     private List<object> _waiting = [];
-    private long _given;
+    private long _journaledCount;
 
     /// <summary>Whether buffered events are waiting, so that the state is ahead of the journal.</summary>
-    public bool AreWaiting => _waiting.Count > 0;
+    public bool HasBufferedEvents => _waiting.Count > 0;
 
     /// <summary>Decides like <see cref="DirectoryRules"/>, but with receipts. Has no side effects.</summary>
     public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
-            OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(Errno.Stale, "the open has expired or was closed"),
-            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => WithReceipt(s, c, facts),
-            FstProtocol.CommitFile c when FindLost(s, c) is { } open => TakeUp(s, c, open, facts),
-            FstProtocol.WhoOwns q => WithEnd(s, q, facts),
+            OpenFile c when _disowned.Contains(new OpenId(c.Call.Op)) => c.Refuse(
+                Errno.Stale,
+                "the open has expired or was closed"
+            ),
+            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => OpenWithReceipt(s, c, facts),
+            FstProtocol.CommitFile c when FindLost(s, c) is { } open => RestoreAndCommit(s, c, open, facts),
+            FstProtocol.WhoOwns q => DecideOwnership(s, q, facts),
             _ => DirectoryRules.Decide(s, message, facts),
         };
 
@@ -60,12 +63,12 @@ internal sealed class UnstoredOpens(long recoveredAt)
         switch (message, decision.Reply)
         {
             case (OpenFile, FileOpened { Receipt.Length: > 0 } opened):
-                if (_given == 0)
+                if (_journaledCount == 0)
                     _known.Add(opened.Open.Id);
                 _waiting.AddRange(events);
                 return [];
             case (OpenStateProtocol.Hold { Kind: not HoldKind.Renew }, _)
-                when OpenStateRules.AreSoft(decision.Events) && _waiting.Count < MaxWaiting:
+                when OpenStateRules.CanDefer(decision.Events) && _waiting.Count < MaxWaiting:
                 _waiting.AddRange(events);
                 return [];
             case (IQuery or OpenStateProtocol.Hold, _) when events.Count == 0:
@@ -83,13 +86,13 @@ internal sealed class UnstoredOpens(long recoveredAt)
     /// <summary>Empties the buffer and returns its events followed by the given ones.</summary>
     public List<object> TakeAll(List<object> events)
     {
-        if (AreWaiting)
+        if (HasBufferedEvents)
         {
             _waiting.AddRange(events);
             events = _waiting;
             _waiting = [];
         }
-        _given += events.Count;
+        _journaledCount += events.Count;
         return events;
     }
 
@@ -100,7 +103,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
             .Select(judged => judged.First.Open);
 
     /// <summary>Restores a lost open and decides on its commit as if the open had just arrived.</summary>
-    private static Decision TakeUp(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
+    private static Decision RestoreAndCommit(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         var opened = new OpenStored(new Stamp(open.Id.Op, 0, facts.Now), open);
         var decision = DirectoryRules.Decide(s.Apply(opened), c, facts);
@@ -108,7 +111,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
     }
 
     /// <summary>Grants an open with a receipt that is valid only for the entry whose rights were checked.</summary>
-    private Decision WithReceipt(DirectoryState s, OpenFile c, Facts facts)
+    private Decision OpenWithReceipt(DirectoryState s, OpenFile c, Facts facts)
     {
         var decision = DirectoryRules.Decide(s, c, facts);
         if (decision is not { Events: [OpenStored { Open: var open }], Reply: FileOpened opened })
@@ -122,7 +125,7 @@ internal sealed class UnstoredOpens(long recoveredAt)
             {
                 Fresh = true,
             };
-        var receipt = Base64Url.EncodeToString(ReceiptCodec.Encode(new Receipt(strict, recoveredAt + _given)));
+        var receipt = Base64Url.EncodeToString(ReceiptCodec.Encode(new Receipt(strict, recoveredAt + _journaledCount)));
         return decision with { Reply = opened with { Receipt = receipt } };
     }
 
@@ -137,11 +140,11 @@ internal sealed class UnstoredOpens(long recoveredAt)
         return after == recoveredAt && open.Id == c.Open && !s.Current.ContainsKey(open.Name) ? open : null;
     }
 
-    private Decision WithEnd(DirectoryState s, FstProtocol.WhoOwns question, Facts facts)
+    private Decision DecideOwnership(DirectoryState s, FstProtocol.WhoOwns question, Facts facts)
     {
         var decision = DirectoryRules.Decide(s, question, facts);
         return
-            _given == 0
+            _journaledCount == 0
             && s.Life == Life.Live
             && decision.Reply is FstProtocol.Owned answer
             && UnknownAmong(question, answer).Any()

@@ -23,7 +23,7 @@ public sealed class IdAllocator : ReceivePersistentActor
     /// <summary>The max number of requests whose blocks are remembered for retries, across all gateways.</summary>
     private const int MaxRemembered = 1000;
 
-    private readonly Dictionary<OpId, BlockTaken> _given = [];
+    private readonly Dictionary<OpId, BlockTaken> _blocksByRequest = [];
     private readonly Queue<OpId> _remembered = new();
     private IdState _state = IdState.Empty;
 
@@ -48,9 +48,13 @@ public sealed class IdAllocator : ReceivePersistentActor
         Command<Reserve>(GrantUpTo);
         Command<DirectoryProtocol.Stop>(stop => DeferAsync(stop, _ => Context.Stop(Self)));
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("failed to save a snapshot of the id allocator: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f =>
+            Log.Warning("failed to save a snapshot of the id allocator: {0}", f.Cause.Message)
+        );
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(f => Log.Warning("failed to delete old events of the id allocator: {0}", f.Cause.Message));
+        Command<DeleteMessagesFailure>(f =>
+            Log.Warning("failed to delete old events of the id allocator: {0}", f.Cause.Message)
+        );
     }
 
     public override string PersistenceId => Name;
@@ -72,7 +76,7 @@ public sealed class IdAllocator : ReceivePersistentActor
     private void GrantBlock(TakeBlock c)
     {
         var asker = Sender;
-        if (_given.TryGetValue(c.Op, out var earlier))
+        if (_blocksByRequest.TryGetValue(c.Op, out var earlier))
         {
             DeferAsync(earlier, asker.Tell); // The block may not be persisted yet.
             return;
@@ -110,9 +114,9 @@ public sealed class IdAllocator : ReceivePersistentActor
 
     private void Remember(BlockTaken taken)
     {
-        _given.Add(taken.Op, taken);
+        _blocksByRequest.Add(taken.Op, taken);
         _remembered.Enqueue(taken.Op);
         if (_remembered.Count > MaxRemembered)
-            _given.Remove(_remembered.Dequeue());
+            _blocksByRequest.Remove(_remembered.Dequeue());
     }
 }

@@ -24,7 +24,7 @@ internal static class CrowdedIndex
         if (!changes.Any(change => change.Index is NamespaceIndex.Replicas or NamespaceIndex.Files))
             return changes;
 
-        var places = new Places(view, Instant.Epoch, TimeSpan.MaxValue, ImmutableHashSet<FsId>.Empty);
+        var places = new LocationEvaluator(view, Instant.Epoch, TimeSpan.MaxValue, ImmutableHashSet<FsId>.Empty);
         var names = e.TouchedIn(before).Names;
         var deletions =
             from file in FilesWithCopies(before, names)

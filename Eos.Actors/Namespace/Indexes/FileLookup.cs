@@ -20,10 +20,10 @@ internal sealed record LookupFiles(DirectoryId Directory, OpId Op, ImmutableArra
         new FilesFound(
             Directory,
             Op,
-            [.. Files.Take(Max).Select(directory.Entries.FileOf).OfType<FileEntry>().Select(Bare)]
+            [.. Files.Take(Max).Select(directory.Entries.FileOf).OfType<FileEntry>().Select(WithoutAttributes)]
         );
 
-    private static FileEntry Bare(FileEntry entry) =>
+    private static FileEntry WithoutAttributes(FileEntry entry) =>
         entry with
         {
             File = entry.File with { Attributes = entry.File.Attributes.Clear() },

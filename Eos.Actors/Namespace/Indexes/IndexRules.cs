@@ -17,10 +17,10 @@ public static class IndexRules
     private readonly record struct Row(string Index, byte[] Key, byte[] Value);
 
     /// <summary>Compares and hashes rows by index and key, and optionally value. An event may have thousands.</summary>
-    private sealed class SameRow(bool withValue) : IEqualityComparer<Row>
+    private sealed class IndexRowComparer(bool withValue) : IEqualityComparer<Row>
     {
-        public static readonly SameRow OfKey = new(withValue: false);
-        public static readonly SameRow InAll = new(withValue: true);
+        public static readonly IndexRowComparer ByKey = new(withValue: false);
+        public static readonly IndexRowComparer ByKeyAndValue = new(withValue: true);
 
         public bool Equals(Row x, Row y) =>
             x.Index == y.Index
@@ -37,7 +37,7 @@ public static class IndexRules
 
     /// <summary>Returns the index operations that turn the rows of one state into those of the next.</summary>
     public static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after) =>
-        Changes(before, e, after, Levels.OfThisBuild.Formats.Highest);
+        Changes(before, e, after, Levels.Current.Formats.Highest);
 
     /// <param name="format">Outbox files get rows only in newer formats; older releases never delete them.</param>
     internal static ImmutableArray<IndexOp> Changes(DirectoryState before, IEvent e, DirectoryState after, int format)
@@ -47,7 +47,7 @@ public static class IndexRules
             touched = touched with { Handovers = ChangedHandovers(before, after) };
         if (before.Outbox.IsEmpty != after.Outbox.IsEmpty)
             touched = touched with { IsSelf = true };
-        if (touched == Touched.Nothing || IsWithoutRows(touched, before, after))
+        if (touched == Touched.Nothing || ChangesNoRows(touched, before, after))
             return touched.Ghosts;
 
         // A removed file also has rows while its replicas wait for deletion.
@@ -69,7 +69,7 @@ public static class IndexRules
         ];
 
     /// <summary>Checks whether the event left everything that has index rows unchanged.</summary>
-    private static bool IsWithoutRows(Touched touched, DirectoryState before, DirectoryState after) =>
+    private static bool ChangesNoRows(Touched touched, DirectoryState before, DirectoryState after) =>
         touched.Detached.IsEmpty
         && touched.Moves.IsEmpty
         && touched.Handovers.IsEmpty
@@ -79,8 +79,8 @@ public static class IndexRules
 
     private static IEnumerable<IndexOp> Difference(List<Row> before, List<Row> after)
     {
-        var staying = after.ToHashSet(SameRow.OfKey);
-        var unchanged = before.ToHashSet(SameRow.InAll);
+        var staying = after.ToHashSet(IndexRowComparer.ByKey);
+        var unchanged = before.ToHashSet(IndexRowComparer.ByKeyAndValue);
         var deletions = before
             .Where(row => !staying.Contains(row))
             .Select(row => new IndexOp(row.Index, row.Key, IndexChange.Delete, default, 0));
@@ -130,7 +130,8 @@ public static class IndexRules
         }
     }
 
-    private static bool HasHomeRow(FileEntry file) => HardLinkRules.IsShared(file) && SharedNames.HasAway(file.File);
+    private static bool HasHomeRow(FileEntry file) =>
+        HardLinkRules.IsShared(file) && SharedNames.HasRemoteLinks(file.File);
 
     private static List<Row> RowsOf(DirectoryState s, Touched touched)
     {

@@ -40,9 +40,9 @@ public static class NamespaceIndex
     /// <summary>The position of an entry: its directory and name.</summary>
     public readonly record struct Spot(DirectoryId Directory, string Name);
 
-    public static byte[] Key(FileId file) => Number(file.Value);
+    public static byte[] Key(FileId file) => EncodeId(file.Value);
 
-    public static byte[] Key(DirectoryId directory) => Number(directory.Value);
+    public static byte[] Key(DirectoryId directory) => EncodeId(directory.Value);
 
     /// <summary>Returns a replica's key or, without a file, the prefix of all keys of the filesystem.</summary>
     public static byte[] Key(FsId fs, FileId? file = null)
@@ -99,7 +99,7 @@ public static class NamespaceIndex
             _ => $"replica of file {FileOf(key)} on filesystem {FsOf(key)} in {DirectoryOf(value)}",
         };
 
-    private static byte[] Number(ulong number)
+    private static byte[] EncodeId(ulong number)
     {
         var key = new byte[8];
         BinaryPrimitives.WriteUInt64BigEndian(key, number);

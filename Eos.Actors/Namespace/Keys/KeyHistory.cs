@@ -130,7 +130,7 @@ internal static class KeyHistory
     private static bool HasKey(FileEntry entry) =>
         StoredKey.IsObject(entry)
         && EntryRoles.OfName(entry.Name).HasKey()
-        && !entry.Name.Contains(ObjectNames.BeforeRank);
+        && !entry.Name.Contains(ObjectNames.RankSeparator);
 
     /// <summary>Detects a bucket by S3 metadata if no rules were sent. Outside one, no version is kept.</summary>
     private static bool IsInBucket(DirectoryState s) =>

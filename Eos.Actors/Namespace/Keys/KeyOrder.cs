@@ -14,9 +14,9 @@ internal static class KeyOrder
     public const int MaxRows = 1001;
 
     /// <summary>The approximate max size of the rows in one reply, in bytes.</summary>
-    public const int MaxWeight = EntryPages.MaxAnswer;
+    public const int MaxReplyBytes = EntryPages.MaxAnswer;
 
-    private const int Step = 64;
+    private const int ScanBatchSize = 64;
 
     public static KeyPage ReadPage(DirectoryState s, ReadKeys q)
     {
@@ -25,16 +25,16 @@ internal static class KeyOrder
         var weight = 0;
         foreach (var row in Rows(s, q.Range))
         {
-            if (rows.Count == limit || weight > MaxWeight)
+            if (rows.Count == limit || weight > MaxReplyBytes)
                 return new KeyPage(q.Directory, q.Op, s.Self!, rows.ToImmutable(), More: true);
             rows.Add(row);
-            weight += WeightOf(row);
+            weight += EstimateBytes(row);
         }
 
         return new KeyPage(q.Directory, q.Op, s.Self!, rows.ToImmutable(), More: false);
     }
 
-    public static int WeightOf(KeyRow row) =>
+    public static int EstimateBytes(KeyRow row) =>
         128 + row.Key.Length + (row.File?.Attributes.Sum(one => one.Key.Length + one.Value.Length) ?? 0);
 
     /// <summary>Returns the entries with a prefix, starting at the suffix <paramref name="from"/>.</summary>
@@ -43,10 +43,10 @@ internal static class KeyOrder
         var after = prefix + from;
         if (after.Length > 0 && s.Entries.Find(after) is { } first)
             yield return (from, first);
-        for (var count = Step; count == Step; )
+        for (var count = ScanBatchSize; count == ScanBatchSize; )
         {
             count = 0;
-            foreach (var entry in s.Entries.After(after, Step))
+            foreach (var entry in s.Entries.After(after, ScanBatchSize))
             {
                 if (!entry.Name.StartsWith(prefix, StringComparison.Ordinal))
                     yield break;
@@ -86,7 +86,7 @@ internal static class KeyOrder
     /// </summary>
     private static IEnumerable<KeyRow> Resume(IEnumerable<KeyRow> rows, StoredKey key, KeyRange range)
     {
-        var ids = range.AfterVersion.Split(KeyRange.BeforeNext);
+        var ids = range.AfterVersion.Split(KeyRange.MarkerSeparator);
         if (ids[0].Length > 0 && key.Find(ids[0]) is { } last)
             return SkipWhile(file => file.Id != last.File.Id).Skip(1);
         if (ids is [_, var id])

@@ -14,7 +14,7 @@ internal static class KeyRules
     /// <summary>The max number of unfinished multipart uploads per bucket.</summary>
     public const int MaxUploads = 10_000;
 
-    private static readonly string[] OfOwner =
+    private static readonly string[] OwnerOnlyAttributes =
     [
         ObjectAttributes.Grants,
         ObjectAttributes.Retention,
@@ -25,15 +25,15 @@ internal static class KeyRules
     {
         var change = c.Change;
         if (change.Action == KeyAction.Discard)
-            return FindUpload(s, c) is { } upload ? Without(Done(c), upload, c, facts) : Done(c);
+            return FindUpload(s, c) is { } upload ? WithRemoval(Done(c), upload, c, facts) : Done(c);
         if (ValidateAttributes(change.Attributes) is { } bad)
             return c.Refuse(bad);
         if (change.Action == KeyAction.Describe && HardLinkRules.FindShared(s, change.Source) is { } shared)
-            return Describe(s, c, shared, facts);
+            return SetVersionAttributes(s, c, shared, facts);
 
         var key = new StoredKey(s, c.Name);
         if (change.Action == KeyAction.Publish && WasPublished(key, change) && FindUpload(s, c) is { } repeated)
-            return Without(Done(c), repeated, c, facts);
+            return WithRemoval(Done(c), repeated, c, facts);
 
         var meant = change.Version.Length > 0 ? key.Find(change.Version) : key.Current;
         if (change.Expects is { } expected && expected != (meant?.File.Open ?? default))
@@ -41,7 +41,7 @@ internal static class KeyRules
         return change.Action switch
         {
             KeyAction.Publish => Publish(s, c, key, facts),
-            KeyAction.Remove when change.Version.Length == 0 => Hide(s, c, key, facts),
+            KeyAction.Remove when change.Version.Length == 0 => AddDeleteMarker(s, c, key, facts),
             KeyAction.Remove => meant is null ? Done(c) : RemoveVersion(s, c, key, meant, facts),
             KeyAction.Preserve or KeyAction.Unshare when meant is not null && c.Call.Caller.IsRoot => Preserve(
                 s,
@@ -50,7 +50,7 @@ internal static class KeyRules
                 facts
             ),
             KeyAction.ReplaceMetadata => ReplaceMetadata(s, c, key, facts),
-            KeyAction.Describe when meant is not null => Describe(s, c, meant, facts),
+            KeyAction.Describe when meant is not null => SetVersionAttributes(s, c, meant, facts),
             KeyAction.Describe => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             _ => c.Refuse(Errno.Invalid, $"key action {change.Action} is not valid for this request"),
         };
@@ -118,7 +118,7 @@ internal static class KeyRules
             ? attributes
             : AttributeRules
                 .InheritedFrom(replaced)
-                .RemoveRange([ObjectAttributes.Versioned, HardLinkRules.MakerKey])
+                .RemoveRange([ObjectAttributes.Versioned, HardLinkRules.CreatorKey])
                 .SetItems(attributes);
 
     /// <summary>Validates an upload that takes its key at commit, without a separate publish step.</summary>
@@ -127,7 +127,7 @@ internal static class KeyRules
         if (plan.OfNewKey is not { } attributes)
             return null;
         var key = new StoredKey(s, name);
-        return key.Current?.File.Id != plan.Replaces || key.Place != name || key.Earlier.Any()
+        return key.Current?.File.Id != plan.Replaces || key.EntryName != name || key.Earlier.Any()
             ? new Refusal(Errno.Exists, $"the key '{name}' exists")
             : ValidateAttributes(attributes);
     }
@@ -140,8 +140,8 @@ internal static class KeyRules
         var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
             c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
-        var (decision, refusal) = MakeRoom(s, c, key, Intent.Update, facts);
-        if ((refusal ?? (key.Current is null ? ValidateName(s, key.Place) : null)) is { } no)
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, Intent.Update, facts);
+        if ((refusal ?? (key.Current is null ? ValidateName(s, key.EntryName) : null)) is { } no)
             return c.Refuse(no);
 
         var stamp = c.StampAt(facts);
@@ -158,7 +158,7 @@ internal static class KeyRules
         };
         decision = decision
             .And(new AttributesChanged(stamp, upload.Name, attributes, []))
-            .And(new EntryRenamed(stamp, upload.Name, key.Place) { Leaves = leaves });
+            .And(new EntryRenamed(stamp, upload.Name, key.EntryName) { Leaves = leaves });
         return decision with { Effects = decision.Effects.AddRange(effects), Until = leaves?.Number };
     }
 
@@ -229,11 +229,11 @@ internal static class KeyRules
         );
     }
 
-    private static Decision Hide(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
+    private static Decision AddDeleteMarker(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
         if (c.Change.Versioning == BucketVersioning.Off)
             return c.Refuse(Errno.Invalid, "an unversioned bucket cannot have delete markers");
-        var (decision, refusal) = MakeRoom(s, c, key, Intent.Delete, facts);
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, Intent.Delete, facts);
         if (refusal is not null)
             return c.Refuse(refusal);
 
@@ -246,7 +246,7 @@ internal static class KeyRules
 
     /// <summary>Moves the current file into the history, and removes the null version if a new one follows.</summary>
     /// <param name="intent">The action to authorize on the current file.</param>
-    private static (Decision Steps, Refusal? Refusal) MakeRoom(
+    private static (Decision Steps, Refusal? Refusal) RetireCurrentVersion(
         DirectoryState s,
         AlterKey c,
         StoredKey key,
@@ -264,16 +264,16 @@ internal static class KeyRules
 
         var (first, second) = key.NextVersions();
         refusal ??=
-            c.Name.Contains(ObjectNames.BeforeRank)
+            c.Name.Contains(ObjectNames.RankSeparator)
                 ? new Refusal(Errno.Invalid, "a key that contains U+0001 cannot have versions")
-            : facts.Format < Levels.OfEntryRoles && Encoding.UTF8.GetByteCount(first) > EosPath.MaxName
+            : facts.Format < Levels.EntryRolesFormat && Encoding.UTF8.GetByteCount(first) > EosPath.MaxName
                 ? new Refusal(Errno.NameTooLong, $"'{c.Name}' is too long to have versions until `eos upgrade finish`")
             : ValidateName(s, first) ?? ValidateName(s, second);
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)
         {
             refusal ??= AccessRules.Check(caller, s.Self!, intent, goes);
-            steps = Without(steps, goes, c, facts);
+            steps = WithRemoval(steps, goes, c, facts);
         }
 
         if (key.Current is { } stays && stays.Name != goes?.Name)
@@ -284,29 +284,36 @@ internal static class KeyRules
     /// <summary>Removes a version. If it was the latest, the previous version becomes current.</summary>
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
     {
-        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
+        var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
             return c.Refuse(denied);
 
-        var steps = Without(Done(c), version, c, facts);
+        var steps = WithRemoval(Done(c), version, c, facts);
         var wasLatest = key.Find("")?.Name == version.Name;
         var before = key.Earlier.FirstOrDefault(other => other.Name != version.Name);
-        var isFree = key.Current is not null || ValidateName(s, key.Place) is null;
+        var isFree = key.Current is not null || ValidateName(s, key.EntryName) is null;
         return wasLatest && isFree && before is not null && !before.File.IsDeleteMarker()
-            ? steps.And(new EntryRenamed(c.StampAt(facts), before.Name, key.Place))
+            ? steps.And(new EntryRenamed(c.StampAt(facts), before.Name, key.EntryName))
             : steps;
     }
 
-    private static Decision Describe(DirectoryState s, AlterKey c, FileEntry version, Facts facts)
+    private static Decision SetVersionAttributes(DirectoryState s, AlterKey c, FileEntry version, Facts facts)
     {
         var (caller, wanted) = (c.Call.Caller, c.Change.Attributes);
-        if (wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OfOwner.Contains(key)) is { } other)
+        if (
+            wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OwnerOnlyAttributes.Contains(key)) is
+            { } other
+        )
             return c.Refuse(Errno.Invalid, $"'{other}' can only be set by an upload");
         if (ValidateMoving(s, caller, Intent.Update, version) is { } denied)
             return c.Refuse(denied);
-        if (wanted.Keys.Any(OfOwner.Contains) && !Owns(caller, s.Self!.Owner) && !Owns(caller, version.File.Owner))
+        if (
+            wanted.Keys.Any(OwnerOnlyAttributes.Contains)
+            && !Owns(caller, s.Self!.Owner)
+            && !Owns(caller, version.File.Owner)
+        )
             return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory can share or lock it");
-        var file = RetentionRules.AsJudged(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
+        var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (
             wanted.ContainsKey(ObjectAttributes.Retention)
             && RetentionRules.ValidateChange(file, Retention.Of(wanted)) is { } kept
@@ -319,7 +326,7 @@ internal static class KeyRules
 
     private static Decision Done(AlterKey c) => Decision.Answer(c.Done());
 
-    private static Decision Without(Decision steps, FileEntry file, AlterKey c, Facts facts) =>
+    private static Decision WithRemoval(Decision steps, FileEntry file, AlterKey c, Facts facts) =>
         DeletionRules
             .OrdersFor(c.Directory, file.File)
             .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));

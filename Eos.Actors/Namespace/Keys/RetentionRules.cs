@@ -11,10 +11,10 @@ internal static class RetentionRules
     public static Refusal? Validate(Caller caller, Intent intent, FileRecord? file) =>
         caller.AsksAt == 0 || TreeRules.IsMirror(caller) || intent is Intent.Enter or Intent.Read
             ? null
-            : At(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
+            : ValidateAt(caller.IsExpiryPaused ? 0 : caller.AsksAt, file);
 
     /// <summary>Rechecks the object lock at commit, because it may have been set after the open.</summary>
-    public static Refusal? ValidateCommit(FileRecord? file, Instant now) => At(now.Seconds, file);
+    public static Refusal? ValidateCommit(FileRecord? file, Instant now) => ValidateAt(now.Seconds, file);
 
     /// <summary>Returns the file without its object lock, to authorize steps that preserve its data.</summary>
     public static FileRecord Unlocked(FileRecord file) =>
@@ -24,7 +24,7 @@ internal static class RetentionRules
         };
 
     /// <summary>Returns the file without its retention if that has expired or the caller bypasses it.</summary>
-    public static FileRecord AsJudged(FileRecord file, bool bypassesGovernance, Instant now) =>
+    public static FileRecord WithEffectiveRetention(FileRecord file, bool bypassesGovernance, Instant now) =>
         Retention.Of(file.Attributes) is { } kept
         && (kept.End <= now.ToDateTimeOffset() || (bypassesGovernance && !kept.IsCompliance))
             ? file with
@@ -45,7 +45,7 @@ internal static class RetentionRules
         new(Errno.NotPermitted, $"object lock: {text}") { Reason = ErrorReason.ObjectLock };
 
     /// <param name="second">The current Unix time, or 0 while expiry is paused.</param>
-    private static Refusal? At(long second, FileRecord? file)
+    private static Refusal? ValidateAt(long second, FileRecord? file)
     {
         if (file is null || file.Attributes.IsEmpty)
             return null;
@@ -53,7 +53,7 @@ internal static class RetentionRules
             return Locked("the file is under a legal hold");
 
         var pause = second == 0 ? $", and while {DeletionPause.Refusal.Text}" : "";
-        return Retention.Of(file.Attributes) is { } kept && kept.HoldsAt(second)
+        return Retention.Of(file.Attributes) is { } kept && kept.IsActiveAt(second)
             ? Locked($"the file is retained until {kept.End:u}{pause}")
             : null;
     }

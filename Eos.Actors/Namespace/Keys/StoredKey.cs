@@ -20,7 +20,7 @@ internal sealed class StoredKey(DirectoryState s, string name)
         select (FileEntry)one.Entry;
 
     /// <summary>The entry name that the key's current file has or will get.</summary>
-    public string Place =>
+    public string EntryName =>
         Current?.Name
         ?? (ObjectNames.IsPlain(name) && s.Entries.Find(name) is null ? name : ObjectNames.EscapedFile + name);
 

@@ -29,7 +29,7 @@ internal static class VersionModes
         var created = names
             .Select(after.Entries.Find)
             .OfType<FileEntry>()
-            .Where(entry => after.Self is { } self && PosixRules.Counts(self, entry.File));
+            .Where(entry => after.Self is { } self && PosixRules.ModeApplies(self, entry.File));
         foreach (var entry in created)
             decision =
                 EntryRoles.OfName(entry.Name) == EntryRole.ObjectVersion
@@ -52,7 +52,7 @@ internal static class VersionModes
 
     private static IEnumerable<FileEntry> ObjectHistory(DirectoryState s, FileEntry newest)
     {
-        var prefix = newest.Name[..(newest.Name.LastIndexOf(ObjectNames.BeforeRank) + 1)];
+        var prefix = newest.Name[..(newest.Name.LastIndexOf(ObjectNames.RankSeparator) + 1)];
         var history = KeyOrder
             .Scan(s, prefix, newest.Name[prefix.Length..])
             .Select(one => one.Entry)

@@ -82,7 +82,7 @@ internal static class HardLinkProtocol
     /// <summary>Records the removal of a link to a file elsewhere. The notice waits in the outbox.</summary>
     public sealed record LinkLost(Stamp Stamp, Handover Notice) : IRepeatableEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithOutboxEntry(Notice);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
@@ -111,7 +111,7 @@ internal static class HardLinkProtocol
                     w.Text(4, m.To);
                     Write(w, m.Numbers);
                 },
-                r => new AddName(To(r), CallOf(r), r.Text(3), r.Text(4), NumbersOf(r))
+                r => new AddName(To(r), CallOf(r), r.Text(3), r.Text(4), ReadNewLinks(r))
             ),
             Command<CommitLink>(
                 "dir.commit-link",
@@ -122,7 +122,7 @@ internal static class HardLinkProtocol
                     Write(w, m.Numbers);
                     w.UInt(7, m.Target.Value);
                 },
-                r => new CommitLink(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(7)), r.Text(4), NumbersOf(r))
+                r => new CommitLink(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(7)), r.Text(4), ReadNewLinks(r))
             ),
             Command<ClaimName>(
                 "dir.claim-name",
@@ -180,5 +180,5 @@ internal static class HardLinkProtocol
         w.UInt(6, numbers.First.Value);
     }
 
-    private static NewLinks NumbersOf(FieldReader r) => new(new FileId(r.UInt(5)), new FileId(r.UInt(6)));
+    private static NewLinks ReadNewLinks(FieldReader r) => new(new FileId(r.UInt(5)), new FileId(r.UInt(6)));
 }

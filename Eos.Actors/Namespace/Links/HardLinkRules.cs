@@ -16,11 +16,11 @@ namespace Eos.Namespace;
 internal static class HardLinkRules
 {
     /// <summary>The attribute that records who created a link, as <c>UID:GID</c>.</summary>
-    public const string MakerKey = "sys.eos.linked-by";
+    public const string CreatorKey = "sys.eos.linked-by";
 
     /// <summary>Returns the user who created a link, or null if that is not recorded.</summary>
-    public static Owner? MakerOf(FileRecord link) =>
-        link.Attributes.GetValueOrDefault(MakerKey)?.Split(':') is [var user, var group]
+    public static Owner? CreatorOf(FileRecord link) =>
+        link.Attributes.GetValueOrDefault(CreatorKey)?.Split(':') is [var user, var group]
         && uint.TryParse(user, out var uid)
         && uint.TryParse(group, out var gid)
             ? new Owner(uid, gid)
@@ -30,7 +30,7 @@ internal static class HardLinkRules
     public static bool IsShared(DirectoryEntry entry) =>
         EntryRoles.OfName(entry.Name) == EntryRole.HardLinkTarget
         && entry is FileEntry file
-        && SharedNames.AreIn(file.File);
+        && SharedNames.HasLinks(file.File);
 
     /// <summary>Returns the hidden target with the given name, or null if it is not in this directory.</summary>
     public static FileEntry? FindShared(DirectoryState s, string hidden) =>
@@ -41,12 +41,15 @@ internal static class HardLinkRules
         s.Entries.Find(name) is FileEntry { File: { IsHardLink: true } link } ? link : null;
 
     /// <summary>Returns EBUSY if hard links prevent removing, renaming or replacing the entry.</summary>
-    public static Refusal? ValidateTaking(DirectoryState s, DirectoryEntry? entry) =>
+    public static Refusal? ValidateRemoval(DirectoryState s, DirectoryEntry? entry) =>
         entry is FileEntry file
         && IsShared(file)
         && SharedNames.Of(file.File) is var names
-        && (!names.Away.IsEmpty || names.Here.Any(name => FindLink(s, name)?.Link == file.Name))
-            ? new Refusal(Errno.Busy, $"'{entry.Name}' holds the data of hard links and is removed with the last of them")
+        && (!names.Remote.IsEmpty || names.Local.Any(name => FindLink(s, name)?.Link == file.Name))
+            ? new Refusal(
+                Errno.Busy,
+                $"'{entry.Name}' holds the data of hard links and is removed with the last of them"
+            )
             : null;
 
     public static Decision Link(DirectoryState s, AddName c, Facts facts)
@@ -57,27 +60,27 @@ internal static class HardLinkRules
         if (s.Entries.Find(c.To) is not null)
             return c.Refuse(Errno.Exists, $"'{c.To}' exists");
         var source = FindSource(s, c.From);
-        if (ValidateSharing(s, caller, source, c.From) is { } error)
+        if (ValidateLinking(s, caller, source, c.From) is { } error)
             return c.Refuse(error);
         if (c.To == HiddenOf(source!))
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
 
         var stamp = c.StampAt(facts);
-        var (events, link) = Share(source!, stamp, c.Numbers, c.Call.Caller, facts);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller, facts);
         return new Decision(events.Add(new FileMade(stamp, c.To, link)), c.Done(), []);
     }
 
     /// <summary>Commits or permanently aborts a link to another directory. Runs in the file's home.</summary>
     public static Decision CommitLink(DirectoryState s, CommitLink c, Facts facts)
     {
-        if (MoveRules.AnswerWithoutCommit(s, c, facts) is { } answer)
+        if (MoveRules.ReplyWithoutCommit(s, c, facts) is { } answer)
             return answer;
         var source = FindSource(s, c.Name);
-        if (ValidateSharing(s, c.Call.Caller, source, c.Name) is { } error)
+        if (ValidateLinking(s, c.Call.Caller, source, c.Name) is { } error)
             return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
-        var (events, link) = Share(source!, stamp, c.Numbers, c.Call.Caller, facts);
+        var (events, link) = CreateLink(source!, stamp, c.Numbers, c.Call.Caller, facts);
         return new Decision(
             events.Add(new LinkSent(stamp, c.Target, c.NewName, link)),
             new MoveCommitted(c.Directory, c.Call.Op, new FileEntry(c.NewName, link)),
@@ -86,15 +89,19 @@ internal static class HardLinkRules
     }
 
     /// <summary>Moves a hidden file to a new home, where all its links are tracked by id.</summary>
-    public static Decision Leave(DirectoryState s, CommitMove c, FileEntry shared, Facts facts)
+    public static Decision MoveToNewHome(DirectoryState s, CommitMove c, FileEntry shared, Facts facts)
     {
         if (!c.Call.Caller.IsRoot || c.NewName != c.Name)
-            return MoveRules.Abort(c, new Refusal(Errno.Busy, $"'{c.Name}' holds the data of hard links and cannot be moved"), facts);
+            return MoveRules.Abort(
+                c,
+                new Refusal(Errno.Busy, $"'{c.Name}' holds the data of hard links and cannot be moved"),
+                facts
+            );
 
         var stamp = c.StampAt(facts);
         var names = SharedNames.Of(shared.File);
-        var here = names.Here.Select(name => FindLink(s, name)).OfType<FileRecord>().Select(link => link.Id);
-        var counted = new NamesCounted(stamp, c.Name, [], [.. here, .. names.Away]);
+        var here = names.Local.Select(name => FindLink(s, name)).OfType<FileRecord>().Select(link => link.Id);
+        var counted = new NamesCounted(stamp, c.Name, [], [.. here, .. names.Remote]);
         var leaving = LinkCounts.Apply(s, counted);
         return leaving.Entries.Find(c.Name) is { } entry
             ? new Decision(
@@ -113,7 +120,7 @@ internal static class HardLinkRules
         IsShared(source) ? source.Name : HiddenNames.SharedOf(source.File);
 
     /// <summary>Checks that a file may be linked. A link adds no rights, so the owner needs only read access.</summary>
-    private static Refusal? ValidateSharing(DirectoryState s, Caller caller, FileEntry? source, string name)
+    private static Refusal? ValidateLinking(DirectoryState s, Caller caller, FileEntry? source, string name)
     {
         if (source is not { File: var file })
             return new Refusal(Errno.Stale, $"'{name}' was renamed or removed");
@@ -133,7 +140,7 @@ internal static class HardLinkRules
     }
 
     /// <summary>Returns a new link and the events that register its id with the target file.</summary>
-    private static (ImmutableArray<IEvent> Events, FileRecord Link) Share(
+    private static (ImmutableArray<IEvent> Events, FileRecord Link) CreateLink(
         FileEntry source,
         Stamp stamp,
         NewLinks numbers,
@@ -144,12 +151,12 @@ internal static class HardLinkRules
         var file = source.File;
         var hidden = HiddenOf(source);
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var hasAttributes = facts.Format >= Levels.OfEntryRoles;
+        var hasAttributes = facts.Format >= Levels.EntryRolesFormat;
         var link = LinkOf(numbers.Link, new Owner(maker.Uid, maker.Gid));
         if (hidden == source.Name)
         {
             var names = SharedNames.Of(file);
-            return ([new NamesCounted(stamp, hidden, names.Here, names.Away.Add(numbers.Link))], link);
+            return ([new NamesCounted(stamp, hidden, names.Local, names.Remote.Add(numbers.Link))], link);
         }
 
         ImmutableArray<IEvent> events =
@@ -172,7 +179,7 @@ internal static class HardLinkRules
                 file.Mode,
                 Times.At(stamp.At),
                 new Content(0, Checksum.None, default, []),
-                hasAttributes ? none.Add(MakerKey, $"{by.Uid}:{by.Gid}") : none
+                hasAttributes ? none.Add(CreatorKey, $"{by.Uid}:{by.Gid}") : none
             )
             {
                 Link = hidden,

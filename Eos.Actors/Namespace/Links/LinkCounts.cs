@@ -12,7 +12,7 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class LinkCounts
 {
-    private static readonly string[] RuleKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
+    private static readonly string[] AclKeys = [EntryAcl.SysKey, EntryAcl.UserKey, EntryAcl.EvaluateKey];
 
     public static Decision Add(DirectoryState s, Decision decision)
     {
@@ -47,7 +47,7 @@ internal static class LinkCounts
         foreach (var link in lost.Where(link => (FindShared(s, link.Link) ?? FindShared(after, link.Link)) is null))
         {
             var notice = new Handover(after.Handed + 1, stamp.Op, default, link.Link, link, VersionRules.All, null);
-            after = after.WithLeaving(notice);
+            after = after.WithOutboxEntry(notice);
             decision = decision.And(new LinkLost(stamp, notice)).And(HandoverRules.Order(after, notice));
             decision = decision with { Until = decision.Until ?? notice.Number };
         }
@@ -76,7 +76,7 @@ internal static class LinkCounts
             { Here: [var last], Away: [] } => FindLink(s, last)?.Link == x.Name
                 ? s.WithFile(x.Name, SharedNames.Without(file)).WithRenamed(new EntryRenamed(x.Stamp, x.Name, last))
                 : s,
-            _ => s.WithFile(x.Name, new SharedNames(x.Here, x.Away).Into(file)),
+            _ => s.WithFile(x.Name, new SharedNames(x.Here, x.Away).WriteTo(file)),
         };
     }
 
@@ -94,20 +94,21 @@ internal static class LinkCounts
     {
         var before = SharedNames.Of(shared.File);
         var links = before
-            .Here.Union(touched)
+            .Local.Union(touched)
             .Select(name => s.Entries.Find(name))
             .OfType<FileEntry>()
             .Where(entry => entry.File.IsHardLink && entry.File.Link == shared.Name)
             .ToList();
         var here = links.Take(SharedNames.MaxLocal).ToList();
         var away = before
-            .Away.Union(links.Select(link => link.File.Id))
+            .Remote.Union(links.Select(link => link.File.Id))
             .Union(leaving)
             .Except(here.Select(link => link.File.Id))
             .Except(lost);
         var names = new SharedNames([.. here.Select(link => link.Name)], [.. away]);
         if (names.Count > 1)
-            decision = here.SelectMany(link => Align(stamp, link, shared.File)).Aggregate(decision, (d, e) => d.And(e));
+            decision = here.SelectMany(link => CopyAccessControl(stamp, link, shared.File))
+                .Aggregate(decision, (d, e) => d.And(e));
         if (names.IsSameAs(before))
             return decision;
 
@@ -115,16 +116,16 @@ internal static class LinkCounts
             decision = DeletionRules.OrdersFor(s.Self!.Id, shared.File).Aggregate(decision, (d, order) => d.And(order));
         if (names.IsStranded && decision.Reply is Done done)
             decision = decision with { Reply = done with { Stranded = shared.Name } };
-        return decision.And(new NamesCounted(stamp, shared.Name, names.Here, names.Away));
+        return decision.And(new NamesCounted(stamp, shared.Name, names.Local, names.Remote));
     }
 
     /// <summary>Copies a file's owner, ACLs and locks to its link, on which removals are authorized.</summary>
-    private static IEnumerable<IEvent> Align(Stamp stamp, FileEntry link, FileRecord file)
+    private static IEnumerable<IEvent> CopyAccessControl(Stamp stamp, FileEntry link, FileRecord file)
     {
         if (link.File.Owner != file.Owner)
             yield return new OwnerChanged(stamp, link.Name, file.Owner);
 
-        var differing = RuleKeys
+        var differing = AclKeys
             .Union(file.Attributes.Keys.Concat(link.File.Attributes.Keys).Where(WriteLock.IsKey))
             .Where(key => link.File.Attributes.GetValueOrDefault(key) != file.Attributes.GetValueOrDefault(key))
             .ToList();

@@ -31,11 +31,11 @@ internal static class DavRules
 
         var ofNames = intent == Intent.Update ? [] : WriteLock.In(directory.Attributes, caller.AsksAt);
         return Validate(caller, ofNames)
-            ?? (file is null ? null : Validate(caller, Of(directory, file, caller.AsksAt)));
+            ?? (file is null ? null : Validate(caller, ActiveLocks(directory, file, caller.AsksAt)));
     }
 
     /// <summary>Adds the parent's deep locks to the attributes that a new directory inherits.</summary>
-    public static ImmutableSortedDictionary<string, string> PassOn(
+    public static ImmutableSortedDictionary<string, string> InheritDeepLocks(
         ImmutableSortedDictionary<string, string> inherited,
         DirectoryRecord parent,
         Instant now
@@ -62,7 +62,9 @@ internal static class DavRules
         )
             return (c, no);
 
-        var held = (file is null ? WriteLock.In(attributes, now.Seconds) : Of(directory, file, now.Seconds)).ToList();
+        var held = (
+            file is null ? WriteLock.In(attributes, now.Seconds) : ActiveLocks(directory, file, now.Seconds)
+        ).ToList();
         var ended = attributes.Keys.Where(WriteLock.IsKey).Except(held.Select(one => one.Key));
         var set = c.Set;
         foreach (var (key, text) in c.Set.Where(one => WriteLock.IsKey(one.Key)))
@@ -110,10 +112,12 @@ internal static class DavRules
     {
         if (others.Find(other => !other.IsShared || !wanted.IsShared) is { } conflict)
             return Locked(conflict);
-        return others.Count < MaxLocks ? null : new Refusal(Errno.NoSpace, $"an entry can have at most {MaxLocks} locks");
+        return others.Count < MaxLocks
+            ? null
+            : new Refusal(Errno.NoSpace, $"an entry can have at most {MaxLocks} locks");
     }
 
-    private static IEnumerable<WriteLock> Of(DirectoryRecord directory, FileRecord file, long now) =>
+    private static IEnumerable<WriteLock> ActiveLocks(DirectoryRecord directory, FileRecord file, long now) =>
         WriteLock
             .In(file.Attributes, now)
             .Where(held => held.Directory == directory.Id.Value)

@@ -17,7 +17,7 @@ internal static class RangeLockRules
     private const string Kinds = "rwsx";
 
     /// <summary>The time after which unrenewed locks are removed, even if no other mount needs the file.</summary>
-    private static readonly TimeSpan LongestKept = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan SweepAge = TimeSpan.FromSeconds(90);
 
     private const int MaxSwept = 64;
 
@@ -31,8 +31,11 @@ internal static class RangeLockRules
         if (Validate(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
             return c.Refuse(refusal);
 
-        var until = (facts.Now + LockClaim.Life).Seconds;
-        var text = string.Join(',', others.Concat(c.Claim.Locks.Select(own => new Held(c.Claim.Mount, own, until))));
+        var until = (facts.Now + LockClaim.Lifetime).Seconds;
+        var text = string.Join(
+            ',',
+            others.Concat(c.Claim.Locks.Select(own => new MountRangeLock(c.Claim.Mount, own, until)))
+        );
         return Decision.Accept(new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text), c.Done());
     }
 
@@ -42,7 +45,7 @@ internal static class RangeLockRules
         PosixProtocol.SetLocks c,
         FileRecord file,
         bool holds,
-        List<Held> others
+        List<MountRangeLock> others
     )
     {
         var (_, locks, isRenewal) = c.Claim;
@@ -56,18 +59,18 @@ internal static class RangeLockRules
             return new Refusal(Errno.Invalid, "invalid lock range or type");
         if (others.Count + locks.Length > MaxLocks)
             return new Refusal(Errno.NoLocks, $"a file can have at most {MaxLocks} locks");
-        return locks.Any(own => others.Exists(held => held.Lock.Excludes(own)))
+        return locks.Any(own => others.Exists(held => held.Lock.ConflictsWith(own)))
             ? new Refusal(Errno.TryAgain, "the file is locked on another mount")
             : null;
     }
 
     /// <summary>Returns the unexpired locks of all mounts except the given one.</summary>
-    public static IEnumerable<RangeLock> OfOthers(FileRecord file, ulong mount, Instant now) =>
+    public static IEnumerable<RangeLock> LocksOfOtherMounts(FileRecord file, ulong mount, Instant now) =>
         Read(file).Where(held => held.Mount != mount && held.Until > now.Seconds).Select(held => held.Lock);
 
     /// <summary>Removes the locks left by dead mounts. Unexpired locks on a renamed file are kept.</summary>
     public static IEnumerable<DirectoryProtocol.IEvent> Sweep(DirectoryState s, DirectoryProtocol.Stamp stamp) =>
-        from name in s.Locked.Where(one => stamp.At - one.Value > LongestKept).Select(one => one.Key).Take(MaxSwept)
+        from name in s.Locked.Where(one => stamp.At - one.Value > SweepAge).Select(one => one.Key).Take(MaxSwept)
         let all = s.Entries.Find(name) is FileEntry { File: var file } ? Read(file) : []
         select new PosixProtocol.LocksSet(
             stamp,
@@ -86,22 +89,22 @@ internal static class RangeLockRules
     }
 
     /// <summary>Parses a file's locks, ignoring malformed ones.</summary>
-    private static List<Held> Read(FileRecord file) =>
-        [.. file.Attributes.GetValueOrDefault(Key, "").Split(',').Select(Parse).OfType<Held>()];
+    private static List<MountRangeLock> Read(FileRecord file) =>
+        [.. file.Attributes.GetValueOrDefault(Key, "").Split(',').Select(Parse).OfType<MountRangeLock>()];
 
-    private static Held? Parse(string text) =>
+    private static MountRangeLock? Parse(string text) =>
         text.Split(':') is [var mount, [var kind], var first, var last, var until]
         && ulong.TryParse(mount, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var holder)
         && Kinds.Contains(kind)
-        && (Number(first), Number(last), Number(until)) is ({ } from, { } to, { } seconds)
-            ? new Held(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds)
+        && (ParseNumber(first), ParseNumber(last), ParseNumber(until)) is ({ } from, { } to, { } seconds)
+            ? new MountRangeLock(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds)
             : null;
 
-    private static long? Number(string text) =>
+    private static long? ParseNumber(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <param name="Until">The expiry, in Unix seconds.</param>
-    private sealed record Held(ulong Mount, RangeLock Lock, long Until)
+    private sealed record MountRangeLock(ulong Mount, RangeLock Lock, long Until)
     {
         public override string ToString() => $"{Mount:x}:{Kinds[(int)Lock.Kind]}:{Lock.First}:{Lock.Last}:{Until}";
     }

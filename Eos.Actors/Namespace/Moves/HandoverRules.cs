@@ -37,7 +37,7 @@ public static class HandoverRules
     /// <summary>Returns an error if a rename may not replace the file, or null.</summary>
     public static Refusal? AgainstDisplacing(DirectoryState s, FileEntry replaced, Displacement? plan)
     {
-        if (HardLinkRules.ValidateTaking(s, replaced) is { } shared)
+        if (HardLinkRules.ValidateRemoval(s, replaced) is { } shared)
             return shared;
         if (plan is { Versions: not null } && !replaced.File.IsLink)
             return AgainstVersions(s, replaced.Name);
@@ -98,12 +98,12 @@ public static class HandoverRules
         if (KeyHistory.NameToKeep(s, replaced, plan?.Bucket) is not null)
             return (null, []);
         var successorFile = successor is FileEntry { File.Id: var id } ? id : default;
-        var leaves = LeavingAs(plan, s, replaced, op, successorFile, facts);
+        var leaves = PlanHandover(plan, s, replaced, op, successorFile, facts);
         return leaves is null ? (null, DeletionRules.OrdersFor(self.Id, replaced.File)) : (leaves, [Order(s, leaves)]);
     }
 
     /// <summary>Returns the handover to the versions or the recycle bin, or null to delete the file.</summary>
-    private static Handover? LeavingAs(
+    private static Handover? PlanHandover(
         Displacement? plan,
         DirectoryState s,
         FileEntry replaced,
@@ -115,7 +115,7 @@ public static class HandoverRules
         if (plan?.Versions is { } versions && !replaced.File.IsLink && AgainstVersions(s, replaced.Name) is null)
             return ToVersions(s, replaced, versions, op, successor, facts);
         return plan?.Bin is { To: { } to } bin && bin.File == replaced.File.Id && !replaced.File.IsHardLink
-            ? Leaving(s, replaced, op, to, bin.Changes, facts) with
+            ? CreateHandover(s, replaced, op, to, bin.Changes, facts) with
             {
                 Successor = successor,
             }
@@ -136,18 +136,18 @@ public static class HandoverRules
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' was replaced by another file");
         if (WriterRules.ValidateRemoving(s, c.Name, file.File, c.Unwritten) is { } written)
             return c.Refuse(written);
-        if (HardLinkRules.ValidateTaking(s, file) is { } shared)
+        if (HardLinkRules.ValidateRemoval(s, file) is { } shared)
             return c.Refuse(shared);
         if (file.File.IsHardLink) // The other links keep the data.
             return Decision.Accept(new FileRemoved(c.StampAt(facts), c.Name), c.Done());
 
-        var leaves = Leaving(s, file, c.Call.Op, c.To, c.Changes, facts);
+        var leaves = CreateHandover(s, file, c.Call.Op, c.To, c.Changes, facts);
         var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };
         var decision = Decision.Accept(removed, c.Done(), Order(s, leaves));
         return decision with { Until = leaves.Number };
     }
 
-    private static Handover Leaving(
+    private static Handover CreateHandover(
         DirectoryState s,
         FileEntry file,
         OpId op,
@@ -177,7 +177,7 @@ public static class HandoverRules
         var leaves = becomesVersion
             ? ToVersions(s, (FileEntry)existing!, c.Versions!, c.Call.Op, c.File.Id, facts)
             : null;
-        var name = existing is null || becomesVersion ? c.Name : WithNumber(c.Name, c.File.Id);
+        var name = existing is null || becomesVersion ? c.Name : AppendFileId(c.Name, c.File.Id);
 
         var file = new FileEntry(name, becomesVersion ? WithRightsOf(((FileEntry)existing!).File, c.File) : c.File);
         var dropped = VersionsToDrop(s, file, c.Keep, facts);
@@ -229,7 +229,7 @@ public static class HandoverRules
     }
 
     /// <summary>Appends the file id to a name, truncating the name so that both fit.</summary>
-    private static string WithNumber(string name, FileId file)
+    private static string AppendFileId(string name, FileId file)
     {
         while (Encoding.UTF8.GetByteCount(name) > EosPath.MaxName - 17)
             name = name[..^(char.IsLowSurrogate(name[^1]) ? 2 : 1)];
@@ -271,7 +271,9 @@ public static class HandoverRules
         if (TapeNotices.IsNotice(handover))
             return new TapeNotice(call.Op, s.Self!, handover.Name, handover.File);
         if (handover.File.IsHardLink)
-            return new Effect.TellHome(new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id));
+            return new Effect.SendToHome(
+                new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id)
+            );
         return new Effect.SendCommand(
             new Adopt(handover.To, call, handover.Name, handover.File, handover.Keep)
             {

@@ -63,7 +63,7 @@ public static class HandoverWire
         r => (new FileId(r.UInt(1)), r.At(2))
     );
 
-    private static readonly Shape<Destination> Goal = new(
+    private static readonly Shape<Destination> DestinationCodec = new(
         "destination",
         (v, w) =>
         {
@@ -74,15 +74,15 @@ public static class HandoverWire
         r => new Destination(new DirectoryId(r.UInt(1)), r.Text(2), r.OptionalPart(3, Plan))
     );
 
-    private static readonly Shape<BinPlan> Bin = new(
+    private static readonly Shape<BinPlan> BinPlanCodec = new(
         "bin-plan",
         (v, w) =>
         {
             w.UInt(1, v.File.Value);
-            w.Part(2, Goal, v.To);
+            w.Part(2, DestinationCodec, v.To);
             w.Map(3, v.Changes);
         },
-        r => new BinPlan(new FileId(r.UInt(1)), r.OptionalPart(2, Goal), r.Map(3))
+        r => new BinPlan(new FileId(r.UInt(1)), r.OptionalPart(2, DestinationCodec), r.Map(3))
     );
 
     public static readonly Shape<Displacement> Displaced = new(
@@ -90,10 +90,10 @@ public static class HandoverWire
         (v, w) =>
         {
             w.Part(1, Plan, v.Versions);
-            w.Part(2, Bin, v.Bin);
+            w.Part(2, BinPlanCodec, v.Bin);
             w.Part(4, BucketRules.Codec, v.Bucket);
         },
-        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, Bin))
+        r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, BinPlanCodec))
         {
             Bucket = r.OptionalPart(4, BucketRules.Codec),
         }
@@ -131,7 +131,7 @@ public static class HandoverWire
                 {
                     w.Text(3, m.Name);
                     w.UInt(4, m.File.Value);
-                    w.Part(5, Goal, m.To);
+                    w.Part(5, DestinationCodec, m.To);
                     w.Map(6, m.Changes);
                     if (m.Unwritten is { } open)
                         w.Value(7, KernelShapes.Open, open);
@@ -141,7 +141,7 @@ public static class HandoverWire
                     DirectoryWire.CallOf(r),
                     r.Text(3),
                     new FileId(r.UInt(4)),
-                    r.Part(5, Goal),
+                    r.Part(5, DestinationCodec),
                     r.Map(6)
                 )
                 {

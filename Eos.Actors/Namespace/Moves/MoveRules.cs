@@ -63,7 +63,7 @@ public static class MoveRules
 
     /// <summary>Queries the sources of moves whose name reservations have timed out.</summary>
     public static IEnumerable<Effect> Overdue(DirectoryState s, Facts facts) =>
-        s.Prepared.Values.SelectMany(held => Questions(held, facts));
+        s.Prepared.Values.SelectMany(held => QueryIfOverdue(held, facts));
 
     /// <summary>Reserves the new name. Runs in the target directory.</summary>
     public static Decision PrepareMove(DirectoryState s, PrepareMove c, Facts facts)
@@ -78,9 +78,9 @@ public static class MoveRules
                 : Await(held, new Unknown(c.Directory, op), facts);
         if (c.IsLink && s.Seen.AnswerTo(op) is not null)
             return c.Refuse(Errno.Stale, "this operation has already ended");
-        if (AnswerRepeated(s, c) is { } answered)
+        if (ReplyIfRetried(s, c) is { } answered)
             return answered;
-        if (AnswerUnlessLive(s, c, facts) is { } notLive)
+        if (ReplyUnlessLive(s, c, facts) is { } notLive)
             return notLive;
         if (s.Seen.IsFull(op, c.Call.AnsweredBelow))
             return c.Refuse(Errno.TryAgain, "too many unacknowledged operations");
@@ -123,7 +123,7 @@ public static class MoveRules
     /// <summary>Commits or permanently aborts the move. Runs in the source directory.</summary>
     public static Decision CommitMove(DirectoryState s, CommitMove c, Facts facts)
     {
-        if (AnswerWithoutCommit(s, c, facts) is { } answer)
+        if (ReplyWithoutCommit(s, c, facts) is { } answer)
             return answer;
 
         var refusal = ValidateLeaving(s, c.Call, c.Name, c.Child)
@@ -132,7 +132,7 @@ public static class MoveRules
             return Abort(c, refusal, facts);
         var entry = s.Entries.Find(c.Name)!;
         if (HardLinkRules.IsShared(entry))
-            return HardLinkRules.Leave(s, c, (FileEntry)entry, facts);
+            return HardLinkRules.MoveToNewHome(s, c, (FileEntry)entry, facts);
         var moved = Decision.Accept(
             new EntryMoved(c.StampAt(facts), c.Name, c.Target, c.NewName),
             new MoveCommitted(c.Directory, c.Call.Op, s.Departing(entry))
@@ -141,10 +141,10 @@ public static class MoveRules
     }
 
     /// <summary>Returns the reply if the move is already decided or cannot be decided now, or null.</summary>
-    internal static Decision? AnswerWithoutCommit(DirectoryState s, IMove c, Facts facts) =>
+    internal static Decision? ReplyWithoutCommit(DirectoryState s, IMove c, Facts facts) =>
         s.Moves.TryGetValue(c.Call.Op, out var outcome)
             ? Decision.Answer(ReplyOf(c, outcome))
-            : AnswerRepeated(s, c) ?? AnswerUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts);
+            : ReplyIfRetried(s, c) ?? ReplyUnlessLive(s, c, facts) ?? AwaitNames(s, c, facts);
 
     /// <param name="meant">
     /// The expected sub-directory, or 0 for a file. The entry may have changed since the gateway's lookup.
@@ -176,8 +176,8 @@ public static class MoveRules
         var op = c.Call.Op;
         var done = new Done(c.Directory, op);
         if (s.Prepared.TryGetValue(c.Name, out var held) && held.Op == op)
-            return End(s, held, c.Entry, done, facts);
-        var repeated = Decision.Answer(done, Settling(c.Source, op, c.Entry));
+            return ReleaseName(s, held, c.Entry, done, facts);
+        var repeated = Decision.Answer(done, SettleEffects(c.Source, op, c.Entry));
         return repeated with { Until = HandoverRules.AwaitedBy(s, op) };
     }
 
@@ -187,16 +187,22 @@ public static class MoveRules
             ? TapeNotices.Add(
                 s,
                 m,
-                VersionModes.Add(s, EscapedKeys.Add(s, LinkCounts.Add(s, End(s, held, m.Entry, null, facts)))),
+                VersionModes.Add(s, EscapedKeys.Add(s, LinkCounts.Add(s, ReleaseName(s, held, m.Entry, null, facts)))),
                 facts
             )
             : Decision.Nothing;
 
     /// <summary>Stores the entry under the reserved name, or releases the name if the move was aborted.</summary>
-    private static Decision End(DirectoryState s, PreparedMove held, DirectoryEntry? entry, object? reply, Facts facts)
+    private static Decision ReleaseName(
+        DirectoryState s,
+        PreparedMove held,
+        DirectoryEntry? entry,
+        object? reply,
+        Facts facts
+    )
     {
         var stamp = new Stamp(held.Op, 0, facts.Now);
-        var settling = Settling(held.Source, held.Op, entry);
+        var settling = SettleEffects(held.Source, held.Op, entry);
         if (entry is null && s.Moves.GetValueOrDefault(held.Op)?.Entry is { } counterpart)
             return new Decision(
                 [new MoveFinished(stamp, held.Name, counterpart), new MoveSettled(stamp)],
@@ -219,7 +225,7 @@ public static class MoveRules
     }
 
     /// <summary>Settles a file's move. The mover settles a sub-directory's, after updating its parent id.</summary>
-    private static ImmutableArray<Effect> Settling(DirectoryId source, OpId op, DirectoryEntry? entry) =>
+    private static ImmutableArray<Effect> SettleEffects(DirectoryId source, OpId op, DirectoryEntry? entry) =>
         entry is ChildEntry ? [] : [new Effect.SendCommand(new SettleMove(source, new Call(op, 0, Caller.Root)))];
 
     /// <summary>Discards a move's outcome once the target has it. Runs in the source directory.</summary>
@@ -252,21 +258,21 @@ public static class MoveRules
     public static Decision SetParent(DirectoryState s, SetParent c, Facts facts)
     {
         if (s.Life is Life.Unborn or Life.Gone)
-            return AnswerUnlessLive(s, c, facts)!;
+            return ReplyUnlessLive(s, c, facts)!;
         var done = c.Done();
         return c.Number <= s.LastMove
             ? Decision.Answer(done)
             : Decision.Accept(new ParentChanged(c.StampAt(facts), c.Parent, c.Number), done);
     }
 
-    private static Decision? AnswerRepeated(DirectoryState s, IMove c)
+    private static Decision? ReplyIfRetried(DirectoryState s, IMove c)
     {
         if (s.Seen.AnswerTo(c.Call.Op) is { } earlier)
             return Decision.Answer(earlier);
         return s.Seen.IsAnswered(c.Call.Op) ? c.Refuse(Errno.Stale, "this operation has already been answered") : null;
     }
 
-    private static Decision? AnswerUnlessLive(DirectoryState s, IMove c, Facts facts) =>
+    private static Decision? ReplyUnlessLive(DirectoryState s, IMove c, Facts facts) =>
         s.Life switch
         {
             Life.Unborn => Decision.Answer(new Unborn(c.Directory, c.Call.Op)),
@@ -277,10 +283,10 @@ public static class MoveRules
 
     /// <summary>Makes the caller retry, and queries the source if the reservation has timed out.</summary>
     private static Decision Await(PreparedMove held, object? reply, Facts facts) =>
-        new([], reply, Questions(held, facts));
+        new([], reply, QueryIfOverdue(held, facts));
 
     /// <summary>Queries the source only after a timeout, because the query aborts an uncommitted move.</summary>
-    private static ImmutableArray<Effect> Questions(PreparedMove held, Facts facts)
+    private static ImmutableArray<Effect> QueryIfOverdue(PreparedMove held, Facts facts)
     {
         if (facts.Now - held.At <= facts.Settings.SealTimeout)
             return [];

@@ -21,19 +21,19 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
     private const long SnapshotEvery = 100;
 
     private readonly IActorRef _directories;
-    private readonly TimeSpan _retry;
+    private readonly TimeSpan _retryInterval;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Queue<MoveDirectory> _waiting = new();
-    private readonly Dictionary<OpId, IActorRef> _askers = [];
+    private readonly Dictionary<OpId, IActorRef> _senders = [];
     private MoverState _state = MoverState.Idle;
     private MoverRules? _rules;
-    private IEnumerator<MoverQuestion>? _questions;
+    private IEnumerator<MoverQuestion>? _steps;
 
     /// <param name="retry">The interval after which an unanswered request is resent.</param>
     public Mover(IActorRef directories, TimeSpan retry)
     {
         _directories = directories;
-        _retry = retry;
+        _retryInterval = retry;
         var plugins = PersistencePlugins.Find(Context.System);
         JournalPluginId = plugins.Journal;
         SnapshotPluginId = plugins.Snapshots;
@@ -42,14 +42,18 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         Recover<IEvent>(e => _state = _state.Apply(e));
         Recover<RecoveryCompleted>(_ => RunMove());
 
-        Command<MoveDirectory>(HandleOrder);
+        Command<MoveDirectory>(HandleMoveRequest);
         Command<DirectoryProtocol.IReply>(HandleReply);
-        Command<Repeat>(_ => SendQuestion());
+        Command<Repeat>(_ => SendCurrentStep());
         Command<DirectoryProtocol.Stop>(stop => DeferAsync(stop, _ => Context.Stop(Self)));
         Command<SaveSnapshotSuccess>(s => DeleteMessages(s.Metadata.SequenceNr));
-        Command<SaveSnapshotFailure>(f => Log.Warning("failed to save a snapshot of the directory mover: {0}", f.Cause.Message));
+        Command<SaveSnapshotFailure>(f =>
+            Log.Warning("failed to save a snapshot of the directory mover: {0}", f.Cause.Message)
+        );
         Command<DeleteMessagesSuccess>(_ => { });
-        Command<DeleteMessagesFailure>(f => Log.Warning("failed to delete old events of the directory mover: {0}", f.Cause.Message));
+        Command<DeleteMessagesFailure>(f =>
+            Log.Warning("failed to delete old events of the directory mover: {0}", f.Cause.Message)
+        );
     }
 
     public override string PersistenceId => Name;
@@ -69,15 +73,15 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
-    private void HandleOrder(MoveDirectory order)
+    private void HandleMoveRequest(MoveDirectory order)
     {
         if (_state.AnswerTo(order.Call.Op) is { } earlier)
         {
             Sender.Tell(earlier);
             return;
         }
-        var isNew = _state.Current?.Call.Op != order.Call.Op && !_askers.ContainsKey(order.Call.Op);
-        _askers[order.Call.Op] = Sender;
+        var isNew = _state.Current?.Call.Op != order.Call.Op && !_senders.ContainsKey(order.Call.Op);
+        _senders[order.Call.Op] = Sender;
         if (!isNew)
             return;
         _waiting.Enqueue(order);
@@ -99,21 +103,21 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         if (_state.Current is not { } order)
             return;
         _rules = new MoverRules(order, _ops.Next);
-        _questions = _rules.Run().GetEnumerator();
-        AskNext();
+        _steps = _rules.Run().GetEnumerator();
+        RunNextStep();
     }
 
-    private void AskNext()
+    private void RunNextStep()
     {
-        if (_questions!.MoveNext())
+        if (_steps!.MoveNext())
         {
-            SendQuestion();
+            SendCurrentStep();
             return;
         }
 
         Timers.Cancel("repeat");
-        _questions.Dispose();
-        _questions = null;
+        _steps.Dispose();
+        _steps = null;
         StoreEnd(_rules!.End);
     }
 
@@ -122,7 +126,7 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         _state = _state.Apply(end);
         Persist(end, _ =>
         {
-            if (_askers.Remove(end.Op, out var asker))
+            if (_senders.Remove(end.Op, out var asker))
                 asker.Tell(MoverState.ReplyOf(end));
             if (LastSequenceNr % SnapshotEvery == 0)
                 SaveSnapshot(_state);
@@ -130,23 +134,23 @@ public sealed class Mover : ReceivePersistentActor, IWithTimers
         });
     }
 
-    private void SendQuestion()
+    private void SendCurrentStep()
     {
-        if (_questions?.Current is not { } question)
+        if (_steps?.Current is not { } question)
             return;
         _directories.Tell(question.Message);
-        Timers.StartSingleTimer("repeat", new Repeat(), _retry);
+        Timers.StartSingleTimer("repeat", new Repeat(), _retryInterval);
     }
 
     /// <summary>Continues the move with a reply. <c>Unknown</c> is ignored, so that the request is resent.</summary>
     private void HandleReply(DirectoryProtocol.IReply reply)
     {
-        if (_questions?.Current is not { Answer: null } question || reply is DirectoryProtocol.Unknown)
+        if (_steps?.Current is not { Answer: null } question || reply is DirectoryProtocol.Unknown)
             return;
         if (reply.Directory != question.Message.Directory || reply.Op != question.Op)
             return;
         question.Answer = reply;
-        AskNext();
+        RunNextStep();
     }
 
     /// <summary>A local timer message that resends the unanswered request.</summary>

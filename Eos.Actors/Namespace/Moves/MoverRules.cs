@@ -39,15 +39,15 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         if (!hasHappened)
         {
             foreach (
-                var question in Climb(_move.Target, _move.Child)
-                    .Concat(Climb(_move.Source, _move.Exchanges?.Child ?? default))
+                var question in CheckForCycle(_move.Target, _move.Child)
+                    .Concat(CheckForCycle(_move.Source, _move.Exchanges?.Child ?? default))
             )
                 yield return question;
             if (End.Why != Errno.None)
                 yield break;
         }
 
-        var prepare = Ask(
+        var prepare = CreateStep(
             new PrepareMove(_move.Target, order.Call, _move.NewName, _move.Source, IsDirectory: true, Overwrite: false)
             {
                 Exchanges = _move.Exchanges,
@@ -57,10 +57,10 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         var counterpart = (prepare.Answer as MoveCommitted)?.Entry;
         if (prepare.Answer is not Done && counterpart is null)
         {
-            Refuse(prepare.Answer);
+            Fail(prepare.Answer);
             yield break;
         }
-        var commit = Ask(
+        var commit = CreateStep(
             new CommitMove(_move.Source, order.Call, _move.Name, _move.Target, _move.NewName, _move.Child)
             {
                 Incoming = counterpart,
@@ -70,14 +70,14 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
         if (commit.Answer is not (MoveCommitted or Done))
         {
             if (commit.Answer is MoveRefused)
-                yield return Ask(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, null));
-            Refuse(commit.Answer);
+                yield return CreateStep(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, null));
+            Fail(commit.Answer);
             yield break;
         }
 
         var moved = (commit.Answer as MoveCommitted)?.Entry;
         if (moved is not null)
-            yield return Ask(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, moved));
+            yield return CreateStep(new FinishMove(_move.Target, order.Call, _move.NewName, _move.Source, moved));
         foreach (
             var question in Settle(moved, _move.Source, _move.Target)
                 .Concat(Settle(counterpart, _move.Target, _move.Source))
@@ -88,14 +88,14 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
     /// <param name="entry">The moved entry, or null if there is none or it is already settled.</param>
     private IEnumerable<MoverQuestion> Settle(DirectoryEntry? entry, DirectoryId from, DirectoryId to)
     {
-        foreach (var question in entry is ChildEntry child ? Adopt(child, to) : [])
+        foreach (var question in entry is ChildEntry child ? UpdateParent(child, to) : [])
             yield return question;
         if (entry is not null)
-            yield return Ask(new SettleMove(from, order.Call with { Caller = Caller.Root }));
+            yield return CreateStep(new SettleMove(from, order.Call with { Caller = Caller.Root }));
     }
 
     /// <summary>Walks up to the root to rule out a cycle. No other move can change the path meanwhile.</summary>
-    private IEnumerable<MoverQuestion> Climb(DirectoryId at, DirectoryId moved)
+    private IEnumerable<MoverQuestion> CheckForCycle(DirectoryId at, DirectoryId moved)
     {
         if (moved == default)
             yield break;
@@ -113,11 +113,7 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
             yield return question;
             if (question.Answer is not Found found)
             {
-                End = End with
-                {
-                    Why = Errno.NoEntry,
-                    Text = "the destination directory no longer exists",
-                };
+                End = End with { Why = Errno.NoEntry, Text = "the destination directory no longer exists" };
                 yield break;
             }
             at = found.Self.Parent;
@@ -126,18 +122,20 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
     }
 
     /// <summary>Sets the moved directory's parent, initializing the directory first if necessary.</summary>
-    private IEnumerable<MoverQuestion> Adopt(ChildEntry child, DirectoryId parent)
+    private IEnumerable<MoverQuestion> UpdateParent(ChildEntry child, DirectoryId parent)
     {
         var set = new SetParent(child.Id, new Call(newOp(), 0, Caller.Root), parent, order.Number);
-        var question = Ask(set);
+        var question = CreateStep(set);
         yield return question;
         if (question.Answer is not Unborn)
             yield break;
-        yield return Ask(new Begin(child.Id, new Call(newOp(), 0, Caller.Root), child.Seed with { Parent = parent }));
-        yield return Ask(set);
+        yield return CreateStep(
+            new Begin(child.Id, new Call(newOp(), 0, Caller.Root), child.Seed with { Parent = parent })
+        );
+        yield return CreateStep(set);
     }
 
-    private void Refuse(DirectoryProtocol.IReply? reply) =>
+    private void Fail(DirectoryProtocol.IReply? reply) =>
         End = reply switch
         {
             DirectoryProtocol.Refused x => End with { Why = x.Why, Text = x.Text },
@@ -145,5 +143,5 @@ public sealed class MoverRules(MoveBegun order, Func<OpId> newOp)
             _ => End with { Why = Errno.NoEntry, Text = "no such file or directory" },
         };
 
-    private static MoverQuestion Ask(ICommand command) => new(command, command.Call.Op);
+    private static MoverQuestion CreateStep(ICommand command) => new(command, command.Call.Op);
 }

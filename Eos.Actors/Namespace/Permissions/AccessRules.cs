@@ -19,20 +19,20 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessRules
 {
-    private static readonly Refusal Immutable = No("the directory is immutable");
+    private static readonly Refusal ImmutableError = NotPermitted("the directory is immutable");
 
     public static bool May(Caller caller, DirectoryRecord directory, Intent intent) =>
         Check(caller, directory, intent) is null;
 
     /// <summary>Checks an action on the directory, regardless of any entry.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent) =>
-        Judge(caller, directory, intent, null, null);
+        CheckRightsAndLocks(caller, directory, intent, null, null);
 
     /// <summary>Checks an action on an entry, or on a nonexistent name if <c>entry</c> is null.</summary>
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, DirectoryEntry? entry) =>
         entry switch
         {
-            null => Judge(caller, directory, intent, null, null),
+            null => CheckRightsAndLocks(caller, directory, intent, null, null),
             FileEntry file when caller.Versions?.Directory == directory.Id && !IsVersion(file) => Check(
                 caller,
                 directory,
@@ -45,12 +45,12 @@ public static class AccessRules
                 directory,
                 Intent.Create
             ),
-            ChildEntry child => Judge(caller, directory, intent, child.Seed.Owner, null),
+            ChildEntry child => CheckRightsAndLocks(caller, directory, intent, child.Seed.Owner, null),
             _ => throw new InvalidOperationException($"unhandled entry type {entry.GetType().Name}"),
         };
 
     public static Refusal? Check(Caller caller, DirectoryRecord directory, Intent intent, FileRecord file) =>
-        Judge(caller, directory, intent, file.Owner, file);
+        CheckRightsAndLocks(caller, directory, intent, file.Owner, file);
 
     /// <param name="file">The current file, or null if it was removed and the directory's rights apply.</param>
     internal static VersionAccess ForVersions(
@@ -61,14 +61,14 @@ public static class AccessRules
     ) =>
         new(
             versions.Id,
-            JudgeRights(caller, directory, Intent.Read, null, file?.File) is null,
-            JudgeRights(caller, directory, Intent.Delete, file?.File.Owner ?? directory.Owner, file?.File) is null
+            CheckRights(caller, directory, Intent.Read, null, file?.File) is null,
+            CheckRights(caller, directory, Intent.Delete, file?.File.Owner ?? directory.Owner, file?.File) is null
         );
 
     /// <summary>Checks a write to an open file. Only the immutable flag and object lock still apply.</summary>
     internal static Refusal? CheckHeldOpen(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         !caller.IsRoot && RightsOf(caller, directory, file).Grants(AclFlags.Immutable)
-            ? Immutable
+            ? ImmutableError
             : RetentionRules.Validate(caller, Intent.Update, file);
 
     /// <summary>Returns the rights that the ACLs give the caller in a directory and, optionally, a file.</summary>
@@ -105,18 +105,18 @@ public static class AccessRules
         return ReferenceEquals(all, directory.Attributes) ? directory.Acl : EntryAcl.Parse(all);
     }
 
-    private static Refusal? Judge(
+    private static Refusal? CheckRightsAndLocks(
         Caller caller,
         DirectoryRecord directory,
         Intent intent,
         Owner? of,
         FileRecord? file
     ) =>
-        JudgeRights(caller, directory, intent, of, file)
+        CheckRights(caller, directory, intent, of, file)
         ?? DavRules.Validate(caller, directory, intent == Intent.Replace ? Intent.Update : intent, file)
         ?? RetentionRules.Validate(caller, intent, file);
 
-    private static Refusal? JudgeRights(
+    private static Refusal? CheckRights(
         Caller caller,
         DirectoryRecord directory,
         Intent intent,
@@ -127,23 +127,23 @@ public static class AccessRules
         if (caller.IsRoot)
             return null;
         if (caller.Linked is { } linked && linked.Home == directory.Id)
-            return JudgeLinked(caller, directory, intent, file?.Id == linked.File ? file : null);
+            return CheckThroughHardLink(caller, directory, intent, file?.Id == linked.File ? file : null);
         if (caller.Versions is { } versions && versions.Directory == directory.Id)
-            return JudgeVersion(
+            return CheckVersion(
                 versions,
                 intent,
                 RightsOf(caller, directory with { Attributes = directory.Attributes.Clear() }, file)
-            ) ?? JudgeVersionMode(caller, directory, intent, file);
+            ) ?? CheckVersionMode(caller, directory, intent, file);
         if (
             intent is Intent.Read or Intent.Update or Intent.Replace or Intent.Delete
             && IsOwnUpload(caller, directory, of)
-            && JudgeRights(caller, directory, Intent.Create, null, null) is null
+            && CheckRights(caller, directory, Intent.Create, null, null) is null
         )
             return null;
 
         if (caller.Token?.LimitIn(directory.Owner.Uid, caller.Uid) is { } issuer)
         {
-            var refusalOfIssuer = JudgeRights(WithoutToken(issuer, caller), directory, intent, of, file);
+            var refusalOfIssuer = CheckRights(WithoutToken(issuer, caller), directory, intent, of, file);
             if (refusalOfIssuer is not null)
                 return refusalOfIssuer;
         }
@@ -153,7 +153,7 @@ public static class AccessRules
         var enters = MayEnter(caller, bits, rights);
         if (intent == Intent.Enter)
             return enters ? null : new Refusal(Errno.AccessDenied, "no permission to enter");
-        var own = file is not null && PosixRules.Counts(directory, file) ? file : null;
+        var own = file is not null && PosixRules.ModeApplies(directory, file) ? file : null;
         if (intent == Intent.Read)
             return
                 enters
@@ -161,34 +161,34 @@ public static class AccessRules
                 ? null
                 : new Refusal(Errno.AccessDenied, "no permission to read");
         if (rights.Grants(AclFlags.Immutable))
-            return Immutable;
+            return ImmutableError;
         if (intent == Intent.Update && own is not null)
         {
             if (!MayUse(caller, own, Need.Write, bits, rights) || !enters)
-                return No("no permission to write the file");
+                return NotPermitted("no permission to write the file");
             if (directory.IsPosix())
-                return Update(caller, directory, rights, of: null);
+                return CheckUpdate(caller, directory, rights, of: null);
         }
 
         var writesByBits = bits.HasFlag(Need.Enter | Need.Write);
         var writes = writesByBits || rights.Grants(AclFlags.Write | AclFlags.WriteOnce);
         if (!enters || !writes || rights.Denies(AclFlags.Write))
-            return No("no write permission in the directory");
+            return NotPermitted("no write permission in the directory");
         return intent switch
         {
-            Intent.Update or Intent.Replace => Update(caller, directory, rights, of),
-            Intent.Delete or Intent.RenameOut => Delete(caller, directory, rights, writesByBits, of),
+            Intent.Update or Intent.Replace => CheckUpdate(caller, directory, rights, of),
+            Intent.Delete or Intent.RenameOut => CheckDelete(caller, directory, rights, writesByBits, of),
             _ => null,
         };
     }
 
     /// <summary>Checks access through a hard link. The file's mode decides; its home stays inaccessible.</summary>
-    private static Refusal? JudgeLinked(Caller caller, DirectoryRecord home, Intent intent, FileRecord? file)
+    private static Refusal? CheckThroughHardLink(Caller caller, DirectoryRecord home, Intent intent, FileRecord? file)
     {
         var rights = RightsOf(caller, home, file);
         var isAllowed =
             file is not null
-            && PosixRules.Counts(home, file)
+            && PosixRules.ModeApplies(home, file)
             && !rights.Denies(AclFlags.Browse)
             && intent switch
             {
@@ -196,14 +196,16 @@ public static class AccessRules
                 Intent.Read => MayUse(caller, file, Need.Read, Need.Enter, rights),
                 Intent.Update => MayUse(caller, file, Need.Write, Need.Enter, rights)
                     && !rights.Grants(AclFlags.Immutable)
-                    && !MayNot(rights, AclFlags.Update),
+                    && !IsForbidden(rights, AclFlags.Update),
                 _ => false,
             };
-        return isAllowed ? null : new Refusal(Errno.AccessDenied, "no permission to access the target of this hard link");
+        return isAllowed
+            ? null
+            : new Refusal(Errno.AccessDenied, "no permission to access the target of this hard link");
     }
 
     /// <summary>Checks access to a version. Its own deny rules apply, so a new file cannot expose it.</summary>
-    private static Refusal? JudgeVersion(VersionAccess access, Intent intent, AclRights own) =>
+    private static Refusal? CheckVersion(VersionAccess access, Intent intent, AclRights own) =>
         intent switch
         {
             Intent.Enter => access.MayRead || access.MayRemove
@@ -212,8 +214,8 @@ public static class AccessRules
             Intent.Read => access.MayRead && !own.Denies(AclFlags.Read)
                 ? null
                 : new(Errno.AccessDenied, "no permission to read"),
-            Intent.Delete or Intent.RenameOut => access.MayRemove ? null : No("no permission to remove"),
-            _ => No("a version cannot be modified"),
+            Intent.Delete or Intent.RenameOut => access.MayRemove ? null : NotPermitted("no permission to remove"),
+            _ => NotPermitted("a version cannot be modified"),
         };
 
     private static bool IsVersion(FileEntry entry) =>
@@ -262,7 +264,7 @@ public static class AccessRules
     }
 
     /// <summary>Checks a private version's own mode, so that a new file of that name cannot expose it.</summary>
-    private static Refusal? JudgeVersionMode(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
+    private static Refusal? CheckVersionMode(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
     {
         var user = caller.Token?.Issuer is { } issuer ? WithoutToken(issuer, caller) : caller;
         return
@@ -275,14 +277,14 @@ public static class AccessRules
             : null;
     }
 
-    private static Refusal? Update(Caller caller, DirectoryRecord directory, AclRights rights, Owner? of)
+    private static Refusal? CheckUpdate(Caller caller, DirectoryRecord directory, AclRights rights, Owner? of)
     {
-        if (MayNot(rights, AclFlags.Update))
-            return No("no permission to modify or replace an existing entry");
-        return ValidateTaking(caller, directory, of);
+        if (IsForbidden(rights, AclFlags.Update))
+            return NotPermitted("no permission to modify or replace an existing entry");
+        return CheckStickyBit(caller, directory, of);
     }
 
-    private static Refusal? Delete(
+    private static Refusal? CheckDelete(
         Caller caller,
         DirectoryRecord directory,
         AclRights rights,
@@ -290,13 +292,13 @@ public static class AccessRules
         Owner? of
     )
     {
-        if (ValidateTaking(caller, directory, of) is { } sticky)
+        if (CheckStickyBit(caller, directory, of) is { } sticky)
             return sticky;
-        if (rights.IsWriteOnce && MayNot(rights, AclFlags.Delete))
-            return No("write-once entries cannot be removed");
+        if (rights.IsWriteOnce && IsForbidden(rights, AclFlags.Delete))
+            return NotPermitted("write-once entries cannot be removed");
         var isOwner = of?.Uid == caller.Uid || (caller.Uid == directory.Owner.Uid && writesByBits);
         var isExempt = caller.Token is null && isOwner;
-        return rights.Denies(AclFlags.Delete) && !isExempt ? No("no permission to remove") : null;
+        return rights.Denies(AclFlags.Delete) && !isExempt ? NotPermitted("no permission to remove") : null;
     }
 
     internal static Caller WithoutToken(TokenIssuer issuer, Caller bearer) =>
@@ -310,17 +312,17 @@ public static class AccessRules
 
     /// <summary>Checks the sticky bit: only the entry's or directory's owner may remove or replace it.</summary>
     /// <param name="of">The entry's owner, or null if there is no entry.</param>
-    private static Refusal? ValidateTaking(Caller caller, DirectoryRecord directory, Owner? of)
+    private static Refusal? CheckStickyBit(Caller caller, DirectoryRecord directory, Owner? of)
     {
         if ((directory.Mode & Permission.Sticky) == 0 || of is not { } owner)
             return null;
         return caller.Uid == owner.Uid || caller.Uid == directory.Owner.Uid
             ? null
-            : No("the directory is sticky and the entry belongs to another user");
+            : NotPermitted("the directory is sticky and the entry belongs to another user");
     }
 
-    private static bool MayNot(AclRights rights, AclFlags flag) =>
+    private static bool IsForbidden(AclRights rights, AclFlags flag) =>
         rights.Denies(flag) || (rights.IsWriteOnce && !rights.Reallowed.HasFlag(flag));
 
-    private static Refusal No(string text) => new(Errno.NotPermitted, text);
+    private static Refusal NotPermitted(string text) => new(Errno.NotPermitted, text);
 }

@@ -22,7 +22,7 @@ public static class OwnershipRules
     /// <summary>The mode flag that stops sub-directories from inheriting attributes (4000 in EOS).</summary>
     public const uint NoInheritance = 0x800;
 
-    private const uint Bits = 0x1ff;
+    private const uint PermissionBits = 0x1ff;
     private const uint Sticky = Permission.Sticky;
 
     public static Decision ChangeMode(DirectoryState s, ChangeMode c, Facts facts)
@@ -30,8 +30,9 @@ public static class OwnershipRules
         var (file, refusal) = FindFileOrSelf(s, c);
         if ((refusal ?? MayChangeMode(c.Call.Caller, s.Self!, file)) is { } denied)
             return c.Refuse(denied);
-        var mask = Octal(AttributeRules.Effective(c.Call.Caller, s.Self!).GetValueOrDefault(MaskKey, "777")) ?? Bits;
-        var mode = c.Mode & (mask | Sticky) & (Bits | Sticky);
+        var mask = Octal(AttributeRules.Effective(c.Call.Caller, s.Self!).GetValueOrDefault(MaskKey, "777"))
+            ?? PermissionBits;
+        var mode = c.Mode & (mask | Sticky) & (PermissionBits | Sticky);
         if (file is null && (c.Mode & NoInheritance) == 0)
             mode |= Permission.Inherit;
         var mayKeep =
@@ -99,7 +100,9 @@ public static class OwnershipRules
         var owns = caller.Uid == (file?.Owner ?? directory.Owner).Uid && caller.Token is null;
         var isKept =
             rights.Denies(AclFlags.ChangeMode) && !AttributeRules.Effective(caller, directory).ContainsKey(MaskKey);
-        return (owns && !isKept) || rights.Grants(AclFlags.ChangeMode) ? null : No("no permission to change the mode");
+        return (owns && !isKept) || rights.Grants(AclFlags.ChangeMode)
+            ? null
+            : NotPermitted("no permission to change the mode");
     }
 
     /// <summary>
@@ -119,10 +122,10 @@ public static class OwnershipRules
             && caller.Uid == now.Uid
             && caller.Token is null
             && !rights.Denies(AclFlags.ChangeOwner)
-            && (directory.IsPosix() || (file is not null && PosixRules.Counts(directory, file)));
+            && (directory.IsPosix() || (file is not null && PosixRules.ModeApplies(directory, file)));
         return changesOwnGroup || rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (ownsFile || isSelf))
             ? null
-            : No("no permission to change the owner");
+            : NotPermitted("no permission to change the owner");
     }
 
     /// <summary>
@@ -144,7 +147,7 @@ public static class OwnershipRules
         var may = key.StartsWith("sys.", StringComparison.Ordinal)
             ? AccessRules.RightsOf(caller, directory, file).Granted.HasFlag(needed)
             : caller.Uid == (file?.Owner ?? directory.Owner).Uid && caller.Token is null;
-        return may ? null : No($"no permission to change '{key}'");
+        return may ? null : NotPermitted($"no permission to change '{key}'");
     }
 
     /// <summary>
@@ -165,13 +168,13 @@ public static class OwnershipRules
     {
         var owner = (file?.Owner ?? directory.Owner).Uid;
         if (caller.Uid != owner)
-            return No($"only the owner (uid {owner}) can share or unshare it");
+            return NotPermitted($"only the owner (uid {owner}) can share or unshare it");
         if (caller.Token is not null)
-            return No("a token does not allow sharing or unsharing; log in as the owner");
+            return NotPermitted("a token does not allow sharing or unsharing; log in as the owner");
         if (AttributeRules.Effective(caller, directory).ContainsKey(MaskKey))
-            return No($"the directory has {MaskKey}, so only an administrator can share or unshare it");
-        if (file is not null && !PosixRules.Counts(directory, file))
-            return No("the file has no POSIX permissions of its own; share or unshare its directory instead");
+            return NotPermitted($"the directory has {MaskKey}, so only an administrator can share or unshare it");
+        if (file is not null && !PosixRules.ModeApplies(directory, file))
+            return NotPermitted("the file has no POSIX permissions of its own; share or unshare its directory instead");
         return MayChangeMode(caller, directory, file);
     }
 
@@ -203,5 +206,5 @@ public static class OwnershipRules
         };
     }
 
-    private static Refusal No(string text) => new(Errno.NotPermitted, text);
+    private static Refusal NotPermitted(string text) => new(Errno.NotPermitted, text);
 }

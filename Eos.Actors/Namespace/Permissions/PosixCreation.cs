@@ -10,11 +10,11 @@ namespace Eos.Namespace;
 internal static class PosixCreation
 {
     /// <summary>The private placeholder mode of an unpublished upload that requested no mode.</summary>
-    private const uint Undecided = Permission.Sticky | 0x180;
+    private const uint PlaceholderMode = Permission.Sticky | 0x180;
 
-    private const uint Bits = 0x1ff,
-        SharedWriting = 0x12,
-        NoExecution = 0x1b6;
+    private const uint PermissionBits = 0x1ff,
+        GroupAndOthersWrite = 0x12,
+        ReadWriteForAll = 0x1b6;
 
     /// <param name="wanted">The mode, or null for a default that the directory's writers can write.</param>
     public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts)
@@ -23,15 +23,16 @@ internal static class PosixCreation
         if (!directory.IsPosix())
             return wanted ?? standard;
         if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))
-            return Undecided;
-        if (DefaultOf(directory) is { } acl)
-            return Masked(wanted ?? NoExecution, acl);
-        return wanted ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & SharedWriting : 0));
+            return PlaceholderMode;
+        if (DefaultAclOf(directory) is { } acl)
+            return Masked(wanted ?? ReadWriteForAll, acl);
+        return wanted
+            ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & GroupAndOthersWrite : 0));
     }
 
     /// <summary>Returns the file with the access ACL that it inherits from its directory.</summary>
     public static FileRecord WithAcl(DirectoryRecord directory, FileRecord file) =>
-        DefaultOf(directory) is { IsExtended: true } acl && !file.IsLink
+        DefaultAclOf(directory) is { IsExtended: true } acl && !file.IsLink
             ? file with
             {
                 Attributes = file.Attributes.SetItem(PosixAcl.AccessKey, acl.StoredText),
@@ -47,7 +48,7 @@ internal static class PosixCreation
             return file with { Attributes = file.Attributes.Remove(PosixAcl.AccessKey).Remove(EntryAcl.OwnerKey) };
         if (old is null || old.IsLink)
             return WithAcl(directory, file);
-        return PosixRules.Counts(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
+        return PosixRules.ModeApplies(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
     }
 
     /// <summary>Returns the events that set a staged upload's owner, mode and ACLs before its rename.</summary>
@@ -60,7 +61,11 @@ internal static class PosixCreation
         Facts facts
     )
     {
-        if (replaced is FileEntry { File: var old } && PosixRules.Counts(directory, old) && !IsPrivateCopy(upload.File))
+        if (
+            replaced is FileEntry { File: var old }
+            && PosixRules.ModeApplies(directory, old)
+            && !IsPrivateCopy(upload.File)
+        )
         {
             string[] rules = [PosixRules.Key, PosixAcl.AccessKey, EntryAcl.OwnerKey];
             var kept = old.Attributes.RemoveRange(old.Attributes.Keys.Except(rules));
@@ -71,7 +76,7 @@ internal static class PosixCreation
                 new AttributesChanged(stamp, upload.Name, kept, [.. rules.Except(kept.Keys)]),
             ];
         }
-        return directory.IsPosix() && upload.File.Mode == Undecided
+        return directory.IsPosix() && upload.File.Mode == PlaceholderMode
             ? [new ModeChanged(stamp, upload.Name, FileMode(directory, name, null, facts))]
             : [];
     }
@@ -83,9 +88,12 @@ internal static class PosixCreation
         if (!parent.IsPosix())
             return seed;
         seed = seed with { SetIds = parent.SetIds & SetIds.Group };
-        var acl = DefaultOf(parent);
+        var acl = DefaultAclOf(parent);
         if (acl is not null)
-            seed = seed with { Mode = (seed.Mode & ~Bits) | (Masked(wanted ?? Bits, acl) & Bits) };
+            seed = seed with
+            {
+                Mode = (seed.Mode & ~PermissionBits) | (Masked(wanted ?? PermissionBits, acl) & PermissionBits),
+            };
 
         // The group bits of an inherited mode are the mask of the parent's ACL, so the ACL must be inherited too.
         var access =
@@ -97,7 +105,7 @@ internal static class PosixCreation
 
     private static bool IsPrivateCopy(FileRecord upload) => upload.Attributes.ContainsKey(PosixRules.Key);
 
-    private static PosixAcl? DefaultOf(DirectoryRecord directory) =>
+    private static PosixAcl? DefaultAclOf(DirectoryRecord directory) =>
         directory.Attributes.TryGetValue(PosixAcl.DefaultKey, out var text)
         && directory.IsPosix()
         && PosixAcl.Parse(text) is { IsComplete: true } acl

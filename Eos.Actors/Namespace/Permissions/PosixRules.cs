@@ -21,11 +21,11 @@ internal static class PosixRules
 
     public static bool IsPosix(this DirectoryRecord directory) => IsSet(directory.Attributes);
 
-    public static bool Counts(DirectoryRecord directory, FileRecord file) =>
+    public static bool ModeApplies(DirectoryRecord directory, FileRecord file) =>
         !file.IsLink && (directory.IsPosix() || IsSet(file.Attributes));
 
     public static bool IsPrivate(DirectoryRecord directory, FileRecord file) =>
-        (file.Mode & OthersRead) == 0 && Counts(directory, file);
+        (file.Mode & OthersRead) == 0 && ModeApplies(directory, file);
 
     /// <summary>Returns the permissions that a directory's mode and POSIX ACL give the caller.</summary>
     public static Need BitsOf(Caller caller, DirectoryRecord directory) =>
@@ -125,7 +125,7 @@ internal static class PosixRules
 
     /// <summary>Allows a POSIX ACL change where such ACLs apply and the caller may change the mode.</summary>
     public static Refusal? MayChangeAcl(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
-        (file is null ? directory.IsPosix() : Counts(directory, file) && key == PosixAcl.AccessKey)
+        (file is null ? directory.IsPosix() : ModeApplies(directory, file) && key == PosixAcl.AccessKey)
             ? OwnershipRules.MayChangeMode(caller, directory, file)
             : new Refusal(
                 Errno.NotSupported,

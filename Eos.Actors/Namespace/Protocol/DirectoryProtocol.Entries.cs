@@ -132,7 +132,7 @@ public static partial class DirectoryProtocol
 
     public sealed record PlaceTagged(Stamp Stamp, string Name, FileId File, FsId Fs, PlaceTag Tag) : IDoneEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithPlace(this);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLocationTag(this);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Entries(Name);
     }

@@ -122,7 +122,7 @@ public static partial class DirectoryProtocol
     {
         public Displacement? Displaces { get; init; }
 
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithHeldName(this);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithReservedName(this);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }
@@ -162,7 +162,7 @@ public static partial class DirectoryProtocol
 
     public sealed record MoveCancelled(Stamp Stamp, string Name) : IRepeatableEvent
     {
-        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithoutHeldName(Name);
+        DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithoutReservedName(Name);
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
     }

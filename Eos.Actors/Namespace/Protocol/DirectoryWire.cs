@@ -17,7 +17,7 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryWire
 {
-    private static readonly Shape<VerifiedReplicas> Verified = new(
+    private static readonly Shape<VerifiedReplicas> VerifiedReplicasCodec = new(
         "verified-replicas",
         (v, w) =>
         {
@@ -137,13 +137,13 @@ public static class DirectoryWire
                 {
                     w.Text(3, m.Name);
                     w.UInt(4, m.Fs.Value);
-                    w.Part(5, Verified, m.Keeping);
+                    w.Part(5, VerifiedReplicasCodec, m.Keeping);
                     w.Part(6, OrderWire.Condition, m.Condition);
                     w.Flag(7, m.IsUnregistered);
                 },
                 r => new DropReplica(To(r), CallOf(r), r.Text(3), new FsId(r.UInt32(4)))
                 {
-                    Keeping = r.OptionalPart(5, Verified),
+                    Keeping = r.OptionalPart(5, VerifiedReplicasCodec),
                     Condition = r.OptionalPart(6, OrderWire.Condition),
                     IsUnregistered = r.Flag(7),
                 }

@@ -29,8 +29,11 @@ public static class DeletionRules
     /// Returns the deletion orders that must complete before these filesystems can store the file again. They are
     /// resent at once, because a filesystem that was offline has missed them.
     /// </summary>
-    internal static ImmutableArray<Effect> InTheWay(DirectoryState s, FileId file, params IEnumerable<FsId> places) =>
-        [.. s.UnlinkedOf(file).Intersect(places).Select(fs => Order(fs, s.Self!.Id, file))];
+    internal static ImmutableArray<Effect> BlockingOrders(
+        DirectoryState s,
+        FileId file,
+        params IEnumerable<FsId> places
+    ) => [.. s.UnlinkedOf(file).Intersect(places).Select(fs => Order(fs, s.Self!.Id, file))];
 
     /// <summary>Handles a filesystem's confirmation that it has deleted replicas.</summary>
     public static Decision ReplicaDropped(DirectoryState s, FstProtocol.ReplicaDropped c, Facts facts)
@@ -71,7 +74,7 @@ public static class DeletionRules
         FstProtocol.Ownership Judge(FstProtocol.Held replica)
         {
             if (replica.IsUpdate)
-                return JudgeUpdate(s, replica);
+                return OwnershipOfUpdate(s, replica);
             var file = replica.File;
             // A file in the outbox is not recorded in any other directory yet.
             if (owned.Contains(file) || leaving.Contains(file) || s.Kept.ContainsKey(file))
@@ -90,7 +93,7 @@ public static class DeletionRules
     }
 
     /// <summary>Keeps an update if it is the file's current data. A moved file's new directory decides.</summary>
-    private static FstProtocol.Ownership JudgeUpdate(DirectoryState s, FstProtocol.Held update)
+    private static FstProtocol.Ownership OwnershipOfUpdate(DirectoryState s, FstProtocol.Held update)
     {
         if (s.Opens.ContainsKey(update.Open))
             return FstProtocol.Ownership.Wait;

@@ -15,7 +15,7 @@ internal sealed class DropQueue
     private readonly Dictionary<FsId, HashSet<FileId>> _files = [];
 
     /// <summary>Whether orders are being queued. The first order after an idle period is sent at once.</summary>
-    public bool IsGathering { get; set; }
+    public bool IsBatching { get; set; }
 
     /// <returns>False if the order must be sent now, because the directory would not resend it.</returns>
     public bool TryAdd(FstProtocol.DropReplicas order, DirectoryState s)

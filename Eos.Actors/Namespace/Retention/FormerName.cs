@@ -17,7 +17,7 @@ internal static class FormerName
 
     private const int LifetimeSeconds = 300;
 
-    public static AttributesChanged Note(EntryRenamed renamed) =>
+    public static AttributesChanged Record(EntryRenamed renamed) =>
         new(
             renamed.Stamp,
             renamed.To,

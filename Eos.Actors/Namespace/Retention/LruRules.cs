@@ -9,7 +9,7 @@ namespace Eos.Namespace;
 /// <summary>A file selection rule: <c>PATTERN:AGE[:&lt;SIZE|:&gt;SIZE]</c>.</summary>
 internal sealed record LruMatch(string Pattern, Regex Names, TimeSpan Age, char Comparison, ulong Size)
 {
-    public bool Fits(FileEntry entry, Instant now)
+    public bool Matches(FileEntry entry, Instant now)
     {
         var size = entry.File.Content.Size;
         return now - entry.File.Times.Changed > Age
@@ -59,18 +59,22 @@ internal static class LruRules
     public static Refusal? Check(string key, string value) =>
         key switch
         {
-            Empty when AgeOf(value) is null => Invalid(key, value, "an age such as 30s, 10min, 2h, 7d, 1w, 1mo or 1y"),
-            Expire when MatchesOf(value, isGlob: false) is null => Invalid(
+            Empty when ParseAge(value) is null => Invalid(
+                key,
+                value,
+                "an age such as 30s, 10min, 2h, 7d, 1w, 1mo or 1y"
+            ),
+            Expire when ParseRules(value, isGlob: false) is null => Invalid(
                 key,
                 value,
                 "a comma-separated list of REGEX:AGE[:<SIZE|:>SIZE]"
             ),
-            Convert when MatchesOf(value, isGlob: true) is null => Invalid(
+            Convert when ParseRules(value, isGlob: true) is null => Invalid(
                 key,
                 value,
                 "a comma-separated list of GLOB:AGE[:<SIZE|:>SIZE]"
             ),
-            Low or High when PartOf(value) is null => Invalid(key, value, "a percentage above 0 and below 100"),
+            Low or High when ParseFraction(value) is null => Invalid(key, value, "a percentage above 0 and below 100"),
             _ => null,
         };
 
@@ -79,14 +83,14 @@ internal static class LruRules
         var fault = attributes
             .Select(attribute => Check(attribute.Key, attribute.Value))
             .FirstOrDefault(refusal => refusal is not null);
-        var (low, high) = (PartOf(Text(Low)), PartOf(Text(High)));
+        var (low, high) = (ParseFraction(Text(Low)), ParseFraction(Text(High)));
         if (low > high)
             fault ??= new Refusal(Errno.Invalid, $"{Low} must not be above {High}");
 
         return new LruPolicy(
-            AgeOf(Text(Empty)),
-            MatchesOf(Text(Expire), isGlob: false) ?? [],
-            MatchesOf(Text(Convert), isGlob: true) ?? [],
+            ParseAge(Text(Empty)),
+            ParseRules(Text(Expire), isGlob: false) ?? [],
+            ParseRules(Text(Convert), isGlob: true) ?? [],
             low <= high ? (low.Value, high.Value) : null,
             fault
         );
@@ -97,13 +101,13 @@ internal static class LruRules
     private static Refusal Invalid(string key, string value, string wanted) =>
         new(Errno.Invalid, $"{key} must be {wanted}, not '{value}'");
 
-    private static double? PartOf(string text) =>
+    private static double? ParseFraction(string text) =>
         double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var percent)
         && percent is > 0 and < 100
             ? percent / 100
             : null;
 
-    private static TimeSpan? AgeOf(string text)
+    private static TimeSpan? ParseAge(string text)
     {
         var (suffix, seconds) = Units.First(unit => text.EndsWith(unit.Suffix, StringComparison.Ordinal));
         var isNumber = uint.TryParse(
@@ -116,21 +120,21 @@ internal static class LruRules
     }
 
     /// <summary>Parses a list of rules. Returns null if any rule is invalid.</summary>
-    private static ImmutableArray<LruMatch>? MatchesOf(string text, bool isGlob)
+    private static ImmutableArray<LruMatch>? ParseRules(string text, bool isGlob)
     {
-        var matches = text.Split(',').Select(rule => MatchOf(rule, isGlob)).ToList();
+        var matches = text.Split(',').Select(rule => ParseRule(rule, isGlob)).ToList();
         return matches.Contains(null) ? null : [.. matches.OfType<LruMatch>()];
     }
 
-    private static LruMatch? MatchOf(string rule, bool isGlob)
+    private static LruMatch? ParseRule(string rule, bool isGlob)
     {
         if (
             rule.Split(':') is not [{ Length: > 0 } pattern, var age, .. { Length: <= 1 } limit]
-            || AgeOf(age) is not { } least
+            || ParseAge(age) is not { } least
         )
             return null;
         if (
-            NamesOf(
+            CompilePattern(
                 isGlob || pattern == "*"
                     ? Regex.Escape(pattern).Replace(@"\*", ".*", StringComparison.Ordinal)
                     : pattern
@@ -149,7 +153,7 @@ internal static class LruRules
     }
 
     /// <summary>Compiles a pattern that matches whole names in linear time. Returns null if invalid.</summary>
-    private static Regex? NamesOf(string pattern)
+    private static Regex? CompilePattern(string pattern)
     {
         const RegexOptions options = RegexOptions.NonBacktracking | RegexOptions.Singleline;
         try

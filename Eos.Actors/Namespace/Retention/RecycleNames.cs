@@ -48,8 +48,8 @@ public static class RecycleNames
     /// <summary>The attribute that marks a recycled directory whose entries were recycled separately first.</summary>
     internal const string EmptiedKey = "sys.recycle.emptied";
 
-    private const string Slash = "#:#";
-    private const int Tail = 1 + 16 + 2;
+    private const string EncodedSlash = "#:#";
+    private const int SuffixLength = 1 + 16 + 2;
 
     public static string UserBin(uint uid) => string.Create(CultureInfo.InvariantCulture, $"uid:{uid}");
 
@@ -83,11 +83,11 @@ public static class RecycleNames
 
     public static string Entry(EosPath path, RecycleKey key)
     {
-        var contracted = path.ToString().Replace("/", Slash, StringComparison.Ordinal);
-        while (Encoding.UTF8.GetByteCount(contracted) > EosPath.MaxName - Tail)
+        var contracted = path.ToString().Replace("/", EncodedSlash, StringComparison.Ordinal);
+        while (Encoding.UTF8.GetByteCount(contracted) > EosPath.MaxName - SuffixLength)
         {
             contracted = contracted[(char.IsHighSurrogate(contracted[0]) ? 2 : 1)..];
-            if (contracted.StartsWith(Slash, StringComparison.Ordinal))
+            if (contracted.StartsWith(EncodedSlash, StringComparison.Ordinal))
                 contracted = contracted[1..]; // Only a complete path may start with a slash.
         }
         return string.Create(CultureInfo.InvariantCulture, $"{contracted}.{key.Id:x16}{(key.IsTree ? ".d" : "")}");
@@ -115,8 +115,8 @@ public static class RecycleNames
         var contracted = bare[..^17];
         return (
             new RecycleKey(id, tree),
-            contracted.StartsWith(Slash, StringComparison.Ordinal)
-                ? contracted.Replace(Slash, "/", StringComparison.Ordinal)
+            contracted.StartsWith(EncodedSlash, StringComparison.Ordinal)
+                ? contracted.Replace(EncodedSlash, "/", StringComparison.Ordinal)
                 : null
         );
     }

@@ -14,11 +14,11 @@ public sealed record RecyclePolicy
     /// <summary>The default lifetime of recycled entries: half a year, as in EOS.</summary>
     public static readonly TimeSpan UsualLifetime = TimeSpan.FromDays(180);
 
-    private static readonly TimeSpan ShortestLifetime = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinLifetime = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The distance between the ratio at which purging starts and the low mark at which it stops.</summary>
-    private const double LowMarkBelow = 0.1;
+    private const double LowMarkGap = 0.1;
 
     public static readonly RecyclePolicy Usual = new();
 
@@ -49,7 +49,7 @@ public sealed record RecyclePolicy
     public TimeSpan RemoveInterval { get; init; } = TimeSpan.FromHours(1);
 
     /// <summary>The fraction of the bin in use at which purging stops.</summary>
-    public double? LowMark => Ratio is { } ratio ? Math.Max(0, ratio - LowMarkBelow) : null;
+    public double? LowMark => Ratio is { } ratio ? Math.Max(0, ratio - LowMarkGap) : null;
 
     public static RecyclePolicy Parse(IEnumerable<KeyValuePair<string, string>> values) =>
         values.Aggregate(Usual, (policy, value) => policy.With(value.Key, value.Value).Policy ?? policy);
@@ -66,15 +66,15 @@ public sealed record RecyclePolicy
             case "dry-run":
                 return OnOff(value) is { } dry ? (this with { DryRun = dry }, null) : Bad("yes or no");
             case "lifetime":
-                return LongSpan.Parse(value) is { } life && life >= ShortestLifetime
+                return LongSpan.Parse(value) is { } life && life >= MinLifetime
                     ? (this with { Lifetime = life }, null)
                     : Bad("a duration of at least 60 s");
             case "collect-interval":
-                return LongSpan.Parse(value) is { } collect && collect >= ShortestInterval
+                return LongSpan.Parse(value) is { } collect && collect >= MinInterval
                     ? (this with { CollectInterval = collect }, null)
                     : Bad("a duration of at least 10 s");
             case "remove-interval":
-                return LongSpan.Parse(value) is { } remove && remove >= ShortestInterval
+                return LongSpan.Parse(value) is { } remove && remove >= MinInterval
                     ? (this with { RemoveInterval = remove }, null)
                     : Bad("a duration of at least 10 s");
             case "size":
@@ -105,8 +105,8 @@ public sealed record RecyclePolicy
             new("dry_run", YesNo(DryRun)),
             new("keep_time_sec", Seconds(Lifetime)),
             new("space_keep_ratio", (Ratio ?? 0).ToString(CultureInfo.InvariantCulture)),
-            new("low_space_watermark", Mark(Size)),
-            new("low_inode_watermark", Mark(Inodes)),
+            new("low_space_watermark", FormatLowMark(Size)),
+            new("low_inode_watermark", FormatLowMark(Inodes)),
             new("collect_interval_sec", Seconds(CollectInterval)),
             new("remove_interval_sec", Seconds(RemoveInterval)),
         ];
@@ -119,7 +119,8 @@ public sealed record RecyclePolicy
             _ => null,
         };
 
-    private string Mark(ulong whole) => ((ulong)(whole * (LowMark ?? 0))).ToString(CultureInfo.InvariantCulture);
+    private string FormatLowMark(ulong whole) =>
+        ((ulong)(whole * (LowMark ?? 0))).ToString(CultureInfo.InvariantCulture);
 
     private static string YesNo(bool value) => value ? "yes" : "no";
 

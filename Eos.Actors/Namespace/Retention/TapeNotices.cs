@@ -29,7 +29,7 @@ internal sealed record TapeCopyDropped(Stamp Stamp, Handover Notice) : IRepeatab
             r => new TapeCopyDropped(DirectoryStore.At(r), r.Part(2, HandoverWire.Shape))
         );
 
-    DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithLeaving(Notice);
+    DirectoryState IEvent.ApplyTo(DirectoryState directory) => directory.WithOutboxEntry(Notice);
 
     Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
 }
@@ -73,7 +73,7 @@ internal static class TapeNotices
 
             var file = entry.File.WithLocations([]);
             var notice = new Handover(after.Handed + 1, stamp.Op, default, entry.Name, file, VersionRules.All, null);
-            after = after.WithLeaving(notice);
+            after = after.WithOutboxEntry(notice);
             decision = decision.And(new TapeCopyDropped(stamp, notice)).And(HandoverRules.Order(after, notice));
             if (message is RemoveFile)
                 decision = decision with { Until = decision.Until ?? notice.Number };

@@ -55,7 +55,7 @@ internal sealed record ChangeTape(
 internal static class TapeRules
 {
     private const int MaxRequests = 64;
-    private const int LongestText = 1024;
+    private const int MaxTextLength = 1024;
 
     public static Decision Decide(DirectoryState s, ChangeTape c, Facts facts)
     {
@@ -63,26 +63,29 @@ internal static class TapeRules
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         if (Validate(c.Call.Caller, s.Self!, c.Step) is { } denied)
             return c.Refuse(denied);
-        if (c.Text.Length > LongestText)
-            return c.Refuse(Errno.TooBig, $"the text exceeds the limit of {LongestText} characters");
+        if (c.Text.Length > MaxTextLength)
+            return c.Refuse(Errno.TooBig, $"the text exceeds the limit of {MaxTextLength} characters");
         return c.Step switch
         {
             TapeStep.Stage => Stage(c, file, facts),
-            TapeStep.Abort when file.Requests().Contains(c.Text) => Await(
+            TapeStep.Abort when file.Requests().Contains(c.Text) => SetWaitingRequests(
                 c,
                 [.. file.Requests().Except([c.Text])],
                 facts
             ),
             TapeStep.Abort => c.Refuse(Errno.Invalid, $"request '{c.Text}' is not waiting for this file"),
             TapeStep.Evict or TapeStep.EvictNow => Evict(s, c, file, facts),
-            TapeStep.Archived when c.Text == TapeCopy.VersionOf(file) => Change(
+            TapeStep.Archived when c.Text == TapeCopy.VersionOf(file) => ChangeAttributes(
                 c,
                 facts,
                 [(TapeCopy.CopyKey, c.Text), (TapeCopy.ArchiveErrorKey, null)]
             ),
-            TapeStep.Archived => c.Refuse(Errno.Stale, $"the file's version is {TapeCopy.VersionOf(file)}, not '{c.Text}'"),
-            TapeStep.ArchiveFailed => Change(c, facts, [(TapeCopy.ArchiveErrorKey, Reason(c))]),
-            TapeStep.RetrieveFailed => Change(
+            TapeStep.Archived => c.Refuse(
+                Errno.Stale,
+                $"the file's version is {TapeCopy.VersionOf(file)}, not '{c.Text}'"
+            ),
+            TapeStep.ArchiveFailed => ChangeAttributes(c, facts, [(TapeCopy.ArchiveErrorKey, Reason(c))]),
+            TapeStep.RetrieveFailed => ChangeAttributes(
                 c,
                 facts,
                 [(TapeCopy.RetrieveErrorKey, Reason(c)), (TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]
@@ -106,27 +109,34 @@ internal static class TapeRules
     private static Decision Stage(ChangeTape c, FileRecord file, Facts facts)
     {
         if (c.Text.Length == 0 || c.Text.Any(letter => char.IsWhiteSpace(letter) || char.IsControl(letter)))
-            return c.Refuse(Errno.Invalid, "a request id must not be empty or contain whitespace or control characters");
+            return c.Refuse(
+                Errno.Invalid,
+                "a request id must not be empty or contain whitespace or control characters"
+            );
         if (file.IsOnDisk())
-            return Change(c, facts, [(TapeCopy.EvictCounterKey, Number(file.Holders() + 1))]);
+            return ChangeAttributes(c, facts, [(TapeCopy.EvictCounterKey, FormatNumber(file.HolderCount() + 1))]);
         if (!file.IsOnTape())
             return c.Refuse(Errno.NoData, "the file is neither on disk nor on tape");
         string[] requests = [.. file.Requests().Union([c.Text])];
         return requests.Length > MaxRequests
             ? c.Refuse(Errno.TooManyUsers, $"{MaxRequests} requests are already waiting for this file")
-            : Await(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
+            : SetWaitingRequests(c, requests, facts, since: file.Attributes.GetValueOrDefault(TapeCopy.RequestTimeKey));
     }
 
     /// <param name="since">The arrival time of the first request, or null for now.</param>
-    private static Decision Await(ChangeTape c, string[] requests, Facts facts, string? since = null)
+    private static Decision SetWaitingRequests(ChangeTape c, string[] requests, Facts facts, string? since = null)
     {
         if (requests.Length == 0)
-            return Change(c, facts, [(TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]);
+            return ChangeAttributes(c, facts, [(TapeCopy.RequestsKey, null), (TapeCopy.RequestTimeKey, null)]);
         (string, string?)[] more =
             c.Step == TapeStep.Stage
-                ? [(TapeCopy.RequestTimeKey, since ?? Number(facts.Now.Seconds)), (TapeCopy.RetrieveErrorKey, null)]
+                ?
+                [
+                    (TapeCopy.RequestTimeKey, since ?? FormatNumber(facts.Now.Seconds)),
+                    (TapeCopy.RetrieveErrorKey, null),
+                ]
                 : [];
-        return Change(c, facts, [(TapeCopy.RequestsKey, string.Join(' ', requests)), .. more]);
+        return ChangeAttributes(c, facts, [(TapeCopy.RequestsKey, string.Join(' ', requests)), .. more]);
     }
 
     private static Decision Evict(DirectoryState s, ChangeTape c, FileRecord file, Facts facts)
@@ -135,7 +145,7 @@ internal static class TapeRules
             return c.Refuse(Errno.Invalid, "the file has no copy on tape");
         if (c.Step == TapeStep.Evict && file.ReleasedRequests().Contains(c.Text))
             return Decision.Answer(c.Done());
-        if (c.Step == TapeStep.Evict && file.Holders() > 1)
+        if (c.Step == TapeStep.Evict && file.HolderCount() > 1)
             return Release(c, file, facts);
         if (WriterRules.FindOpen(s, c.Name) is not null && !file.Content.Locations.IsEmpty)
             return c.Refuse(Errno.Busy, "the file is being written");
@@ -144,7 +154,7 @@ internal static class TapeRules
         // An empty file keeps its replicas, because it cannot be read without one.
         var dropped =
             file.Content.Size == 0 ? [] : file.Content.Locations.RemoveAll(fs => c.Fs is { } one && fs != one);
-        var change = Change(
+        var change = ChangeAttributes(
             c,
             facts,
             c.Fs is null ? [(TapeCopy.EvictCounterKey, null), (TapeCopy.ReleasedKey, null)] : []
@@ -163,16 +173,16 @@ internal static class TapeRules
     /// <summary>Releases one hold and records the REST request id, so that a retry cannot release another.</summary>
     private static Decision Release(ChangeTape c, FileRecord file, Facts facts)
     {
-        var counter = (TapeCopy.EvictCounterKey, Number(file.Holders() - 1));
+        var counter = (TapeCopy.EvictCounterKey, FormatNumber(file.HolderCount() - 1));
         if (!Guid.TryParseExact(c.Text, "D", out _) || facts.Format < Levels.VerifiedMetadata)
-            return Change(c, facts, [counter]);
+            return ChangeAttributes(c, facts, [counter]);
 
         var released = file.ReleasedRequests().Append(c.Text).TakeLast(MaxRequests);
-        return Change(c, facts, [counter, (TapeCopy.ReleasedKey, string.Join(' ', released))]);
+        return ChangeAttributes(c, facts, [counter, (TapeCopy.ReleasedKey, string.Join(' ', released))]);
     }
 
     /// <param name="changes">The attributes to set. A null value removes the attribute.</param>
-    private static Decision Change(ChangeTape c, Facts facts, (string Key, string? Value)[] changes)
+    private static Decision ChangeAttributes(ChangeTape c, Facts facts, (string Key, string? Value)[] changes)
     {
         var set = changes
             .Where(change => change.Value is not null)
@@ -186,5 +196,5 @@ internal static class TapeRules
 
     private static string Reason(ChangeTape c) => c.Text.Length > 0 ? c.Text : "the tape system gave no reason";
 
-    private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(long value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -17,14 +17,14 @@ public static class VersionRules
     /// The start of each of the eleven age buckets, in days: one for each day of the first week, then the second week,
     /// the third week, the rest of the month, and everything older.
     /// </summary>
-    private static readonly int[] BinsBegin = [0, 1, 2, 3, 4, 5, 6, 7, 14, 21, 30];
+    private static readonly int[] AgeBucketStartDays = [0, 1, 2, 3, 4, 5, 6, 7, 14, 21, 30];
 
     /// <summary>
     /// Returns the number of versions to keep, or 0 for none. <c>sys.versioning</c> overrides <c>user.versioning</c>.
     /// </summary>
     public static int Wanted(IReadOnlyDictionary<string, string> attributes) =>
         attributes.TryGetValue("sys.versioning", out var value) || attributes.TryGetValue("user.versioning", out value)
-            ? Count(value)
+            ? ParseCount(value)
             : 0;
 
     /// <summary>
@@ -40,7 +40,7 @@ public static class VersionRules
             .OrderByDescending(version => version.Seconds)
             .ThenByDescending(version => version.File.Times.Changed)
             .ThenByDescending(version => version.File.Id)
-            .Select(version => (version.Name, Bin: BinOf(now.Seconds - version.Seconds!.Value)))
+            .Select(version => (version.Name, Bin: AgeBucketOf(now.Seconds - version.Seconds!.Value)))
             .ToList();
         if (keep <= 0)
             return [.. newestFirst.Select(version => version.Name)];
@@ -62,8 +62,9 @@ public static class VersionRules
             ? new Refusal(Errno.Invalid, $"'{value}' is not a number of versions")
             : null;
 
-    private static int Count(string value) =>
+    private static int ParseCount(string value) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0;
 
-    private static int BinOf(long age) => Array.FindLastIndex(BinsBegin, begin => age >= begin * 86_400L);
+    private static int AgeBucketOf(long age) =>
+        Array.FindLastIndex(AgeBucketStartDays, begin => age >= begin * 86_400L);
 }

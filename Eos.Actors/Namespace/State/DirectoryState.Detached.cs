@@ -35,7 +35,7 @@ public sealed partial record DirectoryState
         Unlinked.IsEmpty ? [] : [.. Unlinked.Where(u => u.Value.Contains(file)).Select(u => u.Key)];
 
     /// <summary>Returns the entry with the list of filesystems that must still delete a replica of its file.</summary>
-    internal DirectoryEntry Shown(DirectoryEntry entry)
+    internal DirectoryEntry WithUnlinkedLocations(DirectoryEntry entry)
     {
         if (Unlinked.IsEmpty || entry is not FileEntry file)
             return entry;

@@ -34,7 +34,7 @@ public sealed partial record DirectoryState
             }
             : this;
 
-    internal DirectoryState WithPlace(PlaceTagged x)
+    internal DirectoryState WithLocationTag(PlaceTagged x)
     {
         if (FindFile(x.Name, x.File) is not { } entry)
             return this;

@@ -37,11 +37,11 @@ public sealed partial record DirectoryState
         var next = WithDeparted(entry.File, at)
             .WithoutName(entry)
             .WithoutDeletionsOf(entry.File.Id, leaves.Unlinked)
-            .WithLeaving(leaves);
+            .WithOutboxEntry(leaves);
         return leaves.Begins is { } seed ? next.WithEntry(new ChildEntry(HiddenNames.VersionsOf(name), seed)) : next;
     }
 
-    internal DirectoryState WithLeaving(Handover leaves) =>
+    internal DirectoryState WithOutboxEntry(Handover leaves) =>
         this with
         {
             Outbox = Outbox.SetItem(leaves.Number, leaves),
@@ -68,7 +68,7 @@ public sealed partial record DirectoryState
     private DirectoryState WithReturned(FileId file) =>
         Outbox
             .Values.Where(handover => handover.File.Id == file)
-            .Aggregate(this, (state, left) => state.WithLeaving(left with { File = left.File.WithLocations([]) }));
+            .Aggregate(this, (state, left) => state.WithOutboxEntry(left with { File = left.File.WithLocations([]) }));
 
     internal DirectoryState WithAdopted(FileAdopted x)
     {

@@ -19,13 +19,13 @@ public sealed partial record DirectoryState
     /// </summary>
     public ulong LastMove { get; init; }
 
-    internal DirectoryState WithHeldName(MovePrepared x)
+    internal DirectoryState WithReservedName(MovePrepared x)
     {
         var held = new PreparedMove(x.Name, x.Stamp.Op, x.Source, x.Stamp.At) { Displaces = x.Displaces };
         return this with { Prepared = Prepared.SetItem(x.Name, held) };
     }
 
-    internal DirectoryState WithoutHeldName(string name) => this with { Prepared = Prepared.Remove(name) };
+    internal DirectoryState WithoutReservedName(string name) => this with { Prepared = Prepared.Remove(name) };
 
     /// <summary>Removes an entry that moves away; the target takes over its pending replica deletions.</summary>
     internal DirectoryState WithMovedOut(EntryMoved x)
@@ -42,7 +42,12 @@ public sealed partial record DirectoryState
 
     /// <summary>Returns the entry in the form in which it is sent to another directory.</summary>
     internal DirectoryEntry Departing(DirectoryEntry entry) =>
-        Shown(entry) is FileEntry file ? file with { File = PosixRules.Leaving(Self!, file.File) } : entry;
+        WithUnlinkedLocations(entry) is FileEntry file
+            ? file with
+            {
+                File = PosixRules.Leaving(Self!, file.File),
+            }
+            : entry;
 
     internal DirectoryState WithMoveAborted(MoveAborted x) =>
         WithMove(new MoveOutcome(x.Stamp.Op, null, default, "", HasRows: false, x.Why, x.Text));
@@ -61,7 +66,7 @@ public sealed partial record DirectoryState
     /// </summary>
     internal DirectoryState WithMovedIn(MoveFinished x)
     {
-        var next = WithoutFile(x.Name, x.Leaves, x.Stamp.At).WithoutHeldName(x.Name);
+        var next = WithoutFile(x.Name, x.Leaves, x.Stamp.At).WithoutReservedName(x.Name);
         foreach (var earlier in EarlierMovesOf(x.Entry))
             next = next.WithMove(earlier with { HasRows = false });
 
@@ -71,7 +76,9 @@ public sealed partial record DirectoryState
                 .WithEntry(new FileEntry(x.Name, PosixRules.Arriving(Self!, moved.File).ChangedAt(x.Stamp.At)))
                 .WithUnlinked(moved.File.Id, moved.Unlinked),
             ChildEntry child => next.WithEntry(new ChildEntry(x.Name, child.Seed with { Parent = Self!.Id })),
-            var other => throw new InvalidOperationException($"cannot move an entry of type {other.GetType().Name} into a directory"),
+            var other => throw new InvalidOperationException(
+                $"cannot move an entry of type {other.GetType().Name} into a directory"
+            ),
         };
     }
 

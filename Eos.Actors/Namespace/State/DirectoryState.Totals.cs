@@ -72,12 +72,12 @@ public sealed partial record DirectoryState
     /// <summary>Increments the version of the totals if the report to the parent has changed.</summary>
     private DirectoryState WithNextVersion(DirectoryState before)
     {
-        if (before.Self is null || !HasNewsSince(before))
+        if (before.Self is null || !HasReportChangedSince(before))
             return this;
         return this with { Totals = Totals with { Version = before.Totals.Version + 1 } };
     }
 
-    private bool HasNewsSince(DirectoryState before)
+    private bool HasReportChangedSince(DirectoryState before)
     {
         if (Counts != before.Counts || Totals.Own != before.Totals.Own)
             return true;

@@ -81,7 +81,7 @@ public sealed record Outcomes
         var next = Clients.SetItem(op.Client, new Client(floor, stamp.At, results));
         return SinceSweep < SweepEvery
             ? new Outcomes { Clients = next, SinceSweep = SinceSweep + 1 }
-            : new Outcomes { Clients = Swept(next, stamp.At) };
+            : new Outcomes { Clients = EvictIdleClients(next, stamp.At) };
     }
 
     /// <summary>
@@ -99,7 +99,10 @@ public sealed record Outcomes
         return this with { Clients = Clients.SetItem(op.Client, answered) };
     }
 
-    private static ImmutableDictionary<Guid, Client> Swept(ImmutableDictionary<Guid, Client> clients, Instant now)
+    private static ImmutableDictionary<Guid, Client> EvictIdleClients(
+        ImmutableDictionary<Guid, Client> clients,
+        Instant now
+    )
     {
         var left = clients.RemoveRange(clients.Where(c => c.Value.Last + Keep < now).Select(c => c.Key));
         var surplus = left.Values.Sum(Weight) - MaxRemembered;

@@ -48,7 +48,7 @@ public sealed class DirectoryMemory : ReceiveActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private long _total;
     private long _turn;
-    private long _asleep;
+    private long _unloadedCount;
 
     public DirectoryMemory(long budget)
     {
@@ -62,7 +62,7 @@ public sealed class DirectoryMemory : ReceiveActor
                 Shrink(budget - budget / 10);
         });
         Receive<Terminated>(m => Forget(m.ActorRef));
-        Receive<LookAtMemory>(_ => Sender.Tell(new MemorySeen(budget, _total, _shares.Count, _asleep)));
+        Receive<LookAtMemory>(_ => Sender.Tell(new MemorySeen(budget, _total, _shares.Count, _unloadedCount)));
     }
 
     private readonly record struct Share(long Bytes, long LastTurn);
@@ -84,7 +84,7 @@ public sealed class DirectoryMemory : ReceiveActor
 
     private void Shrink(long wanted)
     {
-        var before = _asleep;
+        var before = _unloadedCount;
         var used = _total;
         foreach (var (directory, _) in _shares.OrderBy(s => s.Value.LastTurn).ToList())
         {
@@ -92,13 +92,13 @@ public sealed class DirectoryMemory : ReceiveActor
                 break;
             Forget(directory);
             directory.Tell(new Sleep());
-            _asleep++;
+            _unloadedCount++;
         }
         _log.Info(
             "directories use {0} bytes, but the target is {1}: unloading {2} directories, keeping {3}",
             used,
             wanted,
-            _asleep - before,
+            _unloadedCount - before,
             _shares.Count
         );
     }

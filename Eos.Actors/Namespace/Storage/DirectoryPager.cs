@@ -13,12 +13,12 @@ namespace Eos.Namespace;
 internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self, long maxClean)
 {
     /// <summary>The max number of pages being prefetched for queued messages.</summary>
-    private const int MaxAhead = 64;
+    private const int MaxPrefetchedPages = 64;
 
     /// <summary>The max number of pages in memory at a time while the id table is built.</summary>
-    private const int MaxCounted = 16;
+    private const int ScanBatchSize = 16;
 
-    private readonly HashSet<EntryPage> _coming = [];
+    private readonly HashSet<EntryPage> _loading = [];
     private readonly Queue<EntryPage> _clean = [];
     private long _cleanWeight;
 
@@ -27,7 +27,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         : INoSerializationVerificationNeeded;
 
     /// <summary>Delivers the table of entry ids, as of the time it was requested.</summary>
-    internal sealed record NumbersRead(EntryNumbers.Tables Tables) : INoSerializationVerificationNeeded;
+    internal sealed record NumbersRead(EntryIdIndex.Tables Tables) : INoSerializationVerificationNeeded;
 
     /// <summary>Reports that the id table could not be built; the callers retry.</summary>
     internal sealed record NumbersNotRead(Exception Cause) : INoSerializationVerificationNeeded;
@@ -52,9 +52,9 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     }
 
     /// <summary>Prefetches the pages that queued work will need.</summary>
-    public void Foresee<T>(Func<T> work)
+    public void Prefetch<T>(Func<T> work)
     {
-        if (_coming.Count >= MaxAhead)
+        if (_loading.Count >= MaxPrefetchedPages)
             return;
         try
         {
@@ -73,7 +73,7 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     /// <summary>Starts reading the pages that are not in memory.</summary>
     public void Fetch(IEnumerable<EntryPage> pages)
     {
-        ImmutableArray<EntryPage> wanted = [.. pages.Where(p => !p.IsHere && _coming.Add(p))];
+        ImmutableArray<EntryPage> wanted = [.. pages.Where(p => !p.IsHere && _loading.Add(p))];
         if (wanted.IsEmpty)
             return;
         store
@@ -85,16 +85,16 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
     {
         foreach (var (page, row) in read.Pages.Zip(read.Rows))
         {
-            _coming.Remove(page);
+            _loading.Remove(page);
             if (page.IsHere)
                 continue;
             page.Fill(Records(row));
-            IsClean(page);
+            MarkClean(page);
         }
     }
 
     /// <summary>Marks a page as stored, so that it may be evicted from memory.</summary>
-    public void IsClean(EntryPage page)
+    public void MarkClean(EntryPage page)
     {
         _clean.Enqueue(page);
         _cleanWeight += page.Weight;
@@ -110,19 +110,19 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         [
             .. entries.Pages.Select(p => (p, p.Held)),
         ];
-        NumbersAsync(pages)
+        BuildIdTablesAsync(pages)
             .PipeTo(self, ActorRefs.NoSender, tables => new NumbersRead(tables), cause => new NumbersNotRead(cause));
     }
 
     /// <summary>Evicts stored pages that were not used recently. Called after each message.</summary>
-    public void TurnEnded()
+    public void EvictUnusedPages()
     {
         for (var looked = 2 * _clean.Count; _cleanWeight > maxClean && looked > 0; looked--)
         {
             var page = _clean.Dequeue();
             if (page.WasTouched)
             {
-                page.Rest();
+                page.ClearTouched();
                 _clean.Enqueue(page);
                 continue;
             }
@@ -131,14 +131,14 @@ internal sealed class DirectoryPager(string id, IPageStore store, IActorRef self
         }
     }
 
-    private async Task<EntryNumbers.Tables> NumbersAsync(
+    private async Task<EntryIdIndex.Tables> BuildIdTablesAsync(
         ImmutableArray<(EntryPage Page, ImmutableArray<byte[]> Held)> pages
     )
     {
         // Yield, so that pages in memory are also decoded off the actor's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var numbers = new EntryNumbers.Builder();
-        foreach (var some in pages.Chunk(MaxCounted))
+        var numbers = new EntryIdIndex.Builder();
+        foreach (var some in pages.Chunk(ScanBatchSize))
         {
             ImmutableArray<ulong> away = [.. some.Where(p => p.Held.IsDefault).Select(p => p.Page.Key)];
             var rows = away.IsEmpty ? [] : await store.ReadAsync(id, away).ConfigureAwait(false);

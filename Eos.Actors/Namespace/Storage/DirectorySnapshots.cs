@@ -35,33 +35,37 @@ internal sealed class DirectorySnapshots(
     private const int EventsPerPage = 8;
 
     /// <summary>The minimum number of events for a snapshot when idle; fewer are smaller than the snapshot.</summary>
-    private const int LeastEventsAtRest = 4;
+    private const int MinEventsWhenIdle = 4;
 
     /// <summary>The number of subdirectory rows in a manifest that count as one listed page.</summary>
     private const int ChildrenPerPage = 16;
 
     /// <summary>The number of pages that are encoded and stored in one batch.</summary>
-    private const int PagesAtOnce = 64;
+    private const int PageBatchSize = 64;
 
-    private static readonly Kept None = new(0, [], []);
+    private static readonly StoredManifest None = new(0, [], []);
 
     private readonly int _every = every;
     private readonly ulong _firstKey = firstKey;
     private ulong _nextKey = firstKey;
-    private int _since;
+    private int _eventsSinceSnapshot;
     private int _due = every;
     private DirectoryState? _saving;
-    private Kept _last = None;
-    private Kept _before = None;
+    private StoredManifest _last = None;
+    private StoredManifest _before = None;
     private ImmutableArray<ulong> _unneeded = [];
     private bool _isSwept;
     private bool _keepsPages;
-    private bool _isHurried;
-    private bool _isResting;
+    private bool _isSnapshotRequested;
+    private bool _isCleaningUp;
     private bool _hasOlder;
 
     /// <summary>The pages that a stored manifest lists, and those that only its predecessor listed.</summary>
-    private sealed record Kept(long SequenceNr, ImmutableHashSet<ulong> Pages, ImmutableArray<ulong> Replaced);
+    private sealed record StoredManifest(
+        long SequenceNr,
+        ImmutableHashSet<ulong> Pages,
+        ImmutableArray<ulong> Replaced
+    );
 
     /// <summary>Reports that the new pages of a snapshot are stored.</summary>
     internal sealed record PagesStored(ImmutableArray<(EntryPage Page, ulong Key)> Pages, long SequenceNr)
@@ -76,49 +80,50 @@ internal sealed class DirectorySnapshots(
     /// <summary>Reports that unused pages were deleted or, with a cause, that they remain for now.</summary>
     internal sealed record Dropped(Exception? Cause) : INoSerializationVerificationNeeded;
 
-    /// <summary>Whether <see cref="Rest"/> may find events or snapshots to delete.</summary>
-    public bool IsUntidy => _since >= LeastEventsAtRest || _hasOlder;
+    /// <summary>Whether <see cref="BeginIdleCleanup"/> may find events or snapshots to delete.</summary>
+    public bool NeedsCleanup => _eventsSinceSnapshot >= MinEventsWhenIdle || _hasOlder;
 
     public bool IsSaving => _saving is not null;
 
     /// <summary>Records the snapshot from which the directory was recovered.</summary>
     public void Restored(DirectoryState state, long sequenceNr) =>
-        _last = new Kept(sequenceNr, KeysOf(state), state.ReplacedPages);
+        _last = new StoredManifest(sequenceNr, KeysOf(state), state.ReplacedPages);
 
     /// <summary>Counts an event that was replayed after the snapshot.</summary>
-    public void Replayed() => _since++;
+    public void Replayed() => _eventsSinceSnapshot++;
 
     /// <summary>Requests a snapshot with the next message, if there were events since the last one.</summary>
-    public void Hurry() => _isHurried = true;
+    public void RequestSnapshot() => _isSnapshotRequested = true;
 
     /// <summary>Starts idle cleanup, with a snapshot if there are many events for the manifest's size.</summary>
-    public void Rest(DirectoryState state)
+    public void BeginIdleCleanup(DirectoryState state)
     {
-        _isResting = true;
-        _isHurried |= _since >= Math.Max(LeastEventsAtRest, Named(state) / EventsPerPage);
+        _isCleaningUp = true;
+        _isSnapshotRequested |=
+            _eventsSinceSnapshot >= Math.Max(MinEventsWhenIdle, ManifestSize(state) / EventsPerPage);
     }
 
     /// <summary>Counts newly stored events, and starts a snapshot of the resulting state if one is due.</summary>
     public void Stored(int events, DirectoryState after, long sequenceNr)
     {
-        _since += events;
-        if (_saving is not null || (_since < _due && !_isHurried))
+        _eventsSinceSnapshot += events;
+        if (_saving is not null || (_eventsSinceSnapshot < _due && !_isSnapshotRequested))
             return;
-        if (_since == 0)
+        if (_eventsSinceSnapshot == 0)
         {
-            _isHurried = false;
+            _isSnapshotRequested = false;
             return;
         }
-        if (!_isHurried && _due == _every)
+        if (!_isSnapshotRequested && _due == _every)
         {
             _due = EventsUntilDue(after);
-            if (_due > _since)
+            if (_due > _eventsSinceSnapshot)
                 return;
         }
-        _since = 0;
+        _eventsSinceSnapshot = 0;
         _due = _every;
         _saving = after;
-        _isHurried = false;
+        _isSnapshotRequested = false;
         ImmutableArray<(EntryPage Page, ulong Key)> pages =
             after.Entries.Weight + after.Detached.Weight <= MaxInManifest
                 ? []
@@ -149,18 +154,18 @@ internal sealed class DirectorySnapshots(
             return 0;
         _hasOlder = true;
         _before = _last;
-        _last = new Kept(sequenceNr, KeysOf(saved), saved.ReplacedPages);
+        _last = new StoredManifest(sequenceNr, KeysOf(saved), saved.ReplacedPages);
         _saving = null;
         _unneeded = [.. _unneeded, .. _before.Replaced];
-        return _isResting ? Rested() : _before.SequenceNr;
+        return _isCleaningUp ? EndIdleCleanup() : _before.SequenceNr;
     }
 
     /// <summary>Like <see cref="Saved"/>, but ends the idle cleanup and keeps only the last snapshot.</summary>
-    public long Rested()
+    public long EndIdleCleanup()
     {
         if (IsSaving)
             return 0;
-        _isResting = false;
+        _isCleaningUp = false;
         if (!_hasOlder)
             return 0;
         _hasOlder = false;
@@ -171,13 +176,13 @@ internal sealed class DirectorySnapshots(
     }
 
     /// <summary>
-    /// Suspends page deletion until <see cref="DropPagesAgain"/>, because a scan of all current pages can outlast
+    /// Suspends page deletion until <see cref="ResumePageDeletion"/>, because a scan of all current pages can outlast
     /// several snapshots.
     /// </summary>
-    public void KeepPages() => _keepsPages = true;
+    public void SuspendPageDeletion() => _keepsPages = true;
 
     /// <summary>Resumes page deletion, starting with the next snapshot.</summary>
-    public void DropPagesAgain() => _keepsPages = false;
+    public void ResumePageDeletion() => _keepsPages = false;
 
     /// <summary>Deletes the pages that only the deleted manifests listed.</summary>
     public void ManifestsDeleted()
@@ -193,7 +198,7 @@ internal sealed class DirectorySnapshots(
     }
 
     /// <summary>Deletes pages that earlier activations left behind and no manifest lists.</summary>
-    public void DropUnnamed(Listed listed)
+    public void DropUnreferenced(Listed listed)
     {
         if (_keepsPages)
         {
@@ -209,7 +214,7 @@ internal sealed class DirectorySnapshots(
     /// <summary>Stores pages in batches, so that encoding thousands of them does not block the directory.</summary>
     private async Task StoreAsync(ImmutableArray<(EntryPage Page, ulong Key)> pages)
     {
-        foreach (var some in pages.Chunk(PagesAtOnce))
+        foreach (var some in pages.Chunk(PageBatchSize))
             await store
                 .PutAsync(id, [.. some.Select(p => new PageRow(p.Key, PageStore.Encode(p.Page)))])
                 .ConfigureAwait(false);
@@ -218,11 +223,12 @@ internal sealed class DirectorySnapshots(
     private int EventsUntilDue(DirectoryState state)
     {
         var changed = state.Pages.Count(page => page.Key == 0);
-        return Math.Clamp(Math.Max(EventsPerPage * changed, Named(state)), _every, EventsPerPage * _every);
+        return Math.Clamp(Math.Max(EventsPerPage * changed, ManifestSize(state)), _every, EventsPerPage * _every);
     }
 
     /// <summary>Returns the size of the state's manifest, measured in listed pages.</summary>
-    private static int Named(DirectoryState state) => state.Pages.Count() + (state.Totals.Rows.Count / ChildrenPerPage);
+    private static int ManifestSize(DirectoryState state) =>
+        state.Pages.Count() + (state.Totals.Rows.Count / ChildrenPerPage);
 
     private void Drop(ImmutableArray<ulong> keys)
     {

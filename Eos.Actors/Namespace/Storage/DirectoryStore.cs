@@ -249,7 +249,7 @@ public static class DirectoryStore
         HandoverWire.WriteState(s, w);
         w.Parts(50, PageStore.Page, s.Entries.Pages);
         TotalsStore.Write(s.Totals, w);
-        w.Part(35, QuotaStore.Book, s.Quota);
+        w.Part(35, QuotaStore.NodeCodec, s.Quota);
         w.UInts(51, s.ReplacedPages);
         w.Parts(70, PosixProtocol.LockedCodec, s.Locked);
         w.Parts(71, OpenStateProtocol.KeptCodec, s.Kept);
@@ -277,7 +277,7 @@ public static class DirectoryStore
             },
             Entries = EntryPages.FromPages(r.Parts(50, PageStore.Page)),
             Totals = TotalsStore.Read(r),
-            Quota = r.Part(35, QuotaStore.Book),
+            Quota = r.Part(35, QuotaStore.NodeCodec),
             ReplacedPages = r.UInts(51),
             Kept = r.Parts(71, OpenStateProtocol.KeptCodec).ToImmutableSortedDictionary(),
             Locked = DirectoryState.Unborn.Locked.AddRange(r.Parts(70, PosixProtocol.LockedCodec)),

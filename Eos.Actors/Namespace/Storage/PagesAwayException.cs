@@ -17,7 +17,7 @@ public sealed class PagesAwayException(ImmutableArray<EntryPage> pages)
 
 /// <summary>
 /// Signals that a decision needs to find entries by id across many pages, or needs the totals of all entries. The
-/// caller builds <see cref="EntryNumbers"/> from all pages and retries.
+/// caller builds <see cref="EntryIdIndex"/> from all pages and retries.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumbersAwayException() : Exception("the table of entry ids is not in memory");

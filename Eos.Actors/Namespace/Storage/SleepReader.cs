@@ -32,7 +32,7 @@ public sealed class SleepReader : ReceiveActor
     /// <summary>The max number of attempts to read a directory that keeps changing.</summary>
     private const int MaxTries = 5;
 
-    private readonly DirectoryParts _parts;
+    private readonly DirectoryParts _dependencies;
     private readonly SleepStores _stores;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Queue<(ISleepQuery Question, IActorRef Asker)> _waiting = new();
@@ -40,23 +40,25 @@ public sealed class SleepReader : ReceiveActor
 
     public SleepReader(DirectoryParts parts, SleepStores stores)
     {
-        _parts = parts;
+        _dependencies = parts;
         _stores = stores;
         Receive<ISleepQuery>(question =>
         {
-            if (_parts.Awake.Has(question.Directory))
-                _parts.Directories().Forward(question.Waking);
+            if (_dependencies.Awake.Has(question.Directory))
+                _dependencies.Directories().Forward(question.Waking);
             else
                 _waiting.Enqueue((question, Sender));
             ReadWaiting();
         });
-        Receive<Said>(said =>
+        Receive<QueryAnswered>(said =>
         {
             _reading--;
             if (said.Reply is Unknown)
                 // A change may be in progress. Load the directory, so that it resolves the outcome.
-                _parts.Directories().Tell(said.Question.Waking, ActorRefs.NoSender);
-            said.Asker.Tell(_parts.Holds() ? said.Reply : new Unknown(said.Question.Directory, said.Question.Op));
+                _dependencies.Directories().Tell(said.Question.Waking, ActorRefs.NoSender);
+            said.Asker.Tell(
+                _dependencies.Holds() ? said.Reply : new Unknown(said.Question.Directory, said.Question.Op)
+            );
             ReadWaiting();
         });
         Receive<Failed>(failed =>
@@ -66,21 +68,17 @@ public sealed class SleepReader : ReceiveActor
             if (failed.Cause.GetBaseException() is NumbersAwayException)
             {
                 // Only a loaded directory builds the table of its entry ids.
-                _parts.Directories().Tell(failed.Question.Waking, failed.Asker);
+                _dependencies.Directories().Tell(failed.Question.Waking, failed.Asker);
                 return;
             }
 
-            _log.Warning(
-                "failed to read unloaded directory {0}: {1}",
-                failed.Question.Directory,
-                failed.Cause.Message
-            );
+            _log.Warning("failed to read unloaded directory {0}: {1}", failed.Question.Directory, failed.Cause.Message);
             failed.Asker.Tell(new Unknown(failed.Question.Directory, failed.Question.Op));
         });
         Receive<Stop>(_ => Context.Stop(Self));
     }
 
-    private sealed record Said(ISleepQuery Question, IActorRef Asker, object Reply)
+    private sealed record QueryAnswered(ISleepQuery Question, IActorRef Asker, object Reply)
         : INoSerializationVerificationNeeded;
 
     private sealed record Failed(ISleepQuery Question, IActorRef Asker, Exception Cause)
@@ -102,7 +100,7 @@ public sealed class SleepReader : ReceiveActor
                 .PipeTo(
                     Self,
                     ActorRefs.NoSender,
-                    reply => new Said(question, asker, reply),
+                    reply => new QueryAnswered(question, asker, reply),
                     cause => new Failed(question, asker, cause)
                 );
         }
@@ -113,12 +111,12 @@ public sealed class SleepReader : ReceiveActor
         var id = DirectorySharding.PersistenceIdOf(question.Directory);
         for (var tries = 0; tries < MaxTries; tries++)
         {
-            var (state, number) = await ManifestAsync(id).ConfigureAwait(false);
+            var (state, number) = await LoadManifestAsync(id).ConfigureAwait(false);
             if (await _stores.Events.ReadAsync(id, number).ConfigureAwait(false) is not { } events)
                 continue;
             if (await ReplayAsync(id, state, events).ConfigureAwait(false) is not { } current)
                 continue;
-            var facts = new Facts(_parts.Clock.Now, _parts.Settings);
+            var facts = new Facts(_dependencies.Clock.Now, _dependencies.Settings);
             var reply = await TryAsync(id, () => DirectoryRules.Decide(current, question.Waking, facts).Reply!)
                 .ConfigureAwait(false);
             if (reply is not null)
@@ -140,7 +138,7 @@ public sealed class SleepReader : ReceiveActor
         return state;
     }
 
-    private async Task<(DirectoryState State, long Number)> ManifestAsync(string id)
+    private async Task<(DirectoryState State, long Number)> LoadManifestAsync(string id)
     {
         var answer = await _stores
             .Snapshots.Ask<object>(new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, long.MaxValue))
@@ -150,7 +148,9 @@ public sealed class SleepReader : ReceiveActor
             LoadSnapshotResult { Snapshot: { } found } => ((DirectoryState)found.Snapshot, found.Metadata.SequenceNr),
             LoadSnapshotResult => (DirectoryState.Unborn, 0),
             LoadSnapshotFailed failure => throw failure.Cause,
-            _ => throw new InvalidOperationException($"{id}: unexpected response {answer.GetType().Name} from the snapshot store"),
+            _ => throw new InvalidOperationException(
+                $"{id}: unexpected response {answer.GetType().Name} from the snapshot store"
+            ),
         };
     }
 

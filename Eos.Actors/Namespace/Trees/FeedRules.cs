@@ -24,11 +24,11 @@ internal static class FeedRules
         var links = shared
             .Select(after.Entries.Find)
             .OfType<FileEntry>()
-            .SelectMany(file => SharedNames.Of(file.File).Here);
+            .SelectMany(file => SharedNames.Of(file.File).Local);
         var pairs = names
             .Union(links)
             .Where(name => EntryRoles.OfName(name).HasKey())
-            .Select(name => (Name: name, Old: Show(before, name), New: Show(after, name)))
+            .Select(name => (Name: name, Old: ResolveEntry(before, name), New: ResolveEntry(after, name)))
             .ToList();
 
         List<FeedRow?> rows =
@@ -53,7 +53,7 @@ internal static class FeedRules
                 {
                     From = new(self.Id, name),
                 };
-            var isRenamed = pairs.Exists(other => other.Name != name && HasTaken(other, old));
+            var isRenamed = pairs.Exists(other => other.Name != name && IsRenameTarget(other, old));
             return isRenamed || (entry is not null && old is FileEntry == entry is FileEntry)
                 ? null
                 : RowOf(ChangeKind.Removed, new(self.Id, name), old, now);
@@ -111,11 +111,11 @@ internal static class FeedRules
         FeedRow? OfLinksElsewhere(string hidden) =>
             before.Entries.Find(hidden) is { } old
             && after.Entries.Find(hidden) is FileEntry file
-            && SharedNames.HasAway(file.File)
+            && SharedNames.HasRemoteLinks(file.File)
             && Compare(old, file) is { } kind
                 ? RowOf(kind, new(self.Id, hidden), file, now) with
                 {
-                    Links = [.. SharedNames.Of(file.File).Away.Select(link => link.Value)],
+                    Links = [.. SharedNames.Of(file.File).Remote.Select(link => link.Value)],
                 }
                 : null;
 
@@ -165,11 +165,13 @@ internal static class FeedRules
 
     private static string VersionOf(FileRecord file) => file.IsNullVersion() ? "" : file.VersionId();
 
-    private static bool HasTaken((string Name, DirectoryEntry? Old, DirectoryEntry? New) other, DirectoryEntry entry) =>
-        other.New is { } taken && IsSame(taken, entry) && !(other.Old is { } had && IsSame(had, entry));
+    private static bool IsRenameTarget(
+        (string Name, DirectoryEntry? Old, DirectoryEntry? New) other,
+        DirectoryEntry entry
+    ) => other.New is { } taken && IsSame(taken, entry) && !(other.Old is { } had && IsSame(had, entry));
 
     /// <summary>Returns the named entry, resolving a hard link if its target is in the same directory.</summary>
-    private static DirectoryEntry? Show(DirectoryState s, string name) =>
+    private static DirectoryEntry? ResolveEntry(DirectoryState s, string name) =>
         s.Entries.Find(name) is var entry && entry is FileEntry { File: { IsHardLink: true } link }
             ? s.Entries.Find(link.Link) ?? entry
             : entry;

@@ -50,7 +50,7 @@ internal static class TreeRules
             .. from row in changes
             where HasLeft(row)
             let place = TreeName.Codec.Encode(row.From ?? row.At)
-            select new IndexOp(Feeds.Index, Feeds.Place(tree, new(row.Id)), IndexChange.Set, place, 0),
+            select new IndexOp(Feeds.Index, Feeds.LastLocationKey(tree, new(row.Id)), IndexChange.Set, place, 0),
         ];
     }
 

@@ -49,7 +49,7 @@ public sealed record AccessBook
     public bool HasLimits => !Limits.IsEmpty;
 
     /// <summary>Whether any rule depends on the caller's host name.</summary>
-    internal bool NamesHosts =>
+    internal bool UsesHostNames =>
         !IsEmpty
         && (
             !StallHosts.IsEmpty

@@ -47,10 +47,10 @@ public readonly record struct AccessQuestion(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class AccessJudge
 {
-    private const uint LastExempt = 3;
+    private const uint MaxExemptUid = 3;
 
     /// <summary>The allowed domain that merges the domain list with that of users, groups and hosts.</summary>
-    private const string OneList = "-";
+    private const string MergeListsMarker = "-";
 
     /// <summary>The multiple of a rate limit above which a caller is stalled instead of slowed down.</summary>
     private const double CutOff = 1.33;
@@ -58,7 +58,7 @@ public static class AccessJudge
     private static readonly TimeSpan BanPause = TimeSpan.FromSeconds(300);
     private static readonly TimeSpan RatePause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(40);
-    private static readonly TimeSpan Spread = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxJitter = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns null if the request is admitted.</summary>
     public static AccessVerdict? Judge(AccessBook book, AccessQuestion q)
@@ -67,8 +67,11 @@ public static class AccessJudge
             return null;
 
         var ofPrincipal =
-            q.Who.Principal is { } principal && !IsExempt(principal) ? Banned(book, q with { Who = principal }) : null;
-        return ofPrincipal ?? (IsExempt(q.Who) ? null : Unlisted(book, q) ?? Held(book, q) ?? Sent(book, q));
+            q.Who.Principal is { } principal && !IsExempt(principal)
+                ? CheckBans(book, q with { Who = principal })
+                : null;
+        return ofPrincipal
+            ?? (IsExempt(q.Who) ? null : CheckAllowLists(book, q) ?? CheckStalls(book, q) ?? CheckRedirects(book, q));
     }
 
     /// <summary>Returns the redirect for a read that failed with this errno, or null if no rule applies.</summary>
@@ -83,18 +86,18 @@ public static class AccessJudge
                 _ => null,
             };
 
-    private static bool IsExempt(VirtualIdentity who) => who.Uid <= LastExempt && who.Caller.Token is null;
+    private static bool IsExempt(VirtualIdentity who) => who.Uid <= MaxExemptUid && who.Caller.Token is null;
 
-    private static AccessVerdict? Banned(AccessBook book, AccessQuestion q) =>
-        book.Banned.Any(row => Fits(row, q))
+    private static AccessVerdict? CheckBans(AccessBook book, AccessQuestion q) =>
+        book.Banned.Any(row => Matches(row, q))
             ? new AccessVerdict.Stall(
-                BanPause + Spread * q.Chance,
+                BanPause + MaxJitter * q.Chance,
                 "you are banned from this instance: contact its administrator",
                 Errno.NotPermitted
             )
             : null;
 
-    private static AccessVerdict? Held(AccessBook book, AccessQuestion q)
+    private static AccessVerdict? CheckStalls(AccessBook book, AccessQuestion q)
     {
         if (book.NoStallHosts.Any(IsCaller) || (!book.StallHosts.IsEmpty && !book.StallHosts.Any(IsCaller)))
             return null;
@@ -103,7 +106,7 @@ public static class AccessJudge
             return Stall(RatePause, "too many concurrent requests");
         if (book.ThreadsOf(user, q.Who.Uid) is { } own && (ulong)q.Running > own)
             return Stall(RatePause, $"too many concurrent requests from {user}");
-        if (Banned(book, q) is { } ban)
+        if (CheckBans(book, q) is { } ban)
             return ban;
         foreach (var key in new[] { "*", q.IsWrite ? "w:*" : "r:*" })
             if (book.Stalls.TryGetValue(key, out var pause) && pause > TimeSpan.Zero)
@@ -115,11 +118,12 @@ public static class AccessJudge
         return TooFast(Limit($"rate:user:{user}:{q.Command}") ?? Limit($"rate:user:*:{q.Command}"), q.Rates.User)
             ?? TooFast(Limit($"rate:group:{group}:{q.Command}") ?? Limit($"rate:group:*:{q.Command}"), q.Rates.Group);
 
-        bool IsCaller(string pattern) => Fits(pattern, q.Who.Host) || (q.HostName is { } name && Fits(pattern, name));
+        bool IsCaller(string pattern) =>
+            Matches(pattern, q.Who.Host) || (q.HostName is { } name && Matches(pattern, name));
 
         ulong? Limit(string key) => book.Limits.TryGetValue(key, out var limit) ? limit : null;
 
-        AccessVerdict Stall(TimeSpan pause, string text) => new AccessVerdict.Stall(pause + Spread * q.Chance, text);
+        AccessVerdict Stall(TimeSpan pause, string text) => new AccessVerdict.Stall(pause + MaxJitter * q.Chance, text);
 
         AccessVerdict? TooFast(ulong? limit, double rate)
         {
@@ -135,7 +139,7 @@ public static class AccessJudge
         }
     }
 
-    private static AccessVerdict? Sent(AccessBook book, AccessQuestion q) =>
+    private static AccessVerdict? CheckRedirects(AccessBook book, AccessQuestion q) =>
         (book.Redirects.GetValueOrDefault("*") ?? book.Redirects.GetValueOrDefault(q.IsWrite ? "w:*" : "r:*")) is { } to
             ? new AccessVerdict.Away(to)
             : null;
@@ -145,7 +149,7 @@ public static class AccessJudge
     /// one); users, groups, hosts and <c>user@domain</c>; and domains. The domain <c>-</c> merges the last two lists,
     /// so that a match in either is enough.
     /// </summary>
-    private static AccessVerdict? Unlisted(AccessBook book, AccessQuestion q)
+    private static AccessVerdict? CheckAllowLists(AccessBook book, AccessQuestion q)
     {
         var tokens = book.Allowed.Where(row => row.Kind == "token").ToList();
         if (q.Who.Token is not null && IsMissing(tokens))
@@ -153,7 +157,7 @@ public static class AccessJudge
 
         var domains = book.Allowed.Where(row => row.Kind == "domain" && !row.Name.Contains('@')).ToList();
         var callers = book.Allowed.Except(tokens).Except(domains).ToList();
-        if (domains.Remove(("domain", OneList)))
+        if (domains.Remove(("domain", MergeListsMarker)))
         {
             callers.AddRange(domains);
             domains.Clear();
@@ -162,7 +166,7 @@ public static class AccessJudge
             return No("user access restricted");
         return IsMissing(domains) ? No("domain access restricted") : null;
 
-        bool IsMissing(List<(string, string)> list) => list.Count > 0 && !list.Exists(row => Fits(row, q));
+        bool IsMissing(List<(string, string)> list) => list.Count > 0 && !list.Exists(row => Matches(row, q));
 
         static AccessVerdict No(string why) =>
             new AccessVerdict.No(
@@ -171,10 +175,10 @@ public static class AccessJudge
     }
 
     /// <summary>Checks whether a ban or allow entry matches the caller.</summary>
-    private static bool Fits((string Kind, string Name) row, AccessQuestion q) =>
-        Fits(row, q, q.Who.Host) || (q.HostName is { } name && Fits(row, q, name));
+    private static bool Matches((string Kind, string Name) row, AccessQuestion q) =>
+        Matches(row, q, q.Who.Host) || (q.HostName is { } name && Matches(row, q, name));
 
-    private static bool Fits((string Kind, string Name) row, AccessQuestion q, string host)
+    private static bool Matches((string Kind, string Name) row, AccessQuestion q, string host)
     {
         var who = q.Who;
         var number = who.Uid.ToString(CultureInfo.InvariantCulture);
@@ -192,7 +196,7 @@ public static class AccessJudge
     }
 
     /// <summary>Matches a host name against a pattern in which <c>*</c> stands for any characters.</summary>
-    private static bool Fits(string pattern, string host)
+    private static bool Matches(string pattern, string host)
     {
         var at = 0;
         var parts = pattern.Split('*');

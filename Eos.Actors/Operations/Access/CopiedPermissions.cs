@@ -14,7 +14,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
         OwnerAndGroupBits = 0x1f8,
         OthersRead = 0x4;
 
-    public static bool AreAskedFor(ImmutableSortedDictionary<string, string> options) =>
+    public static bool AreRequested(ImmutableSortedDictionary<string, string> options) =>
         options.ContainsKey(CopyOptions.Source) || options.ContainsKey(CopyOptions.SourceMode);
 
     public async Task<DirectoryProtocol.OpenPlan> ApplyAsync(

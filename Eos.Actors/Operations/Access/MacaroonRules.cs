@@ -65,12 +65,15 @@ internal static class MacaroonRules
     public static MacaroonCheck Open(string text, CapabilityKeys keys, ulong generation, Instant now)
     {
         if (Macaroon.Parse(text) is not { } macaroon)
-            return No(Errno.Invalid, "the macaroon can't be decoded");
+            return Reject(Errno.Invalid, "the macaroon can't be decoded");
         if (!macaroon.IsSignedBy(KeyOf(keys.Current)) && !(keys.Previous is { } old && macaroon.IsSignedBy(KeyOf(old))))
-            return No(Errno.NotPermitted, "the macaroon has a bad signature");
+            return Reject(Errno.NotPermitted, "the macaroon has a bad signature");
         var origin = MacaroonOrigin.Read(macaroon.Identifier);
         if (origin.Generation != generation)
-            return No(Errno.AccessDenied, $"the macaroon has generation {origin.Generation}, but this instance accepts {generation}");
+            return Reject(
+                Errno.AccessDenied,
+                $"the macaroon has generation {origin.Generation}, but this instance accepts {generation}"
+            );
 
         var scope = new Scope(Activities.All, origin.Path);
         foreach (var caveat in macaroon.Caveats)
@@ -99,7 +102,10 @@ internal static class MacaroonRules
                 var hasEnded = end <= now.ToDateTimeOffset();
                 return (scope, hasEnded ? new Refusal(Errno.KeyExpired, "the macaroon has expired") : null);
             default:
-                return (scope, Denied($"'{caveat}' is not understood; the supported caveats are activity, path and before"));
+                return (
+                    scope,
+                    Denied($"'{caveat}' is not understood; the supported caveats are activity, path and before")
+                );
         }
 
         static Refusal Denied(string why) => new(Errno.AccessDenied, $"invalid macaroon caveat: {why}");
@@ -125,5 +131,5 @@ internal static class MacaroonRules
             ? time
             : null;
 
-    private static MacaroonCheck No(Errno why, string text) => new(null, new Refusal(why, text));
+    private static MacaroonCheck Reject(Errno why, string text) => new(null, new Refusal(why, text));
 }

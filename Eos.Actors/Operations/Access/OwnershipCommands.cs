@@ -32,9 +32,9 @@ public static class OwnershipCommands
                     null
                 );
             case ChangeOwner x:
-                return Owner(x, users);
+                return ForOwnerChange(x, users);
             case EditAcl x:
-                return Acl(x, who, users);
+                return ForAclEdit(x, who, users);
             case ChangeAttributes x:
                 var set = x.Set;
                 var removed =
@@ -60,7 +60,7 @@ public static class OwnershipCommands
         }
     }
 
-    private static (Make?, Refusal?) Owner(ChangeOwner x, UserBook users)
+    private static (Make?, Refusal?) ForOwnerChange(ChangeOwner x, UserBook users)
     {
         var uid = x.User.Length == 0 ? null : users.Uid(x.User);
         var gid = x.Group.Length == 0 ? null : users.Gid(x.Group);
@@ -73,7 +73,7 @@ public static class OwnershipCommands
             : ((d, call, name) => new DirectoryProtocol.ChangeOwner(d, call, name, uid, gid), null);
     }
 
-    private static (Make?, Refusal?) Acl(EditAcl x, VirtualIdentity who, UserBook users)
+    private static (Make?, Refusal?) ForAclEdit(EditAcl x, VirtualIdentity who, UserBook users)
     {
         var edit = AclText.Numbered(x.Edit, users.Uid, users.Gid);
         var ofUser = x.OfUser ?? !who.IsSudoer;

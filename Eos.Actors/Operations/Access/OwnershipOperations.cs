@@ -97,7 +97,7 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
     : Operation(request.Head, who, facts)
 {
     /// <summary>The virtual attribute that shows the creation time.</summary>
-    private const string Born = "sys.eos.btime";
+    private const string BirthTimeKey = "sys.eos.btime";
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -143,7 +143,7 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
         return new AttributeList(
             Op,
             path.ToString(),
-            seesAll ? attributes.SetItem(Born, born) : attributes.RemoveRange(hidden)
+            seesAll ? attributes.SetItem(BirthTimeKey, born) : attributes.RemoveRange(hidden)
         );
     }
 }
@@ -176,11 +176,11 @@ public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, Opera
                 ',',
                 AclText
                     .Parse(attributes.GetValueOrDefault(key, ""), key != EntryAcl.SysKey)
-                    .Rules.Select(r => AclText.Write(r, Named))
+                    .Rules.Select(r => AclText.Write(r, SubjectName))
             );
     }
 
-    private string Named(AclRule rule) =>
+    private string SubjectName(AclRule rule) =>
         rule.Subject == AclSubject.Group ? Facts.Users().Group(rule.Id) : Facts.Users().User(rule.Id);
 }
 

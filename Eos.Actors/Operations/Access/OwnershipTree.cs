@@ -97,7 +97,7 @@ public sealed class OwnershipTree(
             case DirectoryProtocol.Refused { Why: Errno.NoData }:
                 break; // The entry does not have the attribute to remove.
             default:
-                if (DirectoryClient.WhyLeft(reply, path) is { } left)
+                if (DirectoryClient.FailureOf(reply, path) is { } left)
                     _report.Fail(path, left.Why, left.Text);
                 break;
         }

@@ -15,12 +15,12 @@ internal sealed class CheckFindings(TreeReport report, Func<DirectoryId, Task<Eo
     private readonly Queue<(TreeNode Directory, string? Fault)> _found = new();
 
     /// <summary>Returns a node for a directory whose path is unknown.</summary>
-    public static TreeNode Numbered(DirectoryId id) => new($"cxid:{id}", 0, id, null, null);
+    public static TreeNode NodeById(DirectoryId id) => new($"cxid:{id}", 0, id, null, null);
 
-    public void Differs(TreeNode directory, string text) => _found.Enqueue((directory, text));
+    public void AddMismatch(TreeNode directory, string text) => _found.Enqueue((directory, text));
 
     /// <summary>Records that a directory's totals are still propagating, which is not an error.</summary>
-    public void Unsettled(TreeNode directory) => _found.Enqueue((directory, null));
+    public void AddUnsettled(TreeNode directory) => _found.Enqueue((directory, null));
 
     /// <summary>Reports the findings. This reads index rows, so call it only from the operation's main flow.</summary>
     public async Task ReportAsync()

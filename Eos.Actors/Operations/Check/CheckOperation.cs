@@ -45,7 +45,7 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
         if (from is InTree tree)
         {
             var walk = new TreeWalk(Context, visitor, () => Caller, Facts) { LearnAsync = LearnLinkAsync };
-            await walk.RunAsync(await FindWayAsync(EosPath.Root, DirectoryId.Root, tree.Path));
+            await walk.RunAsync(await FindResumePointAsync(EosPath.Root, DirectoryId.Root, tree.Path));
         }
 
         await visitor.CompareAsync(mostOpen: 0);

@@ -81,7 +81,7 @@ public sealed class CheckVisitor : ITreeVisitor
         _uncompared.Remove(directory);
     }
 
-    public void Fail(TreeNode directory, Refusal why) => _findings.Differs(directory, $"can't be read: {why.Text}");
+    public void Fail(TreeNode directory, Refusal why) => _findings.AddMismatch(directory, $"can't be read: {why.Text}");
 
     /// <summary>
     /// Sends a partial report if one is due. It carries the resume position, so earlier comparisons finish first.
@@ -116,7 +116,7 @@ public sealed class CheckVisitor : ITreeVisitor
         _row(directory.Id, entry);
         var (sums, last) = _open.GetValueOrDefault(directory, (OwnSums.None, ""));
         if (NameOrder.Instance.Compare(last, entry.Name) >= 0)
-            _findings.Differs(directory, $"has '{entry.Name}' after '{last}', which is out of order");
+            _findings.AddMismatch(directory, $"has '{entry.Name}' after '{last}', which is out of order");
         _open[directory] = (sums.With(entry), entry.Name);
         if (entry is FileEntry { File.IsHardLink: true } link)
             _checks.Enqueue(_links.RunAsync(directory, link));

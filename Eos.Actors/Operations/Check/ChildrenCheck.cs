@@ -25,7 +25,7 @@ internal sealed class ChildrenCheck(IOperationContext context, CheckFindings fin
 
                 var child = new TreeNode(parent.PathOf(entry.Name), parent.Depth + 1, entry.Id, parent, entry);
                 if (read.Parentage is { } said && said.Parent != parent.Id)
-                    await _parents.CompareStrangerAsync(child, said);
+                    await _parents.CompareMisplacedAsync(child, said);
                 else
                     children.Add((child, read));
             }

@@ -31,14 +31,14 @@ internal sealed class IndexCheck(
 
     private readonly Dictionary<string, RowSums> _walked = Indexes.ToDictionary(index => index, _ => new RowSums());
     private readonly List<(Row Row, NamespaceIndex.Spot Entry)> _waiting = [];
-    private readonly List<DirectoryId> _living = [];
+    private readonly List<DirectoryId> _foundById = [];
     private readonly ParentCheck _parents = new(context, findings, facts);
     private readonly CycleCheck _cycles = new(context, report);
 
-    public bool IsFull => _waiting.Count + _living.Count >= MaxWaiting;
+    public bool IsFull => _waiting.Count + _foundById.Count >= MaxWaiting;
 
     /// <summary>Adds a directory that was found by id, to check that it has a name.</summary>
-    public void AddLiving(DirectoryId directory) => _living.Add(directory);
+    public void AddFoundById(DirectoryId directory) => _foundById.Add(directory);
 
     public void Add(DirectoryId directory, DirectoryEntry entry)
     {
@@ -72,14 +72,14 @@ internal sealed class IndexCheck(
             var directory in await IndexProbe.FindMissingAsync(
                 context,
                 NamespaceIndex.Directories,
-                _living,
+                _foundById,
                 NamespaceIndex.Key
             )
         )
             await _parents.CompareNamelessAsync(directory);
         await findings.ReportAsync();
         _waiting.Clear();
-        _living.Clear();
+        _foundById.Clear();
     }
 
     /// <summary>Reports rows that have no entry. Rows whose checksums match those of the walk need no lookup.</summary>
@@ -103,8 +103,8 @@ internal sealed class IndexCheck(
         await ScanAsync(index, after, async rows =>
         {
             var suspects = rows.FindAll(row => doubted.Contains(RowSums.BucketOf(row.Key)) && IsInRange(row));
-            foreach (var row in await FindLoneAsync(suspects))
-                await ConfirmLoneAsync(row);
+            foreach (var row in await FindOrphansAsync(suspects))
+                await ConfirmOrphanAsync(row);
 
             report.At = rows.Count == 0 ? report.At : new CheckPosition.InRows(range, index, rows[^1].Key).ToString();
         });
@@ -131,13 +131,13 @@ internal sealed class IndexCheck(
 
     private bool IsInRange(Row row) => range.Has(NamespaceIndex.DirectoryOf(row.Value));
 
-    private async Task ConfirmLoneAsync(Row row)
+    private async Task ConfirmOrphanAsync(Row row)
     {
         if (!await IsStoredAsync(row))
             return;
         if (row.IsOfFile && !await AwaitRenameAsync(row))
             return;
-        if (await FindLoneAsync([row]) is [] || !await IsStoredAsync(row))
+        if (await FindOrphansAsync([row]) is [] || !await IsStoredAsync(row))
             return;
 
         report.Fail("/", Errno.BadMessage, $"{row}: has a row in the index but no entry");
@@ -185,21 +185,21 @@ internal sealed class IndexCheck(
         && RowsOf(spot.Directory, entry).Any(row.IsSame);
 
     /// <summary>Returns the rows for which their directories have no entry.</summary>
-    private async Task<List<Row>> FindLoneAsync(List<Row> rows)
+    private async Task<List<Row>> FindOrphansAsync(List<Row> rows)
     {
         var questions = rows.GroupBy(row => NamespaceIndex.DirectoryOf(row.Value))
             .SelectMany(ofDirectory => ofDirectory.Chunk(ofDirectory.First().IsOfFile ? LookupFiles.Max : 1));
         var lone = new List<Row>();
         foreach (var some in questions.Chunk(facts.Settings.WalkWidth))
         {
-            foreach (var answer in Array.ConvertAll(some, FindLoneInDirectoryAsync))
+            foreach (var answer in Array.ConvertAll(some, FindOrphansInDirectoryAsync))
                 lone.AddRange(await answer);
         }
 
         return lone;
     }
 
-    private async Task<IEnumerable<Row>> FindLoneInDirectoryAsync(Row[] rows)
+    private async Task<IEnumerable<Row>> FindOrphansInDirectoryAsync(Row[] rows)
     {
         if (!rows[0].IsOfFile)
             return await HasEntryAsync(rows[0], NamespaceIndex.SpotOf(rows[0].Value)) ? [] : rows;

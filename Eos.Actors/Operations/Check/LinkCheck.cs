@@ -10,29 +10,29 @@ namespace Eos.Operations;
 internal sealed class LinkCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
     /// <summary>The number of attempts; a link may be moved away and back between two reads.</summary>
-    private const int Looks = 3;
+    private const int MaxAttempts = 3;
 
     public async Task RunAsync(TreeNode directory, FileEntry link)
     {
-        var files = new SharedFiles(DirectorySession.OfRoot(facts, context)) { InSleep = true };
+        var files = new SharedFiles(DirectorySession.OfRoot(facts, context)) { AvoidsLoading = true };
         SharedFiles.Home? home = null;
-        for (var look = 0; look < Looks; look++)
+        for (var look = 0; look < MaxAttempts; look++)
         {
             home = await files.FindAsync(directory.Id, link.File.Link);
-            if (IsCounted(home, directory.Id, link) || !await IsThereAsync(directory.Id, link))
+            if (IsCounted(home, directory.Id, link) || !await ExistsAsync(directory.Id, link))
                 return;
         }
 
         var fault = home is null ? "has no target" : $"is not among the names of '{home.File.Name}'";
-        findings.Differs(directory, $"has the hard link '{link.Name}', which {fault}");
+        findings.AddMismatch(directory, $"has the hard link '{link.Name}', which {fault}");
     }
 
     private static bool IsCounted(SharedFiles.Home? home, DirectoryId directory, FileEntry link) =>
         home is not null
         && SharedNames.Of(home.File.File) is var names
-        && (names.Away.Contains(link.File.Id) || (home.Directory == directory && names.Here.Contains(link.Name)));
+        && (names.Remote.Contains(link.File.Id) || (home.Directory == directory && names.Local.Contains(link.Name)));
 
-    private async Task<bool> IsThereAsync(DirectoryId directory, FileEntry link) =>
+    private async Task<bool> ExistsAsync(DirectoryId directory, FileEntry link) =>
         await context.AskDirectoryAsync(
             new DirectoryProtocol.Lookup(directory, facts.NewOp(), link.Name, null) { InSleep = true }
         )

@@ -10,7 +10,7 @@ namespace Eos.Operations;
 internal sealed class ParentCheck(IOperationContext context, CheckFindings findings, OperationFacts facts)
 {
     /// <summary>Checks a directory that is listed in a different parent than <paramref name="said"/>.</summary>
-    public async Task CompareStrangerAsync(TreeNode directory, Parentage said)
+    public async Task CompareMisplacedAsync(TreeNode directory, Parentage said)
     {
         var holder = directory.Parent!.Id;
         if (
@@ -18,7 +18,7 @@ internal sealed class ParentCheck(IOperationContext context, CheckFindings findi
             && await AskAsync(said.Parent, directory.Id) is { IsLeaving: false }
             && await ReadAsync(directory.Id) == said
         )
-            findings.Differs(directory, $"records {said.Parent} as its parent, but is in {holder}");
+            findings.AddMismatch(directory, $"records {said.Parent} as its parent, but is in {holder}");
     }
 
     /// <summary>Checks a directory for which the index has no entry.</summary>
@@ -29,7 +29,7 @@ internal sealed class ParentCheck(IOperationContext context, CheckFindings findi
             && await AskAsync(said.Parent, directory) is { Report: null, IsLeaving: false }
             && await ReadAsync(directory) == said
         )
-            findings.Differs(CheckFindings.Numbered(directory), $"has no name in its parent {said.Parent}");
+            findings.AddMismatch(CheckFindings.NodeById(directory), $"has no name in its parent {said.Parent}");
     }
 
     private async Task<Parentage?> ReadAsync(DirectoryId directory) =>

@@ -62,17 +62,17 @@ internal sealed class SlotWalk(
     /// <summary>Visits a directory. Subdirectories count at their entries; a new one may not be stored yet.</summary>
     private async Task VisitAsync(SlotRange range, DirectoryId id, Task<Page?> first, bool isBegun)
     {
-        var directory = CheckFindings.Numbered(id);
+        var directory = CheckFindings.NodeById(id);
         var done = new InSlots(range, SlotRange.SlotOf(id), id);
         var page = await first;
         if (!isBegun && id == DirectoryId.Root)
             report.Directories++;
         else if (!isBegun && page is not null)
-            rows.AddLiving(id);
+            rows.AddFoundById(id);
 
         while (page is not null)
         {
-            Take(directory, page);
+            VisitPage(directory, page);
             if (!page.More)
                 break;
 
@@ -90,7 +90,7 @@ internal sealed class SlotWalk(
         await visitor.PauseAsync();
     }
 
-    private void Take(TreeNode directory, Page page)
+    private void VisitPage(TreeNode directory, Page page)
     {
         directory.Counts = page.Counts;
         foreach (var entry in page.Entries)

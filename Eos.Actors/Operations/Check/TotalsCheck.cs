@@ -45,9 +45,9 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
         if (faults.Count > 0)
             faults = await RecountAsync(directory, read);
         if (faults is null)
-            findings.Unsettled(directory);
+            findings.AddUnsettled(directory);
         foreach (var fault in (faults ?? []).Concat(CompareTree(read)))
-            findings.Differs(directory, fault);
+            findings.AddMismatch(directory, fault);
     }
 
     /// <summary>Compares a directory with its row in its parent, unless its own totals are already wrong.</summary>
@@ -60,16 +60,21 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
 
         // A directory that was moved away and back in the meantime has an empty row and a new version.
         if ((read.IsDue && row.Version < now.Version) || await HasChangedAsync(directory, read))
-            findings.Unsettled(directory);
+            findings.AddUnsettled(directory);
         else if (CompareTree(read) is [] && await RecountAsync(directory, read) is [])
-            findings.Differs(directory, $"its parent counts {FullText(row.Totals)}, but it has {FullText(now.Totals)}");
+            findings.AddMismatch(
+                directory,
+                $"its parent counts {FullText(row.Totals)}, but it has {FullText(now.Totals)}"
+            );
     }
 
     private static List<string> CompareTree(TotalsRead read)
     {
         if (Text(read.Tree) != Text(read.Summed))
             return [$"records {Text(read.Tree)} for its tree, but the tree has {Text(read.Summed)}"];
-        return Text(read.Tree.Usage) == Text(read.Summed.Usage) ? [] : [OfUsage(read.Tree.Usage, read.Summed.Usage)];
+        return Text(read.Tree.Usage) == Text(read.Summed.Usage)
+            ? []
+            : [DescribeUsageMismatch(read.Tree.Usage, read.Summed.Usage)];
     }
 
     private static bool IsBehind(ChildTotals row, ChildTotals now) =>
@@ -79,7 +84,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
     {
         if (said != counted.Counts)
             return [$"records {Text(said)}, but has {Text(counted.Counts)}"];
-        return Text(read.Own) == Text(counted.Usage) ? [] : [OfUsage(read.Own, counted.Usage)];
+        return Text(read.Own) == Text(counted.Usage) ? [] : [DescribeUsageMismatch(read.Own, counted.Usage)];
     }
 
     /// <summary>Recounts a directory, which the walk may have read during a change or only in part.</summary>
@@ -109,7 +114,7 @@ internal sealed class TotalsCheck(IOperationContext context, CheckFindings findi
 
     private Task<TotalsRead?> ReadAsync(TreeNode directory) => ReadAsync(context, directory.Id, facts);
 
-    private static string OfUsage(ImmutableArray<OwnerUsage> said, ImmutableArray<OwnerUsage> found) =>
+    private static string DescribeUsageMismatch(ImmutableArray<OwnerUsage> said, ImmutableArray<OwnerUsage> found) =>
         $"records a quota usage of {Text(said)}, but the actual usage is {Text(found)}";
 
     private static string FullText(TreeTotals tree) => $"{Text(tree)} (usage {Text(tree.Usage)})";

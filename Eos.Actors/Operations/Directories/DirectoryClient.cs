@@ -27,7 +27,7 @@ public class DirectoryClient
         {
             Context = context!,
             ReadLinked = ReadLinkedAsync,
-            OnStranded = (directory, file) => Shared.GatherAsync(directory, file),
+            OnStranded = (directory, file) => Shared.RelocateStrandedAsync(directory, file),
         };
         _walker = new(_session);
         _parser = new(_session, _walker, () => TakesDetached);
@@ -212,7 +212,7 @@ public class DirectoryClient
         bool follow = false
     ) => _walker.LookAtAsync(path, earlier, follow);
 
-    private protected void ForgetWay(EosPath path, int depth) => _walker.ForgetWay(path, depth);
+    private protected void InvalidateCachedPath(EosPath path, int depth) => _walker.InvalidateCachedPath(path, depth);
 
     protected Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
         new EntryFinder(_session, _walker).FindAsync(path, follow, wakes);
@@ -292,13 +292,13 @@ public class DirectoryClient
 
         EosPath RealPathOf(TreeNode node)
         {
-            var below = EosPath.OfOwn(node.Path).Names[top.Names.Length..];
+            var below = EosPath.ParseUnchecked(node.Path).Names[top.Names.Length..];
             return below.Aggregate(real, (path, name) => path.Child(name));
         }
     }
 
     /// <summary>Returns the error of a change in a walk, or null if it succeeded or the entry is gone.</summary>
-    internal static Refusal? WhyLeft(DirectoryProtocol.IReply? reply, string path) =>
+    internal static Refusal? FailureOf(DirectoryProtocol.IReply? reply, string path) =>
         reply switch
         {
             DirectoryProtocol.Done or DirectoryProtocol.Gone or DirectoryProtocol.Refused { Why: Errno.NoEntry } =>
@@ -308,10 +308,10 @@ public class DirectoryClient
         };
 
     /// <summary>Returns a file removal's error, ignoring busy hard link targets, which go with their links.</summary>
-    internal static Refusal? WhyLeft(DirectoryProtocol.IReply? reply, string name, string path) =>
+    internal static Refusal? FailureOf(DirectoryProtocol.IReply? reply, string name, string path) =>
         EntryRoles.OfName(name) == EntryRole.HardLinkTarget && reply is DirectoryProtocol.Refused { Why: Errno.Busy }
             ? null
-            : WhyLeft(reply, path);
+            : FailureOf(reply, path);
 
     /// <summary>
     /// Reads the attributes of a linked directory as root, because the caller need not have access to it.

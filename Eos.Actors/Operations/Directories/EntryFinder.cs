@@ -29,7 +29,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
             FoundDirectory => false, // The walk has already compared the directory's id.
             _ => end is Refused { Why: Errno.NoEntry or Errno.NotADirectory },
         };
-        return isOther ? walker.Moved(path) : await finding;
+        return isOther ? walker.MovedError(path) : await finding;
     }
 
     private async Task<Result<FoundEntry>> FindAnyAsync(EosPath path, bool follow, bool wakes)
@@ -42,7 +42,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
             if (AccessRules.Check(session.Caller, there.Self, Intent.Enter, there.Entry) is { } denied)
                 return session.Refuse(denied, path);
             if (there.Entry is null)
-                return walker.NotThere(path);
+                return walker.NotFoundError(path);
             if (there.Entry is ChildEntry child)
                 session.Learn(there.Directory, child);
             else if (there.Entry is FileEntry file && !real.IsRoot)

@@ -78,7 +78,7 @@ internal sealed class EntryMover(DirectorySession session)
     )
     {
         if (order.Source == order.Target)
-            return await RenameHereAsync(order, call);
+            return await RenameInPlaceAsync(order, call);
         var isOfLinks = file.File.IsHardLink || HardLinkRules.IsShared(file);
         if (isOfLinks && await SharedFiles.Of(session).ValidateSpreadingAsync() is { } error)
             return new DirectoryProtocol.Refused(order.Source, call.Op, error.Why, error.Text);
@@ -98,7 +98,7 @@ internal sealed class EntryMover(DirectorySession session)
             new DirectoryProtocol.CommitMove(order.Source, call, order.Name, order.Target, order.NewName, default)
         );
         if (file.File.IsHardLink)
-            await SharedFiles.Of(session).GatherAsync(order.Source, file.File.Link);
+            await SharedFiles.Of(session).RelocateStrandedAsync(order.Source, file.File.Link);
         return moved;
     }
 
@@ -121,7 +121,7 @@ internal sealed class EntryMover(DirectorySession session)
                 "is a quota node and can't be renamed"
             );
         if (order.Source == order.Target)
-            return await RenameHereAsync(order, call);
+            return await RenameInPlaceAsync(order, call);
         var moved = await session.Context.MoveDirectoryAsync(
             new MoverProtocol.MoveDirectory(
                 call,
@@ -134,7 +134,7 @@ internal sealed class EntryMover(DirectorySession session)
             : new DirectoryProtocol.Done(order.Source, call.Op);
     }
 
-    private Task<DirectoryProtocol.IReply?> RenameHereAsync(MoveOrder order, DirectoryProtocol.Call call) =>
+    private Task<DirectoryProtocol.IReply?> RenameInPlaceAsync(MoveOrder order, DirectoryProtocol.Call call) =>
         session.AskAsync(
             new DirectoryProtocol.Rename(order.Source, call, order.Name, order.NewName, order.Overwrite)
             {

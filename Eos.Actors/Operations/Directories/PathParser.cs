@@ -34,7 +34,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         if (EntryNumber.IsOne(text))
         {
             var found = await (
-                text.Split('/', 2) is [var directory, var name] ? FindInAsync(directory, name) : FindByNumberAsync(text)
+                text.Split('/', 2) is [var directory, var name] ? FindInAsync(directory, name) : FindByIdAsync(text)
             );
             if (found.End is null)
                 PathsOfIds = PathsOfIds.SetItem(text, $"{found.Value}");
@@ -81,13 +81,13 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
     {
         if (EosPath.CheckName(name) is { } refusal)
             return session.Refuse(refusal);
-        var (parent, end) = await FindByNumberAsync(directory);
+        var (parent, end) = await FindByIdAsync(directory);
         if (end is not null)
             return new(end);
         return session.Limits.Look(parent.Child(name)) is { } limit ? session.Refuse(limit) : parent.Child(name);
     }
 
-    private async Task<Result<EosPath>> FindByNumberAsync(string text)
+    private async Task<Result<EosPath>> FindByIdAsync(string text)
     {
         var (number, refusal) = EntryNumber.Parse(text);
         if (refusal is not null)

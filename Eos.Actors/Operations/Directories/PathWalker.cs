@@ -39,7 +39,7 @@ internal sealed class PathWalker(DirectorySession session)
         return session.Head.Anchors.FirstOrDefault(anchor => anchor.Path == text);
     }
 
-    public Refused Moved(EosPath path) => session.Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
+    public Refused MovedError(EosPath path) => session.Refuse(Errno.Stale, $"{path}: was renamed, removed or replaced");
 
     /// <summary>Resolves a path to its anchor, retrying once on a mismatch because the cache may be stale.</summary>
     private async Task<Result<Place>> WalkToAsync(Anchor anchor, EosPath path, int links)
@@ -51,9 +51,9 @@ internal sealed class PathWalker(DirectorySession session)
                 return place;
             if (end is not (null or Refused { Why: Errno.NoEntry or Errno.NotADirectory }))
                 return new(end);
-            ForgetWay(path, path.Names.Length);
+            InvalidateCachedPath(path, path.Names.Length);
         }
-        return Moved(path);
+        return MovedError(path);
     }
 
     private async Task<Result<Place>> WalkAsync(EosPath path, int links)
@@ -67,11 +67,11 @@ internal sealed class PathWalker(DirectorySession session)
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
             var name = way.Names[depth];
-            if ((Remembered(at, name) ?? await LookOnWayAsync(at, name)) is not { } point)
+            if ((FindCached(at, name) ?? await LookupNextAsync(at, name)) is not { } point)
             {
-                ForgetWay(way, depth);
+                InvalidateCachedPath(way, depth);
                 if (++walks > MaxWalks)
-                    return NotThere(path);
+                    return NotFoundError(path);
                 at = DirectoryId.Root;
                 quotaAbove = null;
                 bucket = null;
@@ -114,20 +114,20 @@ internal sealed class PathWalker(DirectorySession session)
                 case FileEntry:
                     return session.Refuse(Errno.NotADirectory, $"{path}: '{name}' is not a directory");
                 default:
-                    return NotThere(path);
+                    return NotFoundError(path);
             }
         }
         return new Place(at, way, links, quotaAbove) { BucketAbove = bucket, IsEnforcedAbove = isEnforced };
     }
 
     /// <summary>Returns the cached lookup result, or null if there is no recent one.</summary>
-    private Waypoint? Remembered(DirectoryId directory, string name) =>
+    private Waypoint? FindCached(DirectoryId directory, string name) =>
         session.Facts.Cache.Find(directory, name, session.Facts.Now) is var (record, child)
             ? new Waypoint(record, child)
             : null;
 
     /// <summary>Looks up the next name on the path. Returns null if the directory no longer exists.</summary>
-    private async Task<Waypoint?> LookOnWayAsync(DirectoryId directory, string name)
+    private async Task<Waypoint?> LookupNextAsync(DirectoryId directory, string name)
     {
         var last = session.ReadLinked is not null ? session.Facts.Cache.Last(directory, name, session.Facts.Now) : null;
         var reply = await session.AskAsync(
@@ -161,11 +161,14 @@ internal sealed class PathWalker(DirectorySession session)
             return session.Refuse(Errno.Stale, $"{link}: the target of this hard link was not found");
         var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
-            ForgetWay(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
+            InvalidateCachedPath(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
         session.Limits.Denials.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
-        return isElsewhere && !await MayReachAsync(file) && !await TryOpenAsync(place, name, file)
-            ? session.Refuse(Errno.AccessDenied, $"{link}: no permission in the directory that holds the target of this hard link")
+        return isElsewhere && !await MayReachAsync(file) && !await TryGrantLinkAccessAsync(place, name, file)
+            ? session.Refuse(
+                Errno.AccessDenied,
+                $"{link}: no permission in the directory that holds the target of this hard link"
+            )
             : file;
     }
 
@@ -182,7 +185,7 @@ internal sealed class PathWalker(DirectorySession session)
         return way.Names[(depth + 1)..].Aggregate(path, (p, name) => p.Child(name));
     }
 
-    public Refused NotThere(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
+    public Refused NotFoundError(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
 
     /// <summary>
     /// Resolves a directory and gets its record, from the cache if recent. The record is for internal decisions; check
@@ -204,7 +207,7 @@ internal sealed class PathWalker(DirectorySession session)
         if (end is not null)
             return new(end);
         if (asked.Reply is not DirectoryProtocol.Found found)
-            return NotThere(path);
+            return NotFoundError(path);
         session.Facts.Cache.Remember(found.Self, session.Facts.Now);
         return new KnownPlace(asked.Place, found.Self);
     }
@@ -243,7 +246,7 @@ internal sealed class PathWalker(DirectorySession session)
             var (place, end) = await ResolveAsync(path, links);
             if (end is not null)
                 return new(end);
-            if (isLimited && session.Limits.Denials.Needs(place.Path))
+            if (isLimited && session.Limits.Denials.NeedsPolicyOf(place.Path))
                 await KnowAsync(path, links);
             var message = messageTo(place.Directory);
             if (isLimited && session.Limits.Tell(place.Path, message) is { } limit)
@@ -261,7 +264,7 @@ internal sealed class PathWalker(DirectorySession session)
             if (reply is DirectoryProtocol.LinkWanted wanted)
                 await session.LearnLinkAsync(wanted.Link);
             else if (reply is DirectoryProtocol.Gone)
-                ForgetWay(place.Path, place.Path.Names.Length);
+                InvalidateCachedPath(place.Path, place.Path.Names.Length);
             else
                 break;
         }
@@ -317,7 +320,7 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>Removes the directories on a path from the cache, after a cached one proved stale.</summary>
-    public void ForgetWay(EosPath path, int depth)
+    public void InvalidateCachedPath(EosPath path, int depth)
     {
         var at = DirectoryId.Root;
         for (var i = 0; i < depth; i++)
@@ -345,7 +348,7 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>With POSIX permissions, lets a link made by the file's owner bypass the target's directory.</summary>
-    private async Task<bool> TryOpenAsync(Place place, string name, EosPath file)
+    private async Task<bool> TryGrantLinkAccessAsync(Place place, string name, EosPath file)
     {
         if (
             session.Limits.Look(file) is not null
@@ -356,7 +359,7 @@ internal sealed class PathWalker(DirectorySession session)
             || !found.Self.IsPosix()
             || !AccessRules.May(session.Caller, found.Self, Intent.Enter)
             || await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home
-            || HardLinkRules.MakerOf(link.File)?.Uid is not { } maker
+            || HardLinkRules.CreatorOf(link.File)?.Uid is not { } maker
             || (maker != 0 && maker != home.File.File.Owner.Uid)
         )
             return false;

@@ -15,7 +15,7 @@ internal sealed class SharedFiles(DirectorySession session)
     /// <summary>The max number of attempts to find a target that is being moved concurrently.</summary>
     private const int MaxTries = 4;
 
-    private const int VacatedTogether = 16;
+    private const int VacateBatchSize = 16;
 
     /// <summary>A hard link target and the directory that holds it.</summary>
     public sealed record Home(DirectoryId Directory, FileEntry File)
@@ -24,23 +24,29 @@ internal sealed class SharedFiles(DirectorySession session)
     }
 
     /// <summary>Whether lookups leave unloaded directories unloaded.</summary>
-    public bool InSleep { get; init; }
+    public bool AvoidsLoading { get; init; }
 
     public static SharedFiles Of(DirectorySession other) => new(DirectorySession.OfRoot(other.Facts, other.Context));
 
     /// <summary>Returns an error if a file's hard links cannot be in different directories, otherwise null.</summary>
     public async Task<Refusal?> ValidateSpreadingAsync()
     {
-        if (session.Facts.Format < Levels.OfSpreadLinks)
-            return new Refusal(Errno.CrossDevice, "hard links across directories are not supported until `eos upgrade finish`");
+        if (session.Facts.Format < Levels.CrossDirectoryLinksFormat)
+            return new Refusal(
+                Errno.CrossDevice,
+                "hard links across directories are not supported until `eos upgrade finish`"
+            );
         await session.ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(DirectoryId.Root));
         return session.HasIndexes
             ? null
-            : new Refusal(Errno.CrossDevice, "hard links across directories need indexes, which this instance does not have");
+            : new Refusal(
+                Errno.CrossDevice,
+                "hard links across directories need indexes, which this instance does not have"
+            );
     }
 
     /// <summary>Returns an entry as users see it, with a hard link resolved, or null if the name was removed.</summary>
-    public async Task<DirectoryEntry?> ShowAsync(DirectoryId directory, DirectoryEntry listed)
+    public async Task<DirectoryEntry?> ResolveAsync(DirectoryId directory, DirectoryEntry listed)
     {
         var entry = listed;
         for (var tries = 0; tries < MaxTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
@@ -61,7 +67,7 @@ internal sealed class SharedFiles(DirectorySession session)
             return null;
 
         var above = home.Directory == directory ? link.Parent : await session.AscendAsync(home.Directory, []);
-        if (home.IsStranded && await GatherAsync(home.Directory, hidden))
+        if (home.IsStranded && await RelocateStrandedAsync(home.Directory, hidden))
             return null;
 
         var isMisplaced = home.IsStranded || (IsInBin(above) && !IsInBin(link));
@@ -71,7 +77,7 @@ internal sealed class SharedFiles(DirectorySession session)
     /// <summary>Moves a stranded target to its newest link, preferably one outside the recycle bin.</summary>
     /// <param name="directory">The target's last known directory.</param>
     /// <returns>False if the target stays there.</returns>
-    public async Task<bool> GatherAsync(DirectoryId directory, string hidden)
+    public async Task<bool> RelocateStrandedAsync(DirectoryId directory, string hidden)
     {
         var home = await FindAsync(directory, hidden);
         for (var tries = 0; tries < MaxTries && home is { IsStranded: true }; tries++)
@@ -99,7 +105,7 @@ internal sealed class SharedFiles(DirectorySession session)
     {
         while (
             await session.AskAsync(
-                new DirectoryProtocol.ReadPage(directory, session.Facts.NewOp(), "", VacatedTogether)
+                new DirectoryProtocol.ReadPage(directory, session.Facts.NewOp(), "", VacateBatchSize)
             )
                 is DirectoryProtocol.Page { Entries: { IsEmpty: false } entries }
         )
@@ -107,7 +113,7 @@ internal sealed class SharedFiles(DirectorySession session)
             if (!entries.All(HardLinkRules.IsShared))
                 return false;
             foreach (var entry in entries)
-                if (!await GatherAsync(directory, entry.Name))
+                if (!await RelocateStrandedAsync(directory, entry.Name))
                     return false;
         }
 
@@ -120,7 +126,7 @@ internal sealed class SharedFiles(DirectorySession session)
         DirectoryId? at = near;
         for (var tries = 0; tries < MaxTries && at is { } directory; tries++)
         {
-            var reply = await session.AskAsync(session.Lookup(directory, hidden) with { InSleep = InSleep });
+            var reply = await session.AskAsync(session.Lookup(directory, hidden) with { InSleep = AvoidsLoading });
             if (reply is DirectoryProtocol.Found { Entry: FileEntry file } && HardLinkRules.IsShared(file))
                 return new Home(directory, file);
             at = (await session.ReadSpotAsync(NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden)))?.Directory;
@@ -132,14 +138,14 @@ internal sealed class SharedFiles(DirectorySession session)
     private async Task<NamespaceIndex.Spot?> FindBestNameAsync(Home home)
     {
         var (inBin, ofStranger) = (default(NamespaceIndex.Spot?), default(NamespaceIndex.Spot?));
-        foreach (var link in SharedNames.Of(home.File.File).Away.Reverse())
+        foreach (var link in SharedNames.Of(home.File.File).Remote.Reverse())
         {
             if (
                 await session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(link))
                 is not { Name.Length: > 0 } name
             )
                 continue;
-            if (!await MayMakerReadAsync(home, name))
+            if (!await MayCreatorReadAsync(home, name))
                 ofStranger ??= name;
             else if (IsInBin(await session.AscendAsync(name.Directory, [])))
                 inBin ??= name;
@@ -154,14 +160,14 @@ internal sealed class SharedFiles(DirectorySession session)
     /// Checks whether a link's creator may still read the target. A move would otherwise grant access, because the new
     /// directory's rules apply. If the link has no recorded creator, its directory's owner is used.
     /// </summary>
-    private async Task<bool> MayMakerReadAsync(Home home, NamespaceIndex.Spot name)
+    private async Task<bool> MayCreatorReadAsync(Home home, NamespaceIndex.Spot name)
     {
         if (
             await session.AskAsync(session.Lookup(name.Directory, name.Name))
             is not DirectoryProtocol.Found { Entry: FileEntry link } there
         )
             return true;
-        var maker = HardLinkRules.MakerOf(link.File) ?? there.Self.Owner;
+        var maker = HardLinkRules.CreatorOf(link.File) ?? there.Self.Owner;
         if (maker.Uid == 0 || maker.Uid == home.File.File.Owner.Uid)
             return true;
 
@@ -184,7 +190,7 @@ internal sealed class SharedFiles(DirectorySession session)
     }
 
     /// <summary>Restricts reading and updating the file to root. Its links can still be removed.</summary>
-    private Task<DirectoryProtocol.IReply?> CloseAsync(Home home) =>
+    private Task<DirectoryProtocol.IReply?> RestrictToRootAsync(Home home) =>
         session.ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
             home.Directory,
             call,
@@ -208,8 +214,8 @@ internal sealed class SharedFiles(DirectorySession session)
         var hidden = home.File.Name;
         if (home.Directory != name.Directory)
         {
-            if (!await MayMakerReadAsync(home, name))
-                await CloseAsync(home);
+            if (!await MayCreatorReadAsync(home, name))
+                await RestrictToRootAsync(home);
             await session.WithOwnIdAsync(call =>
                 session.MoveAcrossAsync(
                     new DirectoryProtocol.PrepareMove(

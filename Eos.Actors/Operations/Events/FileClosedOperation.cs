@@ -25,13 +25,17 @@ internal sealed class FileClosedOperation(
     {
         if (!who.IsRoot || Opened is not { Client: { } client })
             return Refuse(Errno.NotPermitted, "only data servers can report closed files");
-        if (client.Workflow.Length == 0 && !PolicyConversions.AreOn(Facts) && Named.Role != EntryRole.HardLinkTarget)
+        if (
+            client.Workflow.Length == 0
+            && !PolicyConversions.AreOn(Facts)
+            && OpenedPath.Role != EntryRole.HardLinkTarget
+        )
             return new Done(Op); // Only the audit log needed this request.
 
         var answer = await WithFileAsync(request.File, async (real, found) =>
         {
             var file = ((FileEntry)found.Entry!).File;
-            _realName = Named.Role == EntryRole.HardLinkTarget ? $"{SharedNames.VisiblePath(real, file)}" : null;
+            _realName = OpenedPath.Role == EntryRole.HardLinkTarget ? $"{SharedNames.VisiblePath(real, file)}" : null;
             if (real.Role != EntryRole.UploadPart)
                 await QueueConversionAsync(file);
             return await FireAsync(client, real, found.Self, file) ?? (IFinal)new Done(Op);

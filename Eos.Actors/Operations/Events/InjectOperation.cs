@@ -69,7 +69,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
             IsConversion = true,
             Generation = content.Generation,
             Handle = HandleHolder.Direct(Who),
-            Client = new(Who.Name, Who.Host, Who.Protocol, Who.App) { TellsClose = PolicyConversions.AreOn(Facts) },
+            Client = new(Who.Name, Who.Host, Who.Protocol, Who.App) { ReportsClose = PolicyConversions.AreOn(Facts) },
         };
         return new Redirect(
             Op,

@@ -41,7 +41,7 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
         top ??= RecycleNames.Parse(stored.Names[^depth])?.Path;
         return top is null
             ? stored
-            : stored.Names.TakeLast(depth - 1).Aggregate(EosPath.OfOwn(top), (path, name) => path.Child(name));
+            : stored.Names.TakeLast(depth - 1).Aggregate(EosPath.ParseUnchecked(top), (path, name) => path.Child(name));
     }
 
     /// <summary>Returns the directory at the path, or its nearest existing ancestor.</summary>

@@ -81,7 +81,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
         if (
             request.Step == TapeStep.Stage
             && file.Record.IsOffline()
-            && !(isWanted && WorkflowEvents.SwitchesOf(Facts).Runs)
+            && !(isWanted && WorkflowEvents.SwitchesOf(Facts).RunsActions)
         )
             return Refuse(Errno.NoMedium, $"{file.Path}: is on tape only, and no workflow for {name} is active");
 
@@ -93,7 +93,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
             return end ?? Refuse(Errno.NoEntry, $"{file.Path}: was removed during the request");
         if (
             isWanted
-            && IsNews(file.Record, now)
+            && ShouldNotifyTape(file.Record, now)
             && await events!.FireAsync(name, file.Path, file.Directory, now, request.Request) is { } failure
         )
         {
@@ -113,7 +113,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
         };
 
     /// <summary>Checks whether to notify the tape system. Of several stage requests, only the first does.</summary>
-    private bool IsNews(FileRecord before, FileRecord now) =>
+    private bool ShouldNotifyTape(FileRecord before, FileRecord now) =>
         request.Step switch
         {
             TapeStep.Stage => now.Requests() is [var first, ..] && first == request.Request && !IsRepeated(before),

@@ -13,7 +13,7 @@ namespace Eos.Operations;
 /// Fires the workflow events of one request, as root. Synchronous actions are run; others are queued.
 /// </summary>
 internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, OperationFacts facts, IOperationContext context)
-    : DirectoryClient(head, HeldFileOperation.Finder, facts, context)
+    : DirectoryClient(head, HeldFileOperation.RootIdentity, facts, context)
 {
     /// <summary>Returns null if workflows are off or a sudoer has opted out.</summary>
     /// <param name="workflow">The workflow name, or null for the default.</param>
@@ -25,7 +25,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         IOperationContext context
     )
     {
-        if (!SwitchesOf(facts).Records || (workflow == WorkflowNames.None && who.IsSudoer))
+        if (!SwitchesOf(facts).RecordsEvents || (workflow == WorkflowNames.None && who.IsSudoer))
             return null;
         var fallsBack = !who.Caller.IsPrivileged;
         who = who.Author;
@@ -87,7 +87,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         string detail = ""
     )
     {
-        if (!SwitchesOf(Facts).Records || path.Role.IsUnfinished())
+        if (!SwitchesOf(Facts).RecordsEvents || path.Role.IsUnfinished())
             return null;
 
         var stored = path;
@@ -105,7 +105,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         if (
             ActionOf(atOnce) is { } action
             && !(hasNotice && WorkflowAction.IsTape(action))
-            && SwitchesOf(Facts).Runs
+            && SwitchesOf(Facts).RunsActions
             && await RunAsync(atOnce, action, stored) is { } failure
         )
             return failure;
@@ -134,7 +134,7 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             DroppedVersion = file.TapeVersion(),
         };
         var atOnce = what with { Name = WorkflowNames.Sync + name };
-        var runsNow = ActionOf(atOnce) == action && SwitchesOf(Facts).Runs && !Facts.DeletionPause.StopsCleanup;
+        var runsNow = ActionOf(atOnce) == action && SwitchesOf(Facts).RunsActions && !Facts.DeletionPause.StopsCleanup;
         return runsNow && await RunAsync(atOnce, action, path) is null ? null : await QueueAsync(what, action);
     }
 
@@ -157,13 +157,13 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
         var outcome = await Context.RunWorkflowAsync(job);
         if (outcome.ForClient(what.Name) is { } failure)
             return Refuse(failure, path);
-        if (outcome.OfFile.IsEmpty || what.Record is null || what.DroppedVersion is not null)
+        if (outcome.FileAttributes.IsEmpty || what.Record is null || what.DroppedVersion is not null)
             return null;
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
             what.Directory,
             call,
             path.Name,
-            outcome.OfFile,
+            outcome.FileAttributes,
             [],
             OnlyNew: false
         ));

@@ -17,7 +17,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     private static readonly Description Gone = new(null, Errno.NoEntry, "the directory no longer exists");
 
     public async Task<Described> DescribeAsync(OpId op, ImmutableArray<TreeName> names) =>
-        new(op, await FitAsync(names, DescribeAsync), "");
+        new(op, await DescribeUpToLimitAsync(names, DescribeAsync), "");
 
     /// <summary>Lists the page after a name. A removed directory yields one description with ENOENT.</summary>
     public async Task<Described> ListAsync(OpId op, TreeName after)
@@ -32,7 +32,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         )
             return new(op, [Gone], "");
         var entries = page.Entries.RemoveAll(entry => !EntryRoles.OfName(entry.Name).HasKey());
-        var described = await FitAsync(entries, entry => DescribeAsync(page.Directory, entry));
+        var described = await DescribeUpToLimitAsync(entries, entry => DescribeAsync(page.Directory, entry));
         var next =
             described.Length < entries.Length ? entries[described.Length - 1].Name
             : page.More ? page.Entries[^1].Name
@@ -41,7 +41,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     }
 
     /// <summary>Describes as many leading items as fit into a message, and at least one.</summary>
-    private async Task<ImmutableArray<Description>> FitAsync<T>(
+    private async Task<ImmutableArray<Description>> DescribeUpToLimitAsync<T>(
         ImmutableArray<T> items,
         Func<T, Task<Description>> describe
     )
@@ -94,7 +94,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
                 entry.Name,
                 (await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found)?.Self ?? child.Seed
             );
-        return await Shared.ShowAsync(directory, entry) switch
+        return await Shared.ResolveAsync(directory, entry) switch
         {
             null => new(null),
             FileEntry { File: { IsHardLink: false } file } => new(

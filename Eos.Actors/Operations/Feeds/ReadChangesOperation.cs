@@ -15,7 +15,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     : FeedOperation(request, who, facts)
 {
     /// <summary>The max number of path characters in a page, so that it fits into a message.</summary>
-    private const int MaxText = 200_000;
+    private const int MaxPathChars = 200_000;
 
     private readonly Dictionary<DirectoryId, string?> _paths = [];
 
@@ -43,10 +43,10 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         if (request.Since == Oldest)
             since = rows is [var oldest, ..] ? Feeds.NumberOf(oldest) - 1 : last;
         if (since < last && (rows.IsEmpty || Feeds.NumberOf(rows[0]) != since + 1))
-            return Stale();
+            return StaleCursorError();
 
         _paths[directory.Id] = request.Path.TrimEnd('/');
-        var (changes, named, room) = (new List<TreeChange>(), new List<FeedRow>(), MaxText);
+        var (changes, named, room) = (new List<TreeChange>(), new List<FeedRow>(), MaxPathChars);
         foreach (var stored in rows.TakeWhile(_ => room > 0))
         {
             var cursor = $"{feed}-{++since}";
@@ -69,7 +69,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         };
     }
 
-    private Refused Stale() =>
+    private Refused StaleCursorError() =>
         Refuse(
             Errno.Stale,
             $"{request.Path}: the feed does not have all changes since that cursor; get a new cursor and walk the tree"
@@ -84,7 +84,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             || !ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         )
             return Refuse(Errno.Invalid, $"'{request.Since}' is not a valid cursor");
-        return of == feed && number <= last ? number : Stale();
+        return of == feed && number <= last ? number : StaleCursorError();
     }
 
     /// <summary>Expands the row of a hard link target into one row per link in other directories.</summary>
@@ -159,7 +159,8 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
         )
             return _paths[directory] = path;
         return _paths[directory] =
-            await Context.ReadRowsAsync(Feeds.Index, Feeds.Place(tree, directory), default, 1) is { Rows: [var place] }
+            await Context.ReadRowsAsync(Feeds.Index, Feeds.LastLocationKey(tree, directory), default, 1)
+                is { Rows: [var place] }
             && !await IsInTreeAsync(tree, directory)
                 ? await PathOfAsync(tree, TreeName.Codec.Decode(place.Value))
                 : null;

@@ -53,7 +53,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');
 
     /// <summary>Returns the tree that a directory should belong to, according to its parent.</summary>
-    public async Task<DirectoryId> TreeByPlaceAsync(DirectoryId directory) =>
+    public async Task<DirectoryId> ExpectedTreeAsync(DirectoryId directory) =>
         await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
         && await FindAsync(spot.Directory) is { } parent
             ? TreeRules.Inherited(parent, spot.Name)
@@ -93,7 +93,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <summary>Creates a copy of a directory, which inherits site-local attributes from its parent.</summary>
     public async Task<DirectoryId> MakeDirectoryAsync(DirectoryId parent, TreeEntry original)
     {
-        var above = await FindAsync(parent) ?? throw new EosException(Errno.NoEntry, "the parent directory no longer exists");
+        var above = await FindAsync(parent)
+            ?? throw new EosException(Errno.NoEntry, "the parent directory no longer exists");
         var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var inherited = AttributeRules
             .Inherited(above with { Mode = Permission.Inherit }, original.Name)
@@ -204,7 +205,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     /// <summary>Restores the latest entry set aside with the key, as an older one may lack its hard links.</summary>
     /// <returns>The entry, or null if none has the key.</returns>
-    public async Task<TreeEntry?> FetchAsync(DirectoryId[] asides, string key, TreeName to)
+    public async Task<TreeEntry?> RestoreSetAsideAsync(DirectoryId[] asides, string key, TreeName to)
     {
         foreach (var aside in asides)
         {

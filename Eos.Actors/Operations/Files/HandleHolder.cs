@@ -76,7 +76,11 @@ internal sealed record HandleHolder(VirtualIdentity Who)
             ? new Mapped(Read(terms).Who, null)
             : new Mapped(
                 VirtualIdentity.Nobody(claim.Host, claim.App),
-                opened.Refusal ?? new Refusal(Errno.NotPermitted, "only data servers can send requests on behalf of a file's holder")
+                opened.Refusal
+                    ?? new Refusal(
+                        Errno.NotPermitted,
+                        "only data servers can send requests on behalf of a file's holder"
+                    )
             );
     }
 }

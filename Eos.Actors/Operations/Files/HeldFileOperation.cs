@@ -13,24 +13,25 @@ namespace Eos.Operations;
 /// </summary>
 /// <param name="opened">The capability with which the file was opened.</param>
 internal abstract class HeldFileOperation(Head head, Capability opened, OperationFacts facts)
-    : Operation(head, Finder, facts)
+    : Operation(head, RootIdentity, facts)
 {
-    public static VirtualIdentity Finder { get; } = new(Caller.Root, "root", "localhost", Proof.ClusterKey);
+    public static VirtualIdentity RootIdentity { get; } = new(Caller.Root, "root", "localhost", Proof.ClusterKey);
 
     protected Capability Opened => opened;
 
-    protected EosPath Named => EosPath.OfOwn(opened.Path);
+    protected EosPath OpenedPath => EosPath.ParseUnchecked(opened.Path);
 
-    protected Refused Gone => Refuse(Errno.NoEntry, $"{Named}: the file was removed or replaced while it was open");
+    protected Refused GoneError =>
+        Refuse(Errno.NoEntry, $"{OpenedPath}: the file was removed or replaced while it was open");
 
     /// <summary>Calls <paramref name="use"/> with the file and its real path; null if the file is gone.</summary>
     protected async Task<IFinal?> WithFileAsync(FileId file, Func<EosPath, DirectoryProtocol.Found, Task<IFinal>> use)
     {
-        if (await TryAsync(Named) is { } answer)
+        if (await TryAsync(OpenedPath) is { } answer)
             return answer;
         if (await FindPathAsync(file) is not { } moved || IsRemovedForHolders(moved))
             return null;
-        return await TryAsync(moved) ?? new Unknown(Op, $"{Named}: the file is being renamed");
+        return await TryAsync(moved) ?? new Unknown(Op, $"{OpenedPath}: the file is being renamed");
 
         async Task<IFinal?> TryAsync(EosPath path)
         {
@@ -43,9 +44,10 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 
     /// <summary>Opens the latest generation of the file for updating or reading.</summary>
     protected Task<IFinal> UpdateAsync(HeldFile held) =>
-        new OpenUpdateOperation(new OpenUpdate(Head, held.Path.ToString()), Finder, Facts) { Held = held }.RunAsync(
-            Context
-        );
+        new OpenUpdateOperation(new OpenUpdate(Head, held.Path.ToString()), RootIdentity, Facts)
+        {
+            Held = held,
+        }.RunAsync(Context);
 
     protected Head Head { get; } = head;
 
@@ -60,10 +62,10 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 internal sealed record HeldFile(VirtualIdentity Holder, EosPath Path, DirectoryProtocol.Found Found, FsId? Head)
 {
     /// <summary>The path for logs and errors.</summary>
-    public EosPath Named { get; init; } = Path;
+    public EosPath DisplayPath { get; init; } = Path;
 
     /// <summary>Whether the file is opened only for reading.</summary>
-    public bool IsLook { get; init; }
+    public bool IsReadOnly { get; init; }
 
     /// <summary>The time of the changes in a draft, or null if the holder sends the changes directly.</summary>
     public Instant? Modified { get; init; }

@@ -10,7 +10,7 @@ namespace Eos.Operations;
 internal sealed class LeaseOperation(Renew request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
-    private const int LongestPlace = 256;
+    private const int MaxLocationLength = 256;
 
     protected override async Task<IFinal> RunAsync()
     {
@@ -18,24 +18,24 @@ internal sealed class LeaseOperation(Renew request, VirtualIdentity who, Operati
         if (renewal.Taken.Length > MaxInMessage || renewal.GivenUp.Length > MaxInMessage)
             return Refuse(Errno.TooBig, $"a renewal can have at most {MaxInMessage} leases");
 
-        var place = string.Concat(renewal.Place.EnumerateRunes().Take(LongestPlace));
+        var place = string.Concat(renewal.Place.EnumerateRunes().Take(MaxLocationLength));
 
         // A listing does not show mapped and routed names.
         var binds =
             renewal.Binds
-            && Facts.Format >= Levels.OfOpenState
+            && Facts.Format >= Levels.OpenStateFormat
             && Facts.Instance().Section(PathMap.Section).IsEmpty
             && Facts.Instance().Section(Endpoint.Section).IsEmpty;
-        var grant = new KeeperProtocol.Grant(renewal with { Place = place, Binds = binds }, Who.Uid, Who.Host);
+        var grant = new LeaseManagerProtocol.Grant(renewal with { Place = place, Binds = binds }, Who.Uid, Who.Host);
         var replies = await Context.AskNodesAsync(
-            KeeperProtocol.Name,
+            LeaseManagerProtocol.Name,
             grant,
             Facts.Settings.NodePatience,
             onlyHere: true
         );
-        return new Renewed(Op, replies is [KeeperProtocol.Granted granted] ? granted.Terms : Terms.None)
+        return new Renewed(Op, replies is [LeaseManagerProtocol.Granted granted] ? granted.Terms : Terms.None)
         {
-            HasOpenState = Facts.Format >= Levels.OfOpenState,
+            HasOpenState = Facts.Format >= Levels.OpenStateFormat,
         };
     }
 }

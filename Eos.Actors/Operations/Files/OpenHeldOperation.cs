@@ -16,12 +16,12 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
 {
     protected override async Task<IFinal> RunAsync()
     {
-        if (Opened is not { HasDraft: true } || Opened.Grant.Uid != who.Uid || !IsSignedHere())
+        if (Opened is not { HasDraft: true } || Opened.Grant.Uid != who.Uid || !HasValidSignature())
             return Refuse(Errno.NotPermitted, "the caller does not have this file open");
         if (request is HandleProtocol.ReadHeld && Opened.IsWriteOnly)
-            return Refuse(Errno.AccessDenied, $"{Named}: no permission to read");
+            return Refuse(Errno.AccessDenied, $"{OpenedPath}: no permission to read");
         var answer = await WithFileAsync(Opened.File, OpenAsync);
-        return answer ?? Refuse(Errno.Stale, Gone.Text);
+        return answer ?? Refuse(Errno.Stale, GoneError.Text);
     }
 
     private async Task<IFinal> OpenAsync(EosPath real, DirectoryProtocol.Found found)
@@ -34,7 +34,7 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
     }
 
     /// <summary>Verifies the signature only, as an open file may outlast its capability and a key rotation.</summary>
-    private bool IsSignedHere() =>
+    private bool HasValidSignature() =>
         Facts.SigningKeys() is { } keys
         && SignedCapability.Open(request.Capability, keys, Instant.Epoch).Capability is not null;
 }

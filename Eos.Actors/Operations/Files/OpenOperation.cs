@@ -67,7 +67,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         return new TransferClient(who.Name, who.Host, who.Protocol, who.App)
         {
             Workflow = hasEvent ? events!.Workflow : "",
-            TellsClose = hasEvent || (writes && (Facts.IsAudited || PolicyConversions.AreOn(Facts))),
+            ReportsClose = hasEvent || (writes && (Facts.IsAudited || PolicyConversions.AreOn(Facts))),
         };
     }
 
@@ -91,7 +91,7 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     )
     {
         var keys = Facts.View().Configuration.SpaceKeys(space);
-        if ((options.Bandwidth ?? options.IoType) is null && !IoPolicy.IsAmong(keys.Keys.Concat(attributes.Keys)))
+        if ((options.Bandwidth ?? options.IoType) is null && !IoPolicy.HasPolicyKey(keys.Keys.Concat(attributes.Keys)))
             return CapabilityPace.None;
 
         var users = Facts.Users();

@@ -32,7 +32,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.Named, held.Path, held.Found, RequestOptions.None);
+            return await OpenAsync(held.DisplayPath, held.Path, held.Found, RequestOptions.None);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -71,17 +71,17 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (file.File.IsOffline())
             return await StageAsync(real);
 
-        var holders = Holders(file.File, options);
+        var holders = AvailableLocations(file.File, options);
         while (!holders.IsEmpty && await HasLostAsync([holders[0]]))
-            holders = Holders(file.File, options);
+            holders = AvailableLocations(file.File, options);
         var client = await ClientOfAsync(Who, options, real, found.Self, writes: false);
         if (PolicyConversions.Find(Facts, ConversionPolicy.Access, file.File.Content) is not null)
-            client = client with { TellsClose = true };
+            client = client with { ReportsClose = true };
         var answer = RedirectTo(path, found.Self, file.File, options, holders, client);
         if (answer is not Redirect redirect)
             return answer;
         if (IsPrefetch)
-            return client.TellsClose
+            return client.ReportsClose
                 ? Refuse(Errno.NotSupported, $"{path}: cannot be prefetched, because its close must be reported")
                 : redirect with
                 {
@@ -177,20 +177,20 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     }
 
     /// <summary>Returns the filesystems that can serve the file, best first.</summary>
-    private ImmutableArray<FsId> Holders(FileRecord file, RequestOptions options)
+    private ImmutableArray<FsId> AvailableLocations(FileRecord file, RequestOptions options)
     {
         var excluded = Excluded(file, options);
-        var locations = HasNoBytes(file) ? [.. Facts.View().Filesystems.Keys] : file.Content.Locations;
+        var locations = IsEmptyWithoutReplicas(file) ? [.. Facts.View().Filesystems.Keys] : file.Content.Locations;
         var holders = ViewRules
             .Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter)
             .Where(h => !excluded.Contains(h.Fs) && !Lost.Contains(h.Fs))
             .ToList();
         var ordered = holders is [var only] ? [only.Fs] : Access.Order(holders, Geotag, Facts.Turn);
-        return HasNoBytes(file) ? [.. ordered.Take(1)] : ordered;
+        return IsEmptyWithoutReplicas(file) ? [.. ordered.Take(1)] : ordered;
     }
 
     /// <summary>Checks for an empty file without replicas, which any filesystem serves without an open id.</summary>
-    private static bool HasNoBytes(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
+    private static bool IsEmptyWithoutReplicas(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
 
     private IFinal RedirectTo(
         EosPath path,
@@ -205,7 +205,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var places = ViewRules.Places(Facts.View(), holders);
         if (file.Content.Locations.IsEmpty && places.IsEmpty)
             return new Refused(Op, Errno.NoDevice, $"{path}: has no replica");
-        var isReadable = HasNoBytes(file) || places.Length >= file.Content.Layout.Needed;
+        var isReadable = IsEmptyWithoutReplicas(file) || places.Length >= file.Content.Layout.Needed;
         if (
             !isReadable
             && Facts.IsLearning
@@ -229,7 +229,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var attributes = AttributeRules.Effective(Caller, directory);
         var capability = new Capability(
             CapabilityOperation.Read,
-            HasNoBytes(file) ? default : file.Open,
+            IsEmptyWithoutReplicas(file) ? default : file.Open,
             file.Id,
             directory.Id,
             path.ToShortString(),

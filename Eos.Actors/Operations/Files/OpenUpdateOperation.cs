@@ -20,7 +20,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     : OpenOperation(request.Head, who, facts)
 {
     /// <summary>The max file size for which a client waits for a new replica, in bytes.</summary>
-    private const ulong SoonCopied = 64 << 20;
+    private const ulong MaxSizeToAwaitCopy = 64 << 20;
 
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
@@ -30,7 +30,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.Named, held.Path, held.Found);
+            return await OpenAsync(held.DisplayPath, held.Path, held.Found);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -55,17 +55,17 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return recalled;
         if (ValidateUpdating(file) is { } error)
             return Refuse(error, path);
-        var isLook = Held is { IsLook: true };
+        var isLook = Held is { IsReadOnly: true };
         if (!isLook && ReservedNames.CheckUpdate(real) is { } immutable)
             return Refuse(immutable);
 
         var readOnly = isLook ? [] : MountedReadOnly(file.Content);
         if (!readOnly.IsEmpty && file.Content.Locations.Length - readOnly.Length < file.Content.Layout.Needed)
             return Refuse(Errno.ReadOnly, $"{path}: filesystem {readOnly[0]} is mounted read-only; drain it");
-        var serving = (await ArrangeAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
-        if ((isLook ? serving : await SpareDrainedAsync(real, file.Content, serving)) is not { } places)
+        var serving = (await OrderReplicasAsync(file)).RemoveAll(place => readOnly.Contains(place.Fs));
+        if ((isLook ? serving : await ExcludeDrainedAsync(real, file.Content, serving)) is not { } places)
             return new Unknown(Op, $"{path}: a replica is being created to replace one on a drained node");
-        if (await ValidatePlacesAsync(path, real, file.Content, places, isLook) is { } tooFew)
+        if (await ValidateLocationsAsync(path, real, file.Content, places, isLook) is { } tooFew)
             return tooFew;
         var (directory, missing) = await KnowEffectiveAsync(real.Parent);
         if (missing is not null)
@@ -116,7 +116,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     )
     {
         var entry = new FileEntry(real.Name, file);
-        var bucket = RulesOf(directory) is { } rules && KeyHistory.IsKept(entry, rules) ? rules : null;
+        var bucket = BucketRulesOf(directory) is { } rules && KeyHistory.IsKept(entry, rules) ? rules : null;
         var (copy, failed) =
             bucket is null || RewriteRules.IsPlaceholder(file)
                 ? default
@@ -178,7 +178,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     /// Excludes locations on drained nodes, which may stop during the update, unless too few others exist or can be
     /// created soon. Returns null while a replacement is being created.
     /// </summary>
-    private async Task<ImmutableArray<ReplicaPlace>?> SpareDrainedAsync(
+    private async Task<ImmutableArray<ReplicaPlace>?> ExcludeDrainedAsync(
         EosPath real,
         Content content,
         ImmutableArray<ReplicaPlace> serving
@@ -188,17 +188,17 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (!drained.Any(content.Locations.Contains))
             return serving;
         var others = serving.RemoveAll(place => drained.Contains(place.Fs));
-        if (others.Length >= OpenRules.LeastToUpdate(content.Layout, content.Locations.Length))
+        if (others.Length >= OpenRules.MinCopiesToUpdate(content.Layout, content.Locations.Length))
             return others;
 
-        var mayWait = request.Opening == Opening.Transfer && content.Size <= SoonCopied;
+        var mayWait = request.Opening == Opening.Transfer && content.Size <= MaxSizeToAwaitCopy;
         if (!mayWait || others.Length < content.Layout.Needed)
             return serving;
         return await ReplaceLostAsync(real, drained) is Arranged { Work.IsEmpty: false } ? null : serving;
     }
 
     /// <summary>Returns null if enough copies are online; transient shortages make the client retry.</summary>
-    private async Task<IFinal?> ValidatePlacesAsync(
+    private async Task<IFinal?> ValidateLocationsAsync(
         EosPath path,
         EosPath real,
         Content content,
@@ -208,7 +208,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     {
         var online = places.Length;
         var missing = content.Locations.Except(places.Select(place => place.Fs)).ToList();
-        var least = isLook ? content.Layout.Needed : OpenRules.LeastToUpdate(content.Layout, content.Locations.Length);
+        var least = isLook
+            ? content.Layout.Needed
+            : OpenRules.MinCopiesToUpdate(content.Layout, content.Locations.Length);
         if (online >= least && (isLook || !missing.Except(ViewRules.Drained(Facts.View())).Any()))
             return null;
         var parts = content.Layout.IsCoded ? "stripes" : "replicas";
@@ -230,7 +232,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         }
         if (request.Opening != Opening.Transfer)
             return null; // The handle's first commit waits for the new copies.
-        return content.Size <= SoonCopied || isRestarting
+        return content.Size <= MaxSizeToAwaitCopy || isRestarting
             ? new Unknown(Op, text)
             : Refuse(Errno.Busy, $"{text}; replacements are being created");
     }
@@ -252,7 +254,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         {
             Excluded = [.. Lost, .. drained],
         };
-        return new AdjustOperation(adjust, HeldFileOperation.Finder, Facts)
+        return new AdjustOperation(adjust, HeldFileOperation.RootIdentity, Facts)
         {
             Timeout = TimeSpan.Zero,
             Leaving = drained,
@@ -260,7 +262,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     }
 
     /// <summary>Returns the available replicas, head first. All handles of a file get the same head.</summary>
-    private async Task<ImmutableArray<ReplicaPlace>> ArrangeAsync(FileRecord file)
+    private async Task<ImmutableArray<ReplicaPlace>> OrderReplicasAsync(FileRecord file)
     {
         var locations = file.Content.Locations;
         var holders = ViewRules.Holders(Facts.View(), locations, Facts.Now, Facts.Settings.OfflineAfter);

@@ -43,10 +43,13 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 $"{path}: {request.Size} bytes exceed the max file size of {Facts.Settings.MaxFileSize} bytes"
             );
         var (options, badOption) = RequestOptions.Parse(request.Options);
-        if ((badOption ?? Contradiction(options)) is { } contradiction)
+        if ((badOption ?? ValidateTargetSize(options)) is { } contradiction)
             return Refuse(contradiction, path);
         if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
-            return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published in a separate step");
+            return Refuse(
+                Errno.NotSupported,
+                $"{path}: this object must be stored first and published in a separate step"
+            );
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
@@ -55,7 +58,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         return answer is Redirect redirect && HasAllBytes ? await StoreAsync(redirect, path) : answer;
     }
 
-    private bool Overwrites => request.Overwrite || (!request.OfNewKey.IsEmpty && Facts.Format >= Levels.OfEntryRoles);
+    private bool Overwrites =>
+        request.Overwrite || (!request.OfNewKey.IsEmpty && Facts.Format >= Levels.EntryRolesFormat);
 
     private bool HasAllBytes =>
         request is { Opening: Opening.Transfer, Size: > 0 and <= Capability.SmallBytes }
@@ -95,7 +99,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
         var versions = options.Versions ?? VersionRules.Wanted(directory.Record.Attributes);
         var isStaged = request.Supersedes.Length > 0 && path.Role == EntryRole.StagedUpload;
-        var bucket = RulesOf(directory);
+        var bucket = BucketRulesOf(directory);
         var (exceeded, left) = await Quota.AskQuotaAsync(
             directory,
             choice.Space,
@@ -109,7 +113,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var unchanged = Math.Max(Granted, stored) - (versions > 0 || bucket is { IsEnabled: true } ? stored : 0);
         if (exceeded is not null && (Held is null || request.Size > unchanged))
             return Refuse(exceeded, path);
-        left = await AskLeftOfOwnerAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
+        left = await GetOwnerQuotaLeftAsync(directory, choice.Space, path.Name, versions > 0) ?? left;
 
         var plan = await PlanAsync(choice, chosen, options, versions, bucket) with
         {
@@ -120,7 +124,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
-        if (CopiedPermissions.AreAskedFor(request.Options))
+        if (CopiedPermissions.AreRequested(request.Options))
             plan = await new CopiedPermissions(request.Head, Who, Facts, Context).ApplyAsync(
                 plan,
                 directory.Record,
@@ -141,24 +145,38 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         {
             if (Modified is not null)
                 return RedirectTo(path, directory.Record, opened, choice, options, null, null);
-            if (await AnnounceAsync(place.Path.Child(path.Name), directory.Record, opened, options) is { } failure)
+            if (
+                await FireCreateEventAsync(place.Path.Child(path.Name), directory.Record, opened, options) is
+                { } failure
+            )
                 return failure;
             var client = await ClientOfAsync(Who, options, place.Path.Child(path.Name), directory.Record, writes: true);
-            return RedirectTo(path, directory.Record, opened, choice, options, await AgreeAsync(path, options), client);
+            return RedirectTo(
+                path,
+                directory.Record,
+                opened,
+                choice,
+                options,
+                await CreateHandleOptionsAsync(path, options),
+                client
+            );
         }
         return reply is DirectoryProtocol.LinkMet met
-            ? await GoOnAtAsync(place, path, met, (at, followed, isHard) => OpenAsync(at, options, followed, isHard))
+            ? await ContinueAtLinkTargetAsync(place, path, met, (at, followed, isHard) =>
+                OpenAsync(at, options, followed, isHard)
+            )
             : Refuse(reply, path);
     }
 
     /// <summary>Returns the usage of the caller's upload parts, which are removed when the file is stored.</summary>
     private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout) =>
         request.Parts.Length > 0
-        && await FindAsync(EosPath.OfOwn(request.Parts))
+        && await FindAsync(EosPath.ParseUnchecked(request.Parts))
             is (FoundDirectory { Record: var parts, Counts: var counts }, null)
         && parts.HoldsParts()
         && parts.Owner == OwnershipRules.OwnerOfNew(Caller, directory.Record)
-        && (await KnowAsync(EosPath.OfOwn(request.Parts))).Value?.DeepestQuotaNode == directory.DeepestQuotaNode
+        && (await KnowAsync(EosPath.ParseUnchecked(request.Parts))).Value?.DeepestQuotaNode
+            == directory.DeepestQuotaNode
             ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
             : default;
 
@@ -166,7 +184,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private bool IsSmall(RequestOptions options) =>
         (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
         && (request.Opening == Opening.Transfer || Modified is not null)
-        && Facts.Format >= Levels.OfPacks
+        && Facts.Format >= Levels.PacksFormat
         && FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
     /// <summary>Checks whether the attributes are small enough to be carried in the capability.</summary>
@@ -183,7 +201,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         );
 
     /// <summary>Fires the create event, and abandons the open if its action fails.</summary>
-    private async Task<IFinal?> AnnounceAsync(
+    private async Task<IFinal?> FireCreateEventAsync(
         EosPath real,
         DirectoryRecord directory,
         DirectoryProtocol.FileOpened opened,
@@ -201,7 +219,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     }
 
     /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
-    private async Task<HandleTerms> AgreeAsync(EosPath path, RequestOptions options)
+    private async Task<HandleTerms> CreateHandleOptionsAsync(EosPath path, RequestOptions options)
     {
         if (request.Opening is Opening.Transfer or Opening.Join)
             return HandleHolder.Direct(Who);
@@ -255,7 +273,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     }
 
     /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>
-    private async Task<ulong?> AskLeftOfOwnerAsync(KnownPlace directory, string space, string name, bool keepsOld)
+    private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
         if (
             request is not { Continues: true, Replaces: not null }
@@ -270,7 +288,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : null;
     }
 
-    private Refusal? Contradiction(RequestOptions options) =>
+    private Refusal? ValidateTargetSize(RequestOptions options) =>
         options.TargetSize is { } target && request.Size is { } size && target != size
             ? new Refusal(Errno.Invalid, $"eos.targetsize is {target} bytes, but the upload has {size} bytes")
             : null;
@@ -306,8 +324,12 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         };
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (choice, near, null);
-        if (request.Opening == Opening.Join && Facts.Format < Levels.OfServerCopies)
-            return (choice, [], new(Errno.CrossDevice, "the file cannot be placed on the filesystems that hold its parts"));
+        if (request.Opening == Opening.Join && Facts.Format < Levels.ServerCopiesFormat)
+            return (
+                choice,
+                [],
+                new(Errno.CrossDevice, "the file cannot be placed on the filesystems that hold its parts")
+            );
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
         var bytesAreHere = isSmall || request.Supersedes.Length > 0;
         return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);
@@ -336,11 +358,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var plan = opened.Open.Plan;
         var places = ViewRules.Places(Facts.View(), plan.Locations);
         if (places.Length < plan.Locations.Length)
-            return new Refused(
-                Op,
-                Errno.NetworkUnreachable,
-                $"{path}: a chosen filesystem is no longer known"
-            );
+            return new Refused(Op, Errno.NetworkUnreachable, $"{path}: a chosen filesystem is no longer known");
         var hasDraft = handle is { IsDirect: false };
         var isBeside = !plan.Layout.IsCoded && plan.Locations.All(fs => request.Beside.Contains(fs));
         var capability = new Capability(

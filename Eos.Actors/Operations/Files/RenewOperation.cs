@@ -13,8 +13,8 @@ internal sealed class RenewOperation(HandleProtocol.Renew request, VirtualIdenti
 {
     protected override async Task<IFinal> RunAsync() =>
         Opened.HasDraft
-            ? await WithFileAsync(request.File, NoteWriterAsync) ?? Gone
-            : await new Holder(request.Head, who, Facts, Context).RenewAsync(Opened, Named);
+            ? await WithFileAsync(request.File, NoteWriterAsync) ?? GoneError
+            : await new HolderRenewalClient(request.Head, who, Facts, Context).RenewAsync(Opened, OpenedPath);
 
     private async Task<IFinal> NoteWriterAsync(EosPath real, DirectoryProtocol.Found found)
     {
@@ -23,8 +23,12 @@ internal sealed class RenewOperation(HandleProtocol.Renew request, VirtualIdenti
     }
 
     /// <summary>Renews an open as its holder, so that the directory checks permissions again.</summary>
-    private sealed class Holder(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
-        : DirectoryClient(head, who, facts, context)
+    private sealed class HolderRenewalClient(
+        Head head,
+        VirtualIdentity who,
+        OperationFacts facts,
+        IOperationContext context
+    ) : DirectoryClient(head, who, facts, context)
     {
         public async Task<IFinal> RenewAsync(Capability opened, EosPath path)
         {

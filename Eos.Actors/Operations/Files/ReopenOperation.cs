@@ -16,8 +16,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         if (await WithFileAsync(request.File, ChangeAsync) is { } answer)
             return answer;
         if (request.NewSize is not { } size)
-            return Gone;
-        return await UploadAsync(await AscendAsync(Opened.Directory, new([Named.Name])) ?? Named, size);
+            return GoneError;
+        return await UploadAsync(await AscendAsync(Opened.Directory, new([OpenedPath.Name])) ?? OpenedPath, size);
     }
 
     private async Task<IFinal> ChangeAsync(EosPath real, DirectoryProtocol.Found found)
@@ -28,7 +28,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         return await UpdateAsync(
             new HeldFile(who, real, found, Opened.Locations[0])
             {
-                IsLook = request.Modified is null,
+                IsReadOnly = request.Modified is null,
                 Modified = request.Modified,
             }
         );

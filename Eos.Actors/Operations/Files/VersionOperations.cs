@@ -37,7 +37,7 @@ public sealed class PurgeVersionsOperation(
         var names = VersionRules.Superfluous(all, wanted, Facts.Now);
         var replies = await ChangeEachAsync(names, (name, call) => new DirectoryProtocol.RemoveFile(at, call, name));
         var left = names
-            .Zip(replies, (name, reply) => WhyLeft(reply, versions.Child(name).ToString()))
+            .Zip(replies, (name, reply) => FailureOf(reply, versions.Child(name).ToString()))
             .FirstOrDefault(refusal => refusal is not null);
         if ((end ?? (left is null ? null : Refuse(left))) is { } refused)
             return refused;

@@ -16,7 +16,7 @@ namespace Eos.Operations;
 internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart start) : JobOperation(item, start)
 {
     /// <summary>The group to move the file out of, keeping its layout; files elsewhere are skipped.</summary>
-    public string? Leaves { get; init; }
+    public string? SourceGroup { get; init; }
 
     /// <summary>The allowed target groups; empty allows any.</summary>
     public ImmutableHashSet<string> Groups { get; init; } = [];
@@ -26,12 +26,12 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         if (await FindAsync() is not { Record: var file } found)
             return Ended();
 
-        var health = Places.Judge(file.Content, Item.Findings);
-        var layout = Leaves is null ? wanted.Layout : file.Content.Layout;
+        var health = Places.Evaluate(file.Content, Item.Findings);
+        var layout = SourceGroup is null ? wanted.Layout : file.Content.Layout;
         if (health.IsEmpty || IsDone(file, health, layout))
             return Ended();
         if (health.Spare < 0)
-            return Ended(RepairPlan.WhyUnreadable(health));
+            return Ended(RepairPlan.UnreadableError(health));
 
         var (places, full) = Choose(found, health, layout);
         return Ended(full ?? await ConvertAsync(found, health, layout, places));
@@ -40,14 +40,16 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
     /// <summary>Checks whether the work is done. A queued job may be a rewrite, so it needs newer data too.</summary>
     private bool IsDone(FileRecord file, FileHealth health, LayoutId layout)
     {
-        if (Leaves is not null)
-            return health.All.All(place => place.Group != Leaves);
+        if (SourceGroup is not null)
+            return health.All.All(place => place.Group != SourceGroup);
         return file.Content.Layout == layout
             && file.Open != Item.Job?.Open
             && health.All.All(place => IsWanted(place.Group));
 
         bool IsWanted(string group) =>
-            wanted.Place.Length == 0 || wanted.Place == group || wanted.Place == ViewConfiguration.SpaceOf(group);
+            wanted.Destination.Length == 0
+            || wanted.Destination == group
+            || wanted.Destination == ViewConfiguration.SpaceOf(group);
     }
 
     private (ImmutableArray<FsId> Places, Refusal? Refusal) Choose(FoundFile found, FileHealth health, LayoutId layout)
@@ -60,7 +62,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         };
         var candidates = Facts
             .Candidates.Where(candidate =>
-                candidate.Group != Leaves && (Groups.IsEmpty || Groups.Contains(candidate.Group))
+                candidate.Group != SourceGroup && (Groups.IsEmpty || Groups.Contains(candidate.Group))
             )
             .ToList();
         var (places, refusal) = Placement.Choose(request with { Excluded = found.Entry.Unlinked }, candidates);

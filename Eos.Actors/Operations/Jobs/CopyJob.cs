@@ -20,7 +20,7 @@ internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool mo
             return Ended();
 
         var places = Places;
-        var health = places.Judge(content);
+        var health = places.Evaluate(content);
         if (
             IsOptional
             && (

@@ -23,15 +23,15 @@ internal static class DegradedFiles
 
     /// <summary>Returns a file's health if it is unhealthy and this is its first source, otherwise null.</summary>
     /// <param name="source">The source, or null for any.</param>
-    public static FileHealth? Judge(FileSource? source, SourceItem item, Places places)
+    public static FileHealth? HealthOf(FileSource? source, SourceItem item, LocationEvaluator places)
     {
         if (item.Entry is not { File.Content: var content })
             return null;
 
-        var health = places.Judge(content, item.Findings);
+        var health = places.Evaluate(content, item.Findings);
         var first = health.State == FileState.Crowded ? FileSource.Crowded : FileSource.Degraded;
-        if (!health.Away.IsEmpty || !health.Dead.IsEmpty)
-            first = FileSource.OnFilesystem(health.Away.Concat(health.Dead).Min(place => place.Fs));
+        if (!health.Offline.IsEmpty || !health.Dead.IsEmpty)
+            first = FileSource.OnFilesystem(health.Offline.Concat(health.Dead).Min(place => place.Fs));
         else if (!item.Findings.IsEmpty)
             first = Damaged;
         return health.State != FileState.Healthy && (source ?? first) == first ? health : null;

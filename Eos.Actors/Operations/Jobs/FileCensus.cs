@@ -56,7 +56,9 @@ internal sealed class FileCensus
             foreach (var child in page.Entries.OfType<ChildEntry>())
                 pending = pending.Push(new(child.Id, ""));
             foreach (var file in page.Entries.OfType<FileEntry>())
-                if (DegradedFiles.Judge(null, new SourceItem(file.File.Id, at.Directory, file), places) is { } health)
+                if (
+                    DegradedFiles.HealthOf(null, new SourceItem(file.File.Id, at.Directory, file), places) is { } health
+                )
                     counts[DegradedFiles.StateName(health.State)] =
                         counts.GetValueOrDefault(DegradedFiles.StateName(health.State)) + 1;
         }

@@ -12,32 +12,32 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     : ReplicaOperation(start.Head, RecycleBin.Keeper, start.Facts)
 {
     /// <summary>How long a repair and a move wait for a writer, since a crashed writer's open lasts a day.</summary>
-    protected static readonly TimeSpan RepairYield = TimeSpan.FromSeconds(30),
-        MoveYield = TimeSpan.FromMinutes(10);
+    protected static readonly TimeSpan RepairWaitForWriter = TimeSpan.FromSeconds(30),
+        MoveWaitForWriter = TimeSpan.FromMinutes(10);
 
     private DirectoryId _directory = item.Directory;
 
     protected SourceItem Item => item;
 
-    protected Places Places => Facts.Places with { Overdue = start.Terms.Overdue };
+    protected LocationEvaluator Places => Facts.Places with { Overdue = start.Options.Overdue };
 
     /// <summary>The number of bytes written for this job.</summary>
     protected ulong Written { get; set; }
 
-    private protected override bool IsBackground => start.Terms.Lease > TimeSpan.Zero;
+    private protected override bool IsBackground => start.Options.Lease > TimeSpan.Zero;
 
-    private protected override ulong Bandwidth => start.Terms.Bandwidth;
+    private protected override ulong Bandwidth => start.Options.Bandwidth;
 
     /// <summary>Returns the file's current entry, or null if it was removed.</summary>
     protected async Task<FoundFile?> FindAsync()
     {
-        if (await LookAsync() is { } found)
+        if (await LookupByIdAsync() is { } found)
             return found;
         if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(item.File)) is not { Name.Length: > 0 } spot)
             return null;
 
         _directory = spot.Directory;
-        return await LookAsync();
+        return await LookupByIdAsync();
     }
 
     protected JobResult Ended(Refusal? failure = null) => new(Op, failure) { Bytes = Written };
@@ -45,8 +45,8 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     protected ReplicaOrder OrderFor(FsId fs, OrderKind kind, FoundFile found, IEnumerable<FsId> sources) =>
         new(fs, Facts.NewOp(), kind, item.File, Capability(found.Path, found.Parent, found.Record, [.. sources]))
         {
-            Token = start.Terms.Token,
-            Lease = start.Terms.Lease,
+            Token = start.Options.Token,
+            Lease = start.Options.Lease,
         };
 
     /// <summary>Runs an order. Returns the error, or null on success.</summary>
@@ -71,7 +71,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
             Replaces = replaces,
             Condition = new PlaceCondition(
                 content.Locations,
-                health.State == FileState.Degraded ? RepairYield : MoveYield
+                health.State == FileState.Degraded ? RepairWaitForWriter : MoveWaitForWriter
             ),
         };
         return RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed);
@@ -89,7 +89,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
             .Good.Concat(health.Surplus)
             .OrderBy(place => place.Fs == leaves)
             .ThenBy(place => (health.Layout.IsCoded && place.Node != reader, place.Stripe >= health.Layout.Needed))
-            .ThenBy(place => Lots.Mix(item.File.Value * 31 + place.Fs.Value))
+            .ThenBy(place => DeterministicRandom.Mix(item.File.Value * 31 + place.Fs.Value))
             .Select(place => place.Fs);
         return health.Layout.IsCoded || health.Good.IsEmpty
             ? sound.Concat(health.Bad.Select(place => place.Fs).Where(fs => fs != leaves))
@@ -106,7 +106,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
         );
 
     /// <summary>Looks up the file by id. Capabilities need only the name, so the full path is not resolved.</summary>
-    private async Task<FoundFile?> LookAsync()
+    private async Task<FoundFile?> LookupByIdAsync()
     {
         if (_directory == default)
             return null;

@@ -13,17 +13,17 @@ namespace Eos.Operations;
 /// <param name="Token">The fencing token of the master lease, or 0 if a command runs the job.</param>
 /// <param name="Lease">The time after which a filesystem abandons an order that is not renewed.</param>
 /// <param name="Overdue">The filesystems that have been offline for longer than the grace period.</param>
-internal sealed record JobTerms(ulong Token, TimeSpan Lease, IReadOnlySet<FsId> Overdue)
+internal sealed record JobOptions(ulong Token, TimeSpan Lease, IReadOnlySet<FsId> Overdue)
 {
     /// <summary>Options for a job run by a command: its orders never expire, and no filesystem is overdue.</summary>
-    public static readonly JobTerms OfCommand = new(0, TimeSpan.Zero, ImmutableHashSet<FsId>.Empty);
+    public static readonly JobOptions OfCommand = new(0, TimeSpan.Zero, ImmutableHashSet<FsId>.Empty);
 
     /// <summary>The max rate of each transfer, in bytes per second, or 0 for no limit.</summary>
     public ulong Bandwidth { get; init; }
 }
 
 /// <summary>The arguments from which a job's operation is constructed.</summary>
-internal sealed record JobStart(Head Head, OperationFacts Facts, JobTerms Terms);
+internal sealed record JobStart(Head Head, OperationFacts Facts, JobOptions Options);
 
 /// <summary>The outcome of a job. Never serialized.</summary>
 /// <param name="Failure">The error, or null if the job succeeded or the file no longer exists.</param>
@@ -39,7 +39,7 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
     public Stray? Stray { get; init; }
 
     /// <summary>Checks whether an error is probably transient, such as a busy file or an offline server.</summary>
-    public static bool MayPass(Errno why) =>
+    public static bool IsTransient(Errno why) =>
         why
             is Errno.Busy
                 or Errno.TryAgain

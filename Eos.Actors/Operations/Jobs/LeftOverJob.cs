@@ -15,7 +15,7 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     protected override async Task<IFinal> RunAsync()
     {
         var path = (await AscendAsync(item.Directory, new Stack<string>()))?.Child(item.Name);
-        if (path is null || IsSpared(path, Facts.Settings.Instance))
+        if (path is null || IsExempt(path, Facts.Settings.Instance))
             return new JobResult(Op, null);
 
         var failure = await AskAsync(Lookup(item.Directory, item.Name)) switch

@@ -13,7 +13,7 @@ namespace Eos.Operations;
 internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBin.Keeper, start.Facts)
 {
     /// <summary>Checks whether a path is exempt from cleanup: the instance's proc tree and file versions.</summary>
-    public static bool IsSpared(EosPath path, string instance) =>
+    public static bool IsExempt(EosPath path, string instance) =>
         path.Names is ["eos", var name, "proc", ..] && name == instance || path.Role.IsFileHistory();
 
     /// <summary>Removes a file unless it changed after it was selected. Returns EBUSY if it is being written.</summary>
@@ -40,7 +40,9 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
         if (contents.IsBeingWritten)
             return BeingWritten(path);
         if (
-            await AskForDraftsAsync(new FoundFile(path, contents.Directory, stored) { Writer = contents.Writer }) is
+            await CheckUncommittedWritesAsync(
+                new FoundFile(path, contents.Directory, stored) { Writer = contents.Writer }
+            ) is
             { } busy
         )
             return busy;
@@ -72,9 +74,9 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     /// filesystem is included, because it is not among the locations of a file that has moved.
     /// </summary>
     /// <returns>EBUSY if a server has such writes or does not respond, otherwise null.</returns>
-    private async Task<Refusal?> AskForDraftsAsync(FoundFile file)
+    private async Task<Refusal?> CheckUncommittedWritesAsync(FoundFile file)
     {
-        var places = Facts.Places with { Overdue = start.Terms.Overdue };
+        var places = Facts.Places with { Overdue = start.Options.Overdue };
         var servers = file.Record.Content.Locations.Union(file.Writer is { } writer ? [writer] : []);
         foreach (var fs in servers.Where(fs => places.PresenceOf(fs) != Presence.Dead))
         {
@@ -107,8 +109,8 @@ internal sealed class HardLinkExpiryJob(SourceItem item, LruPolicy policy, JobSt
     protected override async Task<IFinal> RunAsync() =>
         new JobResult(
             Op,
-            await Shared.ShowAsync(item.Directory, item.Entry!) is FileEntry file
-            && policy.Expiries.Any(rule => rule.Fits(file, Facts.ExpiryTime))
+            await Shared.ResolveAsync(item.Directory, item.Entry!) is FileEntry file
+            && policy.Expiries.Any(rule => rule.Matches(file, Facts.ExpiryTime))
                 ? await RemoveAsync(item.Walked!.Path.Child(file.Name), item.Directory, item.Entry!.File)
                 : null
         );
@@ -177,9 +179,9 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     {
         foreach (var (path, directory, file) in oldest.OldestFirst.TakeWhile(_ => bytes > 0))
         {
-            var failure = SharedNames.AreIn(file)
-                ? await RemoveNamesAsync(EosPath.OfOwn(path).Parent, directory, file)
-                : await RemoveAsync(EosPath.OfOwn(path), directory, file);
+            var failure = SharedNames.HasLinks(file)
+                ? await RemoveNamesAsync(EosPath.ParseUnchecked(path).Parent, directory, file)
+                : await RemoveAsync(EosPath.ParseUnchecked(path), directory, file);
             if (failure is null)
                 bytes -= Usage.Measure(file).Physical;
             else if (failure.Why != Errno.Busy)
@@ -192,7 +194,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     /// <summary>Removes all hard links to a file. By its turn, the last link has become the file itself.</summary>
     private async Task<Refusal?> RemoveNamesAsync(EosPath parent, DirectoryId directory, FileRecord file)
     {
-        foreach (var name in SharedNames.Of(file).Here)
+        foreach (var name in SharedNames.Of(file).Local)
         {
             if (
                 await AskAsync(Lookup(directory, name))
@@ -237,7 +239,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
             Bytes += Usage.Measure(file.File).Physical;
             if (
                 file.File.Content.Size == 0
-                || !(role.IsCurrent() || (HardLinkRules.IsShared(file) && !SharedNames.HasAway(file.File)))
+                || !(role.IsCurrent() || (HardLinkRules.IsShared(file) && !SharedNames.HasRemoteLinks(file.File)))
             )
                 return;
 
@@ -252,7 +254,7 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
         private bool Counts(TreeNode directory) =>
             directory is not { Parent: not null, Self.IsQuotaNode: true }
             && EosPath.Parse(directory.Path).Path is { } path
-            && !IsSpared(path, instance);
+            && !IsExempt(path, instance);
 
         public void Enter(TreeNode directory) { }
 

@@ -21,9 +21,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>The max number of filesystems that may fail to store a copy before the job gives up.</summary>
     private const int MaxFailedTargets = 3;
 
-    private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _verdicts = [];
+    private readonly Dictionary<FsId, (OrderResult Found, OrderKind By)> _checkResults = [];
     private readonly List<FsId> _failedTargets = [];
-    private OpenId _judged;
+    private OpenId _checkedOpen;
     private OrderKind? _examination;
     private Refusal? _lastFailure;
     private bool _hasRebuilt;
@@ -38,7 +38,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     public bool IsBestEffort { get; init; }
 
     /// <summary>The filesystem that the file must be moved off, if any.</summary>
-    public FsId? Leaves { get; init; }
+    public FsId? DrainedFilesystem { get; init; }
 
     /// <summary>Whether to record a finding if spreading the copies fails, as the index may omit the file.</summary>
     public bool RecordsCrowding { get; init; }
@@ -50,11 +50,11 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         {
             if (await FindAsync() is not { } found)
                 return Ended() with { Findings = [] };
-            if (found.Record.Open != _judged)
-                _verdicts.Clear();
-            _judged = found.Record.Open;
+            if (found.Record.Open != _checkedOpen)
+                _checkResults.Clear();
+            _checkedOpen = found.Record.Open;
 
-            var health = Judge(found.Record.Content);
+            var health = AssessHealth(found.Record.Content);
             var kind = _examination ?? (health.Layout.IsCoded ? OrderKind.Look : null);
             var result =
                 kind is { } how && Unexamined(health.All, how) is { Count: > 0 } places
@@ -67,15 +67,15 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         return Ended(new Refusal(Errno.TryAgain, "the file keeps changing"));
     }
 
-    private FileHealth Judge(Content content)
+    private FileHealth AssessHealth(Content content)
     {
         var places = Places;
-        return places.WithBetterPlaces(
-            ReplicaHealth.Judge(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))])
+        return places.WithBetterLocations(
+            ReplicaHealth.Classify(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))])
         );
 
-        FilePlace WithVerdict(FilePlace place) =>
-            _verdicts.TryGetValue(place.Fs, out var verdict)
+        CopyLocation WithVerdict(CopyLocation place) =>
+            _checkResults.TryGetValue(place.Fs, out var verdict)
                 ? place with
                 {
                     Fault = verdict.Found.Fault,
@@ -84,11 +84,11 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
                 : place;
     }
 
-    private List<FsId> Unexamined(IEnumerable<FilePlace> places, OrderKind kind) =>
+    private List<FsId> Unexamined(IEnumerable<CopyLocation> places, OrderKind kind) =>
         [
             .. from place in places
             where place.Presence == Presence.Online
-            where !_verdicts.TryGetValue(place.Fs, out var verdict) || (verdict.By < kind && verdict.Found.IsGood)
+            where !_checkResults.TryGetValue(place.Fs, out var verdict) || (verdict.By < kind && verdict.Found.IsGood)
             select place.Fs,
         ];
 
@@ -98,7 +98,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         var order = OrderFor(places[0], kind, found, places);
         var results = await Context.OrderAsync([.. places.Select(fs => order with { Fs = fs })]);
         foreach (var result in results.Where(result => result.IsDone))
-            _verdicts[result.Fs] = (result, kind);
+            _checkResults[result.Fs] = (result, kind);
         return results.FirstOrDefault(result => !result.IsDone) is { } silent ? Ended(FailureOf(silent)) : null;
     }
 
@@ -109,7 +109,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         switch (Repairs ? await PlanAsync(found, health) : null)
         {
             case { } step when Facts.DeletionPause.StopsCleanup && DestroysBytes(step, health):
-                return Concluded(health, DeletionPause.Refusal);
+                return ResultWithFindings(health, DeletionPause.Refusal);
             case RepairStep.Copy when PlanRebuild(found, health) is { Count: > 0 } stripes:
                 return await RebuildAsync(found, health, stripes);
             case RepairStep.Copy copy:
@@ -120,24 +120,26 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             case RepairStep.Drop when Unexamined(health.Good, OrderKind.Verify) is { Count: > 0 } staying:
                 return await ExamineAsync(found, staying, OrderKind.Verify);
             case RepairStep.Drop drop:
-                return await DropAsync(found, health, drop.Fs) is { } refusal ? Concluded(health, refusal) : null;
+                return await DropAsync(found, health, drop.Fs) is { } refusal
+                    ? ResultWithFindings(health, refusal)
+                    : null;
             case RepairStep.Stuck when IsBestEffort && ChooseReference(content, health) is { } reference:
-                return Concluded(health, Believe(found, reference));
+                return ResultWithFindings(health, AdoptReplica(found, reference));
             case RepairStep.Stuck stuck:
-                return Concluded(health, WhyStuck(found, health, stuck.Why));
+                return ResultWithFindings(health, GetStuckError(found, health, stuck.Why));
             default:
-                return Concluded(health, null);
+                return ResultWithFindings(health, null);
         }
     }
 
     /// <summary>Plans a rebuild on one node, unless that would lose holes or a small file's shared syncs.</summary>
     private List<(int Stripe, RepairStep.Copy Copy)> PlanRebuild(FoundFile found, FileHealth health) =>
         _hasRebuilt
-        || Facts.Format < Levels.OfServerCopies
+        || Facts.Format < Levels.ServerCopiesFormat
         || found.Record.Content.Size <= SmallBytes
-        || _verdicts.Values.Any(verdict => verdict.Found.HoleBytes > 0)
+        || _checkResults.Values.Any(verdict => verdict.Found.HoleBytes > 0)
             ? []
-            : RepairPlan.Rebuilds(QuestionOf(found, health));
+            : RepairPlan.Rebuilds(CreatePlanQuery(found, health));
 
     /// <summary>
     /// Rebuilds the missing stripes on the node that holds the most stripes. Any that it fails to store are then
@@ -152,8 +154,8 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     {
         _hasRebuilt = true;
         var content = found.Record.Content;
-        var node = SourcesOf(health, Leaves).CountBy(fs => Places.Of(fs).Node).MaxBy(one => one.Value).Key;
-        var sources = SourcesOf(health, Leaves, node).ToList();
+        var node = SourcesOf(health, DrainedFilesystem).CountBy(fs => Places.Of(fs).Node).MaxBy(one => one.Value).Key;
+        var sources = SourcesOf(health, DrainedFilesystem, node).ToList();
         var order = OrderFor(sources[0], OrderKind.Rebuild, found, sources);
 
         var restore = SignedCapability.Peek(order.Capability)! with { Operation = CapabilityOperation.Restore };
@@ -161,11 +163,11 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         var locations = content.Locations;
         foreach (var (index, (target, replaces)) in stripes)
         {
-            var stripe = new RebuiltStripe(index, replaces, new PlaceCondition(locations, RepairYield));
+            var stripe = new RebuiltStripe(index, replaces, new PlaceCondition(locations, RepairWaitForWriter));
             var places = ViewRules.Places(Facts.View(), [target]);
             targets.Add(Facts.Sign(restore with { Places = places, Rebuilt = stripe }));
             locations = locations.RemoveAll(fs => fs == replaces).Add(target);
-            _verdicts.Remove(target);
+            _checkResults.Remove(target);
         }
 
         var bytes = content.Size / (ulong)content.Layout.Needed * (ulong)stripes.Count;
@@ -176,12 +178,12 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>Plans the next step. If space is lacking, retries with the file's size without its holes.</summary>
     private async Task<RepairStep> PlanAsync(FoundFile found, FileHealth health)
     {
-        var question = QuestionOf(found, health);
+        var question = CreatePlanQuery(found, health);
         var step = RepairPlan.Next(question);
         if (step is not RepairStep.Stuck || RepairPlan.Next(question with { Size = 0 }) is not RepairStep.Copy)
             return step;
 
-        var stored = await MeasureStoredSizeAsync(found, SourcesOf(health, Leaves));
+        var stored = await MeasureStoredSizeAsync(found, SourcesOf(health, DrainedFilesystem));
         return RepairPlan.Next(question with { Size = stored });
     }
 
@@ -192,7 +194,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             return null;
 
         return content
-            .Locations.Select(fs => _verdicts[fs].Found)
+            .Locations.Select(fs => _checkResults[fs].Found)
             .Where(copy => copy.Length > 0)
             .OrderByDescending(copy => (copy.Length == content.Size, copy.Length))
             .FirstOrDefault()
@@ -200,7 +202,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     }
 
     /// <summary>Adopts a replica's size and checksum. There is no reply; the next job copies that replica.</summary>
-    private Refusal Believe(FoundFile found, FsId fs)
+    private Refusal AdoptReplica(FoundFile found, FsId fs)
     {
         var capability = Capability(found.Path, found.Parent, found.Record, [fs]);
         var corrects = FstProtocol.Correction.Size | FstProtocol.Correction.Checksum;
@@ -219,13 +221,13 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             || health.Bad.Any(bad => bad.Fs == overwritten && bad.Fault != CopyFault.Missing);
     }
 
-    private RepairQuestion QuestionOf(FoundFile found, FileHealth health)
+    private RepairContext CreatePlanQuery(FoundFile found, FileHealth health)
     {
         var groups = health.All.Select(place => place.Group).ToHashSet();
         var candidates = Facts.Candidates.Where(candidate => groups.Contains(candidate.Group));
-        return new RepairQuestion(health, found.Record.Content.Size, [.. candidates], Facts.Turn)
+        return new RepairContext(health, found.Record.Content.Size, [.. candidates], Facts.Turn)
         {
-            Leaves = Leaves,
+            MoveOff = DrainedFilesystem,
             Excluded = [.. _failedTargets, .. found.Entry.Unlinked],
         };
     }
@@ -235,8 +237,8 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     {
         JobResult? end = null;
         if (failure is null)
-            _verdicts.Remove(target);
-        else if (JobResult.MayPass(failure.Why) || _failedTargets.Count == MaxFailedTargets)
+            _checkResults.Remove(target);
+        else if (JobResult.IsTransient(failure.Why) || _failedTargets.Count == MaxFailedTargets)
             end = Ended(failure);
         else if (failure.Why == Errno.InputOutput && _examination != OrderKind.Verify)
             _examination = OrderKind.Verify;
@@ -260,7 +262,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             Keeping = new(file.Id, file.Open, file.Content.Generation, [.. health.Good.Select(place => place.Fs)]),
             Condition = new PlaceCondition(
                 file.Content.Locations,
-                health.State == FileState.Degraded ? RepairYield : MoveYield
+                health.State == FileState.Degraded ? RepairWaitForWriter : MoveWaitForWriter
             ),
         });
         return reply is DirectoryProtocol.Refused { Why: not Errno.NoEntry } refused
@@ -268,7 +270,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             : null;
     }
 
-    private Refusal WhyStuck(FoundFile found, FileHealth health, Refusal why)
+    private Refusal GetStuckError(FoundFile found, FileHealth health, Refusal why)
     {
         if (health.Spare < 0)
             return why;
@@ -284,7 +286,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// Builds the result with its findings. A stripe rebuilt while another was offline may duplicate it, so an Offline
     /// finding schedules a recheck. The same finding tracks a poorly spread file until it can be moved.
     /// </summary>
-    private JobResult Concluded(FileHealth health, Refusal? failure)
+    private JobResult ResultWithFindings(FileHealth health, Refusal? failure)
     {
         var wasInDoubt = Item.Findings.Any(found => found.Fault == CopyFault.Offline);
         if ((RecordsCrowding || wasInDoubt) && health.State == FileState.Crowded)
@@ -292,7 +294,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
 
         var isInDoubt = health.Layout.IsCoded && (Written > 0 || wasInDoubt);
         var bad = health.Bad.Select(place => new Finding(place.Fs, place.Fault));
-        var unseen = health.Away.Select(place =>
+        var unseen = health.Offline.Select(place =>
             Item.Findings.FirstOrDefault(found => found.Fs == place.Fs, new Finding(place.Fs, CopyFault.Offline))
         );
         return Ended(failure) with

@@ -34,7 +34,7 @@ internal static class ServiceRows
     public const string Absences = "absences";
 
     /// <summary>The number of findings per read, which is more than a single file can have.</summary>
-    private const int FindingsAtOnce = 256;
+    private const int FindingsPerRead = 256;
 
     /// <summary>Returns the prefix of all keys of a service.</summary>
     public static byte[] Key(string service) => Encoding.UTF8.GetBytes(service + "/");
@@ -59,7 +59,7 @@ internal static class ServiceRows
     /// <summary>Reads the recorded faults of one file's copies.</summary>
     public static async Task<ImmutableArray<Finding>> ReadFindingsAsync(IOperationContext context, FileId file) =>
         [
-            .. (await context.ReadRowsAsync(Findings, NamespaceIndex.Key(file), default, FindingsAtOnce))?.Rows.Select(
+            .. (await context.ReadRowsAsync(Findings, NamespaceIndex.Key(file), default, FindingsPerRead))?.Rows.Select(
                 row => FindingOf(row).Finding
             )
                 ?? [],
@@ -75,7 +75,7 @@ internal static class ServiceRows
         var left = files.Order().ToList();
         while (
             left.Count > 0
-            && await context.ReadRowsAsync(Findings, default, NamespaceIndex.Key(left[0]), FindingsAtOnce) is { } page
+            && await context.ReadRowsAsync(Findings, default, NamespaceIndex.Key(left[0]), FindingsPerRead) is { } page
         )
         {
             var rows = page.Rows.Select(FindingOf).ToList();

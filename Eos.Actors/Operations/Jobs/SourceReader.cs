@@ -16,7 +16,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     private const int PageSize = 256;
 
     /// <summary>The number of replica records that fit into one message.</summary>
-    private const int DiskPage = 128;
+    private const int DiskPageSize = 128;
 
     /// <summary>The number of directories, and of files, after which a page of a walk ends.</summary>
     private const int WalkDirectories = 64,
@@ -102,7 +102,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
     private async Task<IFinal> ListDiskAsync(FsId fs)
     {
         var last = after.Length == 0 ? default : NamespaceIndex.FileOf(after);
-        var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, last, "") { Limit = DiskPage };
+        var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, last, "") { Limit = DiskPageSize };
         if (await Context.OrderAsync([order], Facts.Settings.RequestDeadline / 2) is not [{ IsDone: true } list])
             return new Unknown(Op, $"filesystem {fs} did not list its files");
 
@@ -113,7 +113,7 @@ internal sealed class SourceReader(FileSource source, byte[] after, Head head, O
         return new SourcePage(
             Op,
             [.. unindexed.Select(file => ItemOf(new Stray(file, fs, "")))],
-            list.Listed.Length == DiskPage ? NamespaceIndex.Key(fs, list.Listed[^1].File) : null
+            list.Listed.Length == DiskPageSize ? NamespaceIndex.Key(fs, list.Listed[^1].File) : null
         );
     }
 

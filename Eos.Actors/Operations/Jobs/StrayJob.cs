@@ -25,28 +25,28 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
         if (Places.PresenceOf(fs) != Presence.Online)
             return Facts.View().Filesystems.ContainsKey(fs)
                 ? Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {fs} is offline"))
-                : Concluded("");
+                : ResultWithTag("");
 
         // Copies are created and deleted concurrently, so check the index both before and after listing the disk.
         if (await IsIndexedAsync())
-            return Concluded("");
+            return ResultWithTag("");
 
         var order = new ReplicaOrder(fs, Facts.NewOp(), OrderKind.List, new(Item.File.Value - 1), "") { Limit = 1 };
         var list = (await Context.OrderAsync([order]))[0];
         if (!list.IsDone)
             return Ended(FailureOf(list));
         if (list.Listed is not [var record] || record.File != Item.File || await IsIndexedAsync())
-            return Concluded("");
+            return ResultWithTag("");
         if (await FindAsync() is not { } found)
             return await ConcludeOrphanAsync(record);
         if (!Repairs || Facts.DeletionPause.StopsCleanup)
-            return Concluded(Finding.UnregisteredTag);
+            return ResultWithTag(Finding.UnregisteredTag);
 
         var failure = await RepairAsync(found, record);
-        return Concluded(failure is null ? "" : Finding.UnregisteredTag, failure);
+        return ResultWithTag(failure is null ? "" : Finding.UnregisteredTag, failure);
     }
 
-    private JobResult Concluded(string tag, Refusal? failure = null) =>
+    private JobResult ResultWithTag(string tag, Refusal? failure = null) =>
         Ended(failure) with
         {
             Stray = new Stray(Item.File, fs, tag),
@@ -64,13 +64,16 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             return Ended(new Refusal(Errno.TryAgain, "the file is being renamed"));
 
         if (!DeletesOrphan)
-            return Concluded(Finding.OrphanTag);
+            return ResultWithTag(Finding.OrphanTag);
         if (Facts.DeletionPause.StopsCleanup)
-            return Concluded(Finding.OrphanTag, DeletionPause.Refusal);
+            return ResultWithTag(Finding.OrphanTag, DeletionPause.Refusal);
 
         // This order has no reply. The job succeeds when a retry no longer finds the copy.
         Context.Order([new FstProtocol.DropReplicas(fs, record.Directory, [Item.File])]);
-        return Concluded(Finding.OrphanTag, new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting the orphaned copy"));
+        return ResultWithTag(
+            Finding.OrphanTag,
+            new Refusal(Errno.TryAgain, $"filesystem {fs} is deleting the orphaned copy")
+        );
     }
 
     private async Task<Refusal?> RepairAsync(FoundFile found, ReplicaRecord record)
@@ -80,20 +83,23 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
         if (!isSame && record.Generation > content.Generation)
             return new Refusal(Errno.Exists, $"filesystem {fs} has newer data than the namespace: see 'ns salvage'");
 
-        var health = Places.Judge(content);
+        var health = Places.Evaluate(content);
         if (isSame && content.Locations.Length < content.Layout.Stripes)
         {
             var sources = SourcesOf(health, null).DefaultIfEmpty(fs);
-            var condition = new PlaceCondition(content.Locations, RepairYield);
+            var condition = new PlaceCondition(content.Locations, RepairWaitForWriter);
             return await RunOrderAsync(OrderFor(fs, OrderKind.Copy, found, sources) with { Condition = condition }, 0);
         }
 
-        return await WhyNotWholeAsync(found, health) ?? await DropAsync(found);
+        return await VerifyRegisteredCopiesAsync(found, health) ?? await DropAsync(found);
     }
 
-    private async Task<Refusal?> WhyNotWholeAsync(FoundFile found, FileHealth health)
+    private async Task<Refusal?> VerifyRegisteredCopiesAsync(FoundFile found, FileHealth health)
     {
-        var lacking = new Refusal(Errno.InputOutput, $"the copy on filesystem {fs} is kept: the file lacks good copies");
+        var lacking = new Refusal(
+            Errno.InputOutput,
+            $"the copy on filesystem {fs} is kept: the file lacks good copies"
+        );
         if (health.State != FileState.Healthy)
             return lacking;
 

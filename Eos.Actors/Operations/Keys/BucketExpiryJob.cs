@@ -11,7 +11,7 @@ namespace Eos.Operations;
 internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     : Operation(start.Head, OwnerOf(bucket.Record, start.Facts), start.Facts)
 {
-    private readonly KeyAddress _top = new($"{bucket.Path}", bucket.Record.Id, "");
+    private readonly KeyAddress _bucketAddress = new($"{bucket.Path}", bucket.Record.Id, "");
     private Refusal? _failure;
 
     protected override async Task<IFinal> RunAsync()
@@ -46,15 +46,17 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     {
         for (KeyRange? range = new("", "", KeyOrder.MaxRows, WithVersions: true); range is not null; )
         {
-            var answer = await new ListKeysOperation(new ListKeys(start.Head, _top, "", range), Who, Facts).RunAsync(
-                Context
-            );
+            var answer = await new ListKeysOperation(
+                new ListKeys(start.Head, _bucketAddress, "", range),
+                Who,
+                Facts
+            ).RunAsync(Context);
             if (answer is not KeyListing page)
                 return answer;
             var rows = page.Next is null ? page.Rows.Append<KeyRow?>(null) : page.Rows.AsEnumerable<KeyRow?>();
             foreach (var (key, change) in rows.SelectMany(plan.Take))
-                await RunPartAsync(head => new ChangeKeyOperation(
-                    new ChangeKey(head, _top with { Key = key }, change),
+                await RunRemovalAsync(head => new ChangeKeyOperation(
+                    new ChangeKey(head, _bucketAddress with { Key = key }, change),
                     Who,
                     Facts
                 ));
@@ -68,14 +70,16 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     {
         for (string? after = ""; after is not null; )
         {
-            var answer = await new ListUploadsOperation(new ListUploads(start.Head, _top, after), Who, Facts).RunAsync(
-                Context
-            );
+            var answer = await new ListUploadsOperation(
+                new ListUploads(start.Head, _bucketAddress, after),
+                Who,
+                Facts
+            ).RunAsync(Context);
             if (answer is not UploadListing page)
                 return answer;
             foreach (var upload in page.Rows.Where(plan.HasExpired))
-                await RunPartAsync(head => new DropUploadOperation(
-                    new DropUpload(head, _top with { Upload = upload.Id }),
+                await RunRemovalAsync(head => new DropUploadOperation(
+                    new DropUpload(head, _bucketAddress with { Upload = upload.Id }),
                     Who,
                     Facts
                 ));
@@ -86,7 +90,7 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     }
 
     /// <summary>Runs one removal. Objects that have since changed or are locked are skipped without an error.</summary>
-    private async Task RunPartAsync(Func<Head, Operation> part)
+    private async Task RunRemovalAsync(Func<Head, Operation> part)
     {
         var answer = await WithOwnIdAsync(call => part(HeadOf(call)).RunAsync(Context));
         if (

@@ -13,7 +13,9 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     /// <summary>Checks whether a directory is in the buckets directory or linked there by its owner or root.</summary>
     public async Task<bool> IsBucketAsync(EosPath path, DirectoryRecord directory)
     {
-        var (buckets, missing) = await ResolveAsync(EosPath.OfOwn(ObjectNames.BucketsOf(Facts.Settings.Instance)));
+        var (buckets, missing) = await ResolveAsync(
+            EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
+        );
         if (missing is not null || buckets.Directory == directory.Parent)
             return missing is null;
 
@@ -37,7 +39,9 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     public async Task<List<KnownPlace>> FindBelowAsync(EosPath above)
     {
         var found = new List<KnownPlace>();
-        var (buckets, missing) = await ResolveAsync(EosPath.OfOwn(ObjectNames.BucketsOf(Facts.Settings.Instance)));
+        var (buckets, missing) = await ResolveAsync(
+            EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
+        );
         if (missing is not null)
             return found;
         var movesAll = Scopes.IsWithin($"{buckets.Path}", $"{above}");

@@ -17,7 +17,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     private KeyChange Change { get; set; } = request.Change;
 
     /// <summary>Whether the change retains the current version, which must be immutable from then on.</summary>
-    private bool MakesHistory =>
+    private bool RetainsCurrentVersion =>
         Change
             is { Versioning: not BucketVersioning.Off }
                 and ({ Action: KeyAction.Publish or KeyAction.Describe } or { Action: KeyAction.Remove, Version: "" });
@@ -33,7 +33,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         }
 
         if (
-            (Change.Expects is not null || Change.Action == KeyAction.Describe || MakesHistory)
+            (Change.Expects is not null || Change.Action == KeyAction.Describe || RetainsCurrentVersion)
             && await FollowHardLinkAsync() is { } followed
         )
             return followed;
@@ -42,7 +42,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         {
             { Action: KeyAction.Publish } => await PublishAsync(),
             { Action: KeyAction.ReplaceMetadata } => await ReplaceMetadataAsync(),
-            { Action: KeyAction.Remove, Version: "", Versioning: not BucketVersioning.Off } => await HideAsync(),
+            { Action: KeyAction.Remove, Version: "", Versioning: not BucketVersioning.Off } =>
+                await AddDeleteMarkerAsync(),
             { Action: KeyAction.Remove } => await RemoveAsync(),
             _ => await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory"),
         };
@@ -63,7 +64,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
         var (isUnshared, failed) =
-            MakesHistory && await KnowEffectiveAsync(Folder) is ({ } folder, null)
+            RetainsCurrentVersion && await KnowEffectiveAsync(Folder) is ({ } folder, null)
                 ? await UnshareAsync(folder, link)
                 : default;
         Change = Change with { Expects = isUnshared || Change.Expects is null ? null : link.File.Open };
@@ -128,7 +129,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (folder, end) = await KnowEffectiveAsync(Folder);
         if (end is not null)
             return end;
-        if (Facts.Format < Levels.OfServerCopies || VersionRules.Wanted(folder.Record.Attributes) > 0)
+        if (Facts.Format < Levels.ServerCopiesFormat || VersionRules.Wanted(folder.Record.Attributes) > 0)
             return Refuse(Errno.NotSupported, $"copying '{Name}' onto itself requires a new file");
 
         var answer = await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
@@ -143,7 +144,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     /// <summary>Gives a version without a retention period the bucket's default, starting now.</summary>
     private async Task ApplyBucketRulesAsync()
     {
-        if (Facts.Format < Levels.OfEntryRoles)
+        if (Facts.Format < Levels.EntryRolesFormat)
             Change = Change with { Attributes = Change.Attributes.Remove(ObjectAttributes.Versioned) };
         if (
             !Change.Attributes.ContainsKey(ObjectAttributes.Retention)
@@ -188,7 +189,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return removed is Refused { Why: not (Errno.NoEntry or Errno.Stale) } refused ? refused with { Op = Op } : null;
     }
 
-    private async Task<IFinal> HideAsync()
+    private async Task<IFinal> AddDeleteMarkerAsync()
     {
         if (Change.Versioning == BucketVersioning.Suspended && await RecycleNullVersionAsync() is { } failed)
             return failed;
@@ -197,7 +198,14 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var answer = await AlterAsync(marker, null);
         for (var left = MaxTries; answer is null; left--)
         {
-            if ((left == 0 ? Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently") : await MakeFoldersAsync()) is { } end)
+            if (
+                (
+                    left == 0
+                        ? Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently")
+                        : await MakeFoldersAsync()
+                ) is
+                { } end
+            )
                 return end;
             answer = await AlterAsync(marker, null);
         }
@@ -262,14 +270,14 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
                 await AskAsync(Lookup(folder.Parent, path.Name))
                     is not DirectoryProtocol.Found { Entry: ChildEntry child } parent
                 || child.Id != folder.Id
-                || !IsAsMade(folder, parent.Self, child)
+                || !IsUnmodifiedS3Directory(folder, parent.Self, child)
                 || await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent.Self, child, call)) is not null
             )
                 return;
         }
     }
 
-    private static bool IsAsMade(DirectoryRecord folder, DirectoryRecord parent, ChildEntry entry) =>
+    private static bool IsUnmodifiedS3Directory(DirectoryRecord folder, DirectoryRecord parent, ChildEntry entry) =>
         folder.Attributes.ContainsKey(ObjectAttributes.Folder)
         && !folder.IsQuotaNode
         && folder.Mode == parent.Mode

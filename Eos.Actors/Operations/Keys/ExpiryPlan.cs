@@ -7,24 +7,24 @@ namespace Eos.Operations;
 /// <summary>Determines which versions have expired, given the rows of a versioned listing in order.</summary>
 internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersioning versioning, DateTimeOffset now)
 {
-    private KeyRow? _before;
-    private long _newer;
+    private KeyRow? _previousRow;
+    private long _newerVersions;
 
     /// <param name="row">The next row, or null at the end of the listing.</param>
     public List<(string Key, KeyChange Change)> Take(KeyRow? row)
     {
         var changes = new List<(string, KeyChange)>();
-        var before = _before?.Key == row?.Key ? _before?.File : null;
+        var before = _previousRow?.Key == row?.Key ? _previousRow?.File : null;
         if (
             before is null
-            && _before is { IsLatest: true, File: { } lone }
+            && _previousRow is { IsLatest: true, File: { } lone }
             && lone.IsDeleteMarker()
-            && HasExpired(_before.Key, lone)
+            && HasExpired(_previousRow.Key, lone)
         )
-            changes.Add((_before.Key, Removal(lone, lone.ExactVersion())));
+            changes.Add((_previousRow.Key, Removal(lone, lone.ExactVersion())));
         // A listing restarts at a key's latest version if the version in its cursor was removed.
-        _newer = before is null || row!.IsLatest ? 0 : _newer + (_before!.IsLatest ? 0 : 1);
-        _before = row;
+        _newerVersions = before is null || row!.IsLatest ? 0 : _newerVersions + (_previousRow!.IsLatest ? 0 : 1);
+        _previousRow = row;
         if (row is not { File: { } file })
             return changes;
 
@@ -49,12 +49,12 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             : file.Times.Changed;
 
     private bool HasExpired(string key, FileRecord marker) =>
-        rules.Any(rule => (rule.RemovesLoneMarkers && rule.Means(key, marker)) || rule.EndOf(key, marker) <= now);
+        rules.Any(rule => (rule.RemovesLoneMarkers && rule.Matches(key, marker)) || rule.EndOf(key, marker) <= now);
 
     private bool IsOutdated(ExpiryRule rule, string key, FileRecord file, Instant since) =>
         rule.NoncurrentDays is { } days
-        && _newer >= rule.NewerVersions
-        && rule.Means(key, file)
+        && _newerVersions >= rule.NewerVersions
+        && rule.Matches(key, file)
         && ExpiryRule.After(since, days) <= now;
 
     private KeyChange Removal(FileRecord file, string version) =>

@@ -42,11 +42,11 @@ internal sealed class GrantOperation(
             var effect = Evaluate(bucket, query.Policy);
             var isLent =
                 query.Version is null && (effect == PolicyEffect.Allow || IsGranted(query.Right, bucket, null));
-            return effect == PolicyEffect.Deny ? Denied() : await RunAsAsync(isLent ? Borrow(owner) : Who);
+            return effect == PolicyEffect.Deny ? Denied() : await RunAsAsync(isLent ? ImpersonateOwner(owner) : Who);
         }
 
         var file = found.File?.IsDeleteMarker() == true ? null : found.File;
-        if (Decide(bucket, owner, file) is not { } identity)
+        if (ChooseIdentity(bucket, owner, file) is not { } identity)
             return Denied();
         var answer = await RunAsAsync(identity);
         if (ReferenceEquals(identity, Who))
@@ -62,7 +62,7 @@ internal sealed class GrantOperation(
 
     /// <summary>Returns the identity under which an object request runs, or null if the policy denies it.</summary>
     /// <param name="file">The object, or null if it is missing, which users with list access may learn.</param>
-    private VirtualIdentity? Decide(DirectoryRecord bucket, VirtualIdentity owner, FileRecord? file)
+    private VirtualIdentity? ChooseIdentity(DirectoryRecord bucket, VirtualIdentity owner, FileRecord? file)
     {
         var tags = ObjectAttributes
             .ParseTags(file?.Attributes.GetValueOrDefault(ObjectAttributes.Tags) ?? "")
@@ -78,7 +78,7 @@ internal sealed class GrantOperation(
             : new PolicyRequest(["ListBucket"], null, request.Context.SetItem("s3:prefix", query.At.Key));
         var mayList =
             file is null && (IsGranted(S3Right.READ, bucket, null) || Evaluate(bucket, listing) == PolicyEffect.Allow);
-        return effect == PolicyEffect.Allow || mayList ? Borrow(owner) : Who;
+        return effect == PolicyEffect.Allow || mayList ? ImpersonateOwner(owner) : Who;
     }
 
     private bool IsGranted(S3Right right, DirectoryRecord bucket, FileRecord? file) =>
@@ -92,7 +92,7 @@ internal sealed class GrantOperation(
             ? PolicyEffect.None
             : BucketPolicy.Of(bucket)?.Evaluate(BucketDenials.CallerOf(Who), request) ?? PolicyEffect.None;
 
-    private VirtualIdentity Borrow(VirtualIdentity? owner) =>
+    private VirtualIdentity ImpersonateOwner(VirtualIdentity? owner) =>
         owner is null || owner.Uid == Who.Uid || Who.IsRoot
             ? Who
             : owner with

@@ -27,17 +27,20 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
     protected sealed override async Task<IFinal> RunAsync()
     {
         var at = request.At;
-        if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKey)
-            return Refuse(Errno.NameTooLong, $"a key may be at most {ObjectNames.MaxKey} bytes long");
+        if (Encoding.UTF8.GetByteCount(at.Key) > ObjectNames.MaxKeyLength)
+            return Refuse(Errno.NameTooLong, $"a key may be at most {ObjectNames.MaxKeyLength} bytes long");
         if (at.Key.Contains('\0') || !at.Upload.All(char.IsAsciiLetterOrDigit))
-            return Refuse(Errno.Invalid, "a key must not contain NUL, and an upload id must contain only letters and digits");
+            return Refuse(
+                Errno.Invalid,
+                "a key must not contain NUL, and an upload id must contain only letters and digits"
+            );
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)
             return refused;
         var (bucket, end) = await ResolveAsync(path);
         if (end is null && bucket.Directory != at.BucketId)
         {
-            ForgetWay(bucket.Path, bucket.Path.Names.Length);
+            InvalidateCachedPath(bucket.Path, bucket.Path.Names.Length);
             (bucket, end) = await ResolveAsync(path);
         }
 
@@ -200,7 +203,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         {
             Bucket = bucket,
             Opened = opened as Redirect,
-            TakesVersionIds = Facts.Format >= Levels.OfEntryRoles,
+            TakesVersionIds = Facts.Format >= Levels.EntryRolesFormat,
         };
     }
 

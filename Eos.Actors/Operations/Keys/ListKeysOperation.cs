@@ -23,14 +23,14 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     /// <summary>The number of rows to request when only a few may be needed.</summary>
     private const int FewRows = 16;
 
-    private const int FoldersAtOnce = 32;
+    private const int MaxPrefetchedDirectories = 32;
 
     private readonly ImmutableArray<KeyRow>.Builder _rows = ImmutableArray.CreateBuilder<KeyRow>();
     private readonly int _limit = Math.Clamp(request.Range.Limit, 1, KeyOrder.MaxRows);
     private string _from = request.Range.From;
     private string _afterVersion = request.Range.AfterVersion;
     private int _weight;
-    private int _questions;
+    private int _queryCount;
     private bool _isAtEnd;
     private bool _ownsBucket;
     private Refusal? _denied;
@@ -40,17 +40,17 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private bool IsFull =>
         _denied is not null
         || _rows.Count >= _limit
-        || _weight > KeyOrder.MaxWeight
-        || (_questions > MaxQueries && HasMoved);
+        || _weight > KeyOrder.MaxReplyBytes
+        || (_queryCount > MaxQueries && HasAdvanced);
 
     /// <summary>Whether the cursor has advanced. Reaching the first key may exceed the query limit.</summary>
-    private bool HasMoved => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
+    private bool HasAdvanced => (_from, _afterVersion) != (request.Range.From, request.Range.AfterVersion);
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        Reach(Prefix);
+        AdvanceTo(Prefix);
         var top = Prefix[..^Name.Length];
-        var (reply, end) = await AskFolderAsync(Folder, at => Question(at, top, _limit));
+        var (reply, end) = await AskFolderAsync(Folder, at => CreateQuery(at, top, _limit));
         if (end is not null)
             return end;
         if (reply is not KeyPage page)
@@ -73,7 +73,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private static bool IsBefore(string key, string other) => NameOrder.Instance.Compare(key, other) < 0;
 
     /// <summary>Advances the cursor to the given key, unless it is already past it.</summary>
-    private void Reach(string key)
+    private void AdvanceTo(string key)
     {
         if (IsBefore(_from, key))
             (_from, _afterVersion) = (key, "");
@@ -83,9 +83,9 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         IsBefore(folder, _from) && !_from.StartsWith(folder, StringComparison.Ordinal);
 
     /// <param name="folder">The prefix of all keys in the directory.</param>
-    private ReadKeys Question(DirectoryId directory, string folder, int rows)
+    private ReadKeys CreateQuery(DirectoryId directory, string folder, int rows)
     {
-        _questions++;
+        _queryCount++;
         var rest = _from.StartsWith(folder, StringComparison.Ordinal) ? _from[folder.Length..] : null;
         var slash = rest?.IndexOf('/') ?? -1;
         var range = request.Range with
@@ -116,7 +116,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             if (IsFull || _isAtEnd || HasPassed(folder) || !page.More)
                 return;
             var rows = Math.Min(Math.Max(FewRows, 4 * used), _limit - _rows.Count + FewRows);
-            var query = Question(page.Directory, folder, rows);
+            var query = CreateQuery(page.Directory, folder, rows);
             if ((Facts.Awake?.Read(query) ?? await AskAsync(query)) is not KeyPage next)
                 return;
             page = next;
@@ -149,7 +149,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             else
             {
                 if (!ahead.ContainsKey(row.Folder))
-                    await AskAheadAsync(ahead, folder, page.Rows.Skip(i));
+                    await PrefetchDirectoriesAsync(ahead, folder, page.Rows.Skip(i));
                 await DescendAsync(path.Child(ObjectNames.FolderOf(row.Key[..^1])), key, ahead[row.Folder]);
             }
         }
@@ -159,7 +159,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
 
     private async Task DescendAsync(EosPath path, string folder, DirectoryProtocol.IReply? reply)
     {
-        Reach(folder);
+        AdvanceTo(folder);
         if (reply is KeyPage page)
         {
             if (await ValidateReadingAsync(path, page) is not { } denied)
@@ -171,10 +171,10 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         }
 
         if (!IsFull)
-            Reach(folder[..^1] + (char)('/' + 1));
+            AdvanceTo(folder[..^1] + (char)('/' + 1));
     }
 
-    private async Task AskAheadAsync(
+    private async Task PrefetchDirectoriesAsync(
         Dictionary<DirectoryId, DirectoryProtocol.IReply?> ahead,
         string folder,
         IEnumerable<KeyRow> rows
@@ -183,8 +183,10 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         var next = rows.Where(row =>
                 row.File is null && (folder + row.Key).StartsWith(Prefix, StringComparison.Ordinal)
             )
-            .Take(Math.Min(FoldersAtOnce, _limit - _rows.Count))
-            .Select(row => Question(row.Folder, folder + row.Key, CommonPrefix(folder + row.Key) is null ? FewRows : 1))
+            .Take(Math.Min(MaxPrefetchedDirectories, _limit - _rows.Count))
+            .Select(row =>
+                CreateQuery(row.Folder, folder + row.Key, CommonPrefix(folder + row.Key) is null ? FewRows : 1)
+            )
             .ToList();
         foreach (var query in next)
             ahead[query.Directory] = Facts.Awake?.Read(query);
@@ -199,8 +201,8 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     {
         if (CommonPrefix(row.Key) is { } common)
         {
-            var isKnown = !IsBefore(row.Key, KeyRange.Past(common));
-            Reach(isKnown ? KeyRange.After(row.Key) : KeyRange.Past(common));
+            var isKnown = !IsBefore(row.Key, KeyRange.AfterPrefix(common));
+            AdvanceTo(isKnown ? KeyRange.After(row.Key) : KeyRange.AfterPrefix(common));
             if (isKnown)
                 return;
             row = new KeyRow(common, null, IsLatest: false);
@@ -208,9 +210,9 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         else if (request.Range.WithVersions)
             (_from, _afterVersion) = (row.Key, stored!.ExactVersion());
         else
-            Reach(KeyRange.After(row.Key));
+            AdvanceTo(KeyRange.After(row.Key));
         _rows.Add(row);
-        _weight += KeyOrder.WeightOf(row);
+        _weight += KeyOrder.EstimateBytes(row);
     }
 
     private string? CommonPrefix(string key) =>

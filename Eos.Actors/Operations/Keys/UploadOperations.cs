@@ -55,7 +55,7 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
             var replies = await ChangeEachAsync(page.Entries, (part, call) =>
                 new DirectoryProtocol.RemoveFile(parts.Id, call, part.Name)
             );
-            if (replies.Select(one => WhyLeft(one, $"{Folder}")).OfType<Refusal>().FirstOrDefault() is { } kept)
+            if (replies.Select(one => FailureOf(one, $"{Folder}")).OfType<Refusal>().FirstOrDefault() is { } kept)
                 return Refuse(kept);
         }
 

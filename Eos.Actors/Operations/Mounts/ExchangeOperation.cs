@@ -54,8 +54,8 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         if (gone is not null)
             return new(gone);
         return
-            Facts.Format < Levels.OfOpenState
-            || RulesOf(directory) is not null
+            Facts.Format < Levels.OpenStateFormat
+            || BucketRulesOf(directory) is not null
             || !EntryRoles.OfName(real.Name).IsListed()
             ? Refuse(Errno.Invalid, $"{path}: hidden names and keys of a bucket with versions cannot be exchanged")
             : new Side(real, found);
@@ -71,7 +71,10 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                     Entry: not null
                 }
             )
-                return Refuse(Errno.Invalid, $"{path}: a file with versions can only be exchanged within its directory");
+                return Refuse(
+                    Errno.Invalid,
+                    $"{path}: a file with versions can only be exchanged within its directory"
+                );
             if (
                 found.Entry is FileEntry { File.IsHardLink: true }
                 && await Shared.ValidateSpreadingAsync() is { } error
@@ -94,13 +97,13 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
             is MoverProtocol.NotMoved refused
         )
             return Refuse(refused.Why, $"{one.Path}: {refused.Text}");
-        var warnings = (string?[])[await ArriveAsync(one, other), await ArriveAsync(other, one)];
+        var warnings = (string?[])[await AfterMoveAsync(one, other), await AfterMoveAsync(other, one)];
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
     }
 
     /// <summary>Performs the follow-up work for an entry that moved to another directory.</summary>
     /// <returns>A warning, or null.</returns>
-    private async Task<string?> ArriveAsync(Side from, Side to)
+    private async Task<string?> AfterMoveAsync(Side from, Side to)
     {
         Facts.Cache.Forget(to.Found.Directory, to.Path.Name);
         if (from.Found.Entry is not FileEntry { File: var file })
@@ -111,7 +114,7 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         }
 
         if (file.IsHardLink)
-            await Shared.GatherAsync(from.Found.Directory, file.Link);
+            await Shared.RelocateStrandedAsync(from.Found.Directory, file.Link);
         return
             !file.IsLink
             && WorkflowEvents.For(request.Head, Who, null, Facts, Context) is { } events

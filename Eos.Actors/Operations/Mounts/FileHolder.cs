@@ -10,7 +10,7 @@ namespace Eos.Operations;
 
 /// <summary>Updates and reports the <see cref="OpenState"/> of a file whose permissions were already checked.</summary>
 internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFacts facts, IOperationContext context)
-    : DirectoryClient(head with { Anchors = [] }, HeldFileOperation.Finder, facts, context)
+    : DirectoryClient(head with { Anchors = [] }, HeldFileOperation.RootIdentity, facts, context)
 {
     /// <summary>
     /// A file is granted the remaining quota divided by this, but at least <see cref="MinGrant"/> bytes.
@@ -19,7 +19,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         MinGrant = 64 << 10;
 
     /// <summary>The previous ticket, whose quota grant the new ticket inherits, or null.</summary>
-    public OpenTicket? Earlier { get; init; }
+    public OpenTicket? PreviousTicket { get; init; }
 
     /// <summary>Recalls another mount's delegation before a file is opened.</summary>
     /// <returns>The response to send while the recall is pending, or null if the file can be opened.</returns>
@@ -72,13 +72,13 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
                 : default(ulong?);
 
         // Keep the earlier ticket's grant, which covers data that is already buffered.
-        var kept = Earlier?.GrantedFor(file.Id, Facts.Now) ?? 0;
-        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Life)
+        var kept = PreviousTicket?.GrantedFor(file.Id, Facts.Now) ?? 0;
+        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Lifetime)
         {
             Grant =
                 granted >= kept
-                    ? (granted.Value, file.Id, Facts.Now + OpenTicket.GrantLife)
-                    : Earlier?.Grant ?? default,
+                    ? (granted.Value, file.Id, Facts.Now + OpenTicket.GrantLifetime)
+                    : PreviousTicket?.Grant ?? default,
         };
         var text = Facts.SigningKeys() is { } keys ? ticket.Sign(keys.Current) : "";
         return new FileHeld(

@@ -25,14 +25,14 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
 
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (Facts.Format < Levels.OfOpenState || !IsValid(request))
+        if (Facts.Format < Levels.OpenStateFormat || !IsValid(request))
             return Refuse(Errno.NotSupported, $"{found.Path}: this way of holding a file open is not supported");
         if (
             found is not FoundFile { Record.IsLink: false, Above: { } directory } file
             || file.Record.Inode != request.Inode
         )
             return Refuse(Errno.Stale, $"{found.Path}: the path now refers to a different file");
-        if (request.Needs != Rights.None && Judge(found, request.Needs) is { } denied)
+        if (request.Needs != Rights.None && CheckRights(found, request.Needs) is { } denied)
             return denied;
 
         var earlier = OpenTicket.Verify(request.Head.Open?.Ticket, Who.Uid, Facts.SigningKeys(), Facts.Now);

@@ -30,23 +30,23 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 
     protected abstract Task<IFinal> RunAsync(FoundEntry found);
 
-    protected Refusal? LimitOfChange(FoundEntry found) =>
+    protected Refusal? CheckChangeLimits(FoundEntry found) =>
         found is FoundFile ? Limits.ChangeFile(found.Path) : Limits.Open(found.Path);
 
     /// <returns>An error, or null if the caller has the required rights.</returns>
-    protected Refused? Judge(FoundEntry found, Rights needs)
+    protected Refused? CheckRights(FoundEntry found, Rights needs)
     {
         var file = (found as FoundFile)?.Entry;
         var directory = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
         var isOwnAndEmpty =
             file is { File.Content: { Size: 0, Locations.IsEmpty: true } }
             && file.File.Owner.Uid == Who.Uid
-            && !PosixRules.Counts(directory, file.File);
+            && !PosixRules.ModeApplies(directory, file.File);
         var refusal = Check(Rights.Enter, Intent.Enter)
             ?? Check(Rights.Read, Intent.Read)
             ?? (file is not null && needs.HasFlag(Rights.Read) ? Limits.Denials.Object(found.Path, "GetObject") : null)
             ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
-            ?? (needs.HasFlag(Rights.Write) ? LimitOfChange(found) : null)
+            ?? (needs.HasFlag(Rights.Write) ? CheckChangeLimits(found) : null)
             ?? (
                 file is null || needs == Rights.Enter ? null : LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now)
             );
@@ -63,12 +63,12 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 }
 
 /// <summary>Implements <c>lstat</c> and <c>access</c>.</summary>
-internal sealed class LookOperation(Look request, VirtualIdentity who, OperationFacts facts)
+internal sealed class MountStatOperation(Look request, VirtualIdentity who, OperationFacts facts)
     : MountOperation(request, who, facts)
 {
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (request.Needs != Rights.None && (Judge(found, NeedsFor(found)) ?? Recall(found)) is { } refused)
+        if (request.Needs != Rights.None && (CheckRights(found, RequiredRights(found)) ?? Recall(found)) is { } refused)
             return refused;
 
         var status = Describe(found);
@@ -84,7 +84,7 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
     }
 
     /// <summary>POSIX allows opening a directory with <c>r</c> but no <c>x</c>. Listing is checked later.</summary>
-    private Rights NeedsFor(FoundEntry found) =>
+    private Rights RequiredRights(FoundEntry found) =>
         found is FoundDirectory { Record: var directory }
         && directory.IsPosix()
         && Caller.Token is null
@@ -114,7 +114,7 @@ internal sealed class LookOperation(Look request, VirtualIdentity who, Operation
 
     /// <summary>Resolves a hard link. Its attributes are visible without access to the target's directory.</summary>
     protected override async Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
-        request.Needs == Rights.None && await Shared.ShowAsync(link.Parent, link.Entry) is FileEntry file
+        request.Needs == Rights.None && await Shared.ResolveAsync(link.Parent, link.Entry) is FileEntry file
             ? link with
             {
                 Entry = file,
@@ -128,7 +128,7 @@ internal sealed class ChangeTimesOperation(ChangeTimes request, VirtualIdentity 
 {
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (LimitOfChange(found) is { } limit)
+        if (CheckChangeLimits(found) is { } limit)
             return Refuse(limit);
 
         var (directory, name) = found is FoundFile file
@@ -167,7 +167,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
                 ?? Limits.TakeFile(file.Path)
                 ?? Limits.ChangeFile(link)
                 ?? ReservedNames.CheckTarget(link)
-                ?? CheckTreeBorder(file.Path, file.Above ?? directory.Record, directory.Record)
+                ?? CheckTreeBoundary(file.Path, file.Above ?? directory.Record, directory.Record)
             ) is
             { } limit
         )
@@ -175,7 +175,10 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
             return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads cannot have hard links");
         if (
-            (RulesOf(directory) ?? (await KnowAsync(file.Path.Parent) is ({ } source, null) ? RulesOf(source) : null))
+            (
+                BucketRulesOf(directory)
+                ?? (await KnowAsync(file.Path.Parent) is ({ } source, null) ? BucketRulesOf(source) : null)
+            )
             is not null
         )
             return Refuse(Errno.NotPermitted, $"{to}: a file in a versioned bucket cannot have hard links");
@@ -202,7 +205,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
                     new HardLinkProtocol.CommitLink(home, Call, name, target, to.Name, numbers)
                 );
         if (reply is DirectoryProtocol.Gone)
-            ForgetWay(directory.Path, directory.Path.Names.Length);
+            InvalidateCachedPath(directory.Path, directory.Path.Names.Length);
         return reply is DirectoryProtocol.Gone or DirectoryProtocol.LinkWanted
             ? Refuse(Errno.Stale, $"{to}: a directory was changed concurrently")
             : OutcomeOf(reply, to);
@@ -236,7 +239,9 @@ internal sealed class ReadLocksOperation(ReadLocks request, VirtualIdentity who,
         Task.FromResult<IFinal>(
             new Locks(
                 Op,
-                found is FoundFile file ? [.. RangeLockRules.OfOthers(file.Record, request.Mount, Facts.Now)] : []
+                found is FoundFile file
+                    ? [.. RangeLockRules.LocksOfOtherMounts(file.Record, request.Mount, Facts.Now)]
+                    : []
             )
         );
 }

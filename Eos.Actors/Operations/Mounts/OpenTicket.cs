@@ -12,10 +12,10 @@ namespace Eos.Operations;
 internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant Expires)
 {
     /// <summary>The ticket's lifetime, which only limits the time between a mount's renewals.</summary>
-    public static readonly TimeSpan Life = TimeSpan.FromHours(1);
+    public static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
     /// <summary>The lifetime of a quota grant. Buffered writes are committed well within this time.</summary>
-    public static readonly TimeSpan GrantLife = TimeSpan.FromMinutes(3);
+    public static readonly TimeSpan GrantLifetime = TimeSpan.FromMinutes(3);
 
     private static readonly Shape<OpenTicket> Codec = new(
         "open-ticket",

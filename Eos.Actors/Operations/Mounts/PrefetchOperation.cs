@@ -14,7 +14,10 @@ internal sealed class PrefetchOperation(Prefetch request, VirtualIdentity who, O
     protected override async Task<IFinal> RunAsync()
     {
         if (request.Names.Length > MaxFiles || request.Names.Any(name => EosPath.CheckName(name) is not null))
-            return Refuse(Errno.Invalid, $"a batch may contain at most {MaxFiles} names, and each must be a valid file name");
+            return Refuse(
+                Errno.Invalid,
+                $"a batch may contain at most {MaxFiles} names, and each must be a valid file name"
+            );
         if (Facts.IsAudited)
             return Refuse(Errno.NotSupported, "prefetching is not supported because each read must be audited");
 

@@ -17,7 +17,7 @@ internal sealed class TicketOperation(
     IPathRequest request,
     VirtualIdentity holder,
     OperationFacts facts
-) : Operation(request.Head with { Anchors = [] }, HeldFileOperation.Finder, facts)
+) : Operation(request.Head with { Anchors = [] }, HeldFileOperation.RootIdentity, facts)
 {
     /// <summary>The max number of successive rewrites of a file that are followed.</summary>
     private const int MaxSuccessors = 64;
@@ -52,11 +52,11 @@ internal sealed class TicketOperation(
         if ((await FindAtPathAsync() ?? await FindByIdAsync()) is not { } found)
             return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
         _realName = found.HasMoved || EntryNumber.IsOne(request.Path) ? $"{found.Named}" : null;
-        var held = new HeldFile(holder, found.Real ?? found.Named, found.Answer, null) { Named = found.Named };
+        var held = new HeldFile(holder, found.Real ?? found.Named, found.Answer, null) { DisplayPath = found.Named };
         switch (request)
         {
             case HoldFile hold:
-                var answer = await new FileHolder(_head, holder, Facts, Context) { Earlier = ticket }.HoldAsync(
+                var answer = await new FileHolder(_head, holder, Facts, Context) { PreviousTicket = ticket }.HoldAsync(
                     hold,
                     found.Answer.Directory,
                     found.Real,

@@ -28,7 +28,7 @@ internal sealed class BucketDenials(VirtualIdentity who, IClock clock)
     /// <summary>
     /// Checks whether a directory is in the buckets directory, so that its policy must be loaded first.
     /// </summary>
-    public bool Needs(EosPath directory) => directory.Names is ["eos", _, "s3", _] && !IsExempt;
+    public bool NeedsPolicyOf(EosPath directory) => directory.Names is ["eos", _, "s3", _] && !IsExempt;
 
     public void Learn(EosPath path, DirectoryRecord directory)
     {

@@ -18,7 +18,7 @@ namespace Eos.Operations;
 public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 {
     /// <summary>The size of attributes in memory, in bytes, that counts as one extra cached directory.</summary>
-    private const int BytesOfOne = 8 << 10;
+    private const int AttributeBytesPerRow = 8 << 10;
 
     private volatile int _size = size;
     private int _longAttributes;
@@ -80,13 +80,13 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     {
         // Ignore a recent ctime, because a coarse clock may give the next change the same value.
         var settled = parentChanged + timeToLive <= now ? parentChanged : null;
-        MakeRoom(_childCount, child.Seed);
+        ClearIfFull(_childCount, child.Seed);
         Put(_children, (parent, child.Name), new(child, now, now + timeToLive, settled), ref _childCount);
     }
 
     public void Remember(DirectoryRecord record, Instant now)
     {
-        MakeRoom(_recordCount, record);
+        ClearIfFull(_recordCount, record);
         Put(_records, record.Id, new(record, now, now + timeToLive), ref _recordCount);
     }
 
@@ -143,9 +143,9 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
             rows[key] = row;
     }
 
-    private void MakeRoom(int count, DirectoryRecord next)
+    private void ClearIfFull(int count, DirectoryRecord next)
     {
-        var longOnes = Interlocked.Add(ref _longAttributes, (int)(next.Bytes / BytesOfOne));
+        var longOnes = Interlocked.Add(ref _longAttributes, (int)(next.Bytes / AttributeBytesPerRow));
         if (count + longOnes >= _size)
             Clear();
     }

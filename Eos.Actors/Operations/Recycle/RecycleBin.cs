@@ -131,7 +131,11 @@ public static class RecycleBin
         }.ToJsonString();
 
     /// <summary>Returns the attributes that are set on an entry when it moves to the bin.</summary>
-    internal static ImmutableSortedDictionary<string, string> Marks(EosPath path, VirtualIdentity who, Instant now) =>
+    internal static ImmutableSortedDictionary<string, string> AttributesForRecycledEntry(
+        EosPath path,
+        VirtualIdentity who,
+        Instant now
+    ) =>
         Gateway
             .GatewayProtocol.NoOptions.Add(RecycleNames.PathKey, $"{path}")
             .Add(RecycleNames.TraceKey, Trace(who.Author, now));

@@ -20,7 +20,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <inheritdoc cref="DirectoryProtocol.RemoveFile.Unwritten"/>
     internal OpenId? Unwritten { get; init; }
 
-    private protected RecycleKeeper Keeper => field ??= new RecycleKeeper(Facts, Context);
+    private protected RecycleBinClient BinClient => field ??= new RecycleBinClient(Facts, Context);
 
     /// <summary>Makes a change as root, under one of the gateway's own operation ids.</summary>
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
@@ -41,7 +41,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         var walk = new TreeWalk(Context, check, () => Caller.Root, Facts)
         {
             LearnAsync = LearnLinkAsync,
-            Limit = LimitBelow(EosPath.OfOwn(path), real),
+            Limit = LimitBelow(EosPath.ParseUnchecked(path), real),
         };
         await walk.RunAsync([new TreeNode(path, 0, directory, null, null)]);
         return check.Denied;
@@ -139,9 +139,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <summary>Returns a directory in the bin that can accept the given load.</summary>
     protected async Task<Result<DirectoryId>> FindRoomAsync(EosPath path, string bin, BinLoad load)
     {
-        if (await Keeper.CheckRoomAsync(load) is { } full)
+        if (await BinClient.CheckCapacityAsync(load) is { } full)
             return Refuse(full, path);
-        var (folder, end) = await Keeper.FindFolderAsync(bin);
+        var (folder, end) = await BinClient.FindFolderAsync(bin);
         if (end is Refused refused)
             return Refuse(Errno.NoDevice, $"{path}: {refused.Text}");
         if (end is not null)
@@ -149,7 +149,8 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         return folder;
     }
 
-    protected ImmutableSortedDictionary<string, string> Marks(EosPath path) => RecycleBin.Marks(path, Who, Facts.Now);
+    protected ImmutableSortedDictionary<string, string> Marks(EosPath path) =>
+        RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);
 }
 
 /// <summary>The size of an entry that is added to the bin.</summary>

@@ -46,7 +46,7 @@ public sealed class RecycleRestoreOperation(
 
     private async Task<IFinal> RestoreAsync(RecycleKey wanted, bool withVersions)
     {
-        var place = await FindPlaceAsync(wanted);
+        var place = await FindPathAsync(wanted);
         if (!HasIndexes)
             return Refuse(Errno.NotSupported, "this instance has no indexes, so entries cannot be found by id");
         var isInBin =
@@ -64,10 +64,10 @@ public sealed class RecycleRestoreOperation(
         var (path, bad) = await ParseAsync(text);
         if (bad is not null)
             return bad;
-        var (home, end) = await FindHomeAsync(path, recycled);
+        var (home, end) = await FindTargetDirectoryAsync(path, recycled);
         if (end is not null)
             return end;
-        if (await MakeRoomAsync(path, home, force && (wanted == key || path.Role.IsFileHistory())) is { } taken)
+        if (await RenameExistingAsync(path, home, force && (wanted == key || path.Role.IsFileHistory())) is { } taken)
             return taken;
         var link = recycled.Attributes.GetValueOrDefault(RecycleNames.VersionKey, "");
         if (withVersions && RecycleKey.Parse(link) is { } versionsKey)
@@ -77,7 +77,7 @@ public sealed class RecycleRestoreOperation(
                 return brought;
         }
 
-        var bucket = await KnowAsync(path.Parent) is ({ } parent, null) ? RulesOf(parent) : null;
+        var bucket = await KnowAsync(path.Parent) is ({ } parent, null) ? BucketRulesOf(parent) : null;
         var order = new MoveOrder(path, recycled.Folder, recycled.Entry.Name, home, path.Name, Overwrite: false)
         {
             Displaces = bucket is null ? null : new(null, null) { Bucket = bucket },
@@ -93,7 +93,7 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>Looks up the current path of a key's file or directory in the indexes.</summary>
-    private async Task<EosPath?> FindPlaceAsync(RecycleKey wanted)
+    private async Task<EosPath?> FindPathAsync(RecycleKey wanted)
     {
         var spot = wanted.IsTree
             ? await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(new DirectoryId(wanted.Id)))
@@ -106,7 +106,7 @@ public sealed class RecycleRestoreOperation(
     /// <summary>Returns the entry at a path in the bin, or null if there is none.</summary>
     private async Task<Recycled?> FindRecycledAsync(EosPath place)
     {
-        var (folder, _) = await Keeper.LookAsync(place.Parent);
+        var (folder, _) = await BinClient.ReadDirectoryAsync(place.Parent);
         if (folder is null)
             return null;
         var reply = await AskAsync(Lookup(folder.Directory, place.Name));
@@ -176,7 +176,7 @@ public sealed class RecycleRestoreOperation(
             foreach (var item in RemovedTree.ContentsOf(trace, listing.Items))
             {
                 if (await RestoreAsync(item.Key, withVersions: true) is not Refused refused)
-                    isCut = listing.IsCut;
+                    isCut = listing.IsTruncated;
                 else if (_lines.Count < MaxWarnings)
                     _lines.Add($"warning: {item.Key} stays in the recycle bin: {refused.Text}");
             }
@@ -248,7 +248,7 @@ public sealed class RecycleRestoreOperation(
         {
             if (Caller.IsAdmin || RecycleBin.IsOwn(Who, owner))
                 return null;
-            var (project, _) = await Keeper.LookAsync(Bin.Child(bin));
+            var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
             if (project is not null && AccessRules.May(Caller, project.Self, Intent.Read))
                 return null;
         }
@@ -256,7 +256,7 @@ public sealed class RecycleRestoreOperation(
     }
 
     /// <summary>Returns the directory into which the entry is restored.</summary>
-    private async Task<Result<DirectoryId>> FindHomeAsync(EosPath path, Recycled entry)
+    private async Task<Result<DirectoryId>> FindTargetDirectoryAsync(EosPath path, Recycled entry)
     {
         var (home, end) = await KnowAsync(path.Parent);
         if (end is Refused { Why: Errno.NoEntry } && parents)
@@ -275,7 +275,7 @@ public sealed class RecycleRestoreOperation(
     /// <summary>
     /// Renames an entry that occupies the original path, if allowed. Returns null if the path is now free.
     /// </summary>
-    private async Task<Refused?> MakeRoomAsync(EosPath path, DirectoryId home, bool renames)
+    private async Task<Refused?> RenameExistingAsync(EosPath path, DirectoryId home, bool renames)
     {
         var reply = await AskAsync(Lookup(home, path.Name));
         if (reply is not DirectoryProtocol.Found { Entry: { } taken })

@@ -42,7 +42,7 @@ internal abstract class RecycleWalk(
     ImmutableArray<string> date,
     OperationFacts facts,
     IOperationContext context
-) : RecycleKeeper(facts, context)
+) : RecycleBinClient(facts, context)
 {
     private const int Depth = 5;
 
@@ -52,7 +52,7 @@ internal abstract class RecycleWalk(
     /// <returns>An error if the bin cannot be read, otherwise null.</returns>
     public async Task<Refused?> RunAsync()
     {
-        var (bin, end) = await LookAsync(Bin);
+        var (bin, end) = await ReadDirectoryAsync(Bin);
         if (bin is not null)
             await DescendAsync(bin.Directory, []);
         return end as Refused;
@@ -151,7 +151,7 @@ internal sealed class RecycleListing(
     public IReadOnlyList<RecycleItem> Items => _items;
 
     /// <summary>Whether the listing was truncated at its size limit.</summary>
-    public bool IsCut => IsDone;
+    public bool IsTruncated => IsDone;
 
     protected override async Task VisitAsync(RecycleFolder folder)
     {
@@ -190,7 +190,7 @@ internal sealed class RecyclePurge(
     /// </summary>
     public (RecycleKey Key, DirectoryProtocol.Call Call)? Only { get; init; }
 
-    private const int SiblingsAtOnce = 8;
+    private const int MaxConcurrentSiblings = 8;
 
     /// <summary>The number of errors that fit into one report, even with long paths.</summary>
     private const int MaxReported = 100;
@@ -198,12 +198,12 @@ internal sealed class RecyclePurge(
     /// <summary>
     /// The first <see cref="MaxReported"/> errors for entries that could not be removed, with their original paths.
     /// </summary>
-    public IReadOnlyList<Refusal> Left => _left;
+    public IReadOnlyList<Refusal> Errors => _errors;
 
     /// <summary>The number of entries that could not be removed.</summary>
-    public ulong Kept { get; private set; }
+    public ulong FailedCount { get; private set; }
 
-    private readonly List<Refusal> _left = [];
+    private readonly List<Refusal> _errors = [];
 
     protected override async Task VisitAsync(RecycleFolder folder)
     {
@@ -247,7 +247,7 @@ internal sealed class RecyclePurge(
     /// <returns>False if any part of the item remains.</returns>
     private async Task<bool> RemoveAsync(RecycleItem item)
     {
-        if (item.Entry is ChildEntry tree && !await EmptyAsync(item.Parent, tree, item.Path, SiblingsAtOnce))
+        if (item.Entry is ChildEntry tree && !await EmptyAsync(item.Parent, tree, item.Path, MaxConcurrentSiblings))
             return false;
         return await (Only is var (_, call) ? RemoveEntryAsync(call) : WithOwnIdAsync(RemoveEntryAsync));
 
@@ -256,7 +256,7 @@ internal sealed class RecyclePurge(
             if (item.Entry is ChildEntry emptied)
                 return await RemoveEmptyAsync(item.Parent, emptied, item.Path, call);
             var reply = await AskAsync(new DirectoryProtocol.RemoveFile(item.Parent.Id, call, item.Entry.Name));
-            return Note(WhyLeft(reply, item.Entry.Name, item.Path));
+            return RecordOutcome(FailureOf(reply, item.Entry.Name, item.Path));
         }
     }
 
@@ -267,19 +267,19 @@ internal sealed class RecyclePurge(
             new DirectoryProtocol.RemoveFile(directory, call, file.Name)
         );
         return files
-            .Zip(replies, (file, reply) => Note(WhyLeft(reply, file.Name, file.Path)))
+            .Zip(replies, (file, reply) => RecordOutcome(FailureOf(reply, file.Name, file.Path)))
             .ToList()
             .TrueForAll(isGone => isGone);
     }
 
-    private bool Note(Refusal? left)
+    private bool RecordOutcome(Refusal? left)
     {
         if (left is null)
             return true;
 
-        Kept++;
-        if (_left.Count < MaxReported)
-            _left.Add(left);
+        FailedCount++;
+        if (_errors.Count < MaxReported)
+            _errors.Add(left);
         return false;
     }
 
@@ -292,7 +292,10 @@ internal sealed class RecyclePurge(
         ChildEntry tree,
         string path,
         DirectoryProtocol.Call call
-    ) => Note(await RemoveDirectoryAsync(path, above, tree, call) is { Why: not Errno.NoEntry } left ? left : null);
+    ) =>
+        RecordOutcome(
+            await RemoveDirectoryAsync(path, above, tree, call) is { Why: not Errno.NoEntry } left ? left : null
+        );
 
     /// <summary>Empties a directory: removes its files, then its subdirectories.</summary>
     /// <param name="width">The max number of subdirectories that are removed concurrently.</param>

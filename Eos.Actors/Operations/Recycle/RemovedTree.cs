@@ -32,7 +32,7 @@ internal static class RemovedTree
 
         // Versions are restored with their file.
         return contents
-            .Where(item => !EosPath.OfOwn(item.Path).Role.IsFileHistory())
+            .Where(item => !EosPath.ParseUnchecked(item.Path).Role.IsFileHistory())
             .DistinctBy(item => item.Path)
             .OrderBy(item => item.Path, StringComparer.Ordinal);
     }

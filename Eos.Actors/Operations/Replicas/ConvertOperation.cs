@@ -68,7 +68,10 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         if (CodedLayout.Against(layout) is { } bad)
             return bad;
         if (!layout.IsCoded && layout.Stripes > LayoutPolicy.MaxStripes)
-            return new Refusal(Errno.Invalid, $"the number of replicas must be 1 to {LayoutPolicy.MaxStripes}, but is {layout.Stripes}");
+            return new Refusal(
+                Errno.Invalid,
+                $"the number of replicas must be 1 to {LayoutPolicy.MaxStripes}, but is {layout.Stripes}"
+            );
         return serving.Length < content.Layout.Needed || serving.IsEmpty
             ? new Refusal(
                 Errno.NetworkUnreachable,

@@ -143,7 +143,8 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             .FirstOrDefault(c => c.Fs == target);
         return !file.Content.Locations.Contains(source)
                 ? new Refusal(Errno.NoEntry, $"no replica on filesystem {source}")
-            : file.Content.Locations.Contains(target) ? new Refusal(Errno.Exists, $"filesystem {target} has a replica already")
+            : file.Content.Locations.Contains(target)
+                ? new Refusal(Errno.Exists, $"filesystem {target} has a replica already")
             : !Serving(file).Contains(source)
                 ? new Refusal(Errno.NetworkUnreachable, $"filesystem {source} is not available for reading")
             : there is null ? new Refusal(Errno.NoEntry, $"there is no filesystem {target}")
@@ -187,7 +188,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
         {
             Modified = file.Times.Modified,
             IsConversion = true,
-            IsSmall = content.Size <= Fst.Capability.SmallBytes && Facts.Format >= Levels.OfPacks,
+            IsSmall = content.Size <= Fst.Capability.SmallBytes && Facts.Format >= Levels.PacksFormat,
             Converts = file.Open,
             IsBackground = IsBackground,
             Generation = content.Generation,

@@ -94,7 +94,7 @@ public sealed class AdjustOperation(AdjustReplicas request, VirtualIdentity who,
         var replies = await ChangeEachAsync(surplus, (fs, call) =>
             new DirectoryProtocol.DropReplica(found.Parent, call, found.Entry.Name, fs) { Keeping = verified }
         );
-        var left = replies.Select(reply => WhyLeft(reply, path.ToString())).FirstOrDefault(why => why is not null);
+        var left = replies.Select(reply => FailureOf(reply, path.ToString())).FirstOrDefault(why => why is not null);
         return left is null
             ? new Arranged(Op, [.. surplus.Select(fs => new ReplicaWork(ReplicaDeed.Drop, fs, null))])
             : Refuse(left);
@@ -122,7 +122,10 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
             );
 
         if (request.Corrects != 0 && found.Record.Content.Layout.IsCoded)
-            return Refuse(Errno.NotSupported, $"{path}: the size and checksum cannot be corrected from a single stripe");
+            return Refuse(
+                Errno.NotSupported,
+                $"{path}: the size and checksum cannot be corrected from a single stripe"
+            );
         if (request.Corrects != 0)
             asked = [asked[0]]; // Several replicas could disagree.
         var text = Capability(path, found.Parent, found.Record, serving);
@@ -167,7 +170,8 @@ public sealed class VerifyOperation(VerifyReplicas request, VirtualIdentity who,
         string? WhyUnfinished(OrderResult result) =>
             result switch
             {
-                { IsPending: true } => "timed out waiting for the result; the filesystem continues the work it has started",
+                { IsPending: true } =>
+                    "timed out waiting for the result; the filesystem continues the work it has started",
                 { IsDone: false } => result.Text,
                 { IsGood: false } when job is null => "the copy is bad; the filesystem is trying to repair it",
                 _ => null,
@@ -264,7 +268,13 @@ public sealed class LayoutOperation(ChangeLayout request, VirtualIdentity who, O
                 )
             );
         if (stripes is < 1 or > LayoutPolicy.MaxStripes)
-            return (now, new Refusal(Errno.Invalid, $"the number of stripes must be 1 to {LayoutPolicy.MaxStripes}, but is {stripes}"));
+            return (
+                now,
+                new Refusal(
+                    Errno.Invalid,
+                    $"the number of stripes must be 1 to {LayoutPolicy.MaxStripes}, but is {stripes}"
+                )
+            );
         if (stripes > 1)
             type = LayoutType.Replica; // A plain layout has only one copy.
         return (
@@ -296,7 +306,7 @@ public sealed class DropReplicaOperation(DropReplica request, VirtualIdentity wh
         // If there is no such replica, let the directory reply, since it recognizes a retry of a completed drop.
         if (file.Content.Locations.Contains(request.Fs))
         {
-            if (ReplicaRules.WhyNeeded(file, found.Entry.Name, request.Fs) is { } needed)
+            if (ReplicaRules.ValidateRedundancy(file, found.Entry.Name, request.Fs) is { } needed)
                 return Refuse(needed, path);
             var drop = DropOf(path, found.Parent, file, request.Fs);
             verified = (await guard.VerifyAsync(drop))[0];

@@ -27,11 +27,11 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         var limits = FindLimits.Find(AccessBook.Parse(Facts.Instance()), Who, Facts.Users(), Facts.Settings);
         var visitor = new Visitor(request.Query, rules, report, Facts, limits)
         {
-            Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { InSleep = true },
+            Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { AvoidsLoading = true },
         };
         if (found is FoundDirectory directory)
         {
-            var way = await FindWayAsync(path, directory.Record.Id, request.After);
+            var way = await FindResumePointAsync(path, directory.Record.Id, request.After);
             var walk = new TreeWalk(Context, visitor, () => Caller, Facts)
             {
                 LearnAsync = LearnLinkAsync,
@@ -73,7 +73,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             if (
                 HasEnough
                 || directory.Self is not { } self
-                || !rules.Fits(directory.Entry?.Name ?? EosPath.OfOwn(directory.Path).Name, self)
+                || !rules.Fits(directory.Entry?.Name ?? EosPath.ParseUnchecked(directory.Path).Name, self)
             )
                 return;
             report.Directories++;
@@ -105,7 +105,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         /// <summary>Adds a file to the results. A hard link is shown as its target file.</summary>
         public async Task AddAsync(string path, DirectoryId parent, FileEntry entry)
         {
-            if (await Shared.ShowAsync(parent, entry) is FileEntry file)
+            if (await Shared.ResolveAsync(parent, entry) is FileEntry file)
                 Add(path, parent, file);
         }
 

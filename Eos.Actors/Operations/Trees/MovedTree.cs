@@ -78,7 +78,9 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
                 new DirectoryProtocol.SetAttributes(directory.Id, call, "", set, [], OnlyNew: false)
             );
             visitor.Directories.ForEach(directory => Facts.Cache.Forget(directory.Id));
-            if (replies.Select(reply => WhyLeft(reply, $"{path}")).FirstOrDefault(why => why is not null) is { } error)
+            if (
+                replies.Select(reply => FailureOf(reply, $"{path}")).FirstOrDefault(why => why is not null) is { } error
+            )
                 return error;
         }
     }

@@ -23,14 +23,14 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private readonly Queue<TreeNode> _toRecycle = new();
 
     /// <summary>Files whose removal may trigger a workflow action. Actions run sequentially.</summary>
-    private readonly Queue<(TreeNode Directory, FileEntry File)> _toAnnounce = new();
+    private readonly Queue<(TreeNode Directory, FileEntry File)> _pendingEvents = new();
 
     /// <summary>Files that need the full <c>rm</c> operation, which also runs sequentially.</summary>
-    private readonly Queue<(TreeNode Directory, FileEntry File)> _toRemoveAlone = new();
+    private readonly Queue<(TreeNode Directory, FileEntry File)> _sequentialRemovals = new();
     private bool _keepsHistory;
     private WorkflowEvents? _events;
     private TreeReport _report = null!;
-    private DirectoryRecord _above = null!;
+    private DirectoryRecord _topParent = null!;
     private ChildEntry _top = null!;
 
     /// <summary>The top directory's path as requested, and with symbolic links resolved.</summary>
@@ -89,7 +89,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     private async Task<IFinal> RemoveTreeAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry top)
     {
-        _above = above;
+        _topParent = above;
         _top = top;
         _events = WorkflowEvents.For(
             request.Head,
@@ -105,8 +105,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             Limit = LimitBelow(path, real),
         };
         await walk.RunAsync([new TreeNode(path.ToString(), 0, top.Id, null, null)]);
-        await AnnounceAsync();
-        await RemoveAloneAsync();
+        await FireEventsAsync();
+        await RemoveSequentiallyAsync();
         await _removals.WhenAllAsync();
         await _report.SendAsync();
         return _report.Done;
@@ -203,11 +203,11 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (role == EntryRole.HardLinkTarget)
             _removals.Start(RemoveFileAsync(directory, file.Name)); // The last link removes it and fires the event.
         else if (KeepsHistory(directory) || (_events is not null && file.File.IsHardLink))
-            _toRemoveAlone.Enqueue((directory, file));
+            _sequentialRemovals.Enqueue((directory, file));
         else if (_events is null || file.File.IsLink)
             _removals.Start(RemoveFileAsync(directory, file.Name));
         else
-            _toAnnounce.Enqueue((directory, file));
+            _pendingEvents.Enqueue((directory, file));
     }
 
     void ITreeVisitor.Leave(TreeNode directory)
@@ -223,8 +223,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     async Task ITreeVisitor.PauseAsync()
     {
-        await AnnounceAsync();
-        await RemoveAloneAsync();
+        await FireEventsAsync();
+        await RemoveSequentiallyAsync();
         if (_toRecycle.Count > 0)
             await RecycleBelowAsync();
         while (Context.OpenQuestions >= Facts.Settings.WalkWidth)
@@ -232,9 +232,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         await _report.SendIfDueAsync();
     }
 
-    private async Task AnnounceAsync()
+    private async Task FireEventsAsync()
     {
-        while (_toAnnounce.TryDequeue(out var next))
+        while (_pendingEvents.TryDequeue(out var next))
         {
             var (directory, file) = next;
             var failure = AccessRules.Check(Caller, directory.Self!, Intent.Delete, file) is null
@@ -255,9 +255,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         }
     }
 
-    private async Task RemoveAloneAsync()
+    private async Task RemoveSequentiallyAsync()
     {
-        while (_toRemoveAlone.TryDequeue(out var next))
+        while (_sequentialRemovals.TryDequeue(out var next))
         {
             var (directory, file) = next;
             var path = RealPathOf(directory).Child(file.Name);
@@ -319,7 +319,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task RemoveFileAsync(TreeNode directory, string name)
     {
         var caller = Caller;
-        if (directory is { IsOfVersions: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
+        if (directory is { IsVersionDirectory: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
         {
             var current =
                 await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
@@ -340,7 +340,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         {
             SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
         });
-        var left = WhyLeft(reply, name, directory.PathOf(name));
+        var left = FailureOf(reply, name, directory.PathOf(name));
         if (reply is DirectoryProtocol.Done)
             _report.Files++;
         else if (left is not null)
@@ -372,11 +372,17 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     {
         var left = directory is { Parent.Self: { } above, Entry: { } child }
             ? await WithOwnIdAsync(call => RemoveDirectoryAsync(directory.Path, above, child, call))
-            : await RemoveDirectoryAsync(directory.Path, _above, _top, Call);
+            : await RemoveDirectoryAsync(directory.Path, _topParent, _top, Call);
         if (left is null)
             _report.Directories++;
         else if (left.Why == Errno.NotEmpty && KeepsHistory(directory))
-            Fail(directory, left with { Text = $"{left.Text}; S3 versions remain until they are removed by their ids" });
+            Fail(
+                directory,
+                left with
+                {
+                    Text = $"{left.Text}; S3 versions remain until they are removed by their ids",
+                }
+            );
         else if (left.Why != Errno.NoEntry)
             Fail(directory, left);
         if (directory.Parent is { } parent)

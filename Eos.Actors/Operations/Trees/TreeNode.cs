@@ -50,13 +50,13 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     public bool HasFailed { get; set; }
 
     /// <summary>The children on the current page whose own pages have not been requested yet.</summary>
-    internal List<ChildEntry> Ahead { get; } = [];
+    internal List<ChildEntry> UnrequestedChildren { get; } = [];
 
     /// <summary>The children whose pages were requested, but that the walk has not reached yet.</summary>
-    internal List<ChildEntry> Begun { get; } = [];
+    internal List<ChildEntry> RequestedChildren { get; } = [];
 
     /// <summary>Whether this is a version directory, to which its parent's permissions apply.</summary>
-    internal bool IsOfVersions =>
+    internal bool IsVersionDirectory =>
         parent?.Self is not null && EntryRoles.OfName(entry?.Name ?? "") == EntryRole.VersionDirectory;
 
     public bool HasPage => _page is not null;
@@ -71,16 +71,16 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
         _page = page;
         _next = 0;
         HasMore = page.More;
-        Ahead.AddRange(page.Entries.OfType<ChildEntry>());
+        UnrequestedChildren.AddRange(page.Entries.OfType<ChildEntry>());
     }
 
     /// <summary>Removes a child from the read-ahead lists when the walk reaches it.</summary>
     internal void Reach(DirectoryId child)
     {
-        if (Ahead.FindIndex(c => c.Id == child) is var ahead and >= 0)
-            Ahead.RemoveAt(ahead);
-        else if (Begun.FindIndex(c => c.Id == child) is var begun and >= 0)
-            Begun.RemoveAt(begun);
+        if (UnrequestedChildren.FindIndex(c => c.Id == child) is var ahead and >= 0)
+            UnrequestedChildren.RemoveAt(ahead);
+        else if (RequestedChildren.FindIndex(c => c.Id == child) is var begun and >= 0)
+            RequestedChildren.RemoveAt(begun);
     }
 
     /// <summary>Marks the directory as having no more entries to visit.</summary>
@@ -105,7 +105,7 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     internal void Release()
     {
         _page = null;
-        Ahead.Clear();
-        Begun.Clear();
+        UnrequestedChildren.Clear();
+        RequestedChildren.Clear();
     }
 }

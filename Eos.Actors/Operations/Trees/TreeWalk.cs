@@ -69,7 +69,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
 
     private readonly List<TreeNode> _nodes = [];
     private readonly Dictionary<DirectoryId, Task<DirectoryProtocol.IReply?>> _reads = [];
-    private readonly Dictionary<Address, int> _asked = [];
+    private readonly Dictionary<Address, int> _pendingReadsByNode = [];
 
     /// <summary>A callback that loads the data needed to check who may read a directory.</summary>
     public Func<DirectoryRecord, Task> LearnAsync { get; init; } = _ => Task.CompletedTask;
@@ -135,7 +135,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     /// <summary>Releases the pages of a distant ancestor, keeping only its cursor.</summary>
     private void Forget(TreeNode node)
     {
-        foreach (var child in node.Begun)
+        foreach (var child in node.RequestedChildren)
             _reads.Remove(child.Id);
         node.Release();
     }
@@ -146,7 +146,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         var plan = visitor.Plan(node);
         if (!_reads.ContainsKey(node.Id))
         {
-            while (!MayAskMore || Asked(node.Id) >= facts.Settings.WalkWidthPerNode)
+            while (!MayAskMore || CountPendingReads(node.Id) >= facts.Settings.WalkWidthPerNode)
                 await context.NextAnswerAsync();
             StartReading(node.Id, node.Cursor, plan);
         }
@@ -184,7 +184,10 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         if (plan == TreeStep.Look || node.IsClosed)
             node.SetEmptyPage();
         else if (
-            (Limit(node) ?? AccessRules.Check(caller(), node.IsOfVersions ? node.Parent!.Self! : self, Intent.Read)) is
+            (
+                Limit(node)
+                ?? AccessRules.Check(caller(), node.IsVersionDirectory ? node.Parent!.Self! : self, Intent.Read)
+            ) is
             { } denied
         )
         {
@@ -200,7 +203,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     /// <summary>Requests the first pages of upcoming directories, in the order in which they will be needed.</summary>
     private void ReadAhead()
     {
-        _asked.Clear();
+        _pendingReadsByNode.Clear();
         foreach (var (directory, read) in _reads)
             if (!read.IsCompleted)
                 Count(directory);
@@ -209,20 +212,20 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         for (var i = _nodes.Count - 1; i >= 0; i--)
         {
             var node = _nodes[i];
-            for (var c = 0; c < node.Ahead.Count; c++)
+            for (var c = 0; c < node.UnrequestedChildren.Count; c++)
             {
                 if (!MayAskMore || candidates-- == 0)
                     return;
-                var child = node.Ahead[c];
-                if (_asked.GetValueOrDefault(NodeOf(child.Id)) >= facts.Settings.WalkWidthPerNode)
+                var child = node.UnrequestedChildren[c];
+                if (_pendingReadsByNode.GetValueOrDefault(NodeOf(child.Id)) >= facts.Settings.WalkWidthPerNode)
                     continue;
-                if (_reads.Count >= max && !MakeRoom(node))
+                if (_reads.Count >= max && !TryEvictPage(node))
                     return;
-                node.Ahead.RemoveAt(c--);
+                node.UnrequestedChildren.RemoveAt(c--);
                 var plan = visitor.Plan(new TreeNode(node.PathOf(child.Name), node.Depth + 1, child.Id, node, child));
                 if (plan is TreeStep.Name or TreeStep.Skip)
                     continue;
-                node.Begun.Add(child);
+                node.RequestedChildren.Add(child);
                 Count(child.Id);
                 StartReading(child.Id, "", plan);
             }
@@ -230,28 +233,28 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     }
 
     private void Count(DirectoryId directory) =>
-        CollectionsMarshal.GetValueRefOrAddDefault(_asked, NodeOf(directory), out _)++;
+        CollectionsMarshal.GetValueRefOrAddDefault(_pendingReadsByNode, NodeOf(directory), out _)++;
 
     private Address NodeOf(DirectoryId directory) => facts.Locations.NodeOf(directory) ?? Address.AllSystems;
 
     /// <summary>Returns the number of pending page reads on the node that hosts a directory.</summary>
-    private int Asked(DirectoryId directory) =>
+    private int CountPendingReads(DirectoryId directory) =>
         _reads.Count(r => !r.Value.IsCompleted && NodeOf(r.Key) == NodeOf(directory));
 
     /// <summary>
     /// Evicts a page that is needed later than those of the given directory's children. It is read again later.
     /// </summary>
-    private bool MakeRoom(TreeNode forNode)
+    private bool TryEvictPage(TreeNode forNode)
     {
         foreach (var node in _nodes)
         {
             if (node == forNode)
                 return false;
-            if (node.Begun.FindLastIndex(c => _reads[c.Id].IsCompleted) is var at and >= 0)
+            if (node.RequestedChildren.FindLastIndex(c => _reads[c.Id].IsCompleted) is var at and >= 0)
             {
-                _reads.Remove(node.Begun[at].Id);
-                node.Ahead.Insert(0, node.Begun[at]);
-                node.Begun.RemoveAt(at);
+                _reads.Remove(node.RequestedChildren[at].Id);
+                node.UnrequestedChildren.Insert(0, node.RequestedChildren[at]);
+                node.RequestedChildren.RemoveAt(at);
                 return true;
             }
         }

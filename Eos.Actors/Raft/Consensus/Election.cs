@@ -10,20 +10,20 @@ public static class Election
 {
     /// <summary>Resets the election timer to a new random timeout.</summary>
     public static RaftState Rearm(RaftState s, Instant now) =>
-        Wait(s, now, s.Settings.ElectionMin, s.Settings.ElectionMax);
+        SetRandomTimeout(s, now, s.Settings.ElectionMin, s.Settings.ElectionMax);
 
     /// <summary>Sets a short first election timeout for a member that has no leader lease to honor.</summary>
     public static RaftState AwaitFirst(RaftState s, Instant now) =>
-        Soon(s with { HeardLeader = now - s.Settings.ElectionMin }, now);
+        SetShortTimeout(s with { HeardLeader = now - s.Settings.ElectionMin }, now);
 
     /// <summary>
     /// Sets a short timeout to retry a pre-vote or yield to another candidate while there is no leader. It lasts about
     /// one heartbeat, longer than a round trip, and is randomized to avoid another collision.
     /// </summary>
-    private static RaftState Soon(RaftState s, Instant now) =>
-        Wait(s, now, s.Settings.Heartbeat / 2, s.Settings.Heartbeat * 1.5);
+    private static RaftState SetShortTimeout(RaftState s, Instant now) =>
+        SetRandomTimeout(s, now, s.Settings.Heartbeat / 2, s.Settings.Heartbeat * 1.5);
 
-    private static RaftState Wait(RaftState s, Instant now, TimeSpan least, TimeSpan max)
+    private static RaftState SetRandomTimeout(RaftState s, Instant now, TimeSpan least, TimeSpan max)
     {
         var next = s.Chance + 0x9E3779B97F4A7C15;
         var z = next;
@@ -40,12 +40,12 @@ public static class Election
             return Step.Create(s);
         if (!s.MayStand || s.DiskBroken || s.NeedsSnapshot)
             return Step.Create(Rearm(s, now));
-        return StandByPreVote(s, now);
+        return StartPreVote(s, now);
     }
 
-    private static Step StandByPreVote(RaftState s, Instant now)
+    private static Step StartPreVote(RaftState s, Instant now)
     {
-        var asking = Soon(s with { Role = RoleKind.PreCandidate, Leader = null, Votes = s.OwnVote }, now);
+        var asking = SetShortTimeout(s with { Role = RoleKind.PreCandidate, Leader = null, Votes = s.OwnVote }, now);
         if (asking.Votes.Count >= asking.Membership.Quorum)
             return Stand(asking, now, byTransfer: false);
         return new Step(
@@ -86,7 +86,7 @@ public static class Election
         if (m.Term <= s.Term || OwesLease(s, now))
             return Step.Create(s, refusal);
         if (m.Last.CompareTo(s.Log.Last) >= 0)
-            return Step.Create(LetGoFirst(s, from, m, now), new Send(from, new PreVote(m.Term, Granted: true)));
+            return Step.Create(YieldToCandidate(s, from, m, now), new Send(from, new PreVote(m.Term, Granted: true)));
         // Both have lost the leader and this member's log is newer, so skip the rest of its election timeout.
         var missesLeader = s is { Role: RoleKind.Follower, Leader: not null };
         return Step.Create(missesLeader ? s with { Deadline = Min(s.Deadline, now) } : s, refusal);
@@ -96,13 +96,13 @@ public static class Election
     /// Yields after granting a pre-vote, to avoid a split vote. Of two pre-candidates with equal logs only one yields,
     /// or both would start over.
     /// </summary>
-    private static RaftState LetGoFirst(RaftState s, MemberId other, AskPreVote m, Instant now)
+    private static RaftState YieldToCandidate(RaftState s, MemberId other, AskPreVote m, Instant now)
     {
         if (s.Role is RoleKind.Candidate or RoleKind.Leader)
             return s;
         if (s.Role == RoleKind.PreCandidate && m.Last == s.Log.Last && s.Self.CompareTo(other) < 0)
             return s;
-        var later = Soon(s with { Role = RoleKind.Follower, Votes = [] }, now);
+        var later = SetShortTimeout(s with { Role = RoleKind.Follower, Votes = [] }, now);
         return later with { Deadline = Max(later.Deadline, s.Deadline) };
     }
 
@@ -155,7 +155,7 @@ public static class Election
             return Step.Create(s);
         if (!m.Granted)
         {
-            var again = Soon(s, now);
+            var again = SetShortTimeout(s, now);
             return Step.Create(again with { Deadline = Min(again.Deadline, s.Deadline) });
         }
         var more = s with { Votes = s.Votes.Add(from) };

@@ -89,7 +89,7 @@ public static class RaftStart
             new(
                 $"the Raft log {Path.Combine(folder, "log.db")} and the state {Path.Combine(folder, "state.db")}",
                 $"do not match: {what}",
-                $". Restore the correct files if you have them{RaftLogRefused.DamageCure}"
+                $". Restore the correct files if you have them{RaftLogRefused.DamageRemedy}"
             )
             {
                 IsDamage = true,

@@ -10,7 +10,7 @@ namespace Eos.Raft;
 public static class Replication
 {
     /// <summary>The number of messages filled from one disk read, to speed up a lagging follower.</summary>
-    private const int MessagesOfRead = 16;
+    private const int MessagesPerRead = 16;
 
     /// <summary>
     /// Makes an elected candidate the leader and appends its no-op marker. The group's first leader appends the initial
@@ -118,12 +118,12 @@ public static class Replication
     /// until its marker is stored. After a crash it could otherwise lead the same term again, with entries that differ
     /// from those an observer received.
     /// </summary>
-    private static bool MaySpeak(RaftState s) => s.Membership.Quorum > 1 || s.StoredUpTo >= s.Lead!.ServesFrom;
+    private static bool CanSend(RaftState s) => s.Membership.Quorum > 1 || s.StoredUpTo >= s.Lead!.ServesFrom;
 
     public static Step Beat(RaftState s, Instant now)
     {
         var lead = s.Lead!;
-        if (!MaySpeak(s))
+        if (!CanSend(s))
             return Step.Create(s);
         return new Step(
             s with
@@ -150,7 +150,7 @@ public static class Replication
     /// <summary>Sends a follower its missing entries, as far as its replication mode and window allow.</summary>
     public static Step Feed(RaftState s, MemberId to, Instant now)
     {
-        if (!MaySpeak(s))
+        if (!CanSend(s))
             return Step.Create(s);
         var p = s.Lead!.Peers[to];
         var effects = ImmutableList.CreateBuilder<Effect>();
@@ -195,7 +195,7 @@ public static class Replication
         {
             if (p.InFlightCount > 0)
                 return p;
-            var messages = p.Next == p.Match.Next ? Math.Min(MessagesOfRead, s.Settings.Window) : 1;
+            var messages = p.Next == p.Match.Next ? Math.Min(MessagesPerRead, s.Settings.Window) : 1;
             effects.Add(new ReadLog(to, p.Next, (ulong)messages * s.Settings.MessageBytes));
             return p.ToProbe(p.Next) with { Waiting = now };
         }

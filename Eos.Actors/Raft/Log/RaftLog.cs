@@ -17,14 +17,14 @@ namespace Eos.Raft;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLog : IDisposable
 {
-    private const int TidyPiece = 256;
+    private const int CleanupStepSize = 256;
 
     private sealed record Write(Func<RaftLogRows, LogPosition> Apply, Action<LogPosition> Done);
 
     /// <summary>A transaction whose commit may have failed, with the resulting log state and write results.</summary>
-    private sealed record Doubt(RaftLogRows.Ends With, LogPosition[] Told);
+    private sealed record UncertainCommit(RaftLogRows.LogBounds State, LogPosition[] Results);
 
-    private sealed record Question(LogIndex From, ulong MaxBytes, Action<RaftLogSlice> Found);
+    private sealed record LogReadRequest(LogIndex From, ulong MaxBytes, Action<RaftLogSlice> Found);
 
     private readonly object _gate = new();
     private readonly string _file;
@@ -33,18 +33,18 @@ public sealed class RaftLog : IDisposable
     private readonly Action<Exception?> _health;
     private readonly Thread _thread;
     private List<Write> _waiting = [];
-    private readonly List<Question> _asked = [];
+    private readonly List<LogReadRequest> _queuedReads = [];
     private LogIndex _trimTo;
     private bool _closing;
 
     // Used only by the log's thread.
     private readonly List<Write> _group = [];
-    private readonly List<Question> _questions = [];
+    private readonly List<LogReadRequest> _reads = [];
     private SqliteFile? _db;
     private RaftLogRows _rows;
-    private Doubt? _doubt;
+    private UncertainCommit? _uncertain;
     private LogIndex _trimming;
-    private bool _untidy = true; // An earlier run may have left cleanup work.
+    private bool _needsCleanup = true; // An earlier run may have left cleanup work.
     private bool _failing;
     private bool _broken;
 
@@ -155,7 +155,7 @@ public sealed class RaftLog : IDisposable
     {
         lock (_gate)
         {
-            _asked.Add(new Question(from, maxBytes, found));
+            _queuedReads.Add(new LogReadRequest(from, maxBytes, found));
             Monitor.Pulse(_gate);
         }
     }
@@ -184,28 +184,28 @@ public sealed class RaftLog : IDisposable
 
     private void Run()
     {
-        while (Take())
+        while (WaitForWork())
         {
             var works = !_broken && StoreGroup();
             if (!_broken)
-                works &= Answer();
+                works &= ServeReads();
             if (works)
-                Works();
+                ReportRecovery();
             if (!_broken)
                 continue;
             _group.Clear();
-            _questions.Clear();
+            _reads.Clear();
         }
         _db?.Dispose();
     }
 
-    private bool Take()
+    private bool WaitForWork()
     {
         lock (_gate)
         {
             if (_failing && !_broken && !_closing)
                 Monitor.Wait(_gate, _settings.RetryInterval);
-            while (_waiting.Count == 0 && _asked.Count == 0 && (!_failing || _broken) && !HasTidying)
+            while (_waiting.Count == 0 && _queuedReads.Count == 0 && (!_failing || _broken) && !HasCleanupWork)
             {
                 if (_closing)
                     return false;
@@ -213,29 +213,29 @@ public sealed class RaftLog : IDisposable
             }
             if (_closing && (_failing || _broken))
                 return false;
-            if (_doubt is null)
+            if (_uncertain is null)
             {
                 _group.AddRange(_waiting);
                 _waiting.Clear();
             }
-            _questions.AddRange(_asked);
-            _asked.Clear();
-            _untidy |= _trimTo > _trimming;
+            _reads.AddRange(_queuedReads);
+            _queuedReads.Clear();
+            _needsCleanup |= _trimTo > _trimming;
             _trimming = _trimTo;
             return true;
         }
     }
 
-    private bool HasTidying => !_broken && !_closing && (_untidy || _trimTo > _trimming);
+    private bool HasCleanupWork => !_broken && !_closing && (_needsCleanup || _trimTo > _trimming);
 
     /// <summary>Stores the pending writes in one transaction. Returns true if none remain.</summary>
     private bool StoreGroup()
     {
-        if (_group.Count == 0 && !_untidy && !_failing)
+        if (_group.Count == 0 && !_needsCleanup && !_failing)
             return true;
-        if (!Opened())
+        if (!EnsureOpen())
             return false;
-        var before = _rows.Now;
+        var before = _rows.Current;
         var ends = new LogPosition[_group.Count];
         var untidy = false;
         try
@@ -243,9 +243,9 @@ public sealed class RaftLog : IDisposable
             _db!.Run("BEGIN IMMEDIATE");
             for (var i = 0; i < ends.Length; i++)
                 ends[i] = _group[i].Apply(_rows);
-            if (_untidy)
-                untidy = _rows.Trim(_trimming, TidyPiece) | _rows.Vacuum(TidyPiece);
-            _doubt = new Doubt(_rows.Now, ends);
+            if (_needsCleanup)
+                untidy = _rows.Trim(_trimming, CleanupStepSize) | _rows.Vacuum(CleanupStepSize);
+            _uncertain = new UncertainCommit(_rows.Current, ends);
             _db.Run("COMMIT");
         }
         catch (Exception e)
@@ -253,15 +253,15 @@ public sealed class RaftLog : IDisposable
             Undo(e, before);
             return false;
         }
-        _untidy = untidy;
-        Tell(ends);
+        _needsCleanup = untidy;
+        CompleteWrites(ends);
         Checkpoint();
         return true;
     }
 
-    private void Tell(LogPosition[] ends)
+    private void CompleteWrites(LogPosition[] ends)
     {
-        _doubt = null;
+        _uncertain = null;
         for (var i = 0; i < ends.Length; i++)
             _group[i].Done(ends[i]);
         _group.Clear();
@@ -272,7 +272,7 @@ public sealed class RaftLog : IDisposable
     {
         try
         {
-            _rows.Checkpoint(_settings.CheckpointAfter, _untidy);
+            _rows.Checkpoint(_settings.CheckpointAfter, _needsCleanup);
         }
         catch (SqliteFailure failure)
         {
@@ -282,9 +282,9 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>Rolls back a failed transaction. After any error but a full disk, the file is reopened.</summary>
-    private void Undo(Exception failure, RaftLogRows.Ends before)
+    private void Undo(Exception failure, RaftLogRows.LogBounds before)
     {
-        _rows.Forget(before);
+        _rows.RevertTo(before);
         try
         {
             if (_db is { InTransaction: true })
@@ -296,12 +296,12 @@ public sealed class RaftLog : IDisposable
         }
         if (failure is not SqliteFailure { IsFull: true })
             Close();
-        Failed(failure);
+        ReportFailure(failure);
     }
 
-    private void Failed(Exception failure)
+    private void ReportFailure(Exception failure)
     {
-        _broken = !RaftLogRefused.MayPass(failure);
+        _broken = !RaftLogRefused.IsTransient(failure);
         if (!_failing || _broken)
             _health(
                 failure is SqliteFailure { IsDamage: true } damage ? RaftLogRefused.FromFailure(damage, _file) : failure
@@ -309,7 +309,7 @@ public sealed class RaftLog : IDisposable
         _failing = true;
     }
 
-    private void Works()
+    private void ReportRecovery()
     {
         if (_failing)
             _health(null);
@@ -324,7 +324,7 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>Reopens the file if it is closed. Returns false if that fails.</summary>
-    private bool Opened()
+    private bool EnsureOpen()
     {
         if (_db is not null)
             return true;
@@ -335,7 +335,9 @@ public sealed class RaftLog : IDisposable
         }
         catch (Exception e)
         {
-            Failed(e is RaftLogRefused { InnerException: { } cause } && RaftLogRefused.MayPass(cause) ? cause : e);
+            ReportFailure(
+                e is RaftLogRefused { InnerException: { } cause } && RaftLogRefused.IsTransient(cause) ? cause : e
+            );
             return false;
         }
     }
@@ -350,16 +352,16 @@ public sealed class RaftLog : IDisposable
         {
             var rows = new RaftLogRows(db);
             rows.Load();
-            var isAsBefore = rows.Now.Agrees(_rows.Now);
-            if (!isAsBefore && _doubt?.With.Agrees(rows.Now) != true)
+            var isAsBefore = rows.Current.Agrees(_rows.Current);
+            if (!isAsBefore && _uncertain?.State.Agrees(rows.Current) != true)
                 throw RaftLogRefused.Damaged(
                     _file,
-                    $"it ended at {_rows.Now.Last}, but ends at {rows.Now.Last} after being reopened"
+                    $"it ended at {_rows.Current.Last}, but ends at {rows.Current.Last} after being reopened"
                 );
             _db = db;
             _rows = rows;
             if (!isAsBefore)
-                Tell(_doubt!.Told);
+                CompleteWrites(_uncertain!.Results);
         }
         catch
         {
@@ -370,26 +372,26 @@ public sealed class RaftLog : IDisposable
     }
 
     /// <summary>Serves pending reads, and returns true if none remain. Failed reads are retried in order.</summary>
-    private bool Answer()
+    private bool ServeReads()
     {
-        if (_questions.Count == 0)
+        if (_reads.Count == 0)
             return true;
-        if (!Opened())
+        if (!EnsureOpen())
             return false;
         var slices = new List<RaftLogSlice>();
         try
         {
-            foreach (var q in _questions)
+            foreach (var q in _reads)
                 slices.Add(_rows.Read(q.From, q.MaxBytes));
         }
         catch (Exception e)
         {
             Close();
-            Failed(e);
+            ReportFailure(e);
         }
         for (var i = 0; i < slices.Count; i++)
-            _questions[i].Found(slices[i]);
-        _questions.RemoveRange(0, slices.Count);
-        return _questions.Count == 0;
+            _reads[i].Found(slices[i]);
+        _reads.RemoveRange(0, slices.Count);
+        return _reads.Count == 0;
     }
 }

@@ -33,7 +33,7 @@ public sealed record RaftLogSlice(LogPosition Previous, ImmutableArray<LogBatch>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RaftLogRefused : Exception
 {
-    internal const string DamageCure =
+    internal const string DamageRemedy =
         ". A member that has lost data must not vote. While a majority of the members is running, the node is removed (raft-remove-member) and added again (raft-add-observer) automatically. Otherwise restore from this folder or from a backup: eos restore FROM --data FOLDER --cluster NEW-ID (see the runbook)";
 
     internal RaftLogRefused(string subject, string what, string cure, Exception? cause = null)
@@ -49,10 +49,13 @@ public sealed class RaftLogRefused : Exception
         new($"the Raft log {file}", what, cure, cause);
 
     internal static RaftLogRefused Damaged(string file, string what, Exception? cause = null) =>
-        new($"the Raft log {file}", $"is damaged: {what}", DamageCure, cause) { IsDamage = true };
+        new($"the Raft log {file}", $"is damaged: {what}", DamageRemedy, cause) { IsDamage = true };
 
     internal static RaftLogRefused Missing(string file) =>
-        new($"the Raft log {file}", "is missing", $". Restore the file if you still have it{DamageCure}") { IsDamage = true };
+        new($"the Raft log {file}", "is missing", $". Restore the file if you still have it{DamageRemedy}")
+        {
+            IsDamage = true,
+        };
 
     internal static RaftLogRefused FromFailure(SqliteFailure e, string file) =>
         e switch
@@ -63,10 +66,15 @@ public sealed class RaftLogRefused : Exception
         };
 
     internal static RaftLogRefused Unusable(string file, Exception e) =>
-        File(file, $"can't be opened: {e.Message}", ". Make sure that its folder exists, is writable and has free space", e);
+        File(
+            file,
+            $"can't be opened: {e.Message}",
+            ". Make sure that its folder exists, is writable and has free space",
+            e
+        );
 
     /// <summary>Checks whether an error may be transient. All other errors are permanent.</summary>
-    internal static bool MayPass(Exception failure) =>
+    internal static bool IsTransient(Exception failure) =>
         failure is SqliteFailure { IsDamage: false } or IOException or UnauthorizedAccessException;
 }
 
@@ -85,11 +93,11 @@ internal static class RaftLogFile
         SqliteFile? db = null;
         try
         {
-            Settle(file, identity, settings);
-            db = OpenAlone(file, identity, create, settings, out var isNew);
+            SyncAfterCrash(file, identity, settings);
+            db = OpenExclusive(file, identity, create, settings, out var isNew);
             Prepare(db, settings);
             if (isNew)
-                Begin(db, identity, create);
+                CreateSchema(db, identity, create);
             // SQLite also syncs the folder, but ignores errors.
             StableStorage.FlushFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
             return db;
@@ -110,12 +118,12 @@ internal static class RaftLogFile
     /// failed fsync, the page cache may hold data that is not on disk and not marked dirty, and SQLite would read it.
     /// The database needs no rewrite, because the write-ahead file holds everything that was not synced to it.
     /// </summary>
-    private static void Settle(string file, RaftLogIdentity identity, RaftLogSettings settings)
+    private static void SyncAfterCrash(string file, RaftLogIdentity identity, RaftLogSettings settings)
     {
         var ahead = file + "-wal";
         if (!File.Exists(file) || !File.Exists(ahead))
             return;
-        var db = OpenAlone(file, identity, create: false, settings, out _);
+        var db = OpenExclusive(file, identity, create: false, settings, out _);
         try
         {
             StableStorage.WriteAgain(ahead);
@@ -128,7 +136,7 @@ internal static class RaftLogFile
     }
 
     /// <summary>Opens the database with an exclusive lock, so SQLite needs no shared memory file.</summary>
-    private static SqliteFile OpenAlone(
+    private static SqliteFile OpenExclusive(
         string file,
         RaftLogIdentity identity,
         bool create,
@@ -146,7 +154,7 @@ internal static class RaftLogFile
             if (isNew)
                 db.Run("PRAGMA auto_vacuum = INCREMENTAL");
             if (!isNew)
-                Check(db, identity);
+                CheckOwner(db, identity);
             return db;
         }
         catch
@@ -183,7 +191,7 @@ internal static class RaftLogFile
         db.Run($"PRAGMA journal_size_limit = {settings.CheckpointAfter * 2}");
     }
 
-    private static void Begin(SqliteFile db, RaftLogIdentity identity, bool create)
+    private static void CreateSchema(SqliteFile db, RaftLogIdentity identity, bool create)
     {
         if (!create)
             throw RaftLogRefused.Damaged(db.Path, "it is empty");
@@ -202,7 +210,7 @@ internal static class RaftLogFile
         db.Run("COMMIT");
     }
 
-    private static void Check(SqliteFile db, RaftLogIdentity identity)
+    private static void CheckOwner(SqliteFile db, RaftLogIdentity identity)
     {
         if (OwnerOf(db) is var owner && owner != identity)
             throw RaftLogRefused.File(

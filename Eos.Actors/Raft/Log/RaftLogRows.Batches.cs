@@ -36,13 +36,15 @@ internal sealed partial class RaftLogRows
     /// </summary>
     public RaftLogSlice Read(LogIndex from, ulong maxBytes)
     {
-        if (from <= _ends.Base.Index || from > _ends.Last.Index)
+        if (from <= _bounds.Base.Index || from > _bounds.Last.Index)
             return new RaftLogSlice(LogPosition.Start, []);
         var holder = LastUpTo(from) ?? throw Damage($"entry {from} is missing");
         var previous =
-            holder.First.Previous == _ends.Base.Index
-                ? _ends.Base
-                : (LastUpTo(holder.First.Previous) ?? throw Damage($"entry {holder.First.Previous} is missing")).Position;
+            holder.First.Previous == _bounds.Base.Index
+                ? _bounds.Base
+                : (
+                    LastUpTo(holder.First.Previous) ?? throw Damage($"entry {holder.First.Previous} is missing")
+                ).Position;
         var found = ImmutableArray.CreateBuilder<LogBatch>();
         var next = holder.First;
         var bytes = 0ul;
@@ -67,7 +69,7 @@ internal sealed partial class RaftLogRows
         if (db.FindCorruption() is { } corruption)
             throw Damage(corruption);
 
-        var next = _ends.Base.Index.Next;
+        var next = _bounds.Base.Index.Next;
         using var rows = db.Query(Select + "ORDER BY first").Rows();
         while (rows.Next())
             next =
@@ -89,11 +91,11 @@ internal sealed partial class RaftLogRows
 
     private void Insert(LogBatch batch)
     {
-        if (batch.First != _ends.Last.Index.Next)
+        if (batch.First != _bounds.Last.Index.Next)
             throw new InvalidOperationException(
-                $"batch {batch.First} does not follow {_ends.Last.Index}, the end of {db.Path}"
+                $"batch {batch.First} does not follow {_bounds.Last.Index}, the end of {db.Path}"
             );
-        if (_ends.Last == _ends.Base || batch.Term != _ends.Last.Term)
+        if (_bounds.Last == _bounds.Base || batch.Term != _bounds.Last.Term)
             db.Query("INSERT OR IGNORE INTO terms (term, first) VALUES (?1, ?2)")
                 .Bind(1, batch.Term.Value)
                 .Bind(2, batch.First.Value)
@@ -110,7 +112,7 @@ internal sealed partial class RaftLogRows
             .Bind(6, payload.Span)
             .Bind(
                 7,
-                Sum(
+                Checksum(
                     batch.First.Value,
                     batch.Count,
                     batch.Term.Value,
@@ -120,20 +122,22 @@ internal sealed partial class RaftLogRows
                 )
             )
             .Run();
-        _ends = _ends with { Last = batch.Position, LastTime = batch.LogTime };
+        _bounds = _bounds with { Last = batch.Position, LastTime = batch.LogTime };
     }
 
     private void Truncate(LogIndex from)
     {
-        if (from <= _ends.Base.Index)
+        if (from <= _bounds.Base.Index)
             throw new InvalidOperationException(
-                $"can't truncate {db.Path} at {from}: the log begins after {_ends.Base.Index}"
+                $"can't truncate {db.Path} at {from}: the log begins after {_bounds.Base.Index}"
             );
         db.Query("DELETE FROM batches WHERE first >= ?1").Bind(1, from.Value).Run();
         db.Query("DELETE FROM terms WHERE first >= ?1").Bind(1, from.Value).Run();
         LoadLast();
-        if (_ends.Last.Index != from.Previous)
-            throw new InvalidOperationException($"can't truncate {db.Path} at {from}: the index is in the middle of a batch");
+        if (_bounds.Last.Index != from.Previous)
+            throw new InvalidOperationException(
+                $"can't truncate {db.Path} at {from}: the index is in the middle of a batch"
+            );
     }
 
     private void DropUpTo(LogBatch last)
@@ -142,20 +146,20 @@ internal sealed partial class RaftLogRows
         db.Query("DELETE FROM terms WHERE term < (SELECT max(term) FROM terms WHERE first <= ?1)")
             .Bind(1, last.Last.Next.Value)
             .Run();
-        _ends = _ends with { Base = last.Position, BaseTime = last.LogTime };
-        SaveHard();
+        _bounds = _bounds with { Base = last.Position, BaseTime = last.LogTime };
+        SaveHardState();
     }
 
     private void LoadLast()
     {
         var batch = LastUpTo(new LogIndex(long.MaxValue));
-        _ends = batch is null
-            ? _ends with
+        _bounds = batch is null
+            ? _bounds with
             {
-                Last = _ends.Base,
-                LastTime = _ends.BaseTime,
+                Last = _bounds.Base,
+                LastTime = _bounds.BaseTime,
             }
-            : _ends with
+            : _bounds with
             {
                 Last = batch.Position,
                 LastTime = batch.LogTime,
@@ -176,7 +180,7 @@ internal sealed partial class RaftLogRows
         var time = row.Long(3);
         var kind = row.Long(4);
         var payload = row.Blob(5);
-        if (row.Long(6) != Sum(first, count, term, time, kind, payload))
+        if (row.Long(6) != Checksum(first, count, term, time, kind, payload))
             throw Damage($"the row of entry {first} has a wrong checksum");
         var membership = kind == (long)BatchKind.Membership ? RaftWire.Members.Decode(payload) : null;
         return new LogBatch(

@@ -16,7 +16,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     private const string Select = "SELECT first, count, term, time, kind, payload, crc FROM batches ";
 
     /// <summary>The hard state and the end of the log.</summary>
-    public readonly record struct Ends(
+    public readonly record struct LogBounds(
         Term Term,
         MemberId? Vote,
         LogPosition Base,
@@ -27,14 +27,14 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     )
     {
         /// <summary>Checks whether two states are equal, ignoring how far the log was trimmed.</summary>
-        public bool Agrees(Ends other) => this with { Base = other.Base, BaseTime = other.BaseTime } == other;
+        public bool Agrees(LogBounds other) => this with { Base = other.Base, BaseTime = other.BaseTime } == other;
     }
 
-    private Ends _ends;
-    private bool _gave;
-    private long _ahead;
+    private LogBounds _bounds;
+    private bool _hasVacuumed;
+    private long _walBytes;
 
-    public Ends Now => _ends;
+    public LogBounds Current => _bounds;
 
     public static void Create(SqliteFile db)
     {
@@ -54,7 +54,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
             "CREATE TABLE traces (member TEXT PRIMARY KEY, folder TEXT NOT NULL, epoch INTEGER NOT NULL, term "
                 + "INTEGER NOT NULL, last_term INTEGER NOT NULL, last INTEGER NOT NULL) WITHOUT ROWID"
         );
-        new RaftLogRows(db).SaveHard();
+        new RaftLogRows(db).SaveHardState();
     }
 
     /// <summary>Loads the hard state and the end of the log, in constant time.</summary>
@@ -71,7 +71,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
                 throw Damage("the row of term and vote is missing");
             var at = new LogPosition(new Term(rows.ULong(2)), new LogIndex(rows.ULong(3)));
             var time = TimeSpan.FromTicks(rows.Long(4));
-            _ends = new Ends(
+            _bounds = new LogBounds(
                 new Term(rows.ULong(0)),
                 rows.IsNull(1) ? null : new MemberId(rows.Text(1)),
                 at,
@@ -80,15 +80,15 @@ internal sealed partial class RaftLogRows(SqliteFile db)
                 time,
                 new LogPosition(new Term(rows.ULong(5)), new LogIndex(rows.ULong(6)))
             );
-            if (rows.Long(7) != HardSum(_ends))
+            if (rows.Long(7) != HardStateChecksum(_bounds))
                 throw Damage("the row of term and vote has a wrong checksum");
         }
         LoadLast();
-        if (_ends.Last == _ends.Base)
+        if (_bounds.Last == _bounds.Base)
             return;
         using var first = db.Query(Select + "ORDER BY first LIMIT 1").Rows();
-        if (!first.Next() || Batch(first).First != _ends.Base.Index.Next)
-            throw Damage($"its entries do not begin after {_ends.Base.Index}");
+        if (!first.Next() || Batch(first).First != _bounds.Base.Index.Next)
+            throw Damage($"its entries do not begin after {_bounds.Base.Index}");
     }
 
     /// <summary>Returns the random folder id that was generated when the log was created.</summary>
@@ -135,7 +135,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
                 .Bind(6, trace.Last.Index.Value)
                 .Run();
         }
-        return _ends.Last;
+        return _bounds.Last;
     }
 
     /// <summary>Reads a member's initial state, without batches, in time linear in terms and memberships.</summary>
@@ -144,23 +144,25 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         var terms = ImmutableArray.CreateBuilder<(Term Term, LogIndex First)>();
         using (var rows = db.Query("SELECT term, first FROM terms ORDER BY term").Rows())
             while (rows.Next())
-                terms.Add((new Term(rows.ULong(0)), LogIndex.Max(new LogIndex(rows.ULong(1)), _ends.Base.Index.Next)));
-        var known = _ends.Last == _ends.Base ? [] : terms.ToImmutable();
-        if (_ends.Last != _ends.Base && (known.IsEmpty || known[^1].Term != _ends.Last.Term))
+                terms.Add(
+                    (new Term(rows.ULong(0)), LogIndex.Max(new LogIndex(rows.ULong(1)), _bounds.Base.Index.Next))
+                );
+        var known = _bounds.Last == _bounds.Base ? [] : terms.ToImmutable();
+        if (_bounds.Last != _bounds.Base && (known.IsEmpty || known[^1].Term != _bounds.Last.Term))
             throw Damage("its table of terms does not match its entries");
-        var view = new LogView(_ends.Base, known, [], _ends.Last);
+        var view = new LogView(_bounds.Base, known, [], _bounds.Last);
         VerifyTerms(view);
         var memberships = ImmutableArray.CreateBuilder<(LogIndex, Membership)>();
         using (var rows = db.Query(Select + $"WHERE kind = {(int)BatchKind.Membership} ORDER BY first").Rows())
             while (rows.Next())
                 memberships.Add((Batch(rows).First, Batch(rows).Membership!));
         return new RaftLogContents(
-            _ends.Term,
-            _ends.Vote,
+            _bounds.Term,
+            _bounds.Vote,
             view,
             memberships.ToImmutable(),
-            _ends.LastTime,
-            _ends.Expected,
+            _bounds.LastTime,
+            _bounds.Expected,
             Folder(),
             Traces()
         );
@@ -169,16 +171,16 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     /// <summary>Applies a write and returns the new end of the log. Must run in a transaction.</summary>
     public LogPosition Put(Persist what)
     {
-        if (what.TruncateFrom is { } from && from <= _ends.Last.Index)
+        if (what.TruncateFrom is { } from && from <= _bounds.Last.Index)
             Truncate(from);
         foreach (var batch in what.Batches)
-            if (batch.First > _ends.Base.Index)
+            if (batch.First > _bounds.Base.Index)
                 Insert(batch);
-        if (what.Term == _ends.Term && what.Vote == _ends.Vote)
-            return _ends.Last;
-        _ends = _ends with { Term = what.Term, Vote = what.Vote };
-        SaveHard();
-        return _ends.Last;
+        if (what.Term == _bounds.Term && what.Vote == _bounds.Vote)
+            return _bounds.Last;
+        _bounds = _bounds with { Term = what.Term, Vote = what.Vote };
+        SaveHardState();
+        return _bounds.Last;
     }
 
     /// <summary>
@@ -187,11 +189,11 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     /// </summary>
     public LogPosition Expect(LogPosition position)
     {
-        if (position == _ends.Expected)
-            return _ends.Last;
-        _ends = _ends with { Expected = position };
-        SaveHard();
-        return _ends.Last;
+        if (position == _bounds.Expected)
+            return _bounds.Last;
+        _bounds = _bounds with { Expected = position };
+        SaveHardState();
+        return _bounds.Last;
     }
 
     /// <summary>
@@ -199,18 +201,18 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     /// </summary>
     public LogPosition StartAfter(LogPosition position, TimeSpan logTime)
     {
-        if (position.Index <= _ends.Base.Index)
-            return _ends.Last;
+        if (position.Index <= _bounds.Base.Index)
+            return _bounds.Last;
         if (LastUpTo(position.Index) is { } found && found.Position == position)
         {
             DropUpTo(found);
-            return _ends.Last;
+            return _bounds.Last;
         }
         db.Run("DELETE FROM batches");
         db.Run("DELETE FROM terms");
-        _ends = _ends with { Base = position, BaseTime = logTime, Last = position, LastTime = logTime };
-        SaveHard();
-        return _ends.Last;
+        _bounds = _bounds with { Base = position, BaseTime = logTime, Last = position, LastTime = logTime };
+        SaveHardState();
+        return _bounds.Last;
     }
 
     /// <summary>
@@ -225,7 +227,7 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         if (give <= 0)
             return false;
         db.Run($"PRAGMA incremental_vacuum({Math.Min(give, max)})");
-        _gave = true;
+        _hasVacuumed = true;
         return give > max;
     }
 
@@ -235,33 +237,33 @@ internal sealed partial class RaftLogRows(SqliteFile db)
     /// </summary>
     public void Checkpoint(long after, bool givesMore)
     {
-        _ahead += db.TakePagesWritten() * PageSize;
-        if (!db.IsCheckpointDue(_ahead, after) && (!_gave || givesMore))
+        _walBytes += db.TakePagesWritten() * PageSize;
+        if (!db.IsCheckpointDue(_walBytes, after) && (!_hasVacuumed || givesMore))
             return;
         db.Run("PRAGMA wal_checkpoint(PASSIVE)");
-        _gave = false;
-        _ahead = 0;
+        _hasVacuumed = false;
+        _walBytes = 0;
     }
 
     /// <summary>Restores the cached state after a rollback.</summary>
-    public void Forget(Ends before) => _ends = before;
+    public void RevertTo(LogBounds before) => _bounds = before;
 
-    private void SaveHard() =>
+    private void SaveHardState() =>
         db.Query(
                 "INSERT OR REPLACE INTO hard (id, term, vote, base_term, base, base_time, expected_term, expected, "
                     + "crc) VALUES (1, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"
             )
-            .Bind(1, _ends.Term.Value)
-            .Bind(2, _ends.Vote?.Value)
-            .Bind(3, _ends.Base.Term.Value)
-            .Bind(4, _ends.Base.Index.Value)
-            .Bind(5, _ends.BaseTime.Ticks)
-            .Bind(6, _ends.Expected.Term.Value)
-            .Bind(7, _ends.Expected.Index.Value)
-            .Bind(8, HardSum(_ends))
+            .Bind(1, _bounds.Term.Value)
+            .Bind(2, _bounds.Vote?.Value)
+            .Bind(3, _bounds.Base.Term.Value)
+            .Bind(4, _bounds.Base.Index.Value)
+            .Bind(5, _bounds.BaseTime.Ticks)
+            .Bind(6, _bounds.Expected.Term.Value)
+            .Bind(7, _bounds.Expected.Index.Value)
+            .Bind(8, HardStateChecksum(_bounds))
             .Run();
 
-    private static uint Sum(ulong first, ulong count, ulong term, long time, long kind, ReadOnlySpan<byte> payload)
+    private static uint Checksum(ulong first, ulong count, ulong term, long time, long kind, ReadOnlySpan<byte> payload)
     {
         Span<byte> head = stackalloc byte[40];
         BinaryPrimitives.WriteUInt64LittleEndian(head, first);
@@ -272,11 +274,11 @@ internal sealed partial class RaftLogRows(SqliteFile db)
         return ~Castagnoli.Update(Castagnoli.Update(Castagnoli.Start, head), payload);
     }
 
-    private static uint HardSum(Ends e)
+    private static uint HardStateChecksum(LogBounds e)
     {
         var vote = System.Text.Encoding.UTF8.GetBytes(e.Vote?.Value ?? "");
-        var expected = Sum(e.Expected.Term.Value, e.Expected.Index.Value, 0, 0, 0, vote);
-        return Sum(
+        var expected = Checksum(e.Expected.Term.Value, e.Expected.Index.Value, 0, 0, 0, vote);
+        return Checksum(
             e.Term.Value,
             e.Base.Term.Value,
             e.Base.Index.Value,

@@ -25,9 +25,9 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
             {
                 var free = new DriveInfo(folder).AvailableFreeSpace;
                 if (!File.Exists(_file) && free / 2 >= size)
-                    Make();
+                    Create();
                 else if (File.Exists(_file) && free < size / 4)
-                    Use();
+                    Release();
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -36,7 +36,7 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
         }
     }
 
-    private void Make()
+    private void Create()
     {
         File.OpenHandle(_file, FileMode.CreateNew, FileAccess.Write, preallocationSize: size).Dispose();
         if (_isUsed)
@@ -44,7 +44,7 @@ internal sealed class SpaceReserve(string folder, long size, Action<Exception?> 
         _isUsed = false;
     }
 
-    private void Use()
+    private void Release()
     {
         File.Delete(_file);
         _isUsed = true;

@@ -15,7 +15,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
 
     /// <summary>The max number of records buffered during write errors. The rest are counted and dropped.</summary>
     private const int MaxWaiting = 1_000_000;
-    private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FlushInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(6);
 
     private readonly AuditSettings _settings;
@@ -32,14 +32,14 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
     public AuditLog(AuditSettings settings, TrafficSettings files, IClock clock)
     {
         var system = Context.System;
-        (_settings, _client, _clock) = (settings, new(() => OwnClient.Connect(system, Name)), clock);
+        (_settings, _client, _clock) = (settings, new(() => LocalRootClient.Connect(system, Name)), clock);
         _files = new AuditFiles(Path.Combine(files.Folder, AuditFiles.Folder), settings.Rotation);
         Receive<AuditRecord>(
             _ => settings.Mode == AuditSettings.ByAttribute,
-            record => ModeOfAsync(record).PipeTo(Self, success: mode => new Judged(record, mode))
+            record => ModeOfAsync(record).PipeTo(Self, success: mode => new ModeResolved(record, mode))
         );
-        Receive<AuditRecord>(record => Keep(record, settings.Mode));
-        Receive<Judged>(judged => Keep(judged.Record, judged.Mode));
+        Receive<AuditRecord>(record => BufferRecord(record, settings.Mode));
+        Receive<ModeResolved>(judged => BufferRecord(judged.Record, judged.Mode));
         Receive<Flush>(_ => Write());
         var deletion = DeletionGate.Of(Context.System);
         Receive<Prune>(_ => Attempt(() => files.Prune(AuditFiles.Folder, deletion.ExpiryTime(clock.Now))));
@@ -49,13 +49,13 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(nameof(Flush), new Flush(), Step);
-        Timers.StartPeriodicTimer(nameof(Prune), new Prune(), 60 * Step, PruneInterval);
+        Timers.StartPeriodicTimer(nameof(Flush), new Flush(), FlushInterval);
+        Timers.StartPeriodicTimer(nameof(Prune), new Prune(), 60 * FlushInterval, PruneInterval);
     }
 
     protected override void PostStop() => Write();
 
-    private void Keep(AuditRecord record, string mode)
+    private void BufferRecord(AuditRecord record, string mode)
     {
         if (!_settings.Records(record, mode))
             return;
@@ -119,7 +119,7 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
         return !_isFailing;
     }
 
-    private sealed record Judged(AuditRecord Record, string Mode);
+    private sealed record ModeResolved(AuditRecord Record, string Mode);
 
     private sealed record Flush;
 

@@ -8,7 +8,7 @@ namespace Eos.Services;
 internal static class Auditing
 {
     /// <summary>A dispatcher with a dedicated thread, because the actor blocks on file writes.</summary>
-    private const string OwnThread = "akka.io.pinned-dispatcher";
+    private const string PinnedDispatcher = "akka.io.pinned-dispatcher";
 
     /// <summary>Starts the node's <see cref="AuditLog"/>.</summary>
     /// <returns>The actor, or null if auditing is off.</returns>
@@ -20,7 +20,7 @@ internal static class Auditing
             return null;
         return files.Folder.Length > 0
             ? system.StartActor(
-                Props.Create(() => new AuditLog(settings, files, clock)).WithDispatcher(OwnThread),
+                Props.Create(() => new AuditLog(settings, files, clock)).WithDispatcher(PinnedDispatcher),
                 AuditLog.Name
             )
             : throw new Akka.Configuration.ConfigurationException("eos.audit.mode requires eos.io.folder to be set");

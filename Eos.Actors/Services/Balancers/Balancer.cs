@@ -10,10 +10,15 @@ namespace Eos.Services;
 /// <summary>A filesystem from which files may be moved in a balancing round.</summary>
 /// <param name="Level">The name of its fill level in the plan: its own id, its group or its geotag.</param>
 /// <param name="Plan">Plans and reserves the move of a healthy file, or returns null if the file stays.</param>
-internal sealed record Giver(FsId Fs, FillPlan Levels, string Level, Func<SourceItem, FileHealth, BookedMove?> Plan);
+internal sealed record BalanceSource(
+    FsId Fs,
+    FillPlan Levels,
+    string Level,
+    Func<SourceItem, FileHealth, PlannedMove?> Plan
+);
 
 /// <summary>A move job, with the target and the bytes that were reserved for it in the fill plan.</summary>
-internal sealed record BookedMove(Job Job, string Target, double Bytes);
+internal sealed record PlannedMove(Job Job, string Target, double Bytes);
 
 /// <summary>
 /// The base class of balancers. Each round plans from one snapshot of the fill levels and tracks its own moves. The
@@ -22,10 +27,10 @@ internal sealed record BookedMove(Job Job, string Target, double Bytes);
 internal abstract class Balancer : IService
 {
     /// <summary>The max duration of a round. Users also change the fill levels, so a plan goes stale.</summary>
-    private static readonly TimeSpan LongestRound = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxRoundDuration = TimeSpan.FromMinutes(10);
 
-    private List<(Giver Giver, Source Source)> _round = [];
-    private Instant _begun;
+    private List<(BalanceSource Giver, Source Source)> _round = [];
+    private Instant _roundStart;
     private Instant _lastMove;
     private Instant _now;
     private ulong? _changes;
@@ -37,45 +42,46 @@ internal abstract class Balancer : IService
 
     public bool TakesBatches => true;
 
-    public bool IsOn(ServiceFacts facts) => facts.SpacesWith(Name).Any();
+    public bool IsOn(ServiceContext facts) => facts.SpacesWith(Name).Any();
 
     public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
-    public int Width(ServiceFacts facts) => (int)facts.SpacesWith(Name).Sum(space => WidthIn(space, facts));
+    public int MaxConcurrency(ServiceContext facts) =>
+        (int)facts.SpacesWith(Name).Sum(space => MaxJobsIn(space, facts));
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         _now = facts.Now;
         var interval = TimeSpan.FromSeconds(
             facts.SpacesWith(Name).Min(space => facts.Number(space, "balancer.update.interval"))
         );
         var isChanged = _changes != facts.Instance.Changes;
-        if ((isChanged || facts.Now - _begun >= interval) && AreMovesReported(facts))
+        if ((isChanged || facts.Now - _roundStart >= interval) && AreMovesReported(facts))
         {
             _round =
             [
                 .. facts
                     .SpacesWith(Name)
-                    .SelectMany(space => Givers(space, facts))
-                    .Where(Gives)
+                    .SelectMany(space => FindSources(space, facts))
+                    .Where(HasExcess)
                     .Select(giver => (giver, SourceOf(giver, interval))),
             ];
             _changes = facts.Instance.Changes;
-            _begun = facts.Now;
+            _roundStart = facts.Now;
             _isPlanning = true;
         }
-        else if (isChanged || facts.Now - _begun > LongestRound)
+        else if (isChanged || facts.Now - _roundStart > MaxRoundDuration)
             _isPlanning = false;
 
-        return _round.Where(planned => _isPlanning && Gives(planned.Giver)).Select(planned => planned.Source);
+        return _round.Where(planned => _isPlanning && HasExcess(planned.Giver)).Select(planned => planned.Source);
     }
 
-    protected abstract double WidthIn(string space, ServiceFacts facts);
+    protected abstract double MaxJobsIn(string space, ServiceContext facts);
 
-    protected abstract IEnumerable<Giver> Givers(string space, ServiceFacts facts);
+    protected abstract IEnumerable<BalanceSource> FindSources(string space, ServiceContext facts);
 
     /// <summary>Checks whether a copy can move to the target filesystem without making the file less safe.</summary>
-    protected static bool MayTake(
+    protected static bool CanMoveTo(
         Candidate target,
         FsId source,
         SourceItem item,
@@ -111,18 +117,18 @@ internal abstract class Balancer : IService
             IsOptional = true,
         });
 
-    protected static Dictionary<FsId, Candidate> CandidatesOf(ServiceFacts facts) =>
+    protected static Dictionary<FsId, Candidate> CandidatesOf(ServiceContext facts) =>
         ViewRules.Candidates(facts.View, facts.Now, facts.Places.OfflineAfter).ToDictionary(candidate => candidate.Fs);
 
-    private static bool Gives(Giver giver) => giver.Levels.Gives(giver.Level);
+    private static bool HasExcess(BalanceSource giver) => giver.Levels.IsSource(giver.Level);
 
-    private bool AreMovesReported(ServiceFacts facts) =>
+    private bool AreMovesReported(ServiceContext facts) =>
         _unfinished == 0
         && facts.View.Filesystems.Values.All(fs =>
             fs.At > _lastMove + facts.Settings.Interval || !ViewRules.Serves(fs, facts.Now, facts.Places.OfflineAfter)
         );
 
-    private Source SourceOf(Giver giver, TimeSpan interval) =>
+    private Source SourceOf(BalanceSource giver, TimeSpan interval) =>
         new($"from:{giver.Fs}", FileSource.OnFilesystem(giver.Fs), interval, (item, facts, _) =>
             Plan(giver, item, facts)
         )
@@ -130,12 +136,12 @@ internal abstract class Balancer : IService
             LetsJobsFinish = true,
         };
 
-    private Job? Plan(Giver giver, SourceItem item, ServiceFacts facts)
+    private Job? Plan(BalanceSource giver, SourceItem item, ServiceContext facts)
     {
         if (!_isPlanning || item.Entry is not { File.Content: var content } || !content.Locations.Contains(giver.Fs))
             return null;
 
-        var health = facts.Places.Judge(content, item.Findings);
+        var health = facts.Places.Evaluate(content, item.Findings);
         if (health.State != FileState.Healthy || giver.Plan(item, health) is not { } move)
             return null;
 

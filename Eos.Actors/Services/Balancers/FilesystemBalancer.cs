@@ -9,10 +9,10 @@ internal sealed class FilesystemBalancer : Balancer
 {
     public override string Name => "balancer";
 
-    protected override double WidthIn(string space, ServiceFacts facts) =>
+    protected override double MaxJobsIn(string space, ServiceContext facts) =>
         facts.Number(space, "balancer.max-thread-pool-size");
 
-    protected override IEnumerable<Giver> Givers(string space, ServiceFacts facts)
+    protected override IEnumerable<BalanceSource> FindSources(string space, ServiceContext facts)
     {
         var candidates = CandidatesOf(facts);
         var threshold = facts.Number(space, "balancer.threshold") / 100;
@@ -22,14 +22,14 @@ internal sealed class FilesystemBalancer : Balancer
             var levels = FillPlan.Around(FillLevels.Of(group, fs => fs.Id.ToString()), threshold, threshold);
             var members = group.Select(fs => candidates[fs.Report.Identity.Id]).ToDictionary(fs => fs.Fs.ToString());
             foreach (var (name, source) in members)
-                yield return new Giver(source.Fs, levels, name, (item, health) => Plan(source, item, health));
+                yield return new BalanceSource(source.Fs, levels, name, (item, health) => Plan(source, item, health));
 
-            BookedMove? Plan(Candidate source, SourceItem item, FileHealth health)
+            PlannedMove? Plan(Candidate source, SourceItem item, FileHealth health)
             {
                 var bytes = ShareOf(item.Entry!.File.Content);
                 if (
-                    levels.Book(source.Fs.ToString(), bytes, name =>
-                        MayTake(members[name], source.Fs, item, health, candidates)
+                    levels.Reserve(source.Fs.ToString(), bytes, name =>
+                        CanMoveTo(members[name], source.Fs, item, health, candidates)
                     )
                     is not { } booked
                 )
@@ -38,9 +38,9 @@ internal sealed class FilesystemBalancer : Balancer
                 var target = members[booked];
                 var job = MoveCopy(item, source.Fs, target.Fs) with
                 {
-                    Lanes = [(source.Node, perNode), (target.Node, perNode)],
+                    SharedLimits = [(source.Node, perNode), (target.Node, perNode)],
                 };
-                return new BookedMove(job, booked, bytes);
+                return new PlannedMove(job, booked, bytes);
             }
         }
     }

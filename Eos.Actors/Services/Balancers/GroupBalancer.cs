@@ -10,9 +10,9 @@ internal sealed class GroupBalancer : Balancer
 {
     public override string Name => "groupbalancer";
 
-    protected override double WidthIn(string space, ServiceFacts facts) => facts.Number(space, "groupbalancer.ntx");
+    protected override double MaxJobsIn(string space, ServiceContext facts) => facts.Number(space, "groupbalancer.ntx");
 
-    protected override IEnumerable<Giver> Givers(string space, ServiceFacts facts)
+    protected override IEnumerable<BalanceSource> FindSources(string space, ServiceContext facts)
     {
         var levels = FillLevels.PlanGroups(facts.Places, space);
         var groups = CandidatesOf(facts).Values.ToLookup(candidate => candidate.Group);
@@ -20,9 +20,9 @@ internal sealed class GroupBalancer : Balancer
         var largest = facts.Number(space, "groupbalancer.max_file_size");
         return from fs in FillLevels.Members(facts.Places, space)
             let source = fs.Report.Identity
-            select new Giver(source.Id, levels, source.Group, (item, _) => Plan(source, item));
+            select new BalanceSource(source.Id, levels, source.Group, (item, _) => Plan(source, item));
 
-        BookedMove? Plan(FstProtocol.FsIdentity source, SourceItem item)
+        PlannedMove? Plan(FstProtocol.FsIdentity source, SourceItem item)
         {
             // A file is on several filesystems of its group, so plan its move only from the first one.
             var content = item.Entry!.File.Content;
@@ -32,7 +32,9 @@ internal sealed class GroupBalancer : Balancer
             var bytes = content.Layout.PhysicalOf(content.Size);
             var request = PlacementRequest.For(space, content.Layout, content.Size, 0);
             if (
-                levels.Book(source.Group, bytes, group => Placement.Choose(request, [.. groups[group]]).Refusal is null)
+                levels.Reserve(source.Group, bytes, group =>
+                    Placement.Choose(request, [.. groups[group]]).Refusal is null
+                )
                 is not { } target
             )
                 return null;
@@ -44,9 +46,9 @@ internal sealed class GroupBalancer : Balancer
                 start
             )
             {
-                Leaves = source.Group,
+                SourceGroup = source.Group,
             });
-            return new BookedMove(job, target, bytes);
+            return new PlannedMove(job, target, bytes);
         }
     }
 }

@@ -11,13 +11,13 @@ internal sealed class ConverterService : IService
 
     public bool TakesBatches => true;
 
-    public bool IsOn(ServiceFacts facts) => facts.IsOn("converter.status");
+    public bool IsOn(ServiceContext facts) => facts.IsOn("converter.status");
 
     public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
-    public int Width(ServiceFacts facts) => facts.Number("converter.max-thread-pool-size");
+    public int MaxConcurrency(ServiceContext facts) => facts.Number("converter.max-thread-pool-size");
 
-    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+    public IEnumerable<Source> Sources(ServiceContext facts) =>
         [
             new("queue", new FileSource.Queue(Name), facts.Settings.Interval, (item, _, _) => Plan(item))
             {

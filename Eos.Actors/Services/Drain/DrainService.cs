@@ -30,11 +30,11 @@ internal abstract class DrainService : IService
 
     public bool TakesBatches => true;
 
-    public abstract bool IsOn(ServiceFacts facts);
+    public abstract bool IsOn(ServiceContext facts);
 
-    public abstract int Width(ServiceFacts facts);
+    public abstract int MaxConcurrency(ServiceContext facts);
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var running = Members(facts)
             .Select(fs => (Heard: fs, Drain: DrainStatus.Of(fs.Configured)))
@@ -49,7 +49,7 @@ internal abstract class DrainService : IService
         return running.ConvertAll(fs => SourceOf(fs.Heard, fs.Drain, facts));
     }
 
-    public virtual Revision Revise(ServiceFacts facts)
+    public virtual Revision Revise(ServiceContext facts)
     {
         var revision = Revision.None;
         var members = Members(facts).Select(fs => (Heard: fs, Drain: DrainStatus.Of(fs.Configured))).ToList();
@@ -77,14 +77,14 @@ internal abstract class DrainService : IService
     }
 
     /// <summary>Returns the filesystems to be emptied.</summary>
-    protected abstract IEnumerable<ViewState.Heard> Members(ServiceFacts facts);
+    protected abstract IEnumerable<ViewState.Heard> Members(ServiceContext facts);
 
-    protected abstract Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts);
+    protected abstract Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceContext facts);
 
     /// <summary>Returns how many times failed files are retried, and the delay between attempts.</summary>
-    protected abstract (int Count, TimeSpan After) Retries(string space, ServiceFacts facts);
+    protected abstract (int Count, TimeSpan After) Retries(string space, ServiceContext facts);
 
-    private static Revision Begin(Revision revision, ViewState.Heard fs, ServiceFacts facts)
+    private static Revision Begin(Revision revision, ViewState.Heard fs, ServiceContext facts)
     {
         var id = fs.Report.Identity.Id;
         return revision
@@ -94,7 +94,7 @@ internal abstract class DrainService : IService
             .With(id, DrainStatus.TotalKey, fs.Report.Usage.Replicas);
     }
 
-    private Source SourceOf(ViewState.Heard heard, DrainStatus drain, ServiceFacts facts)
+    private Source SourceOf(ViewState.Heard heard, DrainStatus drain, ServiceContext facts)
     {
         var fs = heard.Report.Identity;
         if (!_progress.TryGetValue((fs.Id, drain.Started), out var progress))
@@ -111,11 +111,11 @@ internal abstract class DrainService : IService
         )
         {
             Size = facts.FilesOn(fs.Id),
-            Width = (int)facts.Number(fs.Space, "drainer.fs.ntx"),
+            MaxConcurrency = (int)facts.Number(fs.Space, "drainer.fs.ntx"),
             Ended = report => progress.Note(report, wasClosed),
         };
 
-        Job JobOf(SourceItem item, ServiceFacts now, Tally tally) =>
+        Job JobOf(SourceItem item, ServiceContext now, Tally tally) =>
             item.Entry?.File.Content.Locations.Contains(fs.Id) == true
                 ? Plan(item, fs, now) with
                 {
@@ -127,17 +127,17 @@ internal abstract class DrainService : IService
     private static TimeSpan Longer(TimeSpan one, TimeSpan other) => one > other ? one : other;
 
     /// <summary>Checks whether a filesystem accepts no new files and has no upload in progress.</summary>
-    private static bool IsClosed(FsId fs, ServiceFacts facts)
+    private static bool IsClosed(FsId fs, ServiceContext facts)
     {
         var heard = facts.View.Reported.GetValueOrDefault(fs);
         if (heard is { Report.Load.OpenForWrite: > 0 } && facts.Now - heard.At <= facts.Places.OfflineAfter)
             return false;
 
-        return facts.Places.PresenceOf(fs) != Presence.Online && facts.AwaySince.ContainsKey(fs)
+        return facts.Places.PresenceOf(fs) != Presence.Online && facts.OfflineSince.ContainsKey(fs)
             || heard?.Report is { Status: < FstProtocol.ConfigStatus.ReadOnly, Load.OpenForWrite: 0 };
     }
 
-    private Revision Advance(Revision revision, ViewState.Heard fs, DrainStatus drain, ServiceFacts facts)
+    private Revision Advance(Revision revision, ViewState.Heard fs, DrainStatus drain, ServiceContext facts)
     {
         var id = fs.Report.Identity.Id;
         if (!_progress.TryGetValue((id, drain.Started), out var progress))

@@ -12,15 +12,15 @@ internal sealed class FilesystemDrain : DrainService
 {
     public override string Name => "drain";
 
-    public override bool IsOn(ServiceFacts facts) => true;
+    public override bool IsOn(ServiceContext facts) => true;
 
-    public override int Width(ServiceFacts facts) => facts.Number("drain.max-thread-pool-size");
+    public override int MaxConcurrency(ServiceContext facts) => facts.Number("drain.max-thread-pool-size");
 
     /// <summary>Also starts draining each disk that has had an error for its whole <c>graceperiod</c>.</summary>
-    public override Revision Revise(ServiceFacts facts)
+    public override Revision Revise(ServiceContext facts)
     {
         var broken =
-            from away in facts.AwaySince
+            from away in facts.OfflineSince
             let fs = facts.View.Filesystems.GetValueOrDefault(away.Key)
             where
                 fs
@@ -34,14 +34,14 @@ internal sealed class FilesystemDrain : DrainService
         return broken.Aggregate(base.Revise(facts), (all, one) => all.Join(one));
     }
 
-    protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
-        facts.View.Unusual.Where(fs =>
+    protected override IEnumerable<ViewState.Heard> Members(ServiceContext facts) =>
+        facts.View.NeedingAttention.Where(fs =>
             fs.Configured.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.DrainDead
         );
 
-    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts) =>
-        new($"move off filesystem {from.Id}", start => new RepairJob(item, start) { Leaves = from.Id });
+    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceContext facts) =>
+        new($"move off filesystem {from.Id}", start => new RepairJob(item, start) { DrainedFilesystem = from.Id });
 
-    protected override (int Count, TimeSpan After) Retries(string space, ServiceFacts facts) =>
+    protected override (int Count, TimeSpan After) Retries(string space, ServiceContext facts) =>
         (1, facts.Settings.Interval);
 }

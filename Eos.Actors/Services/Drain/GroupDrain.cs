@@ -19,13 +19,13 @@ internal sealed class GroupDrain : DrainService
 
     public override string Name => "groupdrain";
 
-    public override bool IsOn(ServiceFacts facts) => facts.SpacesWith(Switch).Any();
+    public override bool IsOn(ServiceContext facts) => facts.SpacesWith(Switch).Any();
 
-    public override int Width(ServiceFacts facts) =>
+    public override int MaxConcurrency(ServiceContext facts) =>
         (int)facts.SpacesWith(Switch).Sum(space => facts.Number(space, "groupdrainer.ntx"));
 
     /// <summary>Also marks a group as drained or failed once the drains of all its filesystems have ended.</summary>
-    public override Revision Revise(ServiceFacts facts)
+    public override Revision Revise(ServiceContext facts)
     {
         _targets.Clear();
         var revision = base.Revise(facts);
@@ -52,7 +52,7 @@ internal sealed class GroupDrain : DrainService
     }
 
     /// <summary>Returns the filesystems of draining groups, except empty ones and those drained individually.</summary>
-    protected override IEnumerable<ViewState.Heard> Members(ServiceFacts facts) =>
+    protected override IEnumerable<ViewState.Heard> Members(ServiceContext facts) =>
         InDrainingGroups(facts)
             .Where(fs =>
                 fs.Report.Status
@@ -63,32 +63,32 @@ internal sealed class GroupDrain : DrainService
                     )
             );
 
-    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceFacts facts)
+    protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceContext facts)
     {
         var conversion = new Conversion(item.Entry!.File.Content.Layout, from.Space);
         if (!_targets.TryGetValue(from.Space, out var targets))
             _targets[from.Space] = targets = TargetsIn(from.Space, facts);
         return new Job($"move out of group {from.Group}", start => new ConversionJob(item, conversion, start)
         {
-            Leaves = from.Group,
+            SourceGroup = from.Group,
             Groups = targets,
         });
     }
 
-    protected override (int Count, TimeSpan After) Retries(string space, ServiceFacts facts) =>
+    protected override (int Count, TimeSpan After) Retries(string space, ServiceContext facts) =>
         (
             (int)facts.Number(space, "groupdrainer.retry_count"),
             TimeSpan.FromSeconds(facts.Number(space, "groupdrainer.retry_interval"))
         );
 
-    private static IEnumerable<ViewState.Heard> InDrainingGroups(ServiceFacts facts) =>
-        from fs in facts.View.Unusual
+    private static IEnumerable<ViewState.Heard> InDrainingGroups(ServiceContext facts) =>
+        from fs in facts.View.NeedingAttention
         where fs.IsGroupDraining && facts.View.Configuration.GroupStatus(fs.Report.Identity.Group) == "drain"
         where facts.View.Configuration.IsOn(fs.Report.Identity.Space, Switch)
         select fs;
 
     /// <summary>Returns the groups that are emptier than the mean by the threshold. Empty allows any group.</summary>
-    private static ImmutableHashSet<string> TargetsIn(string space, ServiceFacts facts)
+    private static ImmutableHashSet<string> TargetsIn(string space, ServiceContext facts)
     {
         var threshold = facts.Number(space, "groupdrainer.threshold") / 100;
         var groups = threshold > 0 ? FillLevels.OfGroups(facts.Places, space) : [];

@@ -11,7 +11,7 @@ namespace Eos.Services;
 internal sealed class InspectorService : IService
 {
     /// <summary>The max number of counters that fit in one stored row. Further owners are counted together.</summary>
-    private const int MaxSums = 12_000;
+    private const int MaxCounters = 12_000;
 
     private const long Day = 86_400;
 
@@ -35,19 +35,19 @@ internal sealed class InspectorService : IService
 
     public string Name => InspectorVerbs.Service;
 
-    public bool IsOn(ServiceFacts facts) => facts.SpacesWith(Name).Any();
+    public bool IsOn(ServiceContext facts) => facts.SpacesWith(Name).Any();
 
-    public int Width(ServiceFacts facts) => 1;
+    public int MaxConcurrency(ServiceContext facts) => 1;
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = TimeSpan.FromSeconds(
             facts.SpacesWith(Name).Min(space => facts.Number(space, "inspector.interval"))
         );
-        return [new(InspectorVerbs.Source, new FileSource.Walk(), interval, Count) { IsRemembered = true }];
+        return [new(InspectorVerbs.Source, new FileSource.Walk(), interval, Count) { IsPersistent = true }];
     }
 
-    private static Job? Count(SourceItem item, ServiceFacts facts, Tally tally)
+    private static Job? Count(SourceItem item, ServiceContext facts, Tally tally)
     {
         var file = item.Entry!.File;
         if (file.IsLink)
@@ -91,7 +91,7 @@ internal sealed class InspectorService : IService
         foreach (var (kind, id) in new[] { ($"user:{medium}", file.Owner.Uid), ($"group:{medium}", file.Owner.Gid) })
         {
             var owner =
-                tally.Counts.Count < MaxSums || tally.Counts.ContainsKey($"{kind}/{id}/bytes") ? $"{id}" : "others";
+                tally.Counts.Count < MaxCounters || tally.Counts.ContainsKey($"{kind}/{id}/bytes") ? $"{id}" : "others";
             tally.Add($"{kind}/{owner}/bytes", bytes);
             tally.Add($"{kind}/{owner}/{InspectorVerbs.KilobyteDays}", kilobyteDays);
         }

@@ -10,7 +10,7 @@ namespace Eos.Services;
 /// <summary>The job runner's interface to a running service. All callbacks run in the runner's actor context.</summary>
 internal interface IJobHost
 {
-    ServiceFacts Facts { get; }
+    ServiceContext CurrentContext { get; }
 
     Instant Now { get; }
 

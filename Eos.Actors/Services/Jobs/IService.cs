@@ -21,19 +21,19 @@ internal interface IService
     /// <summary>Whether jobs for small files start together and count as one; see <see cref="JobBatch"/>.</summary>
     bool TakesBatches => false;
 
-    bool IsOn(ServiceFacts facts);
+    bool IsOn(ServiceContext facts);
 
     /// <summary>Checks whether the service deletes data that the pause protects, and so must run no jobs.</summary>
     bool WaitsFor(DeletionPause pause) => false;
 
     /// <summary>Returns the max number of concurrent jobs.</summary>
-    int Width(ServiceFacts facts);
+    int MaxConcurrency(ServiceContext facts);
 
     /// <summary>Returns the sources, most urgent first. Called at each tick; passes are matched by name.</summary>
-    IEnumerable<Source> Sources(ServiceFacts facts);
+    IEnumerable<Source> Sources(ServiceContext facts);
 
     /// <summary>Returns the configuration changes that the service needs now. Called at each tick.</summary>
-    Revision Revise(ServiceFacts facts) => Revision.None;
+    Revision Revise(ServiceContext facts) => Revision.None;
 }
 
 /// <summary>A set of files that a service processes in repeated passes.</summary>
@@ -43,11 +43,11 @@ internal sealed record Source(
     string Name,
     FileSource Files,
     TimeSpan Interval,
-    Func<SourceItem, ServiceFacts, Tally, Job?> Plan
+    Func<SourceItem, ServiceContext, Tally, Job?> Plan
 )
 {
     /// <summary>The max number of concurrent jobs from this source.</summary>
-    public int Width { get; init; } = int.MaxValue;
+    public int MaxConcurrency { get; init; } = int.MaxValue;
 
     /// <summary>The estimated number of items in a pass, or 0 to use the number left by the last pass.</summary>
     public ulong Size { get; init; }
@@ -59,7 +59,7 @@ internal sealed record Source(
     public Func<ulong, TimeSpan>? ShorterInterval { get; init; }
 
     /// <summary>Whether the end time and counts of the last pass are stored, for sources with rare passes.</summary>
-    public bool IsRemembered { get; init; }
+    public bool IsPersistent { get; init; }
 
     /// <summary>Whether the first pass also waits for one interval.</summary>
     public bool StartsLate { get; init; }
@@ -76,7 +76,7 @@ internal sealed record Source(
 internal sealed record Job(string Text, Func<JobStart, Operation> Start)
 {
     /// <summary>The concurrency limits, such as a node's, that the job shares with others of its service.</summary>
-    public ImmutableArray<(string Name, int Max)> Lanes { get; init; } = [];
+    public ImmutableArray<(string Name, int Max)> SharedLimits { get; init; } = [];
 
     /// <summary>Called once with the operation's response, or with <c>Unknown</c> if the job never starts.</summary>
     public Action<IFinal>? Ended { get; init; }

@@ -7,8 +7,8 @@ namespace Eos.Services;
 /// Jobs that count as one against their service's limits: one for a large file, or several for small files. The jobs
 /// start together, so they share commits and syncs. Each has its own claim, checks and result.
 /// </summary>
-/// <param name="lanes">The shared limits, which are the same for all jobs in the batch.</param>
-internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
+/// <param name="sharedLimits">The shared limits, which are the same for all jobs in the batch.</param>
+internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> sharedLimits)
 {
     /// <summary>The max number of jobs in a batch. Filesystems also count this many small files as one.</summary>
     public const int MaxJobs = 16;
@@ -16,7 +16,7 @@ internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
     /// <summary>No batch starts above this job count unless the service allows it: the master runs all jobs.</summary>
     public const int MaxPerService = 256;
 
-    public ImmutableArray<(string Name, int Most)> Lanes => lanes;
+    public ImmutableArray<(string Name, int Most)> SharedLimits => sharedLimits;
 
     /// <summary>The number of jobs that have not ended.</summary>
     public int Running { get; set; }
@@ -24,5 +24,5 @@ internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> lanes)
     public static bool IsSmall(SourceItem item) =>
         item.Entry is { } entry ? StoredJob.IsOfSmall(entry.File) : item.Job is { IsSmall: true };
 
-    public bool Takes(Job job) => Running < MaxJobs && job.Lanes.SequenceEqual(lanes);
+    public bool CanAdd(Job job) => Running < MaxJobs && job.SharedLimits.SequenceEqual(sharedLimits);
 }

@@ -21,7 +21,7 @@ namespace Eos.Services;
 /// <param name="Started">
 /// The node's start time. During the learning period, a filesystem that has not reported is not offline.
 /// </param>
-internal sealed record RunnerParts(
+internal sealed record JobRunnerDependencies(
     ServiceParts Node,
     GatewaySettings Gateway,
     ServiceSettings Settings,
@@ -38,31 +38,31 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     /// <summary>The max number of damage reports remembered, so that repeated ones are stored only once.</summary>
     private const int MaxReported = 100_000;
 
-    private readonly RunnerParts _parts;
+    private readonly JobRunnerDependencies _dependencies;
     private readonly ulong _token;
     private readonly ServiceStore _store;
     private readonly ICanTell _gateway;
     private readonly OpSource _ops = OpSource.Fresh();
-    private readonly Dictionary<OpId, Action<IFinal>> _asked = [];
+    private readonly Dictionary<OpId, Action<IFinal>> _pending = [];
     private readonly Dictionary<string, byte[]> _storedStatus = [];
     private HashSet<(FileId, FsId)> _reported = [];
     private ImmutableArray<ServiceRun> _runs = [];
-    private Absences? _absences;
+    private OfflineFilesystems? _offlineFilesystems;
     private ViewState? _view;
     private InstanceState? _instance;
-    private int _usable;
+    private int _availabilityHash;
     private long? _bootTime;
 
-    public JobRunner(RunnerParts parts, ulong token)
+    public JobRunner(JobRunnerDependencies parts, ulong token)
     {
-        _parts = parts;
+        _dependencies = parts;
         _token = token;
         _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
         var self = Self;
-        _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new InTurn(act)));
+        _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new RunInActor(act)));
         _store.Refused += Stop;
 
-        Receive<InTurn>(turn => turn.Act());
+        Receive<RunInActor>(turn => turn.Act());
         Receive<ViewProtocol.Published>(published => _view = published.View);
         Receive<InstanceProtocol.Published>(published =>
         {
@@ -74,27 +74,27 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         Receive<Tick>(_ => HandleTick());
         Receive<ServiceStatus>(ofOther => // Sent by a service that manages its own queue.
         {
-            if (_absences is not null && _parts.Node.Holds())
+            if (_offlineFilesystems is not null && _dependencies.Node.Holds())
                 StoreStatus(ofOther);
         });
         Receive<RunnerProtocol.ChangeJobs>(ChangeJobs);
         Receive<IFinal>(answer =>
         {
-            if (_asked.Remove(answer.Op, out var answered))
+            if (_pending.Remove(answer.Op, out var answered))
                 answered(answer);
         });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public ServiceFacts Facts { get; private set; } = null!;
+    public ServiceContext CurrentContext { get; private set; } = null!;
 
-    public Instant Now => _parts.Node.Clock.Now;
+    public Instant Now => _dependencies.Node.Clock.Now;
 
     public HashSet<FileId> Claims { get; } = [];
 
     /// <summary>Supervises the runner, which restarts from stored state when its writes are rejected.</summary>
-    public static Props Props(RunnerParts parts, ulong token) =>
+    public static Props Props(JobRunnerDependencies parts, ulong token) =>
         BackoffSupervisor.Props(
             Backoff
                 .OnStop(
@@ -111,9 +111,9 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     public OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered)
     {
         var op = _ops.Next();
-        var terms = new JobTerms(_token, _parts.Settings.OrderLease, Facts.Places.Overdue);
-        _asked[op] = answered;
-        if (_parts.Node.Holds())
+        var terms = new JobOptions(_token, _dependencies.Settings.OrderLease, CurrentContext.Places.Overdue);
+        _pending[op] = answered;
+        if (_dependencies.Node.Holds())
             _gateway.Tell(
                 new GatewaySignals.RunForService(op, command, (head, facts) =>
                     create(new JobStart(head, facts, terms))
@@ -121,14 +121,14 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
                 Self
             );
         else
-            Timers.StartSingleTimer(op, new Unknown(op, "this node has no session"), _parts.Settings.Tick);
+            Timers.StartSingleTimer(op, new Unknown(op, "this node has no session"), _dependencies.Settings.Tick);
         return op;
     }
 
     public void Abandon(OpId op) => _gateway.Tell(new Abandon(op), Self);
 
     public void After(TimeSpan pause, Action act) =>
-        Timers.StartSingleTimer(_ops.Next(), new InTurn(act), pause > TimeSpan.Zero ? pause : TimeSpan.Zero);
+        Timers.StartSingleTimer(_ops.Next(), new RunInActor(act), pause > TimeSpan.Zero ? pause : TimeSpan.Zero);
 
     public void Store(string index, byte[] key, byte[]? value) => _store.Set(index, key, value);
 
@@ -143,26 +143,26 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     }
 
     public void Revise(Func<InstanceState, Revision> revise) =>
-        _parts.Node.Instance.Tell(new InstanceProtocol.Change(_ops.Next(), revise), Self);
+        _dependencies.Node.Instance.Tell(new InstanceProtocol.Change(_ops.Next(), revise), Self);
 
     protected override void PreStart()
     {
-        _parts.Node.Views.Tell(new ViewProtocol.Subscribe());
+        _dependencies.Node.Views.Tell(new ViewProtocol.Subscribe());
         Context.System.EventStream.Subscribe(Self, typeof(ServiceStatus));
-        _parts.Node.Instance.Tell(new InstanceProtocol.Subscribe());
-        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _parts.Settings.Tick);
+        _dependencies.Node.Instance.Tell(new InstanceProtocol.Subscribe());
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), _dependencies.Settings.Tick);
         _store
             .OpenAsync(ServiceRows.Services, ServiceRows.Passes, ServiceRows.Absences)
             .PipeTo(
                 Self,
-                success: rows => new InTurn(() => Resume(rows)),
-                failure: cause => new InTurn(() => Stop(cause.Message))
+                success: rows => new RunInActor(() => Resume(rows)),
+                failure: cause => new RunInActor(() => Stop(cause.Message))
             );
     }
 
     protected override void PostStop()
     {
-        foreach (var op in _asked.Keys)
+        foreach (var op in _pending.Keys)
             _gateway.Tell(new Abandon(op), ActorRefs.NoSender);
     }
 
@@ -186,7 +186,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             .ToLookup(pass => pass.Key[0]);
         _runs =
         [
-            .. from service in _parts.Services()
+            .. from service in _dependencies.Services()
             let status = statuses.GetValueOrDefault(service.Name) ?? new ServiceStatus(service.Name, "off")
             select new ServiceRun(
                 service,
@@ -195,7 +195,9 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
                 passes[service.Name].ToDictionary(pass => pass.Key[1], pass => pass.Record)
             ),
         ];
-        _absences = new Absences(rows[ServiceRows.Absences], (key, value) => Store(ServiceRows.Absences, key, value));
+        _offlineFilesystems = new OfflineFilesystems(rows[ServiceRows.Absences], (key, value) =>
+            Store(ServiceRows.Absences, key, value)
+        );
         Refresh();
     }
 
@@ -203,7 +205,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     private void HandleTick()
     {
         var bootTime = ClockReading.At(Now).BootTime;
-        if (Math.Abs(bootTime - (_bootTime ?? bootTime)) > _parts.Settings.Clocks.MaxError.TotalSeconds)
+        if (Math.Abs(bootTime - (_bootTime ?? bootTime)) > _dependencies.Settings.Clocks.MaxError.TotalSeconds)
             Stop("the clock has jumped");
         else
             Refresh();
@@ -212,49 +214,57 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     private void Refresh()
     {
-        if (_absences is null || _view is null || _instance is null || !_parts.Node.Holds())
+        if (_offlineFilesystems is null || _view is null || _instance is null || !_dependencies.Node.Holds())
             return;
 
-        Facts = FactsOf(_view, _instance, _absences);
-        TakeReportedDamage(_view);
-        var usable = Facts
-            .Places.Doubtful.Select(Facts.Places.Of)
+        CurrentContext = CreateContext(_view, _instance, _offlineFilesystems);
+        RecordReportedDamage(_view);
+        var usable = CurrentContext
+            .Places.PossiblyUnavailable.Select(CurrentContext.Places.Of)
             .Where(place => !place.IsWritable)
             .Aggregate(_view.Filesystems.Count, (sum, place) => HashCode.Combine(sum, place.Fs, place.Presence));
         foreach (var run in _runs)
         {
-            if (usable != _usable)
-                run.EndRests();
+            if (usable != _availabilityHash)
+                run.ClearBackoffs();
             run.Refresh();
             StoreStatus(run.Status);
         }
 
-        _usable = usable;
+        _availabilityHash = usable;
     }
 
-    private ServiceFacts FactsOf(ViewState view, InstanceState instance, Absences absences)
+    private ServiceContext CreateContext(ViewState view, InstanceState instance, OfflineFilesystems absences)
     {
-        var places = new Places(view, Now, _parts.Gateway.OfflineAfter, ImmutableHashSet<FsId>.Empty);
+        var places = new LocationEvaluator(view, Now, _dependencies.Gateway.OfflineAfter, ImmutableHashSet<FsId>.Empty);
         var away = absences.Update(places);
-        if (Now - _parts.Started < _parts.Gateway.Learning)
+        if (Now - _dependencies.Started < _dependencies.Gateway.Learning)
             away = away.RemoveRange(away.Keys.Where(fs => !view.Reported.ContainsKey(fs)));
 
         var grace = ServiceKeys.Number(instance, "repair.grace") is { } seconds
             ? TimeSpan.FromSeconds(seconds)
-            : _parts.Settings.Grace;
+            : _dependencies.Settings.Grace;
         var overdue = away.Where(fs => places.Now - fs.Value >= grace).Select(fs => fs.Key).ToImmutableHashSet();
-        return new ServiceFacts(places with { Overdue = overdue }, instance, [.. away.Keys.Order()], _parts.Settings)
+        return new ServiceContext(
+            places with
+            {
+                Overdue = overdue,
+            },
+            instance,
+            [.. away.Keys.Order()],
+            _dependencies.Settings
+        )
         {
-            AwaySince = away,
-            DeletionPause = DeletionGate.Of(_parts.Node.System).PauseAt(places.Now),
+            OfflineSince = away,
+            DeletionPause = DeletionGate.Of(_dependencies.Node.System).PauseAt(places.Now),
         };
     }
 
     /// <summary>Records the damage that filesystems could not repair themselves as findings.</summary>
-    private void TakeReportedDamage(ViewState view)
+    private void RecordReportedDamage(ViewState view)
     {
         var reported = new HashSet<(FileId, FsId)>();
-        foreach (var heard in view.Unusual)
+        foreach (var heard in view.NeedingAttention)
         {
             var fs = heard.Report.Identity.Id;
             var damage = heard
@@ -302,7 +312,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         var asker = Sender;
         _store.WhenStored(() =>
         {
-            asker.Tell(new RunnerProtocol.JobsChanged(_parts.Node.Place));
+            asker.Tell(new RunnerProtocol.JobsChanged(_dependencies.Node.Place));
             if (!change.Removed.IsEmpty)
                 run.Withdraw(change.Removed);
             run.Wake(new FileSource.Queue(run.Name), (ulong)change.Added.Length);
@@ -312,5 +322,5 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     private sealed record Tick;
 
-    private sealed record InTurn(Action Act) : INoSerializationVerificationNeeded;
+    private sealed record RunInActor(Action Act) : INoSerializationVerificationNeeded;
 }

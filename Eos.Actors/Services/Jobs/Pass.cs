@@ -7,12 +7,12 @@ namespace Eos.Services;
 internal sealed class Pass
 {
     /// <summary>The pause after a pass that completes no job, as a multiple of that pass's duration.</summary>
-    private const int RestFactor = 10;
+    private const int BackoffFactor = 10;
 
     private Instant _begun;
     private Instant? _ended;
-    private TimeSpan _rest;
-    private bool _mayRest;
+    private TimeSpan _backoff;
+    private bool _mayBackOff;
     private bool _isWoken;
     private bool _wasEmpty;
     private ulong _expected;
@@ -43,7 +43,7 @@ internal sealed class Pass
     public Source Source { get; set; }
 
     /// <summary>The source as it was when the current pass began, or null if no pass is running.</summary>
-    public Source? Begun { get; private set; }
+    public Source? SourceAtStart { get; private set; }
 
     /// <summary>The start of the next page, or null if all pages have been read.</summary>
     public byte[]? Cursor { get; set; }
@@ -73,7 +73,7 @@ internal sealed class Pass
     /// <summary>The counts of the last completed pass or, until there is one, of the first pass so far.</summary>
     public Dictionary<string, long> Counts => _ended is null ? Tally.Counts : LastCounts;
 
-    public bool IsUnderWay => Begun is not null;
+    public bool IsUnderWay => SourceAtStart is not null;
 
     public bool IsFinished =>
         IsUnderWay && Cursor is null && !IsReading && Waiting.Count == 0 && Held is null && Running == 0;
@@ -100,7 +100,7 @@ internal sealed class Pass
         var interval = _wasEmpty && Source.QuietInterval > Source.Interval ? Source.QuietInterval : Source.Interval;
         if (Source.ShorterInterval?.Invoke(Report.Seen) is { } shorter && shorter < interval)
             interval = shorter;
-        var pause = _mayRest && _rest > interval ? _rest : interval;
+        var pause = _mayBackOff && _backoff > interval ? _backoff : interval;
         return !IsUnderWay && (_isWoken || _ended is not { } ended || (now - ended).Duration() >= pause);
     }
 
@@ -114,27 +114,27 @@ internal sealed class Pass
     /// <summary>
     /// Cancels the back-off before the next pass, since a running pass may be slow only because a node is offline.
     /// </summary>
-    public void EndRest() => _mayRest = false;
+    public void CancelBackoff() => _mayBackOff = false;
 
     public void Begin(Instant now)
     {
-        Begun = Source;
+        SourceAtStart = Source;
         Cursor = [];
         Tally = new Tally([]);
         Report = default;
         _begun = now;
-        _mayRest = true;
+        _mayBackOff = true;
         _isWoken = false;
         _expected = Source.Size > 0 ? Source.Size : _expected;
     }
 
     public void End(Instant now)
     {
-        Begun = null;
+        SourceAtStart = null;
         LastCounts = Tally.Counts;
         _ended = now;
         _wasEmpty = Report.Seen == 0;
-        _rest = Report.Done == 0 ? (now - _begun) * RestFactor : TimeSpan.Zero;
+        _backoff = Report.Done == 0 ? (now - _begun) * BackoffFactor : TimeSpan.Zero;
         _expected = Report.Deferred + (_isWoken ? _expected - Math.Min(_expected, Report.Seen) : 0);
     }
 }

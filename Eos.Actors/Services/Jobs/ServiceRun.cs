@@ -26,15 +26,15 @@ internal sealed class ServiceRun(
     /// <summary>The max number of retries of a queued job after transient failures.</summary>
     private const int MaxTries = 100;
 
-    private readonly ServiceLedger _ledger = new(stored);
+    private readonly ServiceStatistics _statistics = new(stored);
     private readonly Dictionary<OpId, RunningJob> _running = [];
-    private readonly Dictionary<string, int> _lanes = [];
+    private readonly Dictionary<string, int> _sharedLimitUsage = [];
     private readonly string _command = $"{char.ToUpperInvariant(service.Name[0])}{service.Name[1..]}Job";
     private OrderedDictionary<string, Pass> _passes = [];
     private List<Pass> _underWay = [];
     private bool _isOn;
     private bool _isPaused;
-    private int _width;
+    private int _maxConcurrency;
     private int _batches;
 
     public string Name => service.Name;
@@ -44,10 +44,10 @@ internal sealed class ServiceRun(
         get
         {
             var isRunning = _running.Count > 0 || _underWay.Exists(pass => pass.Report.Seen > 0);
-            var counts = _passes.Values.Where(pass => !pass.Source.IsRemembered).SelectMany(pass => pass.Counts);
+            var counts = _passes.Values.Where(pass => !pass.Source.IsPersistent).SelectMany(pass => pass.Counts);
             var state = isRunning ? "running" : "idle";
             var stopped = _isPaused ? "paused" : "off";
-            return _ledger.Read(isRunning, host.Now) with
+            return _statistics.Read(isRunning, host.Now) with
             {
                 State = _isOn ? state : stopped,
                 Queued = isRunning
@@ -65,11 +65,11 @@ internal sealed class ServiceRun(
     /// <summary>Updates the list of sources, and starts the passes that are due.</summary>
     public void Refresh()
     {
-        var facts = host.Facts;
+        var facts = host.CurrentContext;
         var isWanted = service.IsOn(facts);
         _isPaused = isWanted && service.WaitsFor(facts.DeletionPause);
         _isOn = isWanted && !_isPaused;
-        _width = service.Width(facts);
+        _maxConcurrency = service.MaxConcurrency(facts);
         var before = _passes;
         _passes = [];
         foreach (var source in _isOn ? service.Sources(facts) : [])
@@ -102,18 +102,18 @@ internal sealed class ServiceRun(
     }
 
     /// <summary>Clears all back-offs, since failed jobs may succeed after filesystems go online or offline.</summary>
-    public void EndRests()
+    public void ClearBackoffs()
     {
-        _ledger.EndRests();
+        _statistics.ClearBackoffs();
         foreach (var pass in _passes.Values)
-            pass.EndRest();
+            pass.CancelBackoff();
     }
 
     /// <summary>Abandons the running jobs. The next pass picks up their files again.</summary>
     public void Release()
     {
         Abandon(_ => true);
-        EndRests();
+        ClearBackoffs();
     }
 
     /// <summary>Cancels jobs that were removed from the queue, whether they are waiting or running.</summary>
@@ -145,7 +145,7 @@ internal sealed class ServiceRun(
         if (pass.Held is (_, var held))
             Skip(pass, held);
         pass.Held = null;
-        if (pass.Source.IsRemembered)
+        if (pass.Source.IsPersistent)
             storedPasses[pass.Source.Name] = pass.Record with { Cursor = null };
         else if (pass.IsStored)
             host.Store(ServiceRows.Passes, ServiceRows.Key(Name, pass.Source.Name), null);
@@ -181,14 +181,14 @@ internal sealed class ServiceRun(
         if (finished.Count == 0)
             return;
 
-        finished.ForEach(Conclude);
+        finished.ForEach(FinishPass);
         BeginPasses();
         Pump();
     }
 
     private void Read(Pass pass, byte[] cursor)
     {
-        if (cursor.Length > 0 && host.Now - pass.StoredAt >= host.Facts.Settings.Tick)
+        if (cursor.Length > 0 && host.Now - pass.StoredAt >= host.CurrentContext.Settings.Tick)
             Store(pass);
 
         pass.IsReading = true;
@@ -200,7 +200,7 @@ internal sealed class ServiceRun(
             answer =>
             {
                 if (answer is not SourcePage page)
-                    host.After(host.Facts.Settings.Tick, () => TakePage(pass, [], cursor));
+                    host.After(host.CurrentContext.Settings.Tick, () => TakePage(pass, [], cursor));
                 else if (files is FileSource.Walk or FileSource.Unfinished) // Limit a walk to half of the time.
                     host.After(host.Now - began, () => TakePage(pass, page.Items, page.Next));
                 else
@@ -218,15 +218,15 @@ internal sealed class ServiceRun(
         Pump();
     }
 
-    private void Conclude(Pass pass)
+    private void FinishPass(Pass pass)
     {
-        pass.Begun!.Ended?.Invoke(pass.Report);
+        pass.SourceAtStart!.Ended?.Invoke(pass.Report);
         pass.End(host.Now);
-        if (pass.Source.IsRemembered)
+        if (pass.Source.IsPersistent)
             Store(pass);
         else
             Forget(pass);
-        pass.IsStored = pass.Source.IsRemembered;
+        pass.IsStored = pass.Source.IsPersistent;
     }
 
     private void Store(Pass pass)
@@ -239,11 +239,11 @@ internal sealed class ServiceRun(
     private void StartJobs(Pass pass)
     {
         List<JobBatch> ofSmall = [];
-        while ((HasRoom(pass) || ofSmall.Count > 0) && (pass.Held ?? PlanNext(pass)) is var (item, job))
+        while ((HasFreeSlot(pass) || ofSmall.Count > 0) && (pass.Held ?? PlanNext(pass)) is var (item, job))
         {
             var isSmall = service.TakesBatches && JobBatch.IsSmall(item);
-            var batch = isSmall ? ofSmall.Find(begun => begun.Takes(job)) : null;
-            pass.Held = batch is null && !(HasRoom(pass) && HasLanesFor(job)) ? (item, job) : null;
+            var batch = isSmall ? ofSmall.Find(begun => begun.CanAdd(job)) : null;
+            pass.Held = batch is null && !(HasFreeSlot(pass) && IsWithinSharedLimits(job)) ? (item, job) : null;
             if (pass.Held is not null)
                 return;
 
@@ -254,7 +254,7 @@ internal sealed class ServiceRun(
             }
             if (batch is null)
             {
-                batch = new JobBatch(job.Lanes);
+                batch = new JobBatch(job.SharedLimits);
                 Count(pass, batch, +1);
                 if (isSmall)
                     ofSmall.Add(batch);
@@ -264,20 +264,21 @@ internal sealed class ServiceRun(
         }
     }
 
-    private bool HasRoom(Pass pass) =>
-        _batches < _width
-        && _running.Count < Math.Max(_width, JobBatch.MaxPerService)
-        && pass.Running < pass.Source.Width;
+    private bool HasFreeSlot(Pass pass) =>
+        _batches < _maxConcurrency
+        && _running.Count < Math.Max(_maxConcurrency, JobBatch.MaxPerService)
+        && pass.Running < pass.Source.MaxConcurrency;
 
-    private bool HasLanesFor(Job job) => job.Lanes.All(lane => _lanes.GetValueOrDefault(lane.Name) < lane.Max);
+    private bool IsWithinSharedLimits(Job job) =>
+        job.SharedLimits.All(lane => _sharedLimitUsage.GetValueOrDefault(lane.Name) < lane.Max);
 
     /// <summary>Updates the concurrency counters when a batch starts or ends.</summary>
     private void Count(Pass pass, JobBatch batch, int change)
     {
         _batches += change;
         pass.Running += change;
-        foreach (var (lane, _) in batch.Lanes)
-            _lanes[lane] = _lanes.GetValueOrDefault(lane) + change;
+        foreach (var (lane, _) in batch.SharedLimits)
+            _sharedLimitUsage[lane] = _sharedLimitUsage.GetValueOrDefault(lane) + change;
     }
 
     private static void Skip(Pass pass, Job job)
@@ -290,10 +291,10 @@ internal sealed class ServiceRun(
     {
         while (pass.Waiting.TryDequeue(out var item))
         {
-            _ledger.NoteSeen();
+            _statistics.NoteSeen();
             pass.Report = pass.Report with { Seen = pass.Report.Seen + 1 };
-            var rests = item.Job is null && _ledger.IsResting(item.File, host.Now);
-            if (!rests && pass.Source.Plan(item, host.Facts, pass.Tally) is { } job)
+            var rests = item.Job is null && _statistics.IsBackingOff(item.File, host.Now);
+            if (!rests && pass.Source.Plan(item, host.CurrentContext, pass.Tally) is { } job)
                 return (item, job);
         }
 
@@ -302,10 +303,10 @@ internal sealed class ServiceRun(
 
     private void Start(Pass pass, SourceItem item, Job job, JobBatch batch)
     {
-        var rate = (ulong)host.Facts.Number($"{Name}.rate") * 1_000_000;
+        var rate = (ulong)host.CurrentContext.Number($"{Name}.rate") * 1_000_000;
         var op = host.Run(
             _command,
-            start => job.Start(start with { Terms = start.Terms with { Bandwidth = rate } }),
+            start => job.Start(start with { Options = start.Options with { Bandwidth = rate } }),
             End
         );
         _running[op] = new RunningJob(
@@ -328,25 +329,26 @@ internal sealed class ServiceRun(
 
         job.Ended?.Invoke(answer);
         if (!running.IsAbandoned)
-            Account(pass, item, JobResult.Of(answer));
+            RecordResult(pass, item, JobResult.Of(answer));
         Pump();
     }
 
-    private void Account(Pass pass, SourceItem item, JobResult result)
+    private void RecordResult(Pass pass, SourceItem item, JobResult result)
     {
         if (result.Findings is { } findings)
             host.Record(item, findings);
         if (result.Stray is { } stray)
             host.Store(ServiceRows.Strays, stray.Key, stray.Value);
 
-        var failures = _ledger.Failures;
-        var mayPass = result.Failure is { } why && JobResult.MayPass(why.Why) && item.Job is not { Tries: >= MaxTries };
+        var failures = _statistics.Failures;
+        var mayPass =
+            result.Failure is { } why && JobResult.IsTransient(why.Why) && item.Job is not { Tries: >= MaxTries };
         Count(pass, item, result, mayPass);
         if (item.Job is not { } queued)
             return;
 
         // Store the status first, so that a caller that waits for the job sees its failure once its row is gone.
-        if (failures != _ledger.Failures)
+        if (failures != _statistics.Failures)
             host.StoreStatus(Status);
         var again = mayPass ? StoredJob.Codec.Encode(queued with { Tries = queued.Tries + 1 }) : null;
         host.Store(ServiceRows.Jobs, ServiceRows.Key(Name, queued.File, queued.Slot), again);
@@ -358,7 +360,7 @@ internal sealed class ServiceRun(
         if (result.Failure is not { } failure)
         {
             pass.Report = report with { Done = report.Done + 1 };
-            _ledger.NoteDone(item.File, result.Bytes);
+            _statistics.NoteDone(item.File, result.Bytes);
             return;
         }
 
@@ -371,9 +373,9 @@ internal sealed class ServiceRun(
             {
                 Failed = report.Failed + 1,
             };
-        _ledger.NoteFailure(item.File, pass.Source.Name, failure, isFinal: !mayPass, host.Now);
+        _statistics.NoteFailure(item.File, pass.Source.Name, failure, isFinal: !mayPass, host.Now);
         if (service.BacksOff && item.Job is null && (!mayPass || failure.Why == Errno.NetworkUnreachable))
-            _ledger.Rest(item.File, host.Facts.Settings.Interval, host.Now);
+            _statistics.BackOff(item.File, host.CurrentContext.Settings.Interval, host.Now);
     }
 
     private sealed record RunningJob(Pass Pass, SourceItem Item, Job Job, JobBatch Batch, JobNote Note)

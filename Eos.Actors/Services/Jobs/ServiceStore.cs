@@ -12,13 +12,13 @@ namespace Eos.Services;
 /// Changes made during a write are batched into the next write.
 /// </summary>
 /// <param name="client">Null if the instance has no indexes; nothing is stored then.</param>
-/// <param name="inTurn">Runs an action inside the job runner actor.</param>
-internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action> inTurn)
+/// <param name="runInActor">Runs an action inside the job runner actor.</param>
+internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action> runInActor)
 {
     /// <summary>The journal that owns the service rows. It has no events.</summary>
     private const string Journal = "services";
 
-    private const int MaxConcurrent = 1000;
+    private const int MaxBatchSize = 1000;
 
     private readonly Fence _fence = new(MasterProtocol.LeaseName, token);
     private readonly Queue<(IndexOp? Change, Action? Stored)> _waiting = new();
@@ -44,7 +44,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
             for (ReadOnlyMemory<byte>? after = ReadOnlyMemory<byte>.Empty; after is { } from; )
             {
                 var page =
-                    await client!.LookAsync(new ScanIndex(index, default, from, MaxConcurrent)).ConfigureAwait(false)
+                    await client!.LookAsync(new ScanIndex(index, default, from, MaxBatchSize)).ConfigureAwait(false)
                         as IndexRows
                     ?? throw new EosException(Errno.TryAgain, "can't read the service state from the metadata store");
                 rows.AddRange(page.Rows.Select(row => (index, row)));
@@ -69,13 +69,13 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
             return;
 
         _isWriting = true;
-        inTurn(WriteNext);
+        runInActor(WriteNext);
     }
 
     private void WriteNext()
     {
         var batch = new List<(IndexOp? Change, Action? Stored)>();
-        while (batch.Count < MaxConcurrent && _waiting.TryDequeue(out var next))
+        while (batch.Count < MaxBatchSize && _waiting.TryDequeue(out var next))
             batch.Add(next);
 
         ImmutableArray<IndexOp> changes = [.. batch.Select(one => one.Change).OfType<IndexOp>()];
@@ -83,7 +83,7 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
             OnWritten(batch, Done.Instance);
         else
             client.Do(new AppendJournal(Journal, _fence, 0, [], changes), null, answer =>
-                inTurn(() => OnWritten(batch, answer))
+                runInActor(() => OnWritten(batch, answer))
             );
     }
 
@@ -98,6 +98,6 @@ internal sealed class ServiceStore(KvClient? client, ulong token, Action<Action>
         batch.ForEach(one => one.Stored?.Invoke());
         _isWriting = _waiting.Count > 0;
         if (_isWriting)
-            inTurn(WriteNext);
+            runInActor(WriteNext);
     }
 }

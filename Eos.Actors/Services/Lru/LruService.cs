@@ -20,13 +20,13 @@ internal sealed class LruService : IService
 
     public string Name => RunnerProtocol.Lru;
 
-    public bool IsOn(ServiceFacts facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
+    public bool IsOn(ServiceContext facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
 
     public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
-    public int Width(ServiceFacts facts) => facts.Number("lru.ntx");
+    public int MaxConcurrency(ServiceContext facts) => facts.Number("lru.ntx");
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = TimeSpan.FromSeconds(facts.Number(LayoutPolicy.DefaultSpace, "lru.interval"));
         return
@@ -38,12 +38,12 @@ internal sealed class LruService : IService
                 (item, now, _) => Plan(item, now)
             )
             {
-                IsRemembered = true,
+                IsPersistent = true,
             },
         ];
     }
 
-    private Job? Plan(SourceItem item, ServiceFacts facts)
+    private Job? Plan(SourceItem item, ServiceContext facts)
     {
         var directory = item.Walked!;
         if (!ReferenceEquals(_last.Directory, directory))
@@ -52,7 +52,7 @@ internal sealed class LruService : IService
                 directory.Path.IsRoot
                 || facts.View.Configuration.Trees.GetValueOrDefault(directory.Record.Tree)
                     is { State: not TreeState.Writable }
-                || LruJob.IsSpared(directory.Path, facts.Settings.Instance);
+                || LruJob.IsExempt(directory.Path, facts.Settings.Instance);
             _last = (directory, isSpared ? null : LruRules.Parse(directory.Attributes));
         }
 
@@ -71,7 +71,7 @@ internal sealed class LruService : IService
     private static Job? PlanDirectory(WalkedDirectory directory, LruPolicy policy, Instant now)
     {
         if (policy.Fault is { } fault)
-            return Faulty(directory, fault);
+            return ReportInvalidRule(directory, fault);
         if (directory.Record.IsQuotaNode)
             return policy.Watermarks is { } marks
                 ? new Job($"keep {directory.Path} below its watermark", start => new WatermarkJob(
@@ -95,18 +95,18 @@ internal sealed class LruService : IService
             return policy.Expiries.Any(rule => rule.Names.IsMatch(entry.Name) && now - entry.File.Times.Born > rule.Age)
                 ? new Job("remove", start => new HardLinkExpiryJob(item, policy, start))
                 : null;
-        if (role.IsCurrent() && policy.Expiries.Any(rule => rule.Fits(visible, now)))
+        if (role.IsCurrent() && policy.Expiries.Any(rule => rule.Matches(visible, now)))
             return new Job("remove", start => new ExpiryJob(item, start));
         if (
             entry.File.Content.Locations.IsEmpty
-            || policy.Conversions.FirstOrDefault(rule => rule.Fits(entry, now)) is not { } match
+            || policy.Conversions.FirstOrDefault(rule => rule.Matches(entry, now)) is not { } match
         )
             return null;
 
         var attributes = item.Walked!.Attributes;
         var key = Conversion.RulePrefix + match.Pattern;
         if (!attributes.TryGetValue(key, out var rule))
-            return Faulty(item.Walked, new Refusal(Errno.Invalid, $"{key} is not set"));
+            return ReportInvalidRule(item.Walked, new Refusal(Errno.Invalid, $"{key} is not set"));
 
         string[] spaceKeys = [LruRules.Prefix + "conversion.space", "sys.forced.space", "user.forced.space"];
         var space = spaceKeys
@@ -115,12 +115,12 @@ internal sealed class LruService : IService
             ?? "";
         var (conversion, refusal) = Conversion.ParseRule(rule, space, entry.File.Content.Layout);
         if (conversion is null)
-            return Faulty(item.Walked, refusal!);
+            return ReportInvalidRule(item.Walked, refusal!);
         return conversion.Layout == entry.File.Content.Layout
             ? null
             : new Job(conversion.TextFor(item.File), start => new ConversionJob(item, conversion, start));
     }
 
-    private static Job Faulty(WalkedDirectory directory, Refusal why) =>
+    private static Job ReportInvalidRule(WalkedDirectory directory, Refusal why) =>
         new("read the rules", start => new FaultyRuleJob(directory.Path, why, start));
 }

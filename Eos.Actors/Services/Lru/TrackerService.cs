@@ -9,22 +9,22 @@ internal sealed class TrackerService : IService
 {
     public string Name => "tracker";
 
-    public bool IsOn(ServiceFacts facts) => ServiceKeys.IsOn(facts.Instance, "tracker.status");
+    public bool IsOn(ServiceContext facts) => ServiceKeys.IsOn(facts.Instance, "tracker.status");
 
     public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
-    public int Width(ServiceFacts facts) => 4;
+    public int MaxConcurrency(ServiceContext facts) => 4;
 
-    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+    public IEnumerable<Source> Sources(ServiceContext facts) =>
         [
             new("walk", new FileSource.Unfinished(), TimeSpan.FromSeconds(facts.Number("tracker.interval")), Plan)
             {
-                IsRemembered = true,
+                IsPersistent = true,
                 StartsLate = true,
             },
         ];
 
-    private static Job Plan(SourceItem item, ServiceFacts facts, Tally tally)
+    private static Job Plan(SourceItem item, ServiceContext facts, Tally tally)
     {
         var oldest = facts.Now - TimeSpan.FromSeconds(facts.Number("tracker.age"));
         return new Job($"check {item.Name}", start => new LeftOverJob(item, oldest, start));

@@ -15,16 +15,16 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 
     public string Name => "recycle";
 
-    public bool IsOn(ServiceFacts facts) => true;
+    public bool IsOn(ServiceContext facts) => true;
 
     public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
 
-    public int Width(ServiceFacts facts) => 1;
+    public int MaxConcurrency(ServiceContext facts) => 1;
 
-    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+    public IEnumerable<Source> Sources(ServiceContext facts) =>
         [new("bin", new FileSource.Once(), interval, (_, now, _) => Plan(now))];
 
-    private Job? Plan(ServiceFacts facts)
+    private Job? Plan(ServiceContext facts)
     {
         var step = _plan.Next(RecycleBin.PolicyOf(facts.Instance), facts.Now);
         if (step == CleaningStep.Nothing)
@@ -39,11 +39,11 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
             )
         )
         {
-            Ended = answer => Note(step, answer),
+            Ended = answer => RecordResult(step, answer),
         };
     }
 
-    private void Note(CleaningStep step, IFinal answer)
+    private void RecordResult(CleaningStep step, IFinal answer)
     {
         if (answer is not Report report)
             return;

@@ -7,11 +7,11 @@ internal sealed class CloneService : IService
 {
     public string Name => RunnerProtocol.Clone;
 
-    public bool IsOn(ServiceFacts facts) => true;
+    public bool IsOn(ServiceContext facts) => true;
 
-    public int Width(ServiceFacts facts) => facts.Number("clone.ntx");
+    public int MaxConcurrency(ServiceContext facts) => facts.Number("clone.ntx");
 
-    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+    public IEnumerable<Source> Sources(ServiceContext facts) =>
         [
             new("queue", new FileSource.Queue(Name), facts.Settings.Interval, (item, _, _) => Plan(item))
             {

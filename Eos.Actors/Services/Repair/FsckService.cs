@@ -20,11 +20,11 @@ internal sealed class FsckService : IService
 
     public bool TakesBatches => true;
 
-    public bool IsOn(ServiceFacts facts) => facts.IsOn("fsck.collect");
+    public bool IsOn(ServiceContext facts) => facts.IsOn("fsck.collect");
 
-    public int Width(ServiceFacts facts) => facts.Number("fsck.max-thread-pool-size");
+    public int MaxConcurrency(ServiceContext facts) => facts.Number("fsck.max-thread-pool-size");
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var minutes = ServiceKeys.Number(facts.Instance, "fsck.collect-interval-min") ?? 0;
         var interval = TimeSpan.FromMinutes(minutes > 0 ? minutes : 1);
@@ -41,13 +41,13 @@ internal sealed class FsckService : IService
             );
         yield return new("collect", new FileSource.Walk(), interval, (item, _, _) => Check(item))
         {
-            IsRemembered = true,
+            IsPersistent = true,
         };
-        foreach (var source in OfStrays(facts, interval, repairs: category is "all" or Finding.UnregisteredTag))
+        foreach (var source in StraySources(facts, interval, repairs: category is "all" or Finding.UnregisteredTag))
             yield return source;
     }
 
-    private IEnumerable<Source> OfStrays(ServiceFacts facts, TimeSpan interval, bool repairs)
+    private IEnumerable<Source> StraySources(ServiceContext facts, TimeSpan interval, bool repairs)
     {
         yield return new("queue", new FileSource.Queue(Name), facts.Settings.Interval, (item, _, _) => Clean(item))
         {
@@ -55,9 +55,9 @@ internal sealed class FsckService : IService
         };
         yield return new(repairs ? "strays:repair" : "strays", new FileSource.Strays(), interval, Examine);
         foreach (var fs in facts.View.Filesystems.Keys.Where(fs => facts.Places.PresenceOf(fs) == Presence.Online))
-            yield return new($"disk:{fs}", new FileSource.Unindexed(fs), interval, Examine) { IsRemembered = true };
+            yield return new($"disk:{fs}", new FileSource.Unindexed(fs), interval, Examine) { IsPersistent = true };
 
-        Job Examine(SourceItem item, ServiceFacts now, Tally tally) =>
+        Job Examine(SourceItem item, ServiceContext now, Tally tally) =>
             new($"check the copy on filesystem {item.Stray!.Fs}", start => new StrayJob(item, item.Stray.Fs, start)
             {
                 Repairs = repairs,

@@ -16,14 +16,14 @@ internal sealed class HealthService : IService
 
     public string Name => HealthReport.Service;
 
-    public bool IsOn(ServiceFacts facts) => true;
+    public bool IsOn(ServiceContext facts) => true;
 
-    public int Width(ServiceFacts facts) => 1;
+    public int MaxConcurrency(ServiceContext facts) => 1;
 
-    public IEnumerable<Source> Sources(ServiceFacts facts) =>
+    public IEnumerable<Source> Sources(ServiceContext facts) =>
         [.. DegradedFiles.Sources(facts.Absent).Select(files => Unhealthy(files, facts)), Census(facts)];
 
-    private static Source Unhealthy(FileSource files, ServiceFacts facts) =>
+    private static Source Unhealthy(FileSource files, ServiceContext facts) =>
         new(DegradedFiles.NameOf(files), files, facts.Settings.Interval, (item, now, tally) =>
         {
             foreach (var key in HealthCounts.KeysOf(files, item, now.Places))
@@ -31,18 +31,18 @@ internal sealed class HealthService : IService
             return null;
         }) { QuietInterval = files is FileSource.Rows { Fs: not null } ? RepairService.QuietInterval : TimeSpan.Zero };
 
-    private static Source Census(ServiceFacts facts)
+    private static Source Census(ServiceContext facts)
     {
         var max = facts.Settings.ReviewInterval;
         return new(HealthCounts.Census, new FileSource.Walk(), max, CountPlacement)
         {
-            IsRemembered = true,
+            IsPersistent = true,
             ShorterInterval = files => MinCensusInterval + (CensusIntervalPerFile * files),
         };
     }
 
     /// <summary>Counts fault tolerance as if all copies were good. Other sources count current damage.</summary>
-    private static Job? CountPlacement(SourceItem item, ServiceFacts facts, Tally tally)
+    private static Job? CountPlacement(SourceItem item, ServiceContext facts, Tally tally)
     {
         if (item.Entry?.File.Content is { NeedsNoPlace: false, IsIrregular: false } content)
             tally.Add(FaultTolerance.Of(content.Layout, content.Locations.Select(fs => facts.Places.Of(fs).Node)).Key);

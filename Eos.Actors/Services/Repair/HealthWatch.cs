@@ -36,7 +36,7 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
     public HealthWatch(IActorRef gateway, LastHealth last, TimeSpan interval)
     {
         _last = last;
-        Receive<Look>(_ =>
+        Receive<HealthPoll>(_ =>
             gateway.Tell(
                 new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
                     new HealthOperation(head, facts) { Stored = last.Report?.Stored }
@@ -46,10 +46,18 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         Receive<IFinal>(answer =>
         {
             last.Report = answer as HealthReport;
-            Timers.StartSingleTimer(nameof(Look), new Look(), last.Report is null ? interval / 10 : interval);
+            Timers.StartSingleTimer(
+                nameof(HealthPoll),
+                new HealthPoll(),
+                last.Report is null ? interval / 10 : interval
+            );
         });
 
-        _meter.CreateObservableGauge("eos_health", Verdict, description: "0: OK, 1: WARNING, 2: FAIL, 3: unknown");
+        _meter.CreateObservableGauge(
+            "eos_health",
+            HealthLevelValue,
+            description: "0: OK, 1: WARNING, 2: FAIL, 3: unknown"
+        );
         _meter.CreateObservableGauge("eos_files_unhealthy", Files, description: "Files of the instance, by state");
         Gauge("eos_service_queued", "Files that a service still has to process", status => status.Queued);
         Gauge("eos_service_running", "Running jobs of a service", status => status.Running);
@@ -64,17 +72,17 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
     public static Props Props(IActorRef gateway, LastHealth last, TimeSpan interval) =>
         Akka.Actor.Props.Create(() => new HealthWatch(gateway, last, interval));
 
-    protected override void PreStart() => Self.Tell(new Look());
+    protected override void PreStart() => Self.Tell(new HealthPoll());
 
     protected override void PostStop() => _meter.Dispose();
 
-    private int Verdict() => (int?)_last.Report?.Level ?? 3;
+    private int HealthLevelValue() => (int?)_last.Report?.Level ?? 3;
 
     private IEnumerable<Measurement<long>> Files() =>
         from report in new[] { _last.Report }.OfType<HealthReport>()
         from state in Enum.GetValues<FileState>()
         where state != FileState.Healthy
-        select new Measurement<long>(report.FilesThatAre(state), Tag("state", DegradedFiles.StateName(state)));
+        select new Measurement<long>(report.CountFiles(state), Tag("state", DegradedFiles.StateName(state)));
 
     private void Gauge(string name, string description, Func<ServiceStatus, ulong> read) =>
         _meter.CreateObservableGauge(name, () => ByService(read), description: description);
@@ -90,5 +98,5 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
 
     private static KeyValuePair<string, object?> Tag(string key, string value) => new(key, value);
 
-    private sealed record Look;
+    private sealed record HealthPoll;
 }

@@ -21,28 +21,29 @@ internal static class InstanceMeter
     public static void AddTo(Meter meter, LastHealth last)
     {
         Gauge("eos_tolerated_failures", "Further node or disk failures that the instance can tolerate", report =>
-            [Of(report.Tolerance.Nodes, "kind", "node"), Of(report.Tolerance.Disks, "kind", "disk")]
+            [Measure(report.Tolerance.Nodes, "kind", "node"), Measure(report.Tolerance.Disks, "kind", "disk")]
         );
         Gauge("eos_deletion_paused", "1: automatic deletion is paused", report =>
             [new(report.Problems.Any(problem => problem.Section == DeletionVerbs.Section) ? 1 : 0)]
         );
         Gauge("eos_mirror_lag_seconds", "Age of the oldest change that a mirror may lack", report =>
-            report.Mirrors.Select(mirror => Of(mirror.Lag, "tree", mirror.Path))
+            report.Mirrors.Select(mirror => Measure(mirror.Lag, "tree", mirror.Path))
         );
         Gauge("eos_mirror_failed", "Entries that a mirror could not copy", report =>
-            report.Mirrors.Select(mirror => Of(mirror.Status.Failed, "tree", mirror.Path))
+            report.Mirrors.Select(mirror => Measure(mirror.Status.Failed, "tree", mirror.Path))
         );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
         Gauge("eos_filesystem_fullest_ratio", "Used fraction of the fullest filesystem, 0 to 1", Fullest);
-        Gauge("eos_space_capacity_bytes", "Total bytes on the disks of a space", OfSpaces(sums => sums.Capacity));
-        Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", OfSpaces(sums => sums.Used));
-        Gauge("eos_space_writable_bytes", "Free bytes on disks that accept writes", OfSpaces(sums => sums.FreeRw));
+        Gauge("eos_space_capacity_bytes", "Total bytes on the disks of a space", PerSpace(sums => sums.Capacity));
+        Gauge("eos_space_used_bytes", "Bytes in use on the disks of a space", PerSpace(sums => sums.Used));
+        Gauge("eos_space_writable_bytes", "Free bytes on disks that accept writes", PerSpace(sums => sums.FreeRw));
         Gauge("eos_node_up", "1: the node is in the cluster", report =>
-            report.Roster?.NodeInfos.Select(info => Of(report.Roster.IsRunning(info) ? 1 : 0, "node", info.Name)) ?? []
+            report.Roster?.NodeInfos.Select(info => Measure(report.Roster.IsRunning(info) ? 1 : 0, "node", info.Name))
+            ?? []
         );
         Gauge("eos_service_on", "0: the service is switched off", report =>
-            report.Services.Select(status => Of(status.State == "off" ? 0 : 1, "service", status.Name))
+            report.Services.Select(status => Measure(status.State == "off" ? 0 : 1, "service", status.Name))
         );
         Gauge("eos_backup_time_seconds", "Unix time of the last successful backup; 0: never", report =>
             [new(report.Backups.Where(note => note.Folder.Length > 0).Select(note => note.Made).DefaultIfEmpty().Max())]
@@ -64,16 +65,20 @@ internal static class InstanceMeter
         var offline = report.Absent.Except(broken).ToHashSet();
         return
         [
-            Of(DisksOf(report).Count(fs => !broken.Contains(fs.Id) && !offline.Contains(fs.Id)), "state", "online"),
-            Of(offline.Count, "state", "offline"),
-            Of(broken.Count, "state", "broken"),
+            Measure(
+                DisksOf(report).Count(fs => !broken.Contains(fs.Id) && !offline.Contains(fs.Id)),
+                "state",
+                "online"
+            ),
+            Measure(offline.Count, "state", "offline"),
+            Measure(broken.Count, "state", "broken"),
         ];
     }
 
     private static IEnumerable<Measurement<double>> Drains(HealthReport report)
     {
         var counts = DisksOf(report).CountBy(fs => DrainStatus.Of(fs.Configured).State).ToDictionary();
-        return DrainStates.Select(state => Of(counts.GetValueOrDefault(state), "state", state));
+        return DrainStates.Select(state => Measure(counts.GetValueOrDefault(state), "state", state));
     }
 
     private static IEnumerable<Measurement<double>> Fullest(HealthReport report)
@@ -82,17 +87,17 @@ internal static class InstanceMeter
         return [new(usages.Select(usage => 1 - ((double)usage.Free / usage.Capacity)).DefaultIfEmpty().Max())];
     }
 
-    private static Func<HealthReport, IEnumerable<Measurement<double>>> OfSpaces(Func<ViewSums, ulong> read) =>
+    private static Func<HealthReport, IEnumerable<Measurement<double>>> PerSpace(Func<ViewSums, ulong> read) =>
         report =>
             report.Places is { } places
                 ? ViewRules
                     .Spaces(places.View, places.Now, places.OfflineAfter)
-                    .Select(space => Of(read(space.Sums), "space", space.Name))
+                    .Select(space => Measure(read(space.Sums), "space", space.Name))
                 : [];
 
     private static IEnumerable<FsView> DisksOf(HealthReport report) =>
         report.Places is { } places ? ViewRules.Filesystems(places.View, places.Now, places.OfflineAfter) : [];
 
-    private static Measurement<double> Of(double value, string label, string text) =>
+    private static Measurement<double> Measure(double value, string label, string text) =>
         new(value, new KeyValuePair<string, object?>(label, text));
 }

@@ -20,11 +20,11 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
 
     public bool TakesBatches => true;
 
-    public bool IsOn(ServiceFacts facts) => facts.IsOn("repair.status");
+    public bool IsOn(ServiceContext facts) => facts.IsOn("repair.status");
 
-    public int Width(ServiceFacts facts) => facts.Number("repair.ntx");
+    public int MaxConcurrency(ServiceContext facts) => facts.Number("repair.ntx");
 
-    public IEnumerable<Source> Sources(ServiceFacts facts)
+    public IEnumerable<Source> Sources(ServiceContext facts)
     {
         var interval = facts.Settings.Interval;
         var dead = facts.Absent.Where(fs => facts.Places.PresenceOf(fs) == Presence.Dead).ToList();
@@ -43,13 +43,13 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             new("degraded", FileSource.Degraded, facts.Settings.Grace + interval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
-                IsRemembered = true,
+                IsPersistent = true,
             },
             .. AfterNewDisk(facts),
             new("review", new FileSource.Walk(), facts.Settings.ReviewInterval, (item, now, _) => Plan(item, now))
             {
                 StartsLate = true,
-                IsRemembered = true,
+                IsPersistent = true,
             },
         ];
 
@@ -67,7 +67,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     /// Schedules one walk after a disk is added, since some files may now have a better placement. The source name
     /// includes the highest fsid, so that the walk is not repeated.
     /// </summary>
-    private static IEnumerable<Source> AfterNewDisk(ServiceFacts facts)
+    private static IEnumerable<Source> AfterNewDisk(ServiceContext facts)
     {
         var filesystems = facts.View.Filesystems;
         if (!filesystems.Values.DistinctBy(fs => fs.Report.Identity.Node).Skip(1).Any())
@@ -80,14 +80,14 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
                 : null
         )
         {
-            IsRemembered = true,
+            IsPersistent = true,
         };
     }
 
     /// <summary>Plans a job for a file with too many copies on one node, once a better location is writable.</summary>
-    private static Job? Spread(SourceItem item, ServiceFacts facts) =>
+    private static Job? Spread(SourceItem item, ServiceContext facts) =>
         item.Entry is { File.Content: var content }
-        && facts.Places.Judge(content, item.Findings) is { State: FileState.Crowded } health
+        && facts.Places.Evaluate(content, item.Findings) is { State: FileState.Crowded } health
         && facts.Places.CanSpread(health)
             ? Plan(item, facts)
             : null;
@@ -106,12 +106,12 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     }
 
     /// <param name="isUrgent">Selects files with no redundancy left, the others, or (if null) all.</param>
-    public static Job? Plan(SourceItem item, ServiceFacts facts, bool? isUrgent = null)
+    public static Job? Plan(SourceItem item, ServiceContext facts, bool? isUrgent = null)
     {
         if (item.Entry is not { File.Content: var content })
             return null;
 
-        var health = facts.Places.Judge(content, item.Findings);
+        var health = facts.Places.Evaluate(content, item.Findings);
         if (isUrgent is { } urgent && urgent != health.Spare <= 0)
             return null;
         if (!NeedsWork(health))
@@ -124,7 +124,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
         health.State switch
         {
             FileState.Lost or FileState.Offline => false,
-            FileState.Degraded => health.Good.Length + health.Away.Length < health.Layout.Stripes,
+            FileState.Degraded => health.Good.Length + health.Offline.Length < health.Layout.Stripes,
             FileState.Surplus => true,
             _ => health.Misplaced is not null,
         };

@@ -24,7 +24,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan BootPollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly CancellationTokenSource _stopped = new();
-    private readonly ScanParts _parts;
+    private readonly ScanDependencies _dependencies;
     private readonly Scanner _scanner;
     private readonly IPeers _peers;
     private readonly Instant _started;
@@ -32,9 +32,9 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     private bool _isStartChecked;
     private (InstanceState? From, ViewConfiguration Configuration) _parsed;
 
-    public ScanActor(ScanParts parts)
+    public ScanActor(ScanDependencies parts)
     {
-        _parts = parts;
+        _dependencies = parts;
         _started = parts.Clock.Now;
         _peers = parts.Peers();
         var filesystem = Context.Parent;
@@ -45,14 +45,14 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         var log = Context.GetLogger();
 
         Receive<InstanceProtocol.Published>(published => _instance = published.State);
-        Receive<AskScanTerms>(ask => filesystem.Tell(ask));
-        Receive<ScanTerms>(Step);
+        Receive<GetScanConditions>(ask => filesystem.Tell(ask));
+        Receive<ScanConditions>(Step);
         Receive<StartChecked>(_ =>
         {
             _isStartChecked = true;
-            filesystem.Tell(new AskScanTerms());
+            filesystem.Tell(new GetScanConditions());
         });
-        Receive<bool>(goesOn => goesOn, _ => filesystem.Tell(new AskScanTerms()));
+        Receive<bool>(goesOn => goesOn, _ => filesystem.Tell(new GetScanConditions()));
         Receive<bool>(_ => Pause());
         Receive<Status.Failure>(failure =>
         {
@@ -64,12 +64,12 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ScanParts parts) => Akka.Actor.Props.Create(() => new ScanActor(parts));
+    public static Props Props(ScanDependencies parts) => Akka.Actor.Props.Create(() => new ScanActor(parts));
 
     protected override void PreStart()
     {
-        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        Context.Parent.Tell(new AskScanTerms());
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        Context.Parent.Tell(new GetScanConditions());
     }
 
     protected override void PostStop()
@@ -78,21 +78,25 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         _peers.Dispose();
     }
 
-    private void Pause() => Timers.StartSingleTimer(nameof(Pause), new AskScanTerms(), _parts.Tick);
+    private void Pause() => Timers.StartSingleTimer(nameof(Pause), new GetScanConditions(), _dependencies.Tick);
 
-    private void Step(ScanTerms terms)
+    private void Step(ScanConditions terms)
     {
         var progress = _isStartChecked ? _scanner.Progress : _scanner.Progress with { IsComparing = true };
         if (progress != terms.Known)
             Context.Parent.Tell(progress);
         if (_instance is null || !terms.Serves || terms.Reported >= MaxReported)
         {
-            var isBooting = !_isStartChecked && _parts.Clock.Now - _started < StartDelay;
-            Timers.StartSingleTimer(nameof(Pause), new AskScanTerms(), isBooting ? BootPollInterval : _parts.Tick);
+            var isBooting = !_isStartChecked && _dependencies.Clock.Now - _started < StartDelay;
+            Timers.StartSingleTimer(
+                nameof(Pause),
+                new GetScanConditions(),
+                isBooting ? BootPollInterval : _dependencies.Tick
+            );
             return;
         }
 
-        var number = KeysOf(_instance);
+        var number = SettingsLookup(_instance);
         if (!_isStartChecked)
         {
             CheckAtStartAsync(isEnabled: number(ScanPlan.IntervalKey(ScanKind.Names)) > 0).PipeTo(Self);
@@ -100,14 +104,14 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         }
 
         var isEarly =
-            terms.Doubts == 0
+            terms.RecheckCount == 0
             && !progress.IsComparing
-            && _parts.Clock.Now - _started < StartDelay
+            && _dependencies.Clock.Now - _started < StartDelay
             && Enum.GetValues<ScanKind>().All(kind => number(ScanPlan.IntervalKey(kind)) is 0 or > 60);
         if (isEarly)
             Pause();
         else
-            StepAsync(number, terms.Doubts).PipeTo(Self);
+            StepAsync(number, terms.RecheckCount).PipeTo(Self);
     }
 
     private async Task<StartChecked> CheckAtStartAsync(bool isEnabled)
@@ -126,10 +130,12 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Returns a lookup of settings that tries the filesystem, then its space, then the defaults.</summary>
-    private Func<string, ulong> KeysOf(InstanceState instance)
+    private Func<string, ulong> SettingsLookup(InstanceState instance)
     {
-        var own = ConfiguredFilesystems.Find(instance, _parts.Identity.Id);
-        var group = own[FsConfiguration.GroupKey] is { Length: > 0 } configured ? configured : _parts.Identity.Group;
+        var own = ConfiguredFilesystems.Find(instance, _dependencies.Identity.Id);
+        var group = own[FsConfiguration.GroupKey] is { Length: > 0 } configured
+            ? configured
+            : _dependencies.Identity.Group;
         if (!ReferenceEquals(_parsed.From, instance))
             _parsed = (instance, ViewConfiguration.Parse(instance));
         var space = _parsed.Configuration.SpaceKeys(ViewConfiguration.SpaceOf(group));
@@ -146,7 +152,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
 /// <param name="Gate">Returns the gate for a filesystem actor.</param>
 /// <param name="Instance">Publishes the configuration.</param>
 /// <param name="Tick">How often to check whether a pass is due.</param>
-internal sealed record ScanParts(
+internal sealed record ScanDependencies(
     FstProtocol.FsIdentity Identity,
     Func<IActorRef, IFilesystemGate> Gate,
     Func<IPeers> Peers,

@@ -13,14 +13,14 @@ namespace Eos.Services;
 /// on the disk. Throws <see cref="EosException"/> and <see cref="DiskFault"/>. Not thread-safe.
 /// </summary>
 /// <remarks>Pack items are read in bulk. Suspect items are then checked individually, like other files.</remarks>
-/// <param name="judge">Used only to verify replicas, never to restore them.</param>
-/// <param name="found">Called for each bad replica or stripe.</param>
+/// <param name="verifier">Used only to verify replicas, never to restore them.</param>
+/// <param name="onFault">Called for each bad replica or stripe.</param>
 internal sealed class Scanner(
     IFilesystemGate gate,
-    Restorer judge,
+    Restorer verifier,
     IScanNames names,
     IClock clock,
-    Action<FileId, ReplicaFault> found
+    Action<FileId, ReplicaFault> onFault
 )
 {
     /// <summary>The bytes read after which a page ends, so that other passes get a turn.</summary>
@@ -38,7 +38,7 @@ internal sealed class Scanner(
     /// <summary>The number of files that the startup check covers, without throttling.</summary>
     private const int MaxFilesAtStart = 4096;
 
-    private static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<(bool, ulong), Pacer> _pacers = [];
@@ -88,7 +88,7 @@ internal sealed class Scanner(
         }
 
         var hasTurned = running.Any(kind => !_plan.IsRunning(kind) || before?.IsRunning(kind) != true);
-        if (hasTurned || (running.Count > 0 && clock.Now - _stored >= StoreEvery))
+        if (hasTurned || (running.Count > 0 && clock.Now - _stored >= SaveInterval))
             Store();
         return running.Count > 0;
     }
@@ -130,7 +130,12 @@ internal sealed class Scanner(
         end ??= ordinary.Count > PageFiles ? ordinary[PageFiles - 1].File : page[^1].File;
 
         var done = page.TakeWhile(row => row.File.Value <= end.Value.Value).ToList();
-        var doubtful = await SiftItemsAsync(kind, [.. done.Where(row => packed.Contains(row.File))], rate, cancel);
+        var doubtful = await FindSuspectItemsAsync(
+            kind,
+            [.. done.Where(row => packed.Contains(row.File))],
+            rate,
+            cancel
+        );
         bad += (await ScanFilesAsync(kind, doubtful, rate, cancel)).Bad;
         _lastPages[kind] = done.Count;
 
@@ -144,29 +149,38 @@ internal sealed class Scanner(
     }
 
     /// <summary>Reads pack items in disk order, throttling once per read. Returns the items that may be bad.</summary>
-    private async Task<List<Row>> SiftItemsAsync(ScanKind kind, List<Row> rows, ulong rate, CancellationToken cancel)
+    private async Task<List<Row>> FindSuspectItemsAsync(
+        ScanKind kind,
+        List<Row> rows,
+        ulong rate,
+        CancellationToken cancel
+    )
     {
         var records = new Dictionary<FileId, ReplicaRecord>();
         foreach (var run in gate.Disk.FindItems(rows.Select(row => row.File)))
         {
             var began = Throttle.Now;
             foreach (var item in run.Read())
-                if (kind < ScanKind.Replicas || !IsFor(kind, item.Head) || await judge.IsIntactAsync(item, cancel))
+                if (
+                    kind < ScanKind.Replicas
+                    || !BelongsToPass(kind, item.Head)
+                    || await verifier.IsIntactAsync(item, cancel)
+                )
                     records[item.Head.File] = item.Head;
             await PauseAsync(kind, began, (ulong)run.Length, rate, cancel);
         }
 
-        var wanted = rows.FindAll(row => IsFor(kind, records.GetValueOrDefault(row.File)) || IsUnread(row));
+        var wanted = rows.FindAll(row => BelongsToPass(kind, records.GetValueOrDefault(row.File)) || IsUnread(row));
         var files = await LookUpAsync(wanted.Where(row => !IsUnread(row)));
         return wanted.FindAll(row =>
-            IsUnread(row) || (files.TryGetValue(row.File, out var file) && !Fits(records[row.File], file))
+            IsUnread(row) || (files.TryGetValue(row.File, out var file) && !Matches(records[row.File], file))
         );
 
         bool IsUnread(Row row) => !records.ContainsKey(row.File);
     }
 
-    private static bool Fits(ReplicaRecord record, FileRecord file) =>
-        record.Open == file.Open && StoredBytesRules.WhyBroken(record, ContentOf(file)) is null;
+    private static bool Matches(ReplicaRecord record, FileRecord file) =>
+        record.Open == file.Open && StoredBytesRules.FindMismatch(record, ContentOf(file)) is null;
 
     /// <summary>Checks files one at a time.</summary>
     /// <returns>The file that filled the page, if any, and the number of bad files.</returns>
@@ -177,7 +191,7 @@ internal sealed class Scanner(
         CancellationToken cancel
     )
     {
-        var wanted = rows.Where(row => IsFor(kind, row.File)).ToList();
+        var wanted = rows.Where(row => BelongsToPass(kind, row.File)).ToList();
         var files = await LookUpAsync(wanted);
         var suspects = new List<Suspect>();
         var isWhole = kind >= ScanKind.Replicas;
@@ -191,7 +205,7 @@ internal sealed class Scanner(
 
             var began = Throttle.Now;
             var capability = CapabilityOf(row.Directory, file);
-            if ((await judge.JudgeAsync(capability, isWhole, isWhole ? rate : 0, cancel)).Kind is { } fault)
+            if ((await verifier.CheckAsync(capability, isWhole, isWhole ? rate : 0, cancel)).Kind is { } fault)
                 suspects.Add(new Suspect(row, file, fault));
             // The restorer has already throttled all but the first second's bytes.
             await PauseAsync(kind, began, Math.Min(size, rate), rate, cancel);
@@ -217,7 +231,7 @@ internal sealed class Scanner(
             if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // Can be repaired locally.
                 gate.FoundBad(new ChainGrant(CapabilityOf(row.Directory, file), "", 0), fault);
             else
-                found(file.Id, fault);
+                onFault(file.Id, fault);
         }
         return bad.Count;
     }
@@ -241,7 +255,7 @@ internal sealed class Scanner(
     }
 
     /// <param name="record">Null if the file has no record on this disk.</param>
-    private static bool IsFor(ScanKind kind, ReplicaRecord? record) =>
+    private static bool BelongsToPass(ScanKind kind, ReplicaRecord? record) =>
         kind switch
         {
             ScanKind.Names => record is null,
@@ -249,11 +263,11 @@ internal sealed class Scanner(
             _ => record?.Stripe is null == (kind == ScanKind.Replicas),
         };
 
-    private bool IsFor(ScanKind kind, FileId file)
+    private bool BelongsToPass(ScanKind kind, FileId file)
     {
         try
         {
-            return kind == ScanKind.Versions || IsFor(kind, gate.Disk.FindRecord(file));
+            return kind == ScanKind.Versions || BelongsToPass(kind, gate.Disk.FindRecord(file));
         }
         catch (DiskFault fault) when (fault.Why != Errno.TryAgain)
         {

@@ -9,7 +9,7 @@ using Eos.Workflows;
 namespace Eos.Services;
 
 /// <summary>Sends a bucket's changes to its webhooks, in order and at least once, without blocking writers.</summary>
-internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string name) : ITreeWorker
+internal sealed class BucketNotifier(TreeDependencies dependencies, DirectoryId bucket, string name) : ITreeWorker
 {
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(200),
         MaxIdlePause = TimeSpan.FromSeconds(2),
@@ -23,14 +23,20 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
-        var status = _stored ??= await parts.ReadAsync<NotifierStatus>(_key) ?? new("");
+        var status = _stored ??= await dependencies.ReadAsync<NotifierStatus>(_key) ?? new("");
         var isIdle = true;
         try
         {
-            var record = await parts.RunAsync(steps => steps.FindAsync(bucket), cancel);
-            if (record is null || parts.TreeOf(record.Tree) is not { IsEnding: false })
-                await parts.Client.AdministerAsync("tree", "notify", [_path, record is null ? "" : name], null, cancel);
-            var page = await parts.Client.ReadChangesAsync(_path, status.Cursor, cancel);
+            var record = await dependencies.RunAsync(steps => steps.FindAsync(bucket), cancel);
+            if (record is null || dependencies.TreeOf(record.Tree) is not { IsEnding: false })
+                await dependencies.Client.AdministerAsync(
+                    "tree",
+                    "notify",
+                    [_path, record is null ? "" : name],
+                    null,
+                    cancel
+                );
+            var page = await dependencies.Client.ReadChangesAsync(_path, status.Cursor, cancel);
             var rules = record?.Attributes.GetValueOrDefault(ObjectAttributes.Notifications) is { } text
                 ? NotificationRule.Parse(text)
                 : [];
@@ -58,7 +64,7 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
         }
         catch (EosException stale) when (stale.Why == Errno.Stale)
         {
-            status = status with { Cursor = FeedProtocol.Oldest, LostAt = parts.Now.Seconds };
+            status = status with { Cursor = FeedProtocol.Oldest, LostAt = dependencies.Now.Seconds };
         }
         catch (Exception failure)
             when (failure is EosException or HttpRequestException or OperationCanceledException
@@ -68,12 +74,12 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             status = status with
             {
                 Error = failure is OperationCanceledException ? "a webhook does not respond" : ErrorText.Of(failure),
-                FailingSince = status.FailingSince > 0 ? status.FailingSince : parts.Now.Seconds,
+                FailingSince = status.FailingSince > 0 ? status.FailingSince : dependencies.Now.Seconds,
             };
         }
 
         if (status != _stored)
-            await parts.WriteAsync(TreeParts.Set(_key, status));
+            await dependencies.WriteAsync(TreeDependencies.Set(_key, status));
         _stored = status;
         var max = status is { Error.Length: > 0, Cursor.Length: > 0 } ? MaxFailurePause : MaxIdlePause;
         _pause = isIdle ? TimeSpan.FromTicks(Math.Min(max.Ticks, _pause.Ticks * 5 / 4)) : MinPause;
@@ -83,8 +89,8 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
     /// <summary>Deletes the cursor if notifications were disabled, so that re-enabling them skips the gap.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (parts.Instance[NotificationSettings.BucketSection, TreeSettings.KeyOf(bucket)] is null)
-            await parts.WriteAsync(TreeParts.Delete(TreeRows.Index, _key));
+        if (dependencies.Instance[NotificationSettings.BucketSection, TreeSettings.KeyOf(bucket)] is null)
+            await dependencies.WriteAsync(TreeDependencies.Delete(TreeRows.Index, _key));
     }
 
     private async Task SendAsync(TreeChange change, List<NotificationRule> rules, CancellationToken cancel)
@@ -112,11 +118,11 @@ internal sealed class BucketNotifier(TreeParts parts, DirectoryId bucket, string
             foreach (var rule in rules.Where(rule => rule.Matches(kind, key)))
             {
                 // Skip a webhook that the administrator has removed, so that it doesn't block the others.
-                if (parts.Instance[NotificationSettings.WebhookSection, rule.Webhook] is not { } url)
+                if (dependencies.Instance[NotificationSettings.WebhookSection, rule.Webhook] is not { } url)
                     continue;
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
                 limit.CancelAfter(Timeout);
-                await Notices.SendAsync(
+                await WorkflowNotifier.SendAsync(
                     new("http", url, 0, "") { Timeout = Timeout },
                     JsonOf(kind, key, path == change.Path ? change : change with { Version = "" }, rule),
                     limit.Token

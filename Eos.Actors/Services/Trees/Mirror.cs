@@ -11,7 +11,8 @@ namespace Eos.Services;
 /// Replicates a tree from the other site: takes a feed cursor, walks the tree once, and then applies the feed. For a
 /// writable tree, only monitors the other site's term.
 /// </summary>
-internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree, MirrorSettings settings) : ITreeWorker
+internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, TreeSettings tree, MirrorSettings settings)
+    : ITreeWorker
 {
     private const uint RootOnly = 0x1c0;
 
@@ -28,7 +29,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     private MirrorFiles? _files;
     private TimeSpan _retryInterval = IdleInterval;
     private Instant _retriedAt;
-    private Instant _expiredAt;
+    private Instant _lastExpiryAt;
 
     private MirrorProgress Progress => _progress!;
 
@@ -37,14 +38,14 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     private MirrorSource Source =>
         _source ??= new MirrorSource(
             settings,
-            parts.Instance[MirrorSettings.TokenSection, TreeSettings.KeyOf(top)] ?? ""
+            dependencies.Instance[MirrorSettings.TokenSection, TreeSettings.KeyOf(top)] ?? ""
         );
 
-    private string Directory => MirrorSettings.DirectoryOf(parts.InstanceName, top);
+    private string Directory => MirrorSettings.DirectoryOf(dependencies.InstanceName, top);
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
-        _progress ??= await MirrorProgress.OpenAsync(parts, top, settings.Number);
+        _progress ??= await MirrorProgress.OpenAsync(dependencies, top, settings.Number);
         try
         {
             var pause =
@@ -57,7 +58,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         }
         catch (EosException failure)
         {
-            var notice = _source is { Notice.Length: > 0 } ? _source.Notice : failure.Message;
+            var notice = _source is { ConnectionError.Length: > 0 } ? _source.ConnectionError : failure.Message;
             await DisposeAsync();
             Progress.Change(status => status with { IsInSync = false, IsDrained = false });
             await Progress.SaveAsync(notice);
@@ -78,7 +79,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         Progress.Change(status => status with { PeerTerm = Math.Max(status.PeerTerm, term) });
         await Progress.SaveAsync();
         if (term > tree.Term)
-            await parts.ChangeAsync(
+            await dependencies.ChangeAsync(
                 top,
                 tree.Number,
                 now =>
@@ -90,10 +91,10 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
 
     private async Task<TimeSpan> FollowAsync(CancellationToken cancel)
     {
-        var askedAt = parts.Now.Seconds;
+        var askedAt = dependencies.Now.Seconds;
         var changes = await ReadChangesAsync(cancel);
         _files ??= new MirrorFiles(
-            parts,
+            dependencies,
             Source,
             Progress,
             await OpenAsync("replaced", cancel),
@@ -106,7 +107,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         }
 
         using (var pass = new MirrorPass(_files, top, isWalk: false, cancel))
-            await pass.LookAsync(changes.Rows.SelectMany(NamesOf).Concat(TakeRetries()));
+            await pass.SyncNamesAsync(changes.Rows.SelectMany(NamesOf).Concat(TakeRetries()));
         var isInSync = !changes.Page.HasMore && Progress.Failures.Count == 0;
         Progress.Change(status =>
             status with
@@ -128,7 +129,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
         )
             Progress.Change(BeginWalk);
         if (Status.Walk > Status.CompleteWalk)
-            await WalkAsync(changes.Tree, parts.Now + WalkSlice, cancel);
+            await WalkAsync(changes.Tree, dependencies.Now + WalkSlice, cancel);
         return changes.Rows.IsEmpty && Status.Walk == Status.CompleteWalk ? PollInterval : TimeSpan.Zero;
     }
 
@@ -152,11 +153,11 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
     private List<TreeName> TakeRetries()
     {
         if (Progress.Failures.Count == 0)
-            (_retriedAt, _retryInterval) = (parts.Now, IdleInterval);
-        if (parts.Now - _retriedAt < _retryInterval)
+            (_retriedAt, _retryInterval) = (dependencies.Now, IdleInterval);
+        if (dependencies.Now - _retriedAt < _retryInterval)
             return [];
         (_retriedAt, _retryInterval) = (
-            parts.Now,
+            dependencies.Now,
             _retryInterval < MaxRetryInterval ? _retryInterval * 1.5 : _retryInterval
         );
         return [.. Progress.Failures];
@@ -191,7 +192,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             status with
             {
                 Source = source,
-                ContactAt = parts.Now.Seconds,
+                ContactAt = dependencies.Now.Seconds,
                 PeerTerm = Math.Max(status.PeerTerm, changes.Term),
             }
         );
@@ -234,7 +235,7 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
             {
                 CompleteWalk = status.Walk,
                 NeedsWalk = false,
-                WalkedAt = parts.Now.Seconds,
+                WalkedAt = dependencies.Now.Seconds,
             }
         );
         await Progress.SweepAsync();
@@ -242,19 +243,19 @@ internal sealed class Mirror(TreeParts parts, DirectoryId top, TreeSettings tree
 
     private async Task<DirectoryId> OpenAsync(string name, CancellationToken cancel)
     {
-        await parts.Client.MakeDirectoryAsync(Directory, parents: true, RootOnly, cancel);
-        await parts.Client.MakeDirectoryAsync($"{Directory}/{name}", parents: true, RootOnly, cancel);
-        return new((await parts.Client.StatAsync($"{Directory}/{name}", cancel)).Id);
+        await dependencies.Client.MakeDirectoryAsync(Directory, parents: true, RootOnly, cancel);
+        await dependencies.Client.MakeDirectoryAsync($"{Directory}/{name}", parents: true, RootOnly, cancel);
+        return new((await dependencies.Client.StatAsync($"{Directory}/{name}", cancel)).Id);
     }
 
     /// <summary>Removes expired replaced entries, skipping those that can't be removed, such as locked ones.</summary>
     private async Task ExpireAsync(CancellationToken cancel)
     {
-        if (parts.Now - _expiredAt < ExpiryInterval)
+        if (dependencies.Now - _lastExpiryAt < ExpiryInterval)
             return;
-        _expiredAt = parts.Now;
-        var oldest = (parts.Pause.ExpiryTime(parts.Now) - KeepReplaced).Seconds;
-        var root = parts.Client.As(parts.Client.Claim with { App = TreeService.Name }).WithoutWorkflows();
+        _lastExpiryAt = dependencies.Now;
+        var oldest = (dependencies.Pause.ExpiryTime(dependencies.Now) - KeepReplaced).Seconds;
+        var root = dependencies.Client.As(dependencies.Client.Claim with { App = TreeService.Name }).WithoutWorkflows();
         await OpenAsync("replaced", cancel);
         await foreach (var entry in root.ListAsync($"{Directory}/replaced", cancel: cancel))
         {

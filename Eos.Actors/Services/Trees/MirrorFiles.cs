@@ -23,7 +23,7 @@ internal sealed record MirrorJob(TreeName Source, DirectoryId Target, TreeEntry?
 /// <param name="Replaced">The directory for entries that are kept for some days.</param>
 /// <param name="Conflicts">The directory for entries kept until an administrator removes them.</param>
 internal sealed record MirrorFiles(
-    TreeParts Parts,
+    TreeDependencies Dependencies,
     MirrorSource Source,
     MirrorProgress Progress,
     DirectoryId Replaced,
@@ -33,7 +33,7 @@ internal sealed record MirrorFiles(
     private readonly OpSource _ops = OpSource.Fresh();
 
     /// <summary>Locks that serialize the creation of one file's hard links.</summary>
-    private readonly SemaphoreSlim[] _links = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
+    private readonly SemaphoreSlim[] _linkLocks = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
 
     public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel, bool isDuplicate = false)
     {
@@ -41,7 +41,7 @@ internal sealed record MirrorFiles(
             return;
 
         var isConflict = Progress.IsReconciling && !isDuplicate;
-        await Parts.RunAsync(
+        await Dependencies.RunAsync(
             async steps =>
                 await steps.SetAsideAsync(
                     at,
@@ -55,9 +55,9 @@ internal sealed record MirrorFiles(
     }
 
     /// <summary>Restores the set-aside entry with the given key. Returns null if there is none.</summary>
-    public Task<TreeEntry?> FetchAsync(string key, TreeName to, CancellationToken cancel) =>
-        Parts.RunAsync(
-            steps => steps.FetchAsync(Progress.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
+    public Task<TreeEntry?> RestoreSetAsideAsync(string key, TreeName to, CancellationToken cancel) =>
+        Dependencies.RunAsync(
+            steps => steps.RestoreSetAsideAsync(Progress.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
             cancel
         );
 
@@ -71,19 +71,19 @@ internal sealed record MirrorFiles(
             return;
         }
 
-        var turn = _links[wanted.Key.Sum(letter => letter) % _links.Length];
+        var turn = _linkLocks[wanted.Key.Sum(letter => letter) % _linkLocks.Length];
         await turn.WaitAsync(cancel);
         try
         {
             if (await TryLinkAsync(job, cancel) is { } linked)
                 job = job with { Existing = linked };
-            if (job.Differs && wanted.IsAway && mayWait && Progress.HasRoomForFailures)
+            if (job.Differs && wanted.IsAway && mayWait && Progress.CanRecordMoreFailures)
                 throw new EosException(Errno.TryAgain, "the target of the hard link has not been copied yet");
 
             await PlaceAsync(job, cancel);
             if (!wanted.IsAway)
-                await Parts.RunAsync(steps => steps.MoveHomeAsync(job.At), cancel);
-            await Progress.NoteLinkAsync(wanted.Key, job.At);
+                await Dependencies.RunAsync(steps => steps.MoveHomeAsync(job.At), cancel);
+            await Progress.RecordLinkAsync(wanted.Key, job.At);
         }
         finally
         {
@@ -97,7 +97,7 @@ internal sealed record MirrorFiles(
     private async Task<bool> KeepVersionAsync(TreeName at, TreeEntry entry, CancellationToken cancel) =>
         entry.Properties.Attributes.ContainsKey(ObjectAttributes.Versioned)
         && !Progress.IsReconciling
-        && await Parts.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
+        && await Dependencies.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
 
     /// <summary>Puts a file in place. An existing file stays until its replacement is complete.</summary>
     private async Task PlaceAsync(MirrorJob job, CancellationToken cancel)
@@ -111,16 +111,16 @@ internal sealed record MirrorFiles(
             }
             : job.At;
         if (job.Differs)
-            placed = await FetchAsync(wanted.Key, at, cancel)
+            placed = await RestoreSetAsideAsync(wanted.Key, at, cancel)
                 ?? (wanted.Size > 0 ? await DownloadAsync(job, at, cancel) : null);
         if (placed?.HasPropertiesOf(wanted) != true)
-            await Parts.RunAsync(steps => steps.CopyAsync(job.Target, wanted with { Name = at.Name }), cancel);
+            await Dependencies.RunAsync(steps => steps.CopyAsync(job.Target, wanted with { Name = at.Name }), cancel);
         if (!isStaged)
             return;
 
         if (job.Existing is not null && await KeepVersionAsync(job.At, job.Existing, cancel))
             job = job with { Existing = null };
-        await Parts.RunAsync(
+        await Dependencies.RunAsync(
             steps => job.Existing is null ? steps.MoveAsync(at, job.At) : steps.ExchangeAsync(at, wanted.Name),
             cancel
         );
@@ -137,7 +137,7 @@ internal sealed record MirrorFiles(
             Import = wanted.Properties with { Directory = to.Directory },
             Query = NoOptions.Add("eos.workflow", WorkflowNames.None),
         };
-        await Parts.Client.PutAsync(PathOf(to), bytes, options, cancel: cancel);
+        await Dependencies.Client.PutAsync(PathOf(to), bytes, options, cancel: cancel);
         Progress.Change(status => status with { Files = status.Files + 1, Bytes = status.Bytes + wanted.Size });
         return wanted;
     }
@@ -154,7 +154,9 @@ internal sealed record MirrorFiles(
             await Progress.FindLinkAsync(key) is not { } other
             || !EntryRoles.OfName(job.At.Name).IsListed()
             || !EntryRoles.OfName(other.Name).IsListed()
-            || (await Parts.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel)).Entries[0].Entry
+            || (await Dependencies.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel))
+                .Entries[0]
+                .Entry
                 is not { } file
             || file.Key != key
             || file.Id == job.Existing?.Id
@@ -162,7 +164,7 @@ internal sealed record MirrorFiles(
             return null;
         if (job.Existing is { } old)
             await SetAsideAsync(job.At, old, cancel, isDuplicate: !job.Differs);
-        await Parts.Client.AskAsync<Done>(
+        await Dependencies.Client.AskAsync<Done>(
             head => new MountProtocol.MakeHardLink(head, PathOf(other), PathOf(job.At)),
             cancel
         );

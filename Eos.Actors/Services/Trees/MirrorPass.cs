@@ -25,7 +25,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     /// <summary>Whether the walk stopped at the deadline.</summary>
     public bool IsCutOff { get; private set; }
 
-    private TreeParts Parts => files.Parts;
+    private TreeDependencies Dependencies => files.Dependencies;
 
     private MirrorProgress Progress => files.Progress;
 
@@ -36,7 +36,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     }
 
     /// <summary>Synchronizes source names. Those in an uncopied directory are copied with it later.</summary>
-    public async Task LookAsync(IEnumerable<TreeName> names)
+    public async Task SyncNamesAsync(IEnumerable<TreeName> names)
     {
         var known = new Dictionary<DirectoryId, DirectoryId>();
         var all = names.Distinct().ToList();
@@ -44,7 +44,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
             if (await Progress.FindAsync(directory) is { } copy)
                 known[directory] = copy.Id;
         foreach (var name in all.Where(name => !known.ContainsKey(name.Directory)))
-            await Progress.NoteAsync(name, null);
+            await Progress.RecordResultAsync(name, null);
 
         var wanted = all.FindAll(name =>
             known.ContainsKey(name.Directory) && name.Name is not ("" or MirrorProgress.Listing)
@@ -68,7 +68,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         {
             var theirs = await ListAsync(source, after => files.Source.DescribeAsync([after], isListing: true, cancel));
             var ours = await ListAsync(target, after =>
-                Parts.RunAsync(steps => steps.Describer.ListAsync(default, after), cancel)
+                Dependencies.RunAsync(steps => steps.Describer.ListAsync(default, after), cancel)
             );
             if (theirs is null || ours is null)
                 return;
@@ -85,7 +85,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         if (IsCutOff && isKnown)
             return;
         await ApplyAsync(await FindJobsAsync([new(source, "")], new() { [source] = target }), isKnown);
-        await Progress.NoteCopyAsync(source, target);
+        await Progress.RecordCopyAsync(source, target);
     }
 
     /// <returns>Null if the directory was removed; its parent's feed row covers that.</returns>
@@ -128,13 +128,13 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         var theirs = await DescribeAsync(names, some => files.Source.DescribeAsync(some, isListing: false, cancel));
         var ours = await DescribeAsync(
             names.ConvertAll(name => name with { Directory = targets[name.Directory] }),
-            some => Parts.RunAsync(steps => steps.Describer.DescribeAsync(default, some), cancel)
+            some => Dependencies.RunAsync(steps => steps.Describer.DescribeAsync(default, some), cancel)
         );
         var jobs = new List<MirrorJob>();
         foreach (var (name, wanted, existing) in names.Zip(theirs, ours))
         {
             if ((wanted.Why != Errno.None ? wanted : existing) is { Why: not Errno.None } failed)
-                await Progress.NoteAsync(name, failed.Why == Errno.NoEntry ? null : failed.Text);
+                await Progress.RecordResultAsync(name, failed.Why == Errno.NoEntry ? null : failed.Text);
             else
                 jobs.Add(new(name, targets[name.Directory], wanted.Entry, existing.Entry));
         }
@@ -198,7 +198,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
 
     private Task ApplyToFileOrSelfAsync(MirrorJob job) =>
         job.Wanted is not { } wanted || (IsEqual(job) && !wanted.IsShared) ? Task.CompletedTask
-        : wanted.IsDirectory ? Parts.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel)
+        : wanted.IsDirectory ? Dependencies.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel)
         : files.ApplyAsync(job, mayWait: isWalk, cancel);
 
     private async Task ApplyToDirectoryAsync(MirrorJob job, bool isInKnown)
@@ -210,9 +210,9 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         if (isKnown && !(isWalk && copy!.Walk < Progress.Status.Walk))
         {
             if (job.Existing?.HasPropertiesOf(wanted) != true)
-                await Parts.RunAsync(steps => steps.CopyAsync(target, wanted with { Name = "" }), cancel);
+                await Dependencies.RunAsync(steps => steps.CopyAsync(target, wanted with { Name = "" }), cancel);
         }
-        else if (isKnown && isInKnown && Parts.Now > Deadline)
+        else if (isKnown && isInKnown && Dependencies.Now > Deadline)
         {
             IsCutOff = true;
         }
@@ -228,16 +228,16 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         var wanted = job.Wanted!;
         if (
             known is not { } target
-            || !await Parts.RunAsync(steps => steps.MoveDirectoryAsync(target, wanted.Key, job.At), cancel)
+            || !await Dependencies.RunAsync(steps => steps.MoveDirectoryAsync(target, wanted.Key, job.At), cancel)
         )
         {
-            if (await files.FetchAsync(wanted.Key, job.At, cancel) is not { } fetched)
-                return await Parts.RunAsync(steps => steps.MakeDirectoryAsync(job.Target, wanted), cancel);
+            if (await files.RestoreSetAsideAsync(wanted.Key, job.At, cancel) is not { } fetched)
+                return await Dependencies.RunAsync(steps => steps.MakeDirectoryAsync(job.Target, wanted), cancel);
             target = new(fetched.Id);
         }
 
-        if ((await Parts.RunAsync(steps => steps.FindAsync(target), cancel))?.Tree != top)
-            await new TreeMarker(Parts, top, isArrival: true).MarkAsync(target, cancel);
+        if ((await Dependencies.RunAsync(steps => steps.FindAsync(target), cancel))?.Tree != top)
+            await new TreeMarker(Dependencies, top, isArrival: true).MarkAsync(target, cancel);
         return target;
     }
 
@@ -283,13 +283,13 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         }
         catch (Exception failure) when (failure is EosException { Why: not Errno.NoNetwork } or IOException)
         {
-            var path = await Parts.RunAsync(steps => steps.PathOfAsync(new(target, name.Name)), cancel);
-            await Progress.NoteAsync(name, $"{path}: {failure.Message}");
+            var path = await Dependencies.RunAsync(steps => steps.PathOfAsync(new(target, name.Name)), cancel);
+            await Progress.RecordResultAsync(name, $"{path}: {failure.Message}");
             return false;
         }
 
         if (isLastStep)
-            await Progress.NoteAsync(name, null);
+            await Progress.RecordResultAsync(name, null);
         return true;
     }
 }

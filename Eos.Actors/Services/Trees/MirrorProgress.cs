@@ -6,7 +6,7 @@ using Eos.Operations;
 namespace Eos.Services;
 
 /// <summary>A mirror's stored state: its status, its failures, and the map from source to local directories.</summary>
-internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorStatus status)
+internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId top, MirrorStatus status)
 {
     /// <summary>The pseudo name that stands for a directory's listing.</summary>
     public const string Listing = "/";
@@ -22,12 +22,12 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
 
     public ICollection<TreeName> Failures => _failures.Keys;
 
-    public bool HasRoomForFailures => _failures.Count < MaxFailures / 2;
+    public bool CanRecordMoreFailures => _failures.Count < MaxFailures / 2;
 
     /// <summary>Whether the first walk is unfinished, so a local-only entry may be the only copy.</summary>
     public bool IsReconciling => Status.CompleteWalk < Status.FirstWalk;
 
-    public static async Task<MirrorProgress> OpenAsync(TreeParts parts, DirectoryId top, ulong number)
+    public static async Task<MirrorProgress> OpenAsync(TreeDependencies parts, DirectoryId top, ulong number)
     {
         var stored = await parts.ReadAsync<MirrorStatus>(TreeRows.Key(top, TreeRows.Mirror));
         if (stored?.Number != number)
@@ -69,19 +69,21 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
         );
         if (Status is var status && status == _stored)
             return;
-        await parts.WriteAsync(TreeParts.Set(TreeRows.Key(top, TreeRows.Mirror), status));
+        await dependencies.WriteAsync(TreeDependencies.Set(TreeRows.Key(top, TreeRows.Mirror), status));
         _stored = status;
     }
 
     /// <summary>Records the failure of a source name, or clears it if <c>error</c> is null.</summary>
-    public async Task NoteAsync(TreeName name, string? error)
+    public async Task RecordResultAsync(TreeName name, string? error)
     {
         var key = TreeRows.Key(top, TreeRows.Failures, name);
         if (_failures.GetValueOrDefault(name) == error)
             return;
         if (error is not null && _failures.Count >= MaxFailures && !_failures.ContainsKey(name))
             throw new EosException(Errno.NoNetwork, $"{MaxFailures} entries have failed, for example: {error}");
-        await parts.WriteAsync(error is null ? TreeParts.Delete(TreeRows.Index, key) : TreeParts.Set(key, error));
+        await dependencies.WriteAsync(
+            error is null ? TreeDependencies.Delete(TreeRows.Index, key) : TreeDependencies.Set(key, error)
+        );
         if (error is null)
             _failures.TryRemove(name, out _);
         else
@@ -90,14 +92,14 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
 
     /// <summary>Returns the local copy of a source directory, or null if it is not fully copied yet.</summary>
     public async Task<Copy?> FindAsync(DirectoryId source) =>
-        await parts.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Directories, new(source, ""))) is { } copy
+        await dependencies.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Directories, new(source, ""))) is { } copy
         && copy.Walk >= Status.FirstWalk
             ? copy
             : null;
 
-    public Task NoteCopyAsync(DirectoryId source, DirectoryId target) =>
-        parts.WriteAsync(
-            TreeParts.Set(
+    public Task RecordCopyAsync(DirectoryId source, DirectoryId target) =>
+        dependencies.WriteAsync(
+            TreeDependencies.Set(
                 TreeRows.Key(top, TreeRows.Directories, new(source, "")),
                 new Copy(target.Value, "", Status.Walk)
             )
@@ -105,13 +107,13 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
 
     /// <summary>Returns the last known local name of a hard-linked file, or null.</summary>
     public async Task<TreeName?> FindLinkAsync(string key) =>
-        await parts.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Links, new(default, key))) is { } copy
+        await dependencies.ReadAsync<Copy>(TreeRows.Key(top, TreeRows.Links, new(default, key))) is { } copy
             ? new(copy.Id, copy.Name)
             : null;
 
-    public Task NoteLinkAsync(string key, TreeName name) =>
-        parts.WriteAsync(
-            TreeParts.Set(
+    public Task RecordLinkAsync(string key, TreeName name) =>
+        dependencies.WriteAsync(
+            TreeDependencies.Set(
                 TreeRows.Key(top, TreeRows.Links, new(default, key)),
                 new Copy(name.Directory.Value, name.Name, Status.Walk)
             )
@@ -121,10 +123,10 @@ internal sealed class MirrorProgress(TreeParts parts, DirectoryId top, MirrorSta
     public async Task SweepAsync()
     {
         foreach (var kind in (char[])[TreeRows.Directories, TreeRows.Links])
-        await foreach (var page in parts.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, kind)))
-            await parts.WriteAsync(
+        await foreach (var page in dependencies.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, kind)))
+            await dependencies.WriteAsync(
                 page.Where(row => ServiceRows.Decode<Copy>(row).Walk + 1 < Status.Walk)
-                    .Select(row => TreeParts.Delete(TreeRows.Index, row.Key))
+                    .Select(row => TreeDependencies.Delete(TreeRows.Index, row.Key))
             );
     }
 

@@ -16,20 +16,20 @@ internal sealed class MirrorSource : IAsyncDisposable
 
     private readonly EosClient _client;
     private readonly string _path;
-    private volatile string _notice = "";
+    private volatile string _connectionError = "";
 
     public MirrorSource(MirrorSettings settings, string token)
     {
         var authority = settings.Authority.Length > 0 ? X509Certificate2.CreateFromPem(settings.Authority) : null;
         var link = HttpLink.ForLogin([.. settings.Endpoints.Select(endpoint => new Uri(endpoint))], authority, notice =>
-            _notice = notice
+            _connectionError = notice
         );
         _client = new EosClient(link, Claim.Nobody with { App = "mirror", Token = token }, Timeout);
         _path = settings.Path;
     }
 
     /// <summary>The reason why no source node responded, or empty if one did.</summary>
-    public string Notice => _notice;
+    public string ConnectionError => _connectionError;
 
     public async Task<Changes> ReadChangesAsync(string since, CancellationToken cancel)
     {
@@ -37,7 +37,7 @@ internal sealed class MirrorSource : IAsyncDisposable
             head => new ReadChanges(head, _path, since) { WantsRows = true },
             cancel
         );
-        _notice = "";
+        _connectionError = "";
         return changes;
     }
 

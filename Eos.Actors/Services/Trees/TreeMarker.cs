@@ -6,9 +6,9 @@ namespace Eos.Services;
 /// <summary>Marks a directory and its descendants as part of a tree, parents first. Idempotent.</summary>
 /// <param name="tree">The tree id, or 0 to remove the marks.</param>
 /// <param name="isArrival">Whether feed readers must list the directories.</param>
-internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArrival)
+internal sealed class TreeMarker(TreeDependencies dependencies, DirectoryId tree, bool isArrival)
 {
-    private const int Width = 16,
+    private const int MaxConcurrency = 16,
         MaxLinks = 100_000;
 
     private readonly List<TreeName> _links = [];
@@ -21,9 +21,9 @@ internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArriv
         var waiting = new Stack<TreeName>([new(top, "")]);
         while (waiting.Count > 0)
         {
-            var some = Enumerable.Range(0, Math.Min(Width, waiting.Count)).Select(_ => waiting.Pop()).ToList();
+            var some = Enumerable.Range(0, Math.Min(MaxConcurrency, waiting.Count)).Select(_ => waiting.Pop()).ToList();
             var pages = await Task.WhenAll(
-                some.Select(after => parts.RunAsync(steps => steps.MarkAsync(after, tree, isArrival), cancel))
+                some.Select(after => dependencies.RunAsync(steps => steps.MarkAsync(after, tree, isArrival), cancel))
             );
             foreach (var (after, page) in some.Zip(pages))
             {
@@ -32,7 +32,7 @@ internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArriv
                 _links.AddRange(page.Links.Select(link => after with { Name = link }).Take(MaxLinks - _links.Count));
                 foreach (var child in page.Children)
                 {
-                    if (parts.TreeOf(child.Id) is null)
+                    if (dependencies.TreeOf(child.Id) is null)
                         waiting.Push(new(child.Id, ""));
                     else
                         OtherTree = child.Id;
@@ -46,7 +46,7 @@ internal sealed class TreeMarker(TreeParts parts, DirectoryId tree, bool isArriv
     {
         foreach (var link in _links.DistinctBy(link => link.Name))
             if (
-                await parts.RunAsync(steps => steps.TreeOfHiddenFileAsync(link.Directory, link.Name), cancel)
+                await dependencies.RunAsync(steps => steps.TreeOfHiddenFileAsync(link.Directory, link.Name), cancel)
                     is { } other
                 && other != tree
             )

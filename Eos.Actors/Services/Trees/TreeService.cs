@@ -26,12 +26,12 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Running> _workers = [];
-    private readonly TreeParts _parts;
+    private readonly TreeDependencies _dependencies;
     private volatile InstanceState _instance = InstanceState.Empty;
 
     public TreeService(ServiceParts node, KvClient store, ulong token)
     {
-        _parts = new TreeParts(node, store, token, () => _instance);
+        _dependencies = new TreeDependencies(node, store, token, () => _instance);
         Receive<InstanceProtocol.Published>(published =>
         {
             _instance = published.State;
@@ -46,34 +46,34 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
     public static Props Props(ServiceParts node, KvClient store, ulong token) =>
         Akka.Actor.Props.Create(() => new TreeService(node, store, token));
 
-    protected override void PreStart() => _parts.Node.Instance.Tell(new InstanceProtocol.Subscribe());
+    protected override void PreStart() => _dependencies.Node.Instance.Tell(new InstanceProtocol.Subscribe());
 
     protected override void PostStop()
     {
-        _ = StopAsync([.. _workers.Values], _parts);
+        _ = StopAsync([.. _workers.Values], _dependencies);
 
-        static async Task StopAsync(Running[] workers, TreeParts parts)
+        static async Task StopAsync(Running[] workers, TreeDependencies parts)
         {
             await Task.WhenAll(workers.Select(running => running.StopAsync()));
             await parts.DisposeAsync();
         }
     }
 
-    private IEnumerable<(string Key, string Settings, Func<ITreeWorker> Create)> Wanted()
+    private IEnumerable<(string Key, string Settings, Func<ITreeWorker> Create)> ConfiguredWorkers()
     {
         foreach (var (key, text) in _instance.Section(TreeSettings.Section))
             yield return (
                 key,
                 $"{text} {_instance[MirrorSettings.Section, key]} {_instance[MirrorSettings.TokenSection, key]}",
-                () => new TreeKeeper(_parts, TreeSettings.IdOf(key), TreeSettings.Parse(text))
+                () => new TreeMaintainer(_dependencies, TreeSettings.IdOf(key), TreeSettings.Parse(text))
             );
         foreach (var (key, name) in _instance.Section(NotificationSettings.BucketSection))
-            yield return ($"bucket {key}", name, () => new BucketNotifier(_parts, TreeSettings.IdOf(key), name));
+            yield return ($"bucket {key}", name, () => new BucketNotifier(_dependencies, TreeSettings.IdOf(key), name));
     }
 
     private void Reconcile()
     {
-        var wanted = Wanted().ToDictionary(worker => worker.Key);
+        var wanted = ConfiguredWorkers().ToDictionary(worker => worker.Key);
         foreach (
             var (key, running) in _workers.Where(one =>
                 wanted.GetValueOrDefault(one.Key).Settings != one.Value.Settings
@@ -116,9 +116,9 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
             return;
         }
 
-        if (ended is { Failure: not (null or EosException), Of.IsStopping: false })
+        if (ended is { Failure: not (null or EosException), Worker.IsStopping: false })
             Context.GetLogger().Warning(ended.Failure, "the worker for {0} failed and will retry", ended.Key);
-        if (!ended.Of.IsStopping)
+        if (!ended.Worker.IsStopping)
             Timers.StartSingleTimer(ended.Key, new Due(ended.Key), ended.Pause.Value);
     }
 
@@ -138,7 +138,7 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
     private sealed record Due(string Key) : INoSerializationVerificationNeeded;
 
     /// <param name="Pause">The delay before the next round, or null if the worker has stopped.</param>
-    private sealed record Ended(string Key, Running Of, TimeSpan? Pause, Exception? Failure)
+    private sealed record Ended(string Key, Running Worker, TimeSpan? Pause, Exception? Failure)
         : INoSerializationVerificationNeeded;
 
     private sealed record Running(string Settings, ITreeWorker Worker)

@@ -10,10 +10,15 @@ namespace Eos.Services;
 
 /// <summary>Runs workflow queue entries and moves each to the queue for its outcome.</summary>
 /// <param name="client">A root client.</param>
-internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, WorkflowParts parts)
+internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, WorkflowDependencies dependencies)
 {
     /// <summary>The events whose file need not exist.</summary>
-    private static readonly string[] OfMissing = [WorkflowNames.Create, WorkflowNames.Delete, WorkflowNames.Recycle];
+    private static readonly string[] EventsWithoutFile =
+    [
+        WorkflowNames.Create,
+        WorkflowNames.Delete,
+        WorkflowNames.Recycle,
+    ];
 
     /// <summary>Runs an entry after claiming it by a rename, which only one master can win.</summary>
     /// <param name="stop">Interrupts the action; its outcome is still recorded.</param>
@@ -29,7 +34,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         {
             return null;
         }
-        return await FinishAsync(entry, job => parts.Runner.RunAsync(job, stop), cancel);
+        return await FinishAsync(entry, job => dependencies.Runner.RunAsync(job, stop), cancel);
     }
 
     /// <summary>Finishes an entry that a previous master left running.</summary>
@@ -50,9 +55,9 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         var own = await client.AttributesAsync(path, cancel);
         var action = own.GetValueOrDefault(WorkflowNames.Action, "");
         var key = WorkflowNames.KeyOf(entry.Event, entry.Workflow);
-        var what = await FindAsync(entry, own, cancel);
+        var what = await LoadEventAsync(entry, own, cancel);
         var error =
-            what.Record is null && !OfMissing.Contains(entry.Event)
+            what.Record is null && !EventsWithoutFile.Contains(entry.Event)
                 ? new Refusal(Errno.NoEntry, "the file is gone")
                 : WorkflowNames.Validate(key, action);
         var outcome =
@@ -77,9 +82,9 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
             .SetItem(WorkflowNames.Retries, (retries + (isRetried ? 1 : 0)).ToString(CultureInfo.InvariantCulture));
         if (outcome.Text.Length > 0)
             result = result.SetItem(outcome.Code == 0 ? WorkflowNames.Log : WorkflowNames.Error, outcome.Text);
-        await TrySetAsync(path, outcome.OfEntry, cancel);
+        await TrySetAsync(path, outcome.EntryAttributes, cancel);
         await client.SetAttributesAsync(path, result, cancel: cancel);
-        var due = isRetried ? (parts.Clock.Now + delay).Seconds : entry.At;
+        var due = isRetried ? (dependencies.Clock.Now + delay).Seconds : entry.At;
         await queue.MoveAsync(entry, entry with { Queue = next, At = due }, cancel);
         var failure = outcome.ForClient($"{entry.Event} of {PlainText.Name(what.Path)}");
         return new JobEnd(entry, next == WorkflowNames.Gone ? null : failure, isRetried);
@@ -91,9 +96,9 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         WorkflowEvent what,
         CancellationToken cancel
     ) =>
-        new($"{new FileId((await client.StatAsync(path, cancel)).Id)}", action, what, parts.Clock.Now)
+        new($"{new FileId((await client.StatAsync(path, cancel)).Id)}", action, what, dependencies.Clock.Now)
         {
-            Instance = parts.InstanceName,
+            Instance = dependencies.InstanceName,
             Users = await UserFiles.ReadAsync(),
             Entry = path,
         };
@@ -105,10 +110,10 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         CancellationToken cancel
     )
     {
-        if (what.Record is null || outcome.OfFile.IsEmpty)
+        if (what.Record is null || outcome.FileAttributes.IsEmpty)
             return outcome;
-        var refusal = await LookAsync(what.File, what.Path, cancel) is { } now
-            ? await TrySetAsync(now.Path, outcome.OfFile, cancel)
+        var refusal = await FindFileAsync(what.File, what.Path, cancel) is { } now
+            ? await TrySetAsync(now.Path, outcome.FileAttributes, cancel)
             : null;
         return refusal is null || outcome.Code != 0 ? outcome : WorkflowOutcome.Failed(refusal.Why, refusal.Message);
     }
@@ -131,15 +136,15 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
         }
     }
 
-    private async Task<WorkflowEvent> FindAsync(
+    private async Task<WorkflowEvent> LoadEventAsync(
         QueueEntry entry,
         ImmutableSortedDictionary<string, string> own,
         CancellationToken cancel
     )
     {
         var named = own.GetValueOrDefault(WorkflowNames.Path, "/");
-        var file = await LookAsync(entry.File, named, cancel);
-        var path = file is null || OfMissing.Contains(entry.Event) ? named : file.Path;
+        var file = await FindFileAsync(entry.File, named, cancel);
+        var path = file is null || EventsWithoutFile.Contains(entry.Event) ? named : file.Path;
         var attributes = await OrNullAsync(client.AttributesAsync(path[..Math.Max(1, path.LastIndexOf('/'))], cancel));
         var caller = WorkflowCaller.Parse(own.GetValueOrDefault(WorkflowNames.Caller, ""));
         return new WorkflowEvent(
@@ -159,7 +164,7 @@ internal sealed class QueuedJobs(EosClient client, WorkflowQueue queue, Workflow
     }
 
     /// <summary>Finds a file by its old path, or else by id. Returns null if it no longer exists.</summary>
-    private async Task<FileInformation?> LookAsync(FileId file, string path, CancellationToken cancel)
+    private async Task<FileInformation?> FindFileAsync(FileId file, string path, CancellationToken cancel)
     {
         foreach (var name in (string[])[path, $"fxid:{file}"])
             if (

@@ -23,11 +23,11 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     private static readonly TimeSpan Step = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PruneInterval = TimeSpan.FromHours(1);
 
-    private readonly WorkflowParts _parts;
+    private readonly WorkflowDependencies _dependencies;
     private readonly EosClient _client;
     private readonly WorkflowQueue _queue;
     private readonly QueuedJobs _jobs;
-    private readonly ServiceLedger _ledger = new(new ServiceStatus(Service, "off"));
+    private readonly ServiceStatistics _ledger = new(new ServiceStatus(Service, "off"));
     private readonly IActorRef _self = Context.Self;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly CancellationTokenSource _end = new();
@@ -35,35 +35,35 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 
     /// <summary>Interrupts the programs of the current pass. Null between passes.</summary>
     private CancellationTokenSource? _pass;
-    private Instant _passed;
-    private Instant _pruned;
+    private Instant _lastPassAt;
+    private Instant _lastPruneAt;
     private ulong _waiting;
     private int _running;
 
-    public WorkflowEngine(WorkflowParts parts)
+    public WorkflowEngine(WorkflowDependencies parts)
     {
-        _parts = parts;
-        _client = OwnClient.Connect(Context.System, Name);
+        _dependencies = parts;
+        _client = LocalRootClient.Connect(Context.System, Name);
         _queue = new WorkflowQueue(_client, parts.InstanceName);
         _jobs = new QueuedJobs(_client, _queue, parts);
         Receive<InstanceProtocol.Published>(p =>
         {
             _switches = new(ViewConfiguration.Parse(p.State).SpaceKeys(WorkflowSwitches.Space));
-            if (!_switches.Records)
+            if (!_switches.RecordsEvents)
                 _pass?.Cancel();
         });
-        Receive<Look>(_ =>
+        Receive<WorkflowTick>(_ =>
         {
             Begin();
             Context.System.EventStream.Publish(Status);
         });
         Receive<Counted>(counted => _waiting = counted.Waiting);
-        Receive<JobEnd>(Note);
-        Receive<Passed>(passed =>
+        Receive<JobEnd>(RecordResult);
+        Receive<WorkflowPassEnded>(passed =>
         {
             _pass?.Dispose();
             _pass = null;
-            _passed = passed.HadWork ? default : parts.Clock.Now;
+            _lastPassAt = passed.HadWork ? default : parts.Clock.Now;
             if (passed.Failure is { } failure)
                 _log.Warning("can't read the workflow queues: {0}", failure.Message);
         });
@@ -71,35 +71,35 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(WorkflowParts parts) => Akka.Actor.Props.Create(() => new WorkflowEngine(parts));
+    public static Props Props(WorkflowDependencies parts) => Akka.Actor.Props.Create(() => new WorkflowEngine(parts));
 
     private ServiceStatus Status
     {
         get
         {
             var running = (ulong)Volatile.Read(ref _running);
-            return _ledger.Read(running > 0, _parts.Clock.Now) with
+            return _ledger.Read(running > 0, _dependencies.Clock.Now) with
             {
                 State =
-                    !_switches.Records ? "off"
-                    : !_switches.Runs || WaitsForRelease ? "paused"
+                    !_switches.RecordsEvents ? "off"
+                    : !_switches.RunsActions || IsCleanupPaused ? "paused"
                     : running > 0 ? "running"
                     : "idle",
-                Queued = _switches.Records ? _waiting : 0,
+                Queued = _switches.RecordsEvents ? _waiting : 0,
                 Running = running,
             };
         }
     }
 
     /// <summary>Whether cleanup is paused: a restored queue's stale events may delete tape or disk copies.</summary>
-    private bool WaitsForRelease => _parts.Deletion.PauseAt(_parts.Clock.Now).StopsCleanup;
+    private bool IsCleanupPaused => _dependencies.Deletion.PauseAt(_dependencies.Clock.Now).StopsCleanup;
 
-    private bool MayRun => _switches.Runs && _parts.MayAct() && !WaitsForRelease;
+    private bool MayRun => _switches.RunsActions && _dependencies.MayAct() && !IsCleanupPaused;
 
     protected override void PreStart()
     {
-        _parts.Instance.Tell(new InstanceProtocol.Subscribe());
-        Timers.StartPeriodicTimer(nameof(Look), new Look(), Step);
+        _dependencies.Instance.Tell(new InstanceProtocol.Subscribe());
+        Timers.StartPeriodicTimer(nameof(WorkflowTick), new WorkflowTick(), Step);
     }
 
     protected override void PostStop()
@@ -110,22 +110,23 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 
     private void Begin()
     {
-        var now = _parts.Clock.Now;
+        var now = _dependencies.Clock.Now;
         if (
             _pass is not null
-            || !_switches.Records
-            || !_parts.MayAct()
-            || (now - _passed).Duration() < _switches.Interval - (Step / 2)
+            || !_switches.RecordsEvents
+            || !_dependencies.MayAct()
+            || (now - _lastPassAt).Duration() < _switches.Interval - (Step / 2)
         )
             return;
-        var prunes = (now - _pruned).Duration() >= PruneInterval && !_parts.Deletion.PauseAt(now).StopsExpiry;
-        _pruned = prunes ? now : _pruned;
+        var prunes =
+            (now - _lastPruneAt).Duration() >= PruneInterval && !_dependencies.Deletion.PauseAt(now).StopsExpiry;
+        _lastPruneAt = prunes ? now : _lastPruneAt;
         _pass = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new Passed(false, failure));
+        PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new WorkflowPassEnded(false, failure));
     }
 
     /// <summary>Runs one pass. Any entry in the running queue at its start was interrupted, and is recovered.</summary>
-    private async Task<Passed> PassAsync(Instant now, bool prunes, CancellationToken stop)
+    private async Task<WorkflowPassEnded> PassAsync(Instant now, bool prunes, CancellationToken stop)
     {
         var cancel = _end.Token;
         _self.Tell(new Counted(await _queue.CountAsync(cancel).ConfigureAwait(false)));
@@ -142,7 +143,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
                     .ListAsync(WorkflowNames.Retried, now, cancel)
                     .Concat(_queue.ListAsync(WorkflowNames.Queued, now, cancel))
                     .TakeWhile(_ => MayRun),
-                new ParallelOptions { MaxDegreeOfParallelism = _switches.AtOnce },
+                new ParallelOptions { MaxDegreeOfParallelism = _switches.MaxConcurrent },
                 async (entry, _) =>
                 {
                     hadWork = true;
@@ -160,11 +161,11 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             )
             .ConfigureAwait(false);
         if (prunes)
-            await _queue.PruneAsync(now, _switches.Keep, cancel).ConfigureAwait(false);
-        return new Passed(hadWork, null);
+            await _queue.PruneAsync(now, _switches.Retention, cancel).ConfigureAwait(false);
+        return new WorkflowPassEnded(hadWork, null);
     }
 
-    private void Note(JobEnd end)
+    private void RecordResult(JobEnd end)
     {
         _ledger.NoteSeen();
         _waiting -= Math.Min(_waiting, end.IsRetried ? 0ul : 1);
@@ -173,14 +174,20 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             _ledger.NoteDone(end.Entry.File, 0);
             return;
         }
-        _ledger.NoteFailure(end.Entry.File, end.Entry.Workflow, failure, isFinal: !end.IsRetried, _parts.Clock.Now);
+        _ledger.NoteFailure(
+            end.Entry.File,
+            end.Entry.Workflow,
+            failure,
+            isFinal: !end.IsRetried,
+            _dependencies.Clock.Now
+        );
         if (!end.IsRetried)
             _log.Warning("{0}", failure.Text);
     }
 
     private sealed record Counted(ulong Waiting);
 
-    private sealed record Look;
+    private sealed record WorkflowTick;
 
-    private sealed record Passed(bool HadWork, Exception? Failure);
+    private sealed record WorkflowPassEnded(bool HadWork, Exception? Failure);
 }

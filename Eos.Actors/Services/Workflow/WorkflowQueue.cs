@@ -28,10 +28,10 @@ internal sealed record QueueEntry(string Day, string Queue, string Workflow, lon
 /// <param name="client">A root client.</param>
 internal sealed class WorkflowQueue(EosClient client, string instance)
 {
-    private static readonly string[] Ended = [WorkflowNames.Done, WorkflowNames.Failed, WorkflowNames.Gone];
+    private static readonly string[] FinishedQueues = [WorkflowNames.Done, WorkflowNames.Failed, WorkflowNames.Gone];
 
     /// <summary>The time after which tape REST API requests are removed.</summary>
-    private static readonly TimeSpan StageLife = TimeSpan.FromDays(14);
+    private static readonly TimeSpan StageRequestLifetime = TimeSpan.FromDays(14);
 
     private readonly string _root = WorkflowNames.Root(instance);
 
@@ -97,7 +97,7 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
                 break;
             var isEmpty = true;
             await foreach (var queue in ListAsync($"{_root}/{day.Name}", cancel))
-                if (Ended.Contains(queue.Name))
+                if (FinishedQueues.Contains(queue.Name))
                     await RemoveAsync($"{_root}/{day.Name}/{queue.Name}", cancel);
                 else
                     await foreach (var workflow in ListAsync($"{_root}/{day.Name}/{queue.Name}", cancel))
@@ -107,7 +107,7 @@ internal sealed class WorkflowQueue(EosClient client, string instance)
                 await RemoveAsync($"{_root}/{day.Name}", cancel);
         }
         await foreach (var request in ListAsync(StageRequests.FolderOf(instance), cancel))
-            if (now - request.Attributes.Times.Born > StageLife)
+            if (now - request.Attributes.Times.Born > StageRequestLifetime)
                 await RemoveAsync($"{StageRequests.FolderOf(instance)}/{request.Name}", cancel);
     }
 

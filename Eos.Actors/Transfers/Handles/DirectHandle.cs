@@ -6,50 +6,50 @@ namespace Eos.Transfers;
 /// <summary>A handle that writes directly to storage and commits atomically. The directory holds its open.</summary>
 internal abstract class DirectHandle : FileHandle
 {
-    private readonly Action<DirectHandle> _ended;
-    private readonly HandleParts _parts;
-    private readonly Admission _to;
+    private readonly Action<DirectHandle> _onEnded;
+    private readonly HandleDependencies _dependencies;
+    private readonly Admission _admission;
     private readonly HandleLease _lease;
 
     /// <param name="ended">Called when the open no longer needs renewal.</param>
-    protected DirectHandle(HandleParts parts, Admission to, Action<DirectHandle> ended)
+    protected DirectHandle(HandleDependencies parts, Admission to, Action<DirectHandle> ended)
     {
-        _parts = parts;
-        _to = to;
-        _ended = ended;
+        _dependencies = parts;
+        _admission = to;
+        _onEnded = ended;
         _lease = new HandleLease(parts, () => (IsHead ? Capability : Capability with { Handle = null }, File));
         Modified = parts.Server.Clock.Now;
         Account = to.Account;
     }
 
-    public override FileId File => _to.Grant.Capability.File;
+    public override FileId File => _admission.Grant.Capability.File;
 
     public override Instant Modified { get; }
 
     public HandleLease Lease => _lease;
 
     /// <summary>The capability of the open that is committed next.</summary>
-    protected virtual Capability Capability => _to.Grant.Capability;
+    protected virtual Capability Capability => _admission.Grant.Capability;
 
     /// <summary>The first failure, or null.</summary>
     protected TransferRefusal? Failure { get; set; }
 
-    private bool IsHead => _to.Grant.Position == 0;
+    private bool IsHead => _admission.Grant.Position == 0;
 
     public override async Task<TransferRefusal?> CloseAsync(CancellationToken cancel)
     {
-        if (Stored is not null || (Failure ??= FindMissing() ?? await _lease.JudgeAsync()) is not null)
+        if (Stored is not null || (Failure ??= FindMissing() ?? await _lease.CheckCommitAllowedAsync()) is not null)
             return Failure;
         (Stored, Failure) = await CommitAsync(cancel);
         if (Stored is not { } stored)
             return Failure;
         Account?.Stored = (File, stored.Size);
-        return Failure = IsHead ? await _parts.TellClosedAsync(_to.Grant.Capability, File) : null;
+        return Failure = IsHead ? await _dependencies.NotifyClosedAsync(_admission.Grant.Capability, File) : null;
     }
 
     public override async Task AbandonAsync()
     {
-        _ended(this);
+        _onEnded(this);
         Account?.Dispose();
         await ReleaseAsync();
     }

@@ -9,16 +9,16 @@ namespace Eos.Transfers;
 /// is not stored yet. Resending ranges is harmless, so a commit is retried if it conflicts with another writer or its
 /// outcome is unknown.
 /// </summary>
-internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability opened)
+internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, Capability opened)
 {
     /// <summary>The max attempts for a missing file. A file being moved is briefly in neither directory.</summary>
-    private const int TriesOfMissing = 5;
-    private const int LeastTries = 3;
+    private const int MaxAttemptsIfMissing = 5;
+    private const int MinAttempts = 3;
 
     /// <summary>The timeout multiplier when waiting for other writers or for replicas being created.</summary>
-    private const int TurnTimeout = 30;
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private const int ConflictTimeoutFactor = 30;
+    private static readonly TimeSpan InitialRetryDelay = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Whether the draft's space is freed as it is sent, because a second copy doesn't fit on the disk.
@@ -31,15 +31,15 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
     private Instant Modified => opened.Modified ?? draft.Modified;
 
     /// <summary>Whether the disk is short of space, assuming that it receives all copies of the file.</summary>
-    private bool IsShortOfRoom => draft.Space.Room < 2 * opened.Content.Layout.PhysicalOf((ulong)draft.Bytes);
+    private bool IsLowOnSpace => draft.Space.FreeBytes < 2 * opened.Content.Layout.PhysicalOf((ulong)draft.Bytes);
 
     /// <summary>Completes when the changes are durable on all locations and the draft is empty.</summary>
     /// <exception cref="EosException">ESTALE if the file was removed; EAGAIN if the outcome may be unknown.</exception>
     public async Task RunAsync(Instant? goneSince)
     {
-        var clock = parts.Server.Clock;
+        var clock = dependencies.Server.Clock;
         var began = clock.Now;
-        if (draft.Space.IsReserved || IsShortOfRoom)
+        if (draft.Space.IsReserved || IsLowOnSpace)
             draft.Space.Release();
         for (var tries = 1; ; tries++)
         {
@@ -48,17 +48,17 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             try
             {
                 var size = draft.Basis.IsStored ? default(ulong?) : (ulong)draft.Length;
-                var ask = new Reopening(draft.Capability, draft.Basis.File, Modified, size)
+                var ask = new DraftReopenRequest(draft.Capability, draft.Basis.File, Modified, size)
                 {
-                    GoneSince = goneSince,
+                    DisconnectedAt = goneSince,
                     IsInPlace = _isInPlace,
                 };
-                await StoreAsync(Reopening.GrantOf(await parts.Reopen(ask, CancellationToken.None)));
+                await StoreAsync(DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None)));
                 return;
             }
             catch (EosException failure) when (_isConsumed)
             {
-                throw MayPass(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
+                throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
             }
             catch (EosException full) when (full.Why == Errno.NoSpace && MayGoInPlace(goneSince))
             {
@@ -66,17 +66,20 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             }
             catch (EosException failure) when (failure.Why == Errno.NoEntry)
             {
-                if (tries >= TriesOfMissing)
+                if (tries >= MaxAttemptsIfMissing)
                     throw new EosException(Errno.Stale, failure.Message);
             }
-            catch (EosException failure) when (MayPass(failure.Why))
+            catch (EosException failure) when (IsTransient(failure.Why))
             {
                 var hasMet = failure.Why is Errno.Busy or Errno.Stale;
                 turn = hasMet ? clock.Now - tried : TimeSpan.Zero;
-                if (tries >= LeastTries && clock.Now - began > (hasMet ? TurnTimeout : 1) * parts.Timeout)
+                if (
+                    tries >= MinAttempts
+                    && clock.Now - began > (hasMet ? ConflictTimeoutFactor : 1) * dependencies.Timeout
+                )
                     throw new EosException(Errno.TryAgain, failure.Message);
             }
-            await parts.Pause(PauseAfter(tries, turn));
+            await dependencies.Pause(RetryDelay(tries, turn));
         }
     }
 
@@ -91,17 +94,23 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
         try
         {
             var size = isWhole && !_isInPlace ? (ulong?)draft.Length : null;
-            var stored = await parts.Server.Peers.StoreAsync(to, size, SendAsync, Modified, CancellationToken.None);
+            var stored = await dependencies.Server.Peers.StoreAsync(
+                to,
+                size,
+                SendAsync,
+                Modified,
+                CancellationToken.None
+            );
             draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true));
         }
         catch (PeerFault fault)
         {
-            throw damage is null ? new EosException(WhyOf(fault), fault.Message) : damage;
+            throw damage is null ? new EosException(ErrnoOf(fault), fault.Message) : damage;
         }
 
         async Task SendAsync(Stream into, CancellationToken cancel)
         {
-            var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.LargestBody);
+            var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.MaxBodySize);
             try
             {
                 await (isWhole ? SendWholeAsync(into, buffer, cancel) : SendChangesAsync(into, buffer, cancel));
@@ -120,13 +129,13 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
 
     /// <summary>Checks whether to commit in place. Not after a disconnect: a failure would go unnoticed.</summary>
     private bool MayGoInPlace(Instant? goneSince) =>
-        !_isInPlace && !draft.Basis.IsStored && goneSince is null && IsShortOfRoom;
+        !_isInPlace && !draft.Basis.IsStored && goneSince is null && IsLowOnSpace;
 
     /// <summary>
     /// Maps a peer's error. Only the gateway may report a file as missing or forbidden: a server may lack another
     /// writer's changes, or have taken over another server's port.
     /// </summary>
-    private static Errno WhyOf(PeerFault fault) =>
+    private static Errno ErrnoOf(PeerFault fault) =>
         fault.Why switch
         {
             Errno.NoEntry or Errno.Exists => Errno.Stale, // The gateway decides on the retry.
@@ -135,7 +144,7 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
             var why => why,
         };
 
-    private static bool MayPass(Errno why) =>
+    private static bool IsTransient(Errno why) =>
         why
             is Errno.Busy
                 or Errno.Stale
@@ -147,19 +156,20 @@ internal sealed class DraftCommit(HandleParts parts, Draft draft, Capability ope
                 or Errno.NetworkUnreachable;
 
     /// <summary>Returns a jittered delay, long enough for one of the conflicting writers to finish.</summary>
-    private TimeSpan PauseAfter(int tries, TimeSpan took)
+    private TimeSpan RetryDelay(int tries, TimeSpan took)
     {
-        var max = TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(tries, 10), LongestPause.Ticks)) + took;
+        var max =
+            TimeSpan.FromTicks(Math.Min(InitialRetryDelay.Ticks << Math.Min(tries, 10), MaxRetryDelay.Ticks)) + took;
         return max * (0.5 + ((uint)HashCode.Combine(opened.Open, tries) % 100 / 100.0));
     }
 
     private async Task SendChangesAsync(Stream to, byte[] buffer, CancellationToken cancel)
     {
-        if (draft.Cut is { } cut)
+        if (draft.MinLength is { } cut)
             await UpdateFrames.WriteLengthAsync(to, cut, cancel);
         foreach (var extent in draft.Extents)
             await UpdateFrames.WriteAsync(to, extent.Start, draft.Read(extent, buffer), cancel);
-        if (draft.Cut is not null)
+        if (draft.MinLength is not null)
             await UpdateFrames.WriteLengthAsync(to, draft.Length, cancel);
     }
 

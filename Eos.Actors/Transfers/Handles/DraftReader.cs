@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>Reads an open file as its writer sees it: the draft overlaid on the stored contents.</summary>
-internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft draft) : IAsyncDisposable
+internal sealed class DraftReader(HandleDependencies dependencies, IFilesystemGate gate, Draft draft) : IAsyncDisposable
 {
     private IFileBytes? _stored;
 
@@ -17,7 +17,7 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
         into = into[..(int)Math.Clamp(end - at, 0, into.Length)];
         if (next?.Start == at)
             return ReadWritten(next.Value, into);
-        var kept = Math.Min(draft.Basis.Length, draft.Cut ?? long.MaxValue) - at;
+        var kept = Math.Min(draft.Basis.Length, draft.MinLength ?? long.MaxValue) - at;
         if (kept > 0 && await ReadStoredAsync(into[..(int)Math.Min(kept, into.Length)], at, cancel) is > 0 and var read)
             return read;
         into.Span.Clear();
@@ -34,7 +34,7 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
 
     private int ReadWritten(DraftExtent extent, Memory<byte> into)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.LargestBody);
+        var buffer = ArrayPool<byte>.Shared.Rent(DraftLog.MaxBodySize);
         try
         {
             draft.Read(extent, buffer)[..into.Length].CopyTo(into);
@@ -68,12 +68,22 @@ internal sealed class DraftReader(HandleParts parts, IFilesystemGate gate, Draft
 
     private async Task<IFileBytes> OpenAsync(CancellationToken cancel)
     {
-        var answer = await parts.Reopen(new Reopening(draft.Capability, draft.Basis.File, null, null), cancel);
-        var grant = Reopening.GrantOf(answer);
+        var answer = await dependencies.Reopen(
+            new DraftReopenRequest(draft.Capability, draft.Basis.File, null, null),
+            cancel
+        );
+        var grant = DraftReopenRequest.GrantOf(answer);
         grant = grant with { Position = grant.Capability.Locations.IndexOf(gate.Id) };
         var elsewhere =
             grant.Position < 0 ? new EosException(Errno.NoDevice, "the file is on other filesystems") : null;
         var admission = new Admission(grant, gate);
-        return await FileReader.OpenBytesAsync(parts.Server.Peers, parts.Settings, admission, false, elsewhere, cancel);
+        return await FileReader.OpenBytesAsync(
+            dependencies.Server.Peers,
+            dependencies.Settings,
+            admission,
+            false,
+            elsewhere,
+            cancel
+        );
     }
 }

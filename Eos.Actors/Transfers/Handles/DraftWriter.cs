@@ -10,22 +10,22 @@ namespace Eos.Transfers;
 internal sealed class DraftWriter
 {
     /// <summary>The extent count that triggers an automatic commit, to limit memory use.</summary>
-    private const int ManyExtents = 1 << 16;
+    private const int AutoCommitExtents = 1 << 16;
     private const int MaxExtents = 1 << 20;
 
     /// <summary>The draft size that triggers an automatic commit, to limit disk use.</summary>
-    private const long ManyBytes = 1L << 30;
+    private const long AutoCommitBytes = 1L << 30;
 
-    private readonly HandleParts _parts;
+    private readonly HandleDependencies _dependencies;
     private readonly IFilesystemGate _gate;
     private readonly Draft _draft;
     private readonly DraftReader _reader;
-    private readonly Action _ended;
+    private readonly Action _onEnded;
 
     /// <summary>The capability of the open, with the latest known quota.</summary>
     private Capability _capability;
     private TransferRefusal? _failure;
-    private bool _isOver;
+    private bool _isFinished;
     private bool _wasLonger;
     private bool _hasCommitted;
 
@@ -34,12 +34,12 @@ internal sealed class DraftWriter
     private long _lastBlock;
 
     /// <param name="ended">Called when the writer has released the draft.</param>
-    public DraftWriter(HandleParts parts, IFilesystemGate gate, Draft draft, Action ended)
+    public DraftWriter(HandleDependencies parts, IFilesystemGate gate, Draft draft, Action ended)
     {
-        _parts = parts;
+        _dependencies = parts;
         _gate = gate;
         _draft = draft;
-        _ended = ended;
+        _onEnded = ended;
         _reader = new DraftReader(parts, gate, draft);
         _capability = SignedCapability.Peek(draft.Capability)!;
         Lease = new HandleLease(parts, () => (_capability, File));
@@ -53,16 +53,16 @@ internal sealed class DraftWriter
     public HandleLease Lease { get; }
 
     /// <summary>Whether acknowledged writes extend the file beyond its committed length. Thread-safe.</summary>
-    public bool IsLonger => _draft.Basis.IsStored && AnsweredEnd > _draft.Basis.Length;
+    public bool IsLonger => _draft.Basis.IsStored && AcknowledgedEnd > _draft.Basis.Length;
 
     /// <summary>The capability of the open, and the filesystem that holds the draft.</summary>
     public Admission Admission => new(new ChainGrant(_capability, _draft.Capability, 0), _gate);
 
     /// <summary>A capability with which the client can find the stored file again at a gateway.</summary>
-    public string HeldAs => Sign(_capability with { File = File });
+    public string ReopenCapability => Sign(_capability with { File = File });
 
     /// <summary>The length with uncommitted changes that others may see, or 0. Thread-safe.</summary>
-    public long AnsweredEnd => IsChanged && !IsAllOrNothing ? Length : 0;
+    public long AcknowledgedEnd => IsChanged && !IsAllOrNothing ? Length : 0;
 
     public Instant Modified => _capability.Modified ?? _draft.Modified;
 
@@ -77,7 +77,7 @@ internal sealed class DraftWriter
     public bool IsChanged => _draft.Bytes > 0;
 
     /// <summary>Whether there are changes to commit on disconnect. After an error, a file is not replaced.</summary>
-    public bool IsKeptUnasked =>
+    public bool CommitsOnDisconnect =>
         IsChanged && !IsAllOrNothing && MayCommitEarly && (_failure is null || _draft.Basis.IsStored);
 
     /// <summary>Whether to allow a commit before close. A new file may have to match a size or checksum.</summary>
@@ -97,7 +97,7 @@ internal sealed class DraftWriter
         try
         {
             var empty = _capability with { Handle = null, Client = null };
-            await new DraftCommit(_parts, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
+            await new DraftCommit(_dependencies, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
             _hasCommitted = true;
         }
         catch (EosException)
@@ -120,11 +120,11 @@ internal sealed class DraftWriter
     /// writer, unless this draft is damaged.
     /// </summary>
     /// <param name="end">The exclusive end offset, or <c>long.MaxValue</c> for a length change.</param>
-    public async Task<TransferRefusal?> YieldAsync(long start, long end)
+    public async Task<TransferRefusal?> CommitIfOverlappingAsync(long start, long end)
     {
-        if (_isOver || !_draft.Basis.IsStored || !IsKeptUnasked)
+        if (_isFinished || !_draft.Basis.IsStored || !CommitsOnDisconnect)
             return null;
-        if (!(_draft.FindFrom(start)?.Start < end || _draft.Cut < end))
+        if (!(_draft.FindFrom(start)?.Start < end || _draft.MinLength < end))
             return null;
         var commit = CommitAsync();
         var refusal = await TransferStep.Run(commit);
@@ -153,7 +153,10 @@ internal sealed class DraftWriter
         if (HasCheckpoint)
             return new TransferRefusal(Errno.Invalid, "the file has a checkpoint already");
         if (IsChanged && !MayCommitEarly)
-            return new TransferRefusal(Errno.NotSupported, "checkpoints are not supported for a file that is committed only as a whole");
+            return new TransferRefusal(
+                Errno.NotSupported,
+                "checkpoints are not supported for a file that is committed only as a whole"
+            );
         return await SyncAsync() ?? await ChangeAsync(_ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
     }
 
@@ -175,14 +178,14 @@ internal sealed class DraftWriter
     /// <summary>Commits all acknowledged writes, even if a later write was rejected. Returns null on success.</summary>
     public async Task<TransferRefusal?> CloseAsync()
     {
-        if (_isOver)
+        if (_isFinished)
             return _failure;
         if (HasCheckpoint)
             await EndCheckpointAsync(counts: false);
-        if (_failure is null ? IsChanged || !_draft.Basis.IsStored : IsKeptUnasked)
+        if (_failure is null ? IsChanged || !_draft.Basis.IsStored : CommitsOnDisconnect)
             await StepAsync(CommitAsync);
         await EndAsync(keepsDraft: false);
-        var untold = await TellClosedAsync();
+        var untold = await NotifyClosedAsync();
         return _failure ??= untold;
     }
 
@@ -192,27 +195,27 @@ internal sealed class DraftWriter
     /// Handles a client disconnect. Keeps the draft for a reconnect, and any changes that can't be committed now.
     /// </summary>
     /// <returns>The commit error, or null if it succeeded or none was needed.</returns>
-    public async Task<TransferRefusal?> LeaveAsync(Instant since)
+    public async Task<TransferRefusal?> DisconnectAsync(Instant since)
     {
-        if (_isOver)
+        if (_isFinished)
             return null;
-        var refusal = IsKeptUnasked ? await TransferStep.Run(CommitAsync(since)) : null;
+        var refusal = CommitsOnDisconnect ? await TransferStep.Run(CommitAsync(since)) : null;
         var mayPass = refusal?.Why is not (Errno.Stale or Errno.NotPermitted or Errno.AccessDenied or Errno.Exists);
         await EndAsync(keepsDraft: refusal is null ? _failure is null : mayPass);
-        await TellClosedAsync();
+        await NotifyClosedAsync();
         return refusal;
     }
 
-    private async Task<TransferRefusal?> TellClosedAsync() =>
-        _hasCommitted ? await _parts.TellClosedAsync(_capability, File) : null;
+    private async Task<TransferRefusal?> NotifyClosedAsync() =>
+        _hasCommitted ? await _dependencies.NotifyClosedAsync(_capability, File) : null;
 
     private async Task AdmitAsync(long at, long bytes, CancellationToken cancel)
     {
         var end = (ulong)at + (ulong)bytes;
         if (end > _capability.Allowed && _draft.Basis.IsStored)
         {
-            var now = await _parts.Reopen(new Reopening(_draft.Capability, File, null, null), cancel);
-            _capability = _capability with { Allowed = Reopening.GrantOf(now).Capability.Allowed };
+            var now = await _dependencies.Reopen(new DraftReopenRequest(_draft.Capability, File, null, null), cancel);
+            _capability = _capability with { Allowed = DraftReopenRequest.GrantOf(now).Capability.Allowed };
         }
         SizeLimits.Check(_capability, end);
         var zeros = (long)Math.Min(end, long.MaxValue) - _draft.Basis.Length - _draft.Bytes - bytes;
@@ -241,7 +244,7 @@ internal sealed class DraftWriter
         const int size = BlockTable.UsualBlockSize;
         var blocks = Math.Min((IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes), Math.Max(Length, at + bytes) / size);
         var forCommit = size * (_draft.Basis.IsStored ? (2 * blocks / _capability.Content.Layout.Needed) + 3 : 1);
-        var heads = DraftLog.HeadSize * (1 + (bytes / DraftLog.LargestBody));
+        var heads = DraftLog.HeadSize * (1 + (bytes / DraftLog.MaxBodySize));
         return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
     }
 
@@ -262,8 +265,10 @@ internal sealed class DraftWriter
     private Task<TransferRefusal?> ChangeAsync(Action<Instant> change) =>
         StepAsync(async () =>
         {
-            change(_parts.Server.Clock.Now);
-            var isLarge = _draft.Extents.Count >= ManyExtents || _draft.Bytes >= Math.Max(ManyBytes, LargeForStripes);
+            change(_dependencies.Server.Clock.Now);
+            var isLarge =
+                _draft.Extents.Count >= AutoCommitExtents
+                || _draft.Bytes >= Math.Max(AutoCommitBytes, StripedAutoCommitBytes);
             if (isLarge && _draft.Basis.IsStored && !IsAllOrNothing)
                 await CommitAsync();
             if (IsLonger && (!_wasLonger || Lease.Age > 2 * OpenHandles.SweepInterval))
@@ -274,12 +279,12 @@ internal sealed class DraftWriter
         });
 
     /// <summary>The auto-commit size for an erasure-coded file, whose commit may read the whole file.</summary>
-    private long LargeForStripes => _capability.Content.Layout.IsCoded ? _draft.Basis.Length : 0;
+    private long StripedAutoCommitBytes => _capability.Content.Layout.IsCoded ? _draft.Basis.Length : 0;
 
     /// <summary>Runs a step. A failure discards the draft, since its state is unknown.</summary>
     private async Task<TransferRefusal?> StepAsync(Func<Task> step)
     {
-        if (!_isOver && await TransferStep.Run(RunAsync(step)) is { } refusal)
+        if (!_isFinished && await TransferStep.Run(RunAsync(step)) is { } refusal)
         {
             _failure ??= refusal;
             await EndAsync(keepsDraft: false);
@@ -289,38 +294,39 @@ internal sealed class DraftWriter
         static async Task RunAsync(Func<Task> step) => await step();
     }
 
-    private string Sign(Capability capability) => SignedCapability.Sign(capability, _parts.Server.Keys().Current);
+    private string Sign(Capability capability) =>
+        SignedCapability.Sign(capability, _dependencies.Server.Keys().Current);
 
     private Task CommitAsync() => CommitAsync(goneSince: null);
 
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        await new DraftCommit(_parts, _draft, _capability).RunAsync(goneSince);
+        await new DraftCommit(_dependencies, _draft, _capability).RunAsync(goneSince);
         _hasCommitted = true;
     }
 
     private async Task EndAsync(bool keepsDraft)
     {
-        if (_isOver)
+        if (_isFinished)
             return;
-        _isOver = true;
+        _isFinished = true;
         try
         {
             await _reader.DisposeAsync();
-            if (keepsDraft && !IsKeptUnasked)
+            if (keepsDraft && !CommitsOnDisconnect)
                 _draft.Rebase(_draft.Basis); // Restarts the draft's expiry time.
             else if (!keepsDraft)
                 _draft.Remove();
         }
         catch (DiskFault fault)
         {
-            _parts.Server.Notice($"can't release the draft of {_capability.Path}: {fault.Message}");
+            _dependencies.Server.Notice($"can't release the draft of {_capability.Path}: {fault.Message}");
         }
         finally
         {
             _draft.Dispose();
-            _ended();
+            _onEnded();
         }
     }
 }

@@ -36,11 +36,18 @@ internal abstract class FileHandle
 
     /// <summary>Writes all data from the source at the offset, and returns its length.</summary>
     public virtual Task<TransferOutcome<long>> ReceiveAsync(long at, PipeReader source, CancellationToken cancel) =>
-        Task.FromResult(new TransferOutcome<long>(0, new(Errno.Invalid, "this file is open for a list of changes, not for a byte stream")));
+        Task.FromResult(
+            new TransferOutcome<long>(
+                0,
+                new(Errno.Invalid, "this file is open for a list of changes, not for a byte stream")
+            )
+        );
 
     /// <summary>Applies the changes from the source; see <see cref="UpdateFrames"/>.</summary>
     public virtual Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel) =>
-        Task.FromResult<TransferRefusal?>(new(Errno.Invalid, "this file is open for sequential writes, not for a list of changes"));
+        Task.FromResult<TransferRefusal?>(
+            new(Errno.Invalid, "this file is open for sequential writes, not for a list of changes")
+        );
 
     public abstract Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel);
 

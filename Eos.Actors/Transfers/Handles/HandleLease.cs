@@ -8,18 +8,19 @@ namespace Eos.Transfers;
 /// Thread-safe.
 /// </summary>
 /// <param name="current">Returns the capability of the open, and its file.</param>
-internal sealed class HandleLease(HandleParts parts, Func<(Capability Capability, FileId File)> current)
+internal sealed class HandleLease(HandleDependencies dependencies, Func<(Capability Capability, FileId File)> current)
 {
     /// <summary>How long the gateway's last response stays valid.</summary>
-    private static readonly TimeSpan Fresh = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ResponseLifetime = TimeSpan.FromMilliseconds(100);
 
-    private long _asked = parts.Server.Clock.Now.Nanoseconds;
+    private long _renewedAt = dependencies.Server.Clock.Now.Nanoseconds;
 
     /// <summary>The time since the open or the last renewal attempt.</summary>
-    public TimeSpan Age => parts.Server.Clock.Now - new Instant(Volatile.Read(ref _asked));
+    public TimeSpan Age => dependencies.Server.Clock.Now - new Instant(Volatile.Read(ref _renewedAt));
 
     /// <summary>Checks for a ban or the immutable flag. Returns null if a commit is allowed.</summary>
-    public Task<TransferRefusal?> JudgeAsync() => Age < Fresh ? Task.FromResult<TransferRefusal?>(null) : RenewAsync();
+    public Task<TransferRefusal?> CheckCommitAllowedAsync() =>
+        Age < ResponseLifetime ? Task.FromResult<TransferRefusal?>(null) : RenewAsync();
 
     /// <summary>Renews the lease. Returns null even if no gateway responds; the directory decides at commit.</summary>
     public async Task<TransferRefusal?> RenewAsync()
@@ -27,11 +28,15 @@ internal sealed class HandleLease(HandleParts parts, Func<(Capability Capability
         var (capability, file) = current();
         if (capability.Handle is null)
             return null;
-        Volatile.Write(ref _asked, parts.Server.Clock.Now.Nanoseconds);
+        Volatile.Write(ref _renewedAt, dependencies.Server.Clock.Now.Nanoseconds);
         try
         {
-            using var limit = new CancellationTokenSource(parts.Timeout);
-            await parts.Renew(SignedCapability.Sign(capability, parts.Server.Keys().Current), file, limit.Token);
+            using var limit = new CancellationTokenSource(dependencies.Timeout);
+            await dependencies.Renew(
+                SignedCapability.Sign(capability, dependencies.Server.Keys().Current),
+                file,
+                limit.Token
+            );
         }
         catch (EosException refusal) when (refusal.Why is Errno.NotPermitted)
         {

@@ -8,11 +8,11 @@ namespace Eos.Transfers;
 /// Opens files for writing for all endpoints of a data server. The gateway's capability determines whether data goes
 /// through a draft, or directly to its locations as an upload or update.
 /// </summary>
-internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
+internal sealed class HandleServer(HandleDependencies dependencies, OpenHandles drafts)
 {
-    private const int RenewalsAtOnce = 16;
+    private const int MaxConcurrentRenewals = 16;
 
-    private readonly DataServer _server = new(parts.Server, parts.Settings);
+    private readonly DataServer _server = new(dependencies.Server, dependencies.Settings);
     private readonly ConcurrentDictionary<DirectHandle, bool> _direct = new();
 
     public async Task<TransferOutcome<FileHandle>> OpenAsync(HandleRequest request, CancellationToken cancel)
@@ -20,14 +20,14 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         if (SignedCapability.Peek(request.Capability) is { HasDraft: true })
         {
             var (draft, why) = await drafts.OpenAsync(request.Capability, request.HasChanged, cancel);
-            draft?.Account = draft.Writer.Admission.Counted(request.TellsCalls).Account;
+            draft?.Account = draft.Writer.Admission.WithAccounting(request.ReportsCalls).Account;
             return new(draft, why);
         }
-        var (to, refusal) = _server.Admit(request.Capability, CapabilityOperation.Write, request.Place);
+        var (to, refusal) = _server.Admit(request.Capability, CapabilityOperation.Write, request.ChainPosition);
         if (to is null)
             return new(null, refusal);
         var isOfClient = to.Grant is { Position: 0, Capability.Handle: not null };
-        to = isOfClient ? to.Counted(request.TellsCalls) : to;
+        to = isOfClient ? to.WithAccounting(request.ReportsCalls) : to;
         var opened = default(TransferOutcome<FileHandle>);
         try
         {
@@ -46,26 +46,26 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
 
     /// <summary>Returns the file length, including acknowledged writes of other writers.</summary>
     public long LengthOf(FileHandle handle) =>
-        handle is WriteHandle ? Math.Max(handle.Length, AnsweredLength(handle.File)) : handle.Length;
+        handle is WriteHandle ? Math.Max(handle.Length, AcknowledgedLength(handle.File)) : handle.Length;
 
     /// <summary>Ends a client's read, and reports the close in the background.</summary>
     public void EndRead(Admission from)
     {
         from.Account?.Dispose();
-        _ = parts.TellClosedAsync(from.Grant.Capability, from.Grant.Capability.File);
+        _ = dependencies.NotifyClosedAsync(from.Grant.Capability, from.Grant.Capability.File);
     }
 
-    /// <inheritdoc cref="OpenHandles.AnsweredLength"/>
-    public long AnsweredLength(FileId file) => drafts.AnsweredLength(file);
+    /// <inheritdoc cref="OpenHandles.AcknowledgedLength"/>
+    public long AcknowledgedLength(FileId file) => drafts.AcknowledgedLength(file);
 
     /// <summary>Renews the leases of long-open files with the gateways.</summary>
     public Task RenewAsync(CancellationToken cancel) =>
         Parallel.ForEachAsync(
             _direct
                 .Keys.Select(handle => handle.Lease)
-                .Concat(drafts.LeasesOfLonger())
+                .Concat(drafts.LeasesOfGrownFiles())
                 .Where(lease => lease.Age > OpenHandles.SweepInterval / 2),
-            new ParallelOptions { MaxDegreeOfParallelism = RenewalsAtOnce, CancellationToken = cancel },
+            new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentRenewals, CancellationToken = cancel },
             async (lease, _) => await lease.RenewAsync()
         );
 
@@ -81,7 +81,7 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         var (writer, refusal) = request.IsReopening
             ? await _server.ResumeWriteAsync(to, checks, cancel)
             : await _server.OpenWriteAsync(to, checks, request.Modified, cancel);
-        return new(writer is null ? null : new UploadHandle(parts, to, writer, request, Forget), refusal);
+        return new(writer is null ? null : new UploadHandle(dependencies, to, writer, request, Forget), refusal);
     }
 
     private async Task<TransferOutcome<FileHandle>> OpenUpdateAsync(
@@ -94,7 +94,10 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
         if (request.HasChanged)
             return new(null, new TransferRefusal(Errno.InputOutput, "changes since the last sync are lost"));
         var (updater, refusal) = await _server.OpenUpdateAsync(to, request.Modified, cancel);
-        return new(updater is null ? null : new UpdateHandle(parts, to, updater, request.Announced, Forget), refusal);
+        return new(
+            updater is null ? null : new UpdateHandle(dependencies, to, updater, request.AnnouncedLength, Forget),
+            refusal
+        );
     }
 
     private void Forget(DirectHandle handle) => _direct.TryRemove(handle, out _);
@@ -105,7 +108,7 @@ internal sealed class HandleServer(HandleParts parts, OpenHandles drafts)
 internal sealed record HandleRequest(string Capability)
 {
     /// <summary>The chain position given by another server, or null for the head.</summary>
-    public int? Place { get; init; }
+    public int? ChainPosition { get; init; }
 
     /// <summary>The modification time given by another server.</summary>
     public Instant? Modified { get; init; }
@@ -114,10 +117,10 @@ internal sealed record HandleRequest(string Capability)
     public Func<ChainGrant, UploadChecks> Checks { get; init; } = _ => new UploadChecks(null, []);
 
     /// <summary>The length at which the file is committed without a close, or null.</summary>
-    public long? Announced { get; init; }
+    public long? AnnouncedLength { get; init; }
 
     /// <summary>Whether the endpoint reports client calls to the handle's account.</summary>
-    public bool TellsCalls { get; init; }
+    public bool ReportsCalls { get; init; }
 
     /// <summary>Whether an upload resumes from the bytes saved before a server restart.</summary>
     public bool IsReopening { get; init; }

@@ -24,7 +24,8 @@ internal sealed class HandleTable
     }
 
     /// <summary>Returns the other writers of the handle's file.</summary>
-    public IEnumerable<WriteHandle> Beside(WriteHandle handle) => Of(handle.File).Where(other => other != handle);
+    public IEnumerable<WriteHandle> OtherWritersOf(WriteHandle handle) =>
+        Of(handle.File).Where(other => other != handle);
 
     public void Add(WriteHandle handle)
     {

@@ -11,10 +11,10 @@ namespace Eos.Transfers;
 internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
 {
     /// <summary>The base memory cost of an open file, in bytes.</summary>
-    private const long LeastBytes = 32 << 10;
+    private const long BaseBytesPerFile = 32 << 10;
 
     /// <summary>The number of cells per stripe held in memory.</summary>
-    private const long CellsAtOnce = 8;
+    private const long BufferedCellsPerStripe = 8;
 
     private readonly Dictionary<object, (long Descriptors, long Bytes)> _taken = [];
 
@@ -33,9 +33,12 @@ internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
         // Writers and stripe readers have connections to the other locations.
         var isAlone = capability is null or { Operation: CapabilityOperation.Read, Content.Layout.IsCoded: false };
         var links = isAlone ? 0 : capability!.Places.Length;
-        var cells = capability is { Content.Layout.IsCoded: true, HasDraft: false } ? links * CellsAtOnce : 0;
+        var cells = capability is { Content.Layout.IsCoded: true, HasDraft: false }
+            ? links * BufferedCellsPerStripe
+            : 0;
         var pinned = pins && capability is not null && ReaderPins.AreNeededFor(capability) ? links : 0;
-        var bytes = LeastBytes + buffers + (cells * StripeGeometry.CellSize) + (pinned * BlockTable.UsualBlockSize);
+        var bytes =
+            BaseBytesPerFile + buffers + (cells * StripeGeometry.CellSize) + (pinned * BlockTable.UsualBlockSize);
         return Take(capability?.Grant.Uid ?? 0, client, links + pinned + 1, bytes);
     }
 
@@ -56,7 +59,10 @@ internal sealed class OpenFileBudget(long maxDescriptors, long maxBytes)
                 if (taken.Descriptors + descriptors > maxDescriptors * part)
                     throw TooMany(why, $"{who} may have {(long)(maxDescriptors * part)} file descriptors");
                 if (taken.Bytes + bytes > maxBytes * part)
-                    throw TooMany(why, $"the open files of {who} may take {(long)(maxBytes * part) >> 20} MiB of memory");
+                    throw TooMany(
+                        why,
+                        $"the open files of {who} may take {(long)(maxBytes * part) >> 20} MiB of memory"
+                    );
             }
             Add([client, uid, this], descriptors, bytes);
         }

@@ -8,16 +8,16 @@ namespace Eos.Transfers;
 /// Manages a data server's files that are open for random writes, and the drafts of disconnected clients.
 /// </summary>
 /// <param name="resumeTimeout">How long an all-or-nothing draft waits for its client.</param>
-internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
+internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resumeTimeout)
 {
     /// <summary>How long an ordinary draft is kept and its commit retried.</summary>
-    public static readonly TimeSpan DraftLife = TimeSpan.FromDays(7);
+    public static readonly TimeSpan DraftLifetime = TimeSpan.FromDays(7);
 
     /// <summary>The sweep interval. Sweeps touch open drafts, which records when the server last ran.</summary>
     public static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The drafts that are in use.</summary>
-    private readonly ConcurrentDictionary<string, bool> _taken = new();
+    private readonly ConcurrentDictionary<string, bool> _inUse = new();
 
     private readonly HandleTable _writers = new();
 
@@ -30,11 +30,11 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         TransferStep.Run(FindOrBeginAsync(capability, isAgain, cancel));
 
     /// <summary>Returns the end of the file's uncommitted writes, or 0. All its writers use this server.</summary>
-    public long AnsweredLength(FileId file) =>
-        _writers.Of(file).Select(handle => handle.Writer.AnsweredEnd).DefaultIfEmpty().Max();
+    public long AcknowledgedLength(FileId file) =>
+        _writers.Of(file).Select(handle => handle.Writer.AcknowledgedEnd).DefaultIfEmpty().Max();
 
     /// <summary>Returns the leases of handles whose files exceed their committed length.</summary>
-    public IEnumerable<HandleLease> LeasesOfLonger() =>
+    public IEnumerable<HandleLease> LeasesOfGrownFiles() =>
         _writers.All.Select(handle => handle.Writer).Where(writer => writer.IsLonger).Select(writer => writer.Lease);
 
     /// <summary>Commits the acknowledged writes of disconnected clients, and removes expired drafts.</summary>
@@ -42,20 +42,20 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     {
         foreach (var (name, changed) in gate.Drafts.List())
         {
-            var isOld = parts.Server.Clock.Now - changed > DraftLife;
-            if (_taken.ContainsKey(name))
+            var isOld = dependencies.Server.Clock.Now - changed > DraftLifetime;
+            if (_inUse.ContainsKey(name))
                 gate.Drafts.Touch(name);
-            else if ((isOld || _settled.GetValueOrDefault(name) != changed) && _taken.TryAdd(name, true))
+            else if ((isOld || _settled.GetValueOrDefault(name) != changed) && _inUse.TryAdd(name, true))
                 await SweepAsync(gate, name, changed);
         }
     }
 
-    public Task LeaveAsync(WriteHandle handle) => LeaveAsync(handle, parts.Server.Clock.Now);
+    public Task DisconnectAsync(WriteHandle handle) => DisconnectAsync(handle, dependencies.Server.Clock.Now);
 
-    private async Task LeaveAsync(WriteHandle handle, Instant since)
+    private async Task DisconnectAsync(WriteHandle handle, Instant since)
     {
-        if (await handle.LeaveAsync(since) is { } refusal)
-            parts.Server.Notice(
+        if (await handle.DisconnectAsync(since) is { } refusal)
+            dependencies.Server.Notice(
                 $"can't commit the changes to file {handle.File} after its client disconnected: {refusal.Text}"
             );
     }
@@ -63,21 +63,21 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     private async Task<WriteHandle> FindOrBeginAsync(string text, bool isAgain, CancellationToken cancel)
     {
         // Ignore the expiry, which only limits when a new open may begin.
-        var (capability, forged) = SignedCapability.Open(text, parts.Server.Keys(), Instant.Epoch);
+        var (capability, forged) = SignedCapability.Open(text, dependencies.Server.Keys(), Instant.Epoch);
         if (forged is not null)
             throw new EosException(forged.Why, forged.Text);
-        var gate = parts.Server.Find(capability!.Places[0].Fs)
+        var gate = dependencies.Server.Find(capability!.Places[0].Fs)
             ?? throw new EosException(Errno.AccessDenied, "the capability is for filesystems of another node");
         var name = Draft.NameOf(capability.Open);
-        if (!_taken.TryAdd(name, true))
+        if (!_inUse.TryAdd(name, true))
             throw new EosException(Errno.TryAgain, "changes from an earlier connection are still being committed");
         WriteHandle handle;
         try
         {
             _settled.TryRemove(name, out _);
             if (Draft.Load(gate.Drafts, name) is { } before)
-                return Enter(gate, before, () => Release(name));
-            handle = Enter(gate, Begin(gate, text, capability, isAgain), () => Release(name));
+                return Register(gate, before, () => Release(name));
+            handle = Register(gate, Begin(gate, text, capability, isAgain), () => Release(name));
         }
         catch
         {
@@ -98,10 +98,14 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         }
     }
 
-    private WriteHandle Enter(IFilesystemGate gate, Draft draft, Action ended)
+    private WriteHandle Register(IFilesystemGate gate, Draft draft, Action ended)
     {
         WriteHandle handle = null!;
-        handle = new WriteHandle(new DraftWriter(parts, gate, draft, End), _writers, parts.Settings.ClientTimeout);
+        handle = new WriteHandle(
+            new DraftWriter(dependencies, gate, draft, End),
+            _writers,
+            dependencies.Settings.ClientTimeout
+        );
         _writers.Add(handle);
         return handle;
 
@@ -116,7 +120,7 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
 
     private Draft Begin(IFilesystemGate gate, string text, Capability capability, bool isAgain)
     {
-        var now = parts.Server.Clock.Now;
+        var now = dependencies.Server.Clock.Now;
         if (isAgain)
             throw new EosException(Errno.InputOutput, "changes since the last sync are lost");
         if (capability.Grant.Expires <= now)
@@ -129,28 +133,28 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
     private async Task SweepAsync(IFilesystemGate gate, string name, Instant changed)
     {
         var shelf = gate.Drafts;
-        var age = parts.Server.Clock.Now - changed;
+        var age = dependencies.Server.Clock.Now - changed;
         try
         {
             _settled.TryRemove(name, out _);
             using var draft = Draft.Load(shelf, name);
             if (draft is null)
                 return;
-            var writer = new DraftWriter(parts, gate, draft, () => { });
-            if (age > (writer.IsAllOrNothing && writer.IsChanged ? resumeTimeout : DraftLife))
+            var writer = new DraftWriter(dependencies, gate, draft, () => { });
+            if (age > (writer.IsAllOrNothing && writer.IsChanged ? resumeTimeout : DraftLifetime))
                 await writer.AbandonAsync();
-            else if (writer.IsKeptUnasked)
-                await LeaveAsync(Enter(gate, draft, () => { }), changed + SweepInterval);
+            else if (writer.CommitsOnDisconnect)
+                await DisconnectAsync(Register(gate, draft, () => { }), changed + SweepInterval);
             else if (!writer.IsAllOrNothing || !writer.IsChanged)
                 _settled[name] = changed;
         }
-        catch (DiskFault fault) when (!fault.IsDamage && age <= DraftLife)
+        catch (DiskFault fault) when (!fault.IsDamage && age <= DraftLifetime)
         {
-            parts.Server.Notice($"draft {name} of filesystem {gate.Id} will be retried: {fault.Message}");
+            dependencies.Server.Notice($"draft {name} of filesystem {gate.Id} will be retried: {fault.Message}");
         }
         catch (DiskFault fault)
         {
-            parts.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
+            dependencies.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
             shelf.Remove(name);
         }
         finally
@@ -159,5 +163,5 @@ internal sealed class OpenHandles(HandleParts parts, TimeSpan resumeTimeout)
         }
     }
 
-    private void Release(string name) => _taken.TryRemove(name, out _);
+    private void Release(string name) => _inUse.TryRemove(name, out _);
 }

@@ -11,12 +11,12 @@ namespace Eos.Transfers;
 /// </summary>
 /// <param name="announced">The final length announced by the client, or null.</param>
 internal sealed class UpdateHandle(
-    HandleParts parts,
+    HandleDependencies dependencies,
     Admission to,
     FileUpdater updater,
     long? announced,
     Action<DirectHandle> ended
-) : DirectHandle(parts, to, ended)
+) : DirectHandle(dependencies, to, ended)
 {
     public override long Length => updater.Length;
 
@@ -48,7 +48,7 @@ internal sealed class UpdateHandle(
         Length == announced && isComplete ? SyncAsync(CancellationToken.None) : Accepted;
 
     public override async Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
-        Failure ??= await Lease.JudgeAsync() ?? await updater.SyncAsync(cancel);
+        Failure ??= await Lease.CheckCommitAllowedAsync() ?? await updater.SyncAsync(cancel);
 
     protected override Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel) =>
         updater.CloseAsync(cancel);

@@ -11,28 +11,33 @@ namespace Eos.Transfers;
 /// are buffered until the gap is filled.
 /// </remarks>
 internal sealed class UploadHandle(
-    HandleParts parts,
+    HandleDependencies dependencies,
     Admission to,
     FileWriter writer,
     HandleRequest request,
     Action<DirectHandle> ended
-) : DirectHandle(parts, to, ended)
+) : DirectHandle(dependencies, to, ended)
 {
-    private readonly long? _announced = request.Announced;
+    private readonly long? _announced = request.AnnouncedLength;
     private readonly bool _isReopened = request.IsReopening;
-    private readonly Admission _to = to;
-    private EarlyBytes? _early;
+    private readonly Admission _admission = to;
+    private OutOfOrderBuffer? _outOfOrder;
     private bool _hasWritten;
 
     /// <summary>The file length when the client reconnected. Bytes below it may be resent.</summary>
     private long _resumedAt = writer.Length;
 
-    private FolderShelf Shelf => new(_to.Gate.Disk) { IsAttached = true };
+    private FolderDraftStore Shelf => new(_admission.Gate.Disk) { IsAttached = true };
 
     public override long Length => writer.Length;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        Task.FromResult(new TransferOutcome<int>(0, new TransferRefusal(Errno.NotSupported, "the file is open for an upload and can't be read")));
+        Task.FromResult(
+            new TransferOutcome<int>(
+                0,
+                new TransferRefusal(Errno.NotSupported, "the file is open for an upload and can't be read")
+            )
+        );
 
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
@@ -44,7 +49,7 @@ internal sealed class UploadHandle(
         if (Failure is not null)
             return Failure;
         if (at > Length)
-            return (_early ??= new EarlyBytes(Shelf, Capability.Open)).Keep(at, bytes);
+            return (_outOfOrder ??= new OutOfOrderBuffer(Shelf, Capability.Open)).Add(at, bytes);
         var known = (int)Math.Min(Length - at, bytes.Length);
         if (known > 0 && at + known > _resumedAt)
             return new TransferRefusal(
@@ -52,7 +57,7 @@ internal sealed class UploadHandle(
                 $"byte {at} was already received: a whole-file upload must be written in order"
             );
         return await StoreAsync(bytes[known..], cancel)
-            ?? (_early is null ? null : await _early.HandOnAsync(Length, more => StoreAsync(more, cancel)));
+            ?? (_outOfOrder is null ? null : await _outOfOrder.DrainAsync(Length, more => StoreAsync(more, cancel)));
     }
 
     public override async Task<TransferOutcome<long>> ReceiveAsync(long at, PipeReader source, CancellationToken cancel)
@@ -60,7 +65,10 @@ internal sealed class UploadHandle(
         Failure ??=
             at == Length
                 ? await writer.ReceiveAsync(source, cancel)
-                : new TransferRefusal(Errno.Invalid, $"writes must be sequential: expected offset {Length}, but got {at}");
+                : new TransferRefusal(
+                    Errno.Invalid,
+                    $"writes must be sequential: expected offset {Length}, but got {at}"
+                );
         return new(Length - at, Failure);
     }
 
@@ -78,7 +86,7 @@ internal sealed class UploadHandle(
     {
         if (Stored is not null || Failure is not null)
             return Failure;
-        var hasNoGap = _early?.FindFrom(Length) is null && isComplete;
+        var hasNoGap = _outOfOrder?.FindFrom(Length) is null && isComplete;
         return hasNoGap && Length == _announced
             ? await CloseAsync(CancellationToken.None)
             : writer.NoteProgress(hasNoGap);
@@ -92,7 +100,7 @@ internal sealed class UploadHandle(
 
     protected override TransferRefusal? FindMissing()
     {
-        if (_early?.FindFrom(Length) is { } behind)
+        if (_outOfOrder?.FindFrom(Length) is { } behind)
             return new TransferRefusal(Errno.Invalid, $"bytes {Length} to {behind - 1} were not received");
         if (Length == 0 && _announced > 0)
             return new TransferRefusal(Errno.Invalid, $"none of the {_announced} announced bytes were received");
@@ -107,7 +115,7 @@ internal sealed class UploadHandle(
 
     protected override ValueTask ReleaseAsync()
     {
-        _early?.Dispose();
+        _outOfOrder?.Dispose();
         return writer.DisposeAsync();
     }
 

@@ -11,7 +11,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeSpan clientTimeout) : FileHandle
 {
-    private Task _lastTurn = Task.CompletedTask;
+    private Task _lastOperation = Task.CompletedTask;
 
     /// <summary>The draft writer. Others may read its state, but must change it through this handle.</summary>
     public DraftWriter Writer => writer;
@@ -23,7 +23,7 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
     public override Instant Modified => writer.Modified;
 
     public override Task<TransferRefusal?> ExpectAsync(long at, long length, CancellationToken cancel) =>
-        InTurnAsync(() => writer.ExpectAsync(at, length, cancel));
+        RunSerializedAsync(() => writer.ExpectAsync(at, length, cancel));
 
     public override async Task<TransferRefusal?> WriteAsync(
         long at,
@@ -69,30 +69,32 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
     public override async Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel)
     {
         var began = Stopwatch.GetTimestamp();
-        var read = await InTurnAsync(() => writer.ReadAsync(into, at, cancel));
+        var read = await RunSerializedAsync(() => writer.ReadAsync(into, at, cancel));
         if (Account is { } account)
             await account.MovedAsync(isWrite: false, at, read.Value, began, cancel);
         return read;
     }
 
     /// <summary>Commits the changes. A started commit continues even if the client disconnects.</summary>
-    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => InTurnAsync(writer.SyncAsync);
+    public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => RunSerializedAsync(writer.SyncAsync);
 
     /// <inheritdoc cref="SyncAsync"/>
-    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => InTurnAsync(writer.CloseAsync);
+    public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) =>
+        RunSerializedAsync(writer.CloseAsync);
 
     /// <inheritdoc cref="DraftWriter.BeginCheckpointAsync"/>
-    public Task<TransferRefusal?> BeginCheckpointAsync() => InTurnAsync(writer.BeginCheckpointAsync);
+    public Task<TransferRefusal?> BeginCheckpointAsync() => RunSerializedAsync(writer.BeginCheckpointAsync);
 
     /// <inheritdoc cref="DraftWriter.EndCheckpointAsync"/>
     public Task<TransferRefusal?> EndCheckpointAsync(bool counts) =>
-        InTurnAsync(() => writer.EndCheckpointAsync(counts));
+        RunSerializedAsync(() => writer.EndCheckpointAsync(counts));
 
-    /// <inheritdoc cref="DraftWriter.LeaveAsync"/>
-    public Task<TransferRefusal?> LeaveAsync(Instant since) => InTurnAsync(() => writer.LeaveAsync(since));
+    /// <inheritdoc cref="DraftWriter.DisconnectAsync"/>
+    public Task<TransferRefusal?> DisconnectAsync(Instant since) =>
+        RunSerializedAsync(() => writer.DisconnectAsync(since));
 
     public override Task AbandonAsync() =>
-        InTurnAsync(async () =>
+        RunSerializedAsync(async () =>
         {
             await writer.AbandonAsync();
             return true;
@@ -100,19 +102,24 @@ internal sealed class WriteHandle(DraftWriter writer, HandleTable writers, TimeS
 
     private async Task<TransferRefusal?> ChangeAsync(long start, long end, Func<Task<TransferRefusal?>> change)
     {
-        foreach (var other in writers.Beside(this))
-            if (await other.InTurnAsync(() => other.Writer.YieldAsync(start, end)) is { } refusal)
-                return await FailAsync(refusal with { Text = $"can't commit another writer's earlier changes: {refusal.Text}" });
-        return await InTurnAsync(change);
+        foreach (var other in writers.OtherWritersOf(this))
+            if (await other.RunSerializedAsync(() => other.Writer.CommitIfOverlappingAsync(start, end)) is { } refusal)
+                return await FailAsync(
+                    refusal with
+                    {
+                        Text = $"can't commit another writer's earlier changes: {refusal.Text}",
+                    }
+                );
+        return await RunSerializedAsync(change);
     }
 
     private Task<TransferRefusal> FailAsync(TransferRefusal refusal) =>
-        InTurnAsync(() => Task.FromResult(writer.Fail(refusal)));
+        RunSerializedAsync(() => Task.FromResult(writer.Fail(refusal)));
 
-    private async Task<T> InTurnAsync<T>(Func<Task<T>> step)
+    private async Task<T> RunSerializedAsync<T>(Func<Task<T>> step)
     {
         var turn = new TaskCompletionSource();
-        await Interlocked.Exchange(ref _lastTurn, turn.Task);
+        await Interlocked.Exchange(ref _lastOperation, turn.Task);
         try
         {
             var before = File;

@@ -75,5 +75,6 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
             throw new EosException(refusal.Why, refusal.Text);
     }
 
-    private static CapabilityKeys NoKeys() => throw new InvalidOperationException("capability keys are not available during a conversion");
+    private static CapabilityKeys NoKeys() =>
+        throw new InvalidOperationException("capability keys are not available during a conversion");
 }

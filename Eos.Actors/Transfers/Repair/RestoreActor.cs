@@ -18,9 +18,9 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan LeaseCheck = TimeSpan.FromSeconds(1);
 
     private readonly RestoreQueue _queue;
-    private readonly OrderBook _orders = new();
-    private readonly HashSet<(FileId, RestoreTask)> _known = [];
-    private readonly List<(FileId File, IActorRef Endpoint)> _askers = [];
+    private readonly ReplicaOrderTable _orders = new();
+    private readonly HashSet<(FileId, RestoreTask)> _activeJobs = [];
+    private readonly List<(FileId File, IActorRef Endpoint)> _waiters = [];
 
     /// <summary>Findings that arrived during a repair. They may concern the new copy.</summary>
     private readonly Dictionary<FileId, FilesystemProtocol.FoundBad> _foundMeanwhile = [];
@@ -38,13 +38,13 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         var scheduler = Context.System.Scheduler;
         _work = new RestoreWork(gate, peers, settings, transfers)
         {
-            Gathering = new CopyGathering(gate.Meter.Throttle, time => PauseAsync(scheduler, time)),
+            Batcher = new SmallCopyBatcher(gate.Meter.Throttle, time => PauseAsync(scheduler, time)),
         };
 
-        Receive<FilesystemProtocol.FoundBad>(TakeFinding);
-        Receive<FilesystemProtocol.Repair>(x => AnswerWhenHealed(x.Found.Replica.Capability.File));
+        Receive<FilesystemProtocol.FoundBad>(HandleFinding);
+        Receive<FilesystemProtocol.Repair>(x => ReplyWhenRepaired(x.Found.Replica.Capability.File));
         Receive<FstProtocol.RestoreReplica>(x =>
-            Take(
+            Submit(
                 _work.JobOf(RestoreTask.Attach, x.Capability) is { } job
                     ? job with
                     {
@@ -55,7 +55,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             )
         );
         Receive<FstProtocol.VerifyReplica>(x =>
-            Take(
+            Submit(
                 _work.JobOf(TaskOf(x), x.Capability) is { } job
                     ? job with
                     {
@@ -65,8 +65,8 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
                     : null
             )
         );
-        Receive<FstProtocol.ConvertFile>(x => Take(_work.JobOf(RestoreTask.Convert, x.Source, x.Target)));
-        Receive<ReplicaOrder>(TakeOrder);
+        Receive<FstProtocol.ConvertFile>(x => Submit(_work.JobOf(RestoreTask.Convert, x.Source, x.Target)));
+        Receive<ReplicaOrder>(HandleOrder);
         Receive<CheckLeases>(_ => ExpireOrders());
         Receive<RestoreEnd>(OnEnded);
         Receive<RestoreJob>(Enqueue);
@@ -94,16 +94,16 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         return order.Whole ? RestoreTask.Verify : RestoreTask.Look;
     }
 
-    private void TakeFinding(FilesystemProtocol.FoundBad found)
+    private void HandleFinding(FilesystemProtocol.FoundBad found)
     {
         var file = found.Replica.Capability.File;
-        if (!_known.Contains((file, RestoreTask.Heal)))
-            Take(new RestoreJob(RestoreTask.Heal, found.Replica, null));
+        if (!_activeJobs.Contains((file, RestoreTask.Heal)))
+            Submit(new RestoreJob(RestoreTask.Heal, found.Replica, null));
         else if (found.IsAwaited || !_foundMeanwhile.ContainsKey(file))
             _foundMeanwhile[file] = found;
     }
 
-    private void TakeOrder(ReplicaOrder order)
+    private void HandleOrder(ReplicaOrder order)
     {
         if (_work.JobOf(order) is not { } job)
         {
@@ -113,7 +113,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
 
         // If the queue is full, drop the order; the sender retries.
         var now = BootClock.Instance.Now;
-        if (_orders.Answer(order, job.Grant.Capability, Sender, now) || _queue.Waiting >= _settings.Waiting)
+        if (_orders.TryReply(order, job.Grant.Capability, Sender, now) || _queue.Waiting >= _settings.Waiting)
             return;
 
         var cancel = _orders.Add(order, job.Grant.Capability, Sender, now);
@@ -129,14 +129,14 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             Timers.Cancel(nameof(CheckLeases));
     }
 
-    private void Take(RestoreJob? job)
+    private void Submit(RestoreJob? job)
     {
         if (job is null)
             return;
 
         if (_queue.Waiting < _settings.Waiting)
         {
-            if (_known.Add((job.File, job.Task)))
+            if (_activeJobs.Add((job.File, job.Task)))
                 Enqueue(job);
             return;
         }
@@ -150,7 +150,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
                 job.File
             );
         if (job.Task == RestoreTask.Heal)
-            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
+            Context.Parent.Tell(new FilesystemProtocol.LocalRepairFailed(job.File, ReplicaFault.Broken));
     }
 
     private void Enqueue(RestoreJob job)
@@ -160,19 +160,19 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Replies when the just-requested repair ends, or at once if it has ended or was dropped.</summary>
-    private void AnswerWhenHealed(FileId file)
+    private void ReplyWhenRepaired(FileId file)
     {
-        if (_known.Contains((file, RestoreTask.Heal)))
-            _askers.Add((file, Sender));
+        if (_activeJobs.Contains((file, RestoreTask.Heal)))
+            _waiters.Add((file, Sender));
         else
             Sender.Tell(new FilesystemProtocol.RepairEnded());
     }
 
-    private void AnswerAskers(FileId file)
+    private void ReplyToWaiters(FileId file)
     {
-        foreach (var (_, endpoint) in _askers.Where(asker => asker.File == file))
+        foreach (var (_, endpoint) in _waiters.Where(asker => asker.File == file))
             endpoint.Tell(new FilesystemProtocol.RepairEnded());
-        _askers.RemoveAll(asker => asker.File == file);
+        _waiters.RemoveAll(asker => asker.File == file);
     }
 
     private void StartNext()
@@ -232,7 +232,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         if (x.Outcome == RestoreOutcome.Failed && order.Lease == TimeSpan.Zero)
             LogFailure(x);
         if (order is { Kind: OrderKind.Repair, Token: 0 })
-            ReportGuess(x);
+            ReportInferredStripe(x);
         if (order.IsRepair && x.Outcome == RestoreOutcome.Seen)
             ReportFault(x);
     }
@@ -244,16 +244,16 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Has the master check a stripe that had no record, since its index was inferred.</summary>
-    private void ReportGuess(RestoreEnd x)
+    private void ReportInferredStripe(RestoreEnd x)
     {
         if (x is { Job.IsStripe: true, Outcome: RestoreOutcome.Made, Verdict.Stripe: null })
-            Context.Parent.Tell(new FilesystemProtocol.LeftBad(x.Job.File, ReplicaFault.Broken));
+            Context.Parent.Tell(new FilesystemProtocol.LocalRepairFailed(x.Job.File, ReplicaFault.Broken));
     }
 
     private void Report(RestoreEnd x)
     {
         var job = x.Job;
-        _known.Remove((job.File, job.Task));
+        _activeJobs.Remove((job.File, job.Task));
         switch (x.Outcome)
         {
             case RestoreOutcome.Seen:
@@ -270,11 +270,11 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         if (job.Task != RestoreTask.Heal)
             return;
         if (x is { Outcome: RestoreOutcome.Failed, Verdict.Kind: { } left })
-            Context.Parent.Tell(new FilesystemProtocol.LeftBad(job.File, left));
-        ReportGuess(x);
-        AnswerAskers(job.File);
+            Context.Parent.Tell(new FilesystemProtocol.LocalRepairFailed(job.File, left));
+        ReportInferredStripe(x);
+        ReplyToWaiters(job.File);
         if (_foundMeanwhile.Remove(job.File, out var again) && (again.IsAwaited || x.Outcome == RestoreOutcome.Made))
-            TakeFinding(again);
+            HandleFinding(again);
     }
 
     private void LogFailure(RestoreEnd x) =>

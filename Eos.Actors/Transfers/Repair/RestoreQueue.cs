@@ -12,7 +12,7 @@ internal sealed class RestoreQueue(int inFlight)
     /// <summary>
     /// The small-file jobs that count as one large job. They wait for syncs and replies, not the disk.
     /// </summary>
-    private const int SmallOfLarge = 16;
+    private const int LargeJobWeight = 16;
 
     private readonly LinkedList<RestoreJob> _readers = new();
     private readonly LinkedList<RestoreJob> _writers = new();
@@ -34,14 +34,14 @@ internal sealed class RestoreQueue(int inFlight)
     /// <summary>Returns a job to start, or null. The job counts as running until <see cref="End"/>.</summary>
     public RestoreJob? Start()
     {
-        if (_reading < inFlight * SmallOfLarge && _readers.First is { Value: var reader })
+        if (_reading < inFlight * LargeJobWeight && _readers.First is { Value: var reader })
         {
             _readers.RemoveFirst();
             _reading += WeightOf(reader);
             return reader;
         }
 
-        for (var next = _writers.First; next is not null && HasRoomFor(next.Value); next = next.Next)
+        for (var next = _writers.First; next is not null && HasCapacityFor(next.Value); next = next.Next)
         {
             if (!_written.Add(next.Value.File))
                 continue;
@@ -66,10 +66,10 @@ internal sealed class RestoreQueue(int inFlight)
     }
 
     /// <summary>Checks the write limit. Repairs have extra capacity, since background work may be throttled.</summary>
-    private bool HasRoomFor(RestoreJob writer) =>
-        _writing < (writer.Task == RestoreTask.Heal ? 2 : 1) * inFlight * SmallOfLarge;
+    private bool HasCapacityFor(RestoreJob writer) =>
+        _writing < (writer.Task == RestoreTask.Heal ? 2 : 1) * inFlight * LargeJobWeight;
 
     private static bool Writes(RestoreJob job) => job.Task is not (RestoreTask.Look or RestoreTask.Verify);
 
-    private static int WeightOf(RestoreJob job) => job.Task == RestoreTask.Look || !job.IsLarge ? 1 : SmallOfLarge;
+    private static int WeightOf(RestoreJob job) => job.Task == RestoreTask.Look || !job.IsLarge ? 1 : LargeJobWeight;
 }

@@ -16,7 +16,7 @@ internal sealed class RestoreWork(
     private readonly OpSource _ops = OpSource.Fresh();
 
     /// <summary>Batches small copies. If null, each is stored immediately.</summary>
-    public CopyGathering? Gathering { get; init; }
+    public SmallCopyBatcher? Batcher { get; init; }
 
     /// <summary>Returns null if a capability is malformed.</summary>
     public RestoreJob? JobOf(RestoreTask task, string source, string target = "")
@@ -44,7 +44,7 @@ internal sealed class RestoreWork(
 
     public async Task<RestoreEnd> RunAsync(RestoreJob job)
     {
-        var verdict = default(CopyVerdict);
+        var verdict = default(CopyCheckResult);
         try
         {
             job.Cancel.ThrowIfCancellationRequested();
@@ -57,7 +57,7 @@ internal sealed class RestoreWork(
                     Correction = await _restorer.CorrectAsync(job, _ops.Next()),
                 };
 
-            verdict = await _restorer.JudgeAsync(
+            verdict = await _restorer.CheckAsync(
                 job.Grant.Capability,
                 job.Task != RestoreTask.Look,
                 job.Rate,
@@ -112,8 +112,8 @@ internal sealed class RestoreWork(
         if (!capability.IsBackground || job.IsLarge)
             return await RepairAsync(job, fault);
 
-        CopyGathering.Group? group = null;
-        if (Gathering is { } gathering && capability.Content.Size <= Capability.SmallBytes)
+        SmallCopyBatcher.Group? group = null;
+        if (Batcher is { } gathering && capability.Content.Size <= Capability.SmallBytes)
             job = job with { Gather = () => (group = gathering.Join()).Gathered };
         var began = Throttle.Now;
         var outcome = await RepairAsync(job, fault);
@@ -174,7 +174,7 @@ internal sealed record RestoreEnd(RestoreJob Job, RestoreOutcome Outcome)
         Outcome is RestoreOutcome.Made or RestoreOutcome.Good
         && Job is { Task: RestoreTask.Heal or RestoreTask.Attach, Order: not { Kind: OrderKind.Rebuild } };
 
-    public CopyVerdict Verdict { get; init; }
+    public CopyCheckResult Verdict { get; init; }
 
     public Refusal? Failure { get; init; }
 

@@ -77,10 +77,15 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 
     /// <summary>Returns the local replica's fault, or null if it is good.</summary>
     public async Task<ReplicaFault?> ExamineAsync(Capability capability, bool whole, ulong rate = 0) =>
-        (await JudgeAsync(capability, whole, rate, CancellationToken.None)).Kind;
+        (await CheckAsync(capability, whole, rate, CancellationToken.None)).Kind;
 
     /// <summary>Checks the local replica and returns a detailed result.</summary>
-    public async Task<CopyVerdict> JudgeAsync(Capability capability, bool whole, ulong rate, CancellationToken cancel)
+    public async Task<CopyCheckResult> CheckAsync(
+        Capability capability,
+        bool whole,
+        ulong rate,
+        CancellationToken cancel
+    )
     {
         int? stripe = null;
         try
@@ -111,7 +116,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             return Verdict(CopyFault.DiskChecksum);
         }
 
-        CopyVerdict Verdict(CopyFault fault) =>
+        CopyCheckResult Verdict(CopyFault fault) =>
             new(capability.Content.Layout.IsCoded && fault > CopyFault.Missing ? CopyFault.Stripe : fault, stripe);
     }
 
@@ -241,7 +246,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         }
 
         var salvaged = hasDamagedSource ? await SalvageAsync(job) : null;
-        return salvaged ?? await RecordBareAsync(job) ?? throw last;
+        return salvaged ?? await RecoverLostRecordAsync(job) ?? throw last;
     }
 
     /// <summary>Combines replicas that are damaged in different blocks. Returns null if that fails.</summary>
@@ -259,7 +264,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>Recreates a lost record if the local data has the namespace's checksum, or returns null.</summary>
-    private async Task<ReplicaRecord?> RecordBareAsync(RestoreJob job)
+    private async Task<ReplicaRecord?> RecoverLostRecordAsync(RestoreJob job)
     {
         if (
             job.Grant.Capability.Content.Checksum.Hex.Length == 0
@@ -333,7 +338,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 
     private static CopyFault FaultOfRecord(IStoredBytes stored, CapabilityContent content)
     {
-        if (StoredBytesRules.WhyBroken(stored, content) is null)
+        if (StoredBytesRules.FindMismatch(stored, content) is null)
             return CopyFault.None;
         if ((ulong)stored.Length != stored.Record.Size)
             return CopyFault.DiskSize;
@@ -352,7 +357,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 
 /// <summary>The result of checking a local replica or stripe.</summary>
 /// <param name="Stripe">The stripe index in its record.</param>
-internal readonly record struct CopyVerdict(CopyFault Fault, int? Stripe)
+internal readonly record struct CopyCheckResult(CopyFault Fault, int? Stripe)
 {
     /// <summary>The stored length in bytes, or 0 if unreadable.</summary>
     public ulong Length { get; init; }

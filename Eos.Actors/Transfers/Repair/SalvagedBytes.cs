@@ -7,9 +7,9 @@ namespace Eos.Transfers;
 /// A repair source for a file with no intact replica. Each block comes from the first replica that can read it,
 /// starting with the damaged local one. The repair verifies the result with the file checksum.
 /// </summary>
-internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGrant here) : IPeerBytes
+internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGrant grant) : IPeerBytes
 {
-    private readonly IStoredBytes? _local = OpenLocal(gate.Disk, here.Capability);
+    private readonly IStoredBytes? _local = OpenLocal(gate.Disk, grant.Capability);
     private long _offset;
 
     public Instant Modified { get; private set; }
@@ -20,7 +20,7 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
 
     public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
-        var leftInFile = (long)(here.Capability.Content.Size ?? 0) - _offset;
+        var leftInFile = (long)(grant.Capability.Content.Size ?? 0) - _offset;
         var leftInBlock = BlockTable.UsualBlockSize - (_offset % BlockTable.UsualBlockSize);
         var block = into[..(int)Math.Min(into.Length, Math.Min(leftInFile, leftInBlock))];
         if (!block.IsEmpty && !TryReadLocal(block.Span))
@@ -61,7 +61,7 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
 
     private async Task ReadRemoteAsync(Memory<byte> block, CancellationToken cancel)
     {
-        foreach (var source in here.Others.Where(other => other.Place.Fs != gate.Id))
+        foreach (var source in grant.Others.Where(other => other.Place.Fs != gate.Id))
         {
             if (await TryReadRemoteAsync(source, block, cancel))
                 return;

@@ -13,12 +13,12 @@ internal sealed class ChainLink : IAsyncDisposable
 {
     private const int BlocksAhead = 4;
     private readonly Pipe _pipe;
-    private readonly CancellationTokenSource _broken = new();
-    private readonly TaskCompletionSource _taken = new();
-    private readonly Task<PeerReplica> _answer;
+    private readonly CancellationTokenSource _abort = new();
+    private readonly TaskCompletionSource _ready = new();
+    private readonly Task<PeerReplica> _response;
 
     private readonly ChainGrant _next;
-    private readonly TimeSpan _answerTimeout;
+    private readonly TimeSpan _responseTimeout;
 
     /// <summary>Whether the link was disposed locally.</summary>
     private volatile bool _isClosed;
@@ -26,7 +26,7 @@ internal sealed class ChainLink : IAsyncDisposable
     private ChainLink(IPeers peers, ChainGrant next, ulong? size, Instant modified, TransferSettings settings)
     {
         _next = next;
-        _answerTimeout = settings.CommitTimeout;
+        _responseTimeout = settings.CommitTimeout;
         _pipe = new Pipe(
             new PipeOptions(
                 pauseWriterThreshold: BlocksAhead * settings.BlockSize,
@@ -34,7 +34,7 @@ internal sealed class ChainLink : IAsyncDisposable
                 minimumSegmentSize: settings.BlockSize
             )
         );
-        _answer = RunAsync(peers, next, size, modified);
+        _response = RunAsync(peers, next, size, modified);
     }
 
     /// <summary>Opens a link to a location. Completes when it and all later locations are ready for data.</summary>
@@ -49,7 +49,7 @@ internal sealed class ChainLink : IAsyncDisposable
         var link = new ChainLink(peers, place, size, modified, settings);
         try
         {
-            await await Task.WhenAny(link._taken.Task, link._answer);
+            await await Task.WhenAny(link._ready.Task, link._response);
             await Task.Yield(); // Don't continue inside the sender's call.
             return link;
         }
@@ -83,14 +83,14 @@ internal sealed class ChainLink : IAsyncDisposable
         await _pipe.Writer.CompleteAsync();
         try
         {
-            return await _answer.WaitAsync(_answerTimeout);
+            return await _response.WaitAsync(_responseTimeout);
         }
         catch (TimeoutException)
         {
             throw new PeerFault(
                 _next.Place.Fs,
                 Errno.TimedOut,
-                $"filesystem {_next.Place.Fs} did not acknowledge the data within {_answerTimeout.TotalSeconds:0} s"
+                $"filesystem {_next.Place.Fs} did not acknowledge the data within {_responseTimeout.TotalSeconds:0} s"
             );
         }
     }
@@ -99,15 +99,15 @@ internal sealed class ChainLink : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _isClosed = true;
-        await _broken.CancelAsync();
+        await _abort.CancelAsync();
         await _pipe.Writer.CompleteAsync();
-        await _answer.WhenEndedAsync();
-        _broken.Dispose();
+        await _response.WhenEndedAsync();
+        _abort.Dispose();
     }
 
     private async Task EndedEarlyAsync()
     {
-        await _answer;
+        await _response;
         throw new InvalidOperationException("the next server responded before it received all data");
     }
 
@@ -120,7 +120,7 @@ internal sealed class ChainLink : IAsyncDisposable
                 size,
                 (stream, cancel) => SendAsync(stream, peers.Patience, cancel),
                 modified,
-                _broken.Token
+                _abort.Token
             );
         }
         catch (OperationCanceledException) when (!_isClosed)
@@ -136,16 +136,16 @@ internal sealed class ChainLink : IAsyncDisposable
 
     private async Task SendAsync(Stream stream, TimeSpan timeout, CancellationToken cancel)
     {
-        _taken.TrySetResult();
+        _ready.TrySetResult();
         while (true)
         {
             var read = await _pipe.Reader.ReadAsync(cancel);
 
             // Cancel the whole transfer on timeout, since not every stream honors a write's token.
-            _broken.CancelAfter(timeout);
+            _abort.CancelAfter(timeout);
             foreach (var piece in read.Buffer)
                 await stream.WriteAsync(piece, cancel);
-            _broken.CancelAfter(Timeout.InfiniteTimeSpan);
+            _abort.CancelAfter(Timeout.InfiniteTimeSpan);
             _pipe.Reader.AdvanceTo(read.Buffer.End);
             if (read.IsCompleted)
                 return;

@@ -87,7 +87,10 @@ internal static class ReplicaBatch
             return Outcome.Of(refusal!);
         if (!to.Grant.Capability.IsSmall || entry.Position == 0)
             return Outcome.Of(
-                new TransferRefusal(Errno.Invalid, "a batch may contain only the non-head replicas or stripes of small uploads")
+                new TransferRefusal(
+                    Errno.Invalid,
+                    "a batch may contain only the non-head replicas or stripes of small uploads"
+                )
             );
         if (entry.Settlement is { } settlement)
         {

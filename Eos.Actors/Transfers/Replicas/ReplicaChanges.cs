@@ -12,7 +12,7 @@ internal sealed class ReplicaChanges : IFileChanges
 {
     private readonly IPeers _peers;
     private readonly TransferSettings _settings;
-    private readonly ChainGrant _here;
+    private readonly ChainGrant _grant;
     private readonly IFilesystemGate _gate;
     private readonly ReplicaRecord _next;
     private readonly IUpdate _update;
@@ -22,7 +22,7 @@ internal sealed class ReplicaChanges : IFileChanges
     {
         _peers = peers;
         _settings = settings;
-        _here = to.Grant;
+        _grant = to.Grant;
         _gate = to.Gate;
         _next = next;
         _update = update;
@@ -63,7 +63,7 @@ internal sealed class ReplicaChanges : IFileChanges
         var record = _next with { Size = (ulong)_update.Length };
         await _basis.RunAsync(() => record = record with { Checksum = _update.Sum() }, cancel);
         // The update is read-only from now on, so all senders can read it concurrently.
-        var others = _here.Position == 0 && record.Stripe is null ? _here.Others.ToArray() : [];
+        var others = _grant.Position == 0 && record.Stripe is null ? _grant.Others.ToArray() : [];
         var answers = others.Select(other => SendAsync(other, cancel)).ToArray();
         try
         {

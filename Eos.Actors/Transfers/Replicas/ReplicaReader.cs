@@ -12,15 +12,15 @@ internal sealed class ReplicaReader : IFileBytes
 {
     private readonly IPeers _peers;
     private readonly IFilesystemGate _gate;
-    private readonly ChainGrant _here;
+    private readonly ChainGrant _grant;
     private readonly List<ChainGrant> _others;
-    private IStoredBytes? _own;
+    private IStoredBytes? _local;
     private IPeerBytes? _remote;
     private long _remoteAt;
-    private bool _hasTold;
+    private bool _hasReported;
 
     /// <summary>Whether the local replica is disabled, or corrupt in a way that block checks miss.</summary>
-    private bool _shunsOwn;
+    private bool _avoidsLocal;
 
     /// <summary>The remote location being read, or null for the local replica.</summary>
     private ChainGrant? _source;
@@ -29,7 +29,7 @@ internal sealed class ReplicaReader : IFileBytes
     {
         _peers = peers;
         _gate = gate;
-        _here = here;
+        _grant = here;
         _others = alone ? [] : [.. here.Others];
     }
 
@@ -39,9 +39,9 @@ internal sealed class ReplicaReader : IFileBytes
     public long Length => (long)Record.Size;
 
     /// <summary>Whether the data comes from this server's disk.</summary>
-    public bool IsOwn => _source is null;
+    public bool IsLocal => _source is null;
 
-    public bool ChecksBlocks => IsOwn && _own?.Head.Blocks is not null;
+    public bool ChecksBlocks => IsLocal && _local?.Head.Blocks is not null;
 
     /// <summary>Opens the local replica, or else the first readable remote one.</summary>
     /// <param name="alone">Disables failover, because the caller tries the other replicas itself.</param>
@@ -58,19 +58,19 @@ internal sealed class ReplicaReader : IFileBytes
         var reader = new ReplicaReader(peers, gate, here, alone);
         if (refusal is not null)
         {
-            reader._shunsOwn = true;
+            reader._avoidsLocal = true;
             await reader.SwitchAsync(refusal, cancel);
             return reader;
         }
 
         try
         {
-            reader.OpenOwn(gate.Disk, alone);
-            reader.Record = reader._own!.Head;
+            reader.OpenLocal(gate.Disk, alone);
+            reader.Record = reader._local!.Head;
         }
         catch (Exception failure) when (failure is DiskFault or EosException { Why: not Errno.Stale })
         {
-            reader.Tell(failure);
+            reader.ReportFault(failure);
             await reader.SwitchAsync(failure, cancel);
         }
 
@@ -78,23 +78,23 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>Opens the generation in the capability, or a newer one if the file was updated since.</summary>
-    private void OpenOwn(IDisk disk, bool alone)
+    private void OpenLocal(IDisk disk, bool alone)
     {
-        var capability = _here.Capability;
-        var pinned = _gate.Meter.Pins.Open(_here);
-        _own = pinned is null ? disk.OpenNewer(capability.File, capability.Generation) : null;
-        if (_own is not null)
+        var capability = _grant.Capability;
+        var pinned = _gate.Meter.Pins.Open(_grant);
+        _local = pinned is null ? disk.OpenNewer(capability.File, capability.Generation) : null;
+        if (_local is not null)
         {
             if (alone) // The caller may already have data from another location.
             {
-                _own.Dispose();
+                _local.Dispose();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");
             }
             _others.Clear(); // Others may still have the old generation; never mix the two.
             return;
         }
-        _own = pinned ?? disk.Open(capability.File, capability.Open);
-        ValidateCapability(_own);
+        _local = pinned ?? disk.Open(capability.File, capability.Open);
+        ValidateCapability(_local);
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class ReplicaReader : IFileBytes
     {
         try
         {
-            return _source is null ? ReadOwn(into.Span, at) : await ReadRemoteAsync(_source, into, at, cancel);
+            return _source is null ? ReadLocal(into.Span, at) : await ReadRemoteAsync(_source, into, at, cancel);
         }
         catch (Exception failure) when (failure is DiskFault or PeerFault)
         {
@@ -114,20 +114,20 @@ internal sealed class ReplicaReader : IFileBytes
     }
 
     /// <summary>Switches to another replica after a file checksum mismatch.</summary>
-    public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel)
+    public Task SwitchAfterMismatchAsync(EosException failure, CancellationToken cancel)
     {
-        IsWrong(failure);
+        ReportMismatch(failure);
         return SwitchAsync(failure, cancel);
     }
 
     /// <summary>Reports a file checksum mismatch if the data came from the local replica.</summary>
-    public void IsWrong(EosException failure)
+    public void ReportMismatch(EosException failure)
     {
-        if (!IsOwn)
+        if (!IsLocal)
             return;
 
-        _shunsOwn = true;
-        Tell(failure);
+        _avoidsLocal = true;
+        ReportFault(failure);
     }
 
     /// <summary>
@@ -139,13 +139,13 @@ internal sealed class ReplicaReader : IFileBytes
         var left = Math.Min(Length - at, BlockTable.UsualBlockSize - (at % BlockTable.UsualBlockSize));
         var block = into[..(int)Math.Min(into.Length, left)];
         List<ChainGrant?> places = [.. _others.OrderBy(other => other == _source)];
-        if (_own is not null)
+        if (_local is not null)
             places.Insert(0, null);
         foreach (var place in places)
         {
             try
             {
-                var read = place is null ? ReadOwn(block.Span, at) : await ReadPartAsync(place, block, at, cancel);
+                var read = place is null ? ReadLocal(block.Span, at) : await ReadPartAsync(place, block, at, cancel);
                 _source = place;
                 return read;
             }
@@ -164,23 +164,23 @@ internal sealed class ReplicaReader : IFileBytes
     /// <returns>Null if this server has no good replica of the version being read.</returns>
     private int? ReadReopened(Span<byte> into, long at)
     {
-        if (_shunsOwn)
+        if (_avoidsLocal)
             return null;
 
         IStoredBytes? spare = null;
         try
         {
             var fresh = spare = _gate.Disk.Open(Record.File, Record.Open);
-            var content = _here.Capability.Content with { Size = Record.Size, Checksum = Record.Checksum };
-            if (fresh.Head.Generation != Record.Generation || StoredBytesRules.WhyBroken(fresh, content) is not null)
+            var content = _grant.Capability.Content with { Size = Record.Size, Checksum = Record.Checksum };
+            if (fresh.Head.Generation != Record.Generation || StoredBytesRules.FindMismatch(fresh, content) is not null)
                 return null;
 
             var read = fresh.Read(into, at);
             if (read == 0)
                 return null;
 
-            spare = _own;
-            _own = fresh;
+            spare = _local;
+            _local = fresh;
             _source = null;
             return read;
         }
@@ -197,8 +197,8 @@ internal sealed class ReplicaReader : IFileBytes
     /// <summary>Switches from the local replica to the first remote one that opens, or throws the failure.</summary>
     private async Task SwitchAsync(Exception failure, CancellationToken cancel)
     {
-        _own?.Dispose();
-        _own = null;
+        _local?.Dispose();
+        _local = null;
         foreach (var other in _others)
         {
             try
@@ -218,18 +218,18 @@ internal sealed class ReplicaReader : IFileBytes
         failure switch
         {
             PeerFault { Why: Errno.Stale } changed => new EosException(Errno.Stale, changed.Message),
-            DiskFault disk => new EosException(TransferRefusal.OfStorage(disk.Why), disk.Message),
-            PeerFault peer => new EosException(TransferRefusal.OfStorage(peer.Why), peer.Message),
+            DiskFault disk => new EosException(TransferRefusal.MapStorageErrno(disk.Why), disk.Message),
+            PeerFault peer => new EosException(TransferRefusal.MapStorageErrno(peer.Why), peer.Message),
             // The filesystem is disabled; this is not a permission error.
             EosException { Why: Errno.AccessDenied } off => new EosException(Errno.NoDevice, off.Message),
             _ => failure,
         };
 
-    private int ReadOwn(Span<byte> into, long at)
+    private int ReadLocal(Span<byte> into, long at)
     {
         try
         {
-            var read = _own!.Read(into, at);
+            var read = _local!.Read(into, at);
             return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it is truncated").Message);
         }
         catch (DiskFault changed) when (changed.Why == Errno.Stale)
@@ -238,25 +238,28 @@ internal sealed class ReplicaReader : IFileBytes
         }
         catch (DiskFault broken)
         {
-            Tell(broken);
+            ReportFault(broken);
             throw;
         }
     }
 
-    private void Tell(Exception failure)
+    private void ReportFault(Exception failure)
     {
-        if (_hasTold || failure is DiskFault { Why: Errno.TryAgain })
+        if (_hasReported || failure is DiskFault { Why: Errno.TryAgain })
             return;
-        _hasTold = true;
-        _gate.FoundBad(_here, failure is DiskFault { Why: Errno.NoEntry } ? ReplicaFault.Missing : ReplicaFault.Broken);
+        _hasReported = true;
+        _gate.FoundBad(
+            _grant,
+            failure is DiskFault { Why: Errno.NoEntry } ? ReplicaFault.Missing : ReplicaFault.Broken
+        );
     }
 
     public EosException Broken(string why) =>
-        new(Errno.InputOutput, $"the replica of file {_here.Capability.File} is broken: {why}");
+        new(Errno.InputOutput, $"the replica of file {_grant.Capability.File} is broken: {why}");
 
     public ValueTask DisposeAsync()
     {
-        _own?.Dispose();
+        _local?.Dispose();
         CloseRemote();
         return ValueTask.CompletedTask;
     }
@@ -266,7 +269,7 @@ internal sealed class ReplicaReader : IFileBytes
     /// </summary>
     private void ValidateCapability(IStoredBytes stored)
     {
-        if (StoredBytesRules.WhyBroken(stored, _here.Capability.Content) is { } why)
+        if (StoredBytesRules.FindMismatch(stored, _grant.Capability.Content) is { } why)
             throw Broken(why);
     }
 
@@ -285,7 +288,7 @@ internal sealed class ReplicaReader : IFileBytes
             await OpenRemoteAsync(from, at, cancel);
         var read = await _remote!.ReadAsync(into, cancel);
         _remoteAt += read;
-        return read > 0 ? read : throw EndsEarly(from);
+        return read > 0 ? read : throw TruncatedFault(from);
     }
 
     private async Task<int> ReadPartAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
@@ -294,18 +297,18 @@ internal sealed class ReplicaReader : IFileBytes
         for (var done = 0; done < into.Length; )
         {
             var read = await bytes.ReadAsync(into[done..], cancel);
-            done += read > 0 ? read : throw EndsEarly(from);
+            done += read > 0 ? read : throw TruncatedFault(from);
         }
         return into.Length;
     }
 
-    private PeerFault EndsEarly(ChainGrant other) =>
+    private PeerFault TruncatedFault(ChainGrant other) =>
         new(other.Place.Fs, Errno.InputOutput, Broken("it is truncated").Message);
 
     /// <summary>Builds a record from the capability and the remote server's modification time.</summary>
     private ReplicaRecord RecordOf(IPeerBytes bytes)
     {
-        var c = _here.Capability;
+        var c = _grant.Capability;
         return new ReplicaRecord(
             c.File,
             c.Directory,

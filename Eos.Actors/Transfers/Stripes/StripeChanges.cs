@@ -11,7 +11,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class StripeChanges : IFileChanges
 {
-    private const int GroupsOfBlock = BlockTable.UsualBlockSize / StripeGeometry.CellSize;
+    private const int GroupsPerBlock = BlockTable.UsualBlockSize / StripeGeometry.CellSize;
 
     private readonly IPeers _peers;
     private readonly TransferSettings _settings;
@@ -20,7 +20,7 @@ internal sealed class StripeChanges : IFileChanges
     private readonly ChainGrant _before;
     private readonly StripeReader _old;
     private readonly IUpdate _scratch;
-    private readonly SortedSet<long> _taken = [];
+    private readonly SortedSet<long> _changedGroups = [];
 
     /// <summary>The offset at which the still valid part of the old data ends.</summary>
     private long _oldEnd;
@@ -99,9 +99,9 @@ internal sealed class StripeChanges : IFileChanges
             var end = Math.Min((group + 1) * GroupSize, Length);
             var piece = bytes[..(int)Math.Min(bytes.Length, end - at)];
             if (at == group * GroupSize && at + piece.Length == end)
-                _taken.Add(group);
+                _changedGroups.Add(group);
             else
-                await TakeAsync(group, cancel);
+                await MarkChangedAsync(group, cancel);
             _scratch.Write(piece.Span, at);
             bytes = bytes[piece.Length..];
             at += piece.Length;
@@ -117,9 +117,9 @@ internal sealed class StripeChanges : IFileChanges
     /// <summary>Enforces the hole limit, counting older holes too, so that small steps cannot bypass it.</summary>
     private void CheckHolesUpTo(long end)
     {
-        var older = Holes.CountBefore(_oldEnd / GroupSize / GroupsOfBlock) * GroupsOfBlock;
+        var older = Holes.CountBefore(_oldEnd / GroupSize / GroupsPerBlock) * GroupsPerBlock;
         if (end > Length && HoleLimit.Applies(Layout.Checksum))
-            HoleLimit.Check(end - _oldEnd + ((older - _taken.Count) * GroupSize));
+            HoleLimit.Check(end - _oldEnd + ((older - _changedGroups.Count) * GroupSize));
     }
 
     private async ValueTask ResizeAsync(long length, CancellationToken cancel)
@@ -129,8 +129,8 @@ internal sealed class StripeChanges : IFileChanges
         // The group at the end of the shorter length gets a new cell size, so it must be encoded again.
         var shorter = Math.Min(length, Length);
         if (shorter % GroupSize != 0)
-            await TakeAsync(shorter / GroupSize, cancel);
-        _taken.RemoveWhere(group => group * GroupSize >= length);
+            await MarkChangedAsync(shorter / GroupSize, cancel);
+        _changedGroups.RemoveWhere(group => group * GroupSize >= length);
         _oldEnd = Math.Min(_oldEnd, length);
         _scratch.SetLength(length);
         Length = length;
@@ -138,8 +138,8 @@ internal sealed class StripeChanges : IFileChanges
 
     public async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
     {
-        await using var places = await StripePlaces.OpenAsync(_peers, _settings, _to, _before, _next, cancel);
-        var sum = new ChangedSum(_next.Layout.Checksum, _before.Capability.Content);
+        await using var places = await StripeUpdateWriter.OpenAsync(_peers, _settings, _to, _before, _next, cancel);
+        var sum = new IncrementalFileChecksum(_next.Layout.Checksum, _before.Capability.Content);
         var geometry = StripeGeometry.Of(Layout, (ulong)Length);
         var code = ErasureCode.Create(Layout.Needed, Layout.Parities);
         var buffer = new byte[code.Total * StripeGeometry.CellSize];
@@ -147,8 +147,8 @@ internal sealed class StripeChanges : IFileChanges
         var cells = new Memory<byte>[code.Total];
         var isCut = _oldEnd < _old.Length;
         if (isCut)
-            await places.CutAsync(OldGroups * StripeGeometry.CellSize, cancel);
-        foreach (var number in _taken)
+            await places.SetLengthAsync(OldGroups * StripeGeometry.CellSize, cancel);
+        foreach (var number in _changedGroups)
         {
             var group = geometry.GroupAt(number * GroupSize);
             var bytes = buffer.AsMemory(0, group.Length);
@@ -164,7 +164,7 @@ internal sealed class StripeChanges : IFileChanges
             code.Encode(cells);
             await places.WriteAsync(cells, group.At, cancel);
         }
-        var whole = (isCut ? null : sum.Finish(Length)) ?? await SumAllAsync(cancel);
+        var whole = (isCut ? null : sum.Finish(Length)) ?? await ComputeFullChecksumAsync(cancel);
         await places.FinishAsync(geometry.StripeLength, ((ulong)Length, whole), cancel);
         return _next with { Size = (ulong)Length, Checksum = whole, Stripe = null };
     }
@@ -175,32 +175,32 @@ internal sealed class StripeChanges : IFileChanges
         await _old.DisposeAsync();
     }
 
-    private bool IsChanged(long group) => group * GroupSize >= _oldEnd || _taken.Contains(group);
+    private bool IsChanged(long group) => group * GroupSize >= _oldEnd || _changedGroups.Contains(group);
 
     /// <summary>Returns the number of bytes from the start of a group that are known to be zero.</summary>
     private long CountZerosFrom(long group)
     {
-        var block = group / GroupsOfBlock;
-        var end = group >= OldGroups ? (Length / GroupSize) + 1 : (block + Holes.CountFrom(block)) * GroupsOfBlock;
-        if (end <= group || _taken.Contains(group))
+        var block = group / GroupsPerBlock;
+        var end = group >= OldGroups ? (Length / GroupSize) + 1 : (block + Holes.CountFrom(block)) * GroupsPerBlock;
+        if (end <= group || _changedGroups.Contains(group))
             return 0;
-        var next = _taken.GetViewBetween(group, end - 1).Min; // Min is 0 if the view is empty.
+        var next = _changedGroups.GetViewBetween(group, end - 1).Min; // Min is 0 if the view is empty.
         return Math.Min((next > group ? next : end) * GroupSize, Length) - (group * GroupSize);
     }
 
     /// <summary>Marks a group as changed, first copying its old data to the scratch file if needed.</summary>
-    private async ValueTask TakeAsync(long group, CancellationToken cancel)
+    private async ValueTask MarkChangedAsync(long group, CancellationToken cancel)
     {
         if (IsChanged(group))
         {
-            _taken.Add(group);
+            _changedGroups.Add(group);
             return;
         }
         var start = group * GroupSize;
         var bytes = new byte[Math.Min(GroupSize, _oldEnd - start)];
         await ReadOldAsync(bytes, start, cancel);
         _scratch.Write(bytes, start);
-        _taken.Add(group);
+        _changedGroups.Add(group);
     }
 
     private async ValueTask ReadOldAsync(Memory<byte> into, long at, CancellationToken cancel)
@@ -215,7 +215,7 @@ internal sealed class StripeChanges : IFileChanges
             done += await ReadAsync(into[done..], at + done, cancel);
     }
 
-    private async Task<Checksum> SumAllAsync(CancellationToken cancel)
+    private async Task<Checksum> ComputeFullChecksumAsync(CancellationToken cancel)
     {
         var type = Layout.Checksum;
         var joins = ChecksumJoiner.Joins(type);

@@ -11,7 +11,7 @@ namespace Eos.Transfers;
 internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
 {
     /// <summary>The number of bytes of each stripe that are held in memory at a time.</summary>
-    private const int PartSize = 4 * StripeGeometry.CellSize;
+    private const int ChunkSize = 4 * StripeGeometry.CellSize;
 
     /// <summary>Creates the stripe and returns its record, which contains the stripe index.</summary>
     /// <param name="hasLeftover">
@@ -30,12 +30,12 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         var (own, isUnread) = ReadOwnRecord(capability);
         var ownIndex = own?.Stripe?.Index;
         var index = StripeRules.Choose(
-            new StripeQuestion(capability.Content.Layout.Stripes, gate.Id, [.. found], hasLeftover ? null : ownIndex)
+            new StripeChoiceInput(capability.Content.Layout.Stripes, gate.Id, [.. found], hasLeftover ? null : ownIndex)
             {
                 Replaces = job.Replaces,
                 Ordinal = job.Ordinal,
-                IsPlace = capability.Locations.Contains(gate.Id),
-                IsOwnUnread = isUnread,
+                IsExistingLocation = capability.Locations.Contains(gate.Id),
+                IsOwnUnreadable = isUnread,
             }
         );
         if (hasLeftover && ownIndex == index && gate.Disk.FindRecord(capability.File)?.Open != capability.Open)
@@ -67,9 +67,9 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         var geometry = StripeGeometry.Of(content.Layout, content.Size ?? 0);
         int[] wanted = [.. Enumerable.Range(0, isCopy ? 0 : geometry.Data).Union(indexes)];
         using var fileSum = ChecksumStream.Create(content.Checksum.Type);
-        for (var at = 0L; at < geometry.StripeLength; at += PartSize)
+        for (var at = 0L; at < geometry.StripeLength; at += ChunkSize)
         {
-            var length = (int)Math.Min(PartSize, geometry.StripeLength - at);
+            var length = (int)Math.Min(ChunkSize, geometry.StripeLength - at);
             var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
             foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
                 fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
@@ -103,7 +103,10 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
             IsBeforeOverwrite = true,
         };
         if (await gate.AskDirectoryAsync(question) is not { Verdicts: [FstProtocol.Ownership.Unknown] })
-            throw new EosException(Errno.TryAgain, "the filesystem holds another stripe of the file, which may be in use by now");
+            throw new EosException(
+                Errno.TryAgain,
+                "the filesystem holds another stripe of the file, which may be in use by now"
+            );
     }
 
     private Task<ReplicaRecord> StoreAsync(RestoreJob job, StripeSet set, int index, bool isCopy)
@@ -122,16 +125,20 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>Queries which stripe another location holds.</summary>
-    private async Task<StripePlace> FindAsync(ChainGrant place)
+    private async Task<StripeLocation> FindAsync(ChainGrant place)
     {
         try
         {
-            return new StripePlace(place.Place.Fs, await peers.FindStripeAsync(place, CancellationToken.None), false);
+            return new StripeLocation(
+                place.Place.Fs,
+                await peers.FindStripeAsync(place, CancellationToken.None),
+                false
+            );
         }
         catch (PeerFault fault)
         {
             var isSilent = fault.Why is not (Errno.InputOutput or Errno.NoEntry);
-            return new StripePlace(place.Place.Fs, null, isSilent);
+            return new StripeLocation(place.Place.Fs, null, isSilent);
         }
     }
 

@@ -52,7 +52,7 @@ internal sealed class StripeReader : IFileBytes
 
     public long Length => _geometry.Size;
 
-    public bool IsOwn => false;
+    public bool IsLocal => false;
 
     public bool ChecksBlocks => false;
 
@@ -74,7 +74,7 @@ internal sealed class StripeReader : IFileBytes
             places,
             here.Capability.Content.Layout,
             settings.StripePatience,
-            (place, failure) => Tell(from.Gate, place, failure)
+            (place, failure) => ReportFailure(from.Gate, place, failure)
         );
         var reader = new StripeReader(set, from);
         try
@@ -114,9 +114,9 @@ internal sealed class StripeReader : IFileBytes
     }
 
     /// <summary>Always fails: every stripe matched its record, and there is no other source to switch to.</summary>
-    public Task SwitchFromWrongAsync(EosException failure, CancellationToken cancel) => Task.FromException(failure);
+    public Task SwitchAfterMismatchAsync(EosException failure, CancellationToken cancel) => Task.FromException(failure);
 
-    public void IsWrong(EosException failure) { }
+    public void ReportMismatch(EosException failure) { }
 
     public EosException Broken(string why) =>
         new(Errno.InputOutput, $"the stripes of file {_capability.File} are broken: {why}");
@@ -172,7 +172,7 @@ internal sealed class StripeReader : IFileBytes
     }
 
     /// <summary>Reports a missing or broken local stripe. Other servers report their own stripes.</summary>
-    private static void Tell(IFilesystemGate gate, ChainGrant place, Exception failure)
+    private static void ReportFailure(IFilesystemGate gate, ChainGrant place, Exception failure)
     {
         if (place.Place.Fs == gate.Id && failure is not DiskFault { Why: Errno.Stale or Errno.TryAgain })
             gate.FoundBad(

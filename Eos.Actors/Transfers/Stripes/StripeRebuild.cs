@@ -17,7 +17,7 @@ namespace Eos.Transfers;
 internal static class StripeRebuild
 {
     /// <summary>The max trailer length, which exceeds that of any checksum in hexadecimal.</summary>
-    private const int MaxTrailer = 256;
+    private const int MaxTrailerLength = 256;
 
     /// <summary>A long timeout, since the last target is idle while the others sync and attach their stripes.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(5);
@@ -70,7 +70,8 @@ internal static class StripeRebuild
     public static Task ReceiveAsync(Admission to, PipeReader body, Instant modified, CancellationToken cancel)
     {
         var (gate, content) = (to.Gate, to.Grant.Capability.Content);
-        var stripe = to.Grant.Capability.Rebuilt ?? throw new EosException(Errno.Invalid, "the capability does not specify a stripe to rebuild");
+        var stripe = to.Grant.Capability.Rebuilt
+            ?? throw new EosException(Errno.Invalid, "the capability does not specify a stripe to rebuild");
 
         // In a restore, the capability lists only locations that already hold the file.
         var capability = to.Grant.Capability with { Places = [] };
@@ -98,13 +99,16 @@ internal static class StripeRebuild
         return Copier.StoreAsync(gate, job, ((ulong)length, StripeMark.Checksum), PartsAsync(), (size, sum) =>
             size == (ulong)length && sum.Hex == trailer
                 ? StripeMaker.RecordOf(capability, capability.Rebuilt!.Index, size, sum, modified)
-                : throw new EosException(Errno.InputOutput, "the received stripe is incomplete or does not match its checksum")
+                : throw new EosException(
+                    Errno.InputOutput,
+                    "the received stripe is incomplete or does not match its checksum"
+                )
         );
 
         async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()
         {
             using var source = new IdleTimeoutReader(body, IdleTimeout, job.Cancel);
-            for (var (left, isOver) = (length, false); !isOver && trailer.Length < MaxTrailer; )
+            for (var (left, isOver) = (length, false); !isOver && trailer.Length < MaxTrailerLength; )
             {
                 var read = await source.ReadAsync();
                 try

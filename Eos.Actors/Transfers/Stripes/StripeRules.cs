@@ -5,14 +5,14 @@ namespace Eos.Transfers;
 
 /// <summary>A location of a file and the stripe that it reports.</summary>
 /// <param name="Index">The stripe index, or null if no stripe was reported.</param>
-/// <param name="IsSilent">Whether the location failed to respond, so its stripe is unknown.</param>
-internal readonly record struct StripePlace(FsId Fs, int? Index, bool IsSilent);
+/// <param name="IsUnresponsive">Whether the location failed to respond, so its stripe is unknown.</param>
+internal readonly record struct StripeLocation(FsId Fs, int? Index, bool IsUnresponsive);
 
 /// <summary>The input for choosing which stripe a filesystem must create.</summary>
 /// <param name="Stripes">The number of stripes in the file's layout.</param>
 /// <param name="Others">All other online locations of the file.</param>
-/// <param name="Own">The index in the record of the broken local stripe, if any.</param>
-internal sealed record StripeQuestion(int Stripes, FsId Fs, ImmutableArray<StripePlace> Others, int? Own)
+/// <param name="OwnIndex">The index in the record of the broken local stripe, if any.</param>
+internal sealed record StripeChoiceInput(int Stripes, FsId Fs, ImmutableArray<StripeLocation> Others, int? OwnIndex)
 {
     /// <summary>The location being replaced, if any.</summary>
     public FsId? Replaces { get; init; }
@@ -21,10 +21,10 @@ internal sealed record StripeQuestion(int Stripes, FsId Fs, ImmutableArray<Strip
     public int Ordinal { get; init; }
 
     /// <summary>Whether the filesystem is an existing location that lost its stripe, rather than a new one.</summary>
-    public bool IsPlace { get; init; }
+    public bool IsExistingLocation { get; init; }
 
     /// <summary>Whether reading the local record failed. The stripe may then still be intact.</summary>
-    public bool IsOwnUnread { get; init; }
+    public bool IsOwnUnreadable { get; init; }
 }
 
 /// <summary>
@@ -35,16 +35,19 @@ internal sealed record StripeQuestion(int Stripes, FsId Fs, ImmutableArray<Strip
 internal static class StripeRules
 {
     /// <inheritdoc cref="StripeMaker.MakeAsync"/>
-    public static int Choose(StripeQuestion q)
+    public static int Choose(StripeChoiceInput q)
     {
         var there = q.Others.Where(place => place.Index is not null).ToList();
         if (there.Find(place => place.Fs == q.Replaces) is { Index: { } moved })
             return moved;
         var isUntold = q.Others.Any(place => place.Fs == q.Replaces);
-        if (!isUntold && q.Own is { } own && there.All(place => place.Index != own))
+        if (!isUntold && q.OwnIndex is { } own && there.All(place => place.Index != own))
             return own;
-        if (q.Others.Any(place => place.IsSilent))
-            throw new EosException(Errno.TryAgain, "cannot choose a stripe to rebuild: a server that holds a stripe did not report its index");
+        if (q.Others.Any(place => place.IsUnresponsive))
+            throw new EosException(
+                Errno.TryAgain,
+                "cannot choose a stripe to rebuild: a server that holds a stripe did not report its index"
+            );
 
         var missing = Enumerable.Range(0, q.Stripes).Except(there.Select(place => place.Index!.Value)).ToList();
         if (missing.Count == 0)
@@ -57,17 +60,20 @@ internal static class StripeRules
                 : throw new EosException(Errno.TryAgain, "cannot determine which stripe to move");
 
         var empty = q.Others.Where(place => place.Index is null).Select(place => place.Fs).ToList();
-        if (!q.IsPlace)
+        if (!q.IsExistingLocation)
             return empty.Count + q.Ordinal < missing.Count
                 ? missing[empty.Count + q.Ordinal]
                 : throw new EosException(Errno.Exists, "no further stripe is missing");
 
-        if (q.IsOwnUnread && missing.Count > 1)
+        if (q.IsOwnUnreadable && missing.Count > 1)
             throw new EosException(Errno.InputOutput, "cannot read the index of the local stripe from the disk");
 
         // An offline location may hold one of the missing stripes.
         if (missing.Count > empty.Count + 1)
-            throw new EosException(Errno.TryAgain, "cannot determine which stripe was lost while other filesystems of the file are offline");
+            throw new EosException(
+                Errno.TryAgain,
+                "cannot determine which stripe was lost while other filesystems of the file are offline"
+            );
         return missing[empty.Count(fs => fs.Value < q.Fs.Value)];
     }
 }

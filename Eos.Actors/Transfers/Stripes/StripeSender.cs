@@ -135,7 +135,7 @@ internal sealed class StripeSender : IAsyncDisposable
         try
         {
             await all;
-            CheckIsEnough();
+            CheckEnoughStripes();
             cancel.ThrowIfCancellationRequested();
         }
         catch
@@ -159,7 +159,7 @@ internal sealed class StripeSender : IAsyncDisposable
     {
         _hasLinks = true;
         await Task.WhenAll(_head.Others.Select(place => OpenLinkAsync(place, length)));
-        CheckIsEnough();
+        CheckEnoughStripes();
     }
 
     private async Task OpenLinkAsync(ChainGrant place, ulong? length)
@@ -170,7 +170,7 @@ internal sealed class StripeSender : IAsyncDisposable
         }
         catch (PeerFault fault)
         {
-            Lose(fault);
+            RecordFault(fault);
         }
     }
 
@@ -208,8 +208,8 @@ internal sealed class StripeSender : IAsyncDisposable
         {
             _links[index] = null;
             await link.DisposeAsync();
-            Lose(fault);
-            CheckIsEnough();
+            RecordFault(fault);
+            CheckEnoughStripes();
         }
     }
 
@@ -227,7 +227,7 @@ internal sealed class StripeSender : IAsyncDisposable
                 ?? _peers.StoreSmallAsync(place, _cells[index].ToArray(), _modified, cancel)
             );
             if (stored.Size != (ulong)_length || (stored.Checksum is { } other && other != sum))
-                Lose(
+                RecordFault(
                     new PeerFault(
                         place.Place.Fs,
                         Errno.InputOutput,
@@ -237,11 +237,11 @@ internal sealed class StripeSender : IAsyncDisposable
         }
         catch (PeerFault fault)
         {
-            Lose(fault);
+            RecordFault(fault);
         }
     }
 
-    private void Lose(PeerFault fault)
+    private void RecordFault(PeerFault fault)
     {
         lock (_faults)
             _faults.Add(fault);
@@ -251,7 +251,7 @@ internal sealed class StripeSender : IAsyncDisposable
     /// Requires one more stripe than is needed to read the file. With fewer, the next failure would lose acknowledged
     /// data.
     /// </summary>
-    private void CheckIsEnough()
+    private void CheckEnoughStripes()
     {
         var left = _head.Capability.Places.Length - Lost.Length;
         if (left > _code.Data)

@@ -14,7 +14,7 @@ internal sealed class StripeSet : IDisposable
 {
     private readonly ErasureCode _code;
     private readonly TimeSpan _timeout;
-    private readonly Action<ChainGrant, Exception> _failed;
+    private readonly Action<ChainGrant, Exception> _onFailure;
     private readonly List<StripeSource> _sources;
     private readonly HashSet<int> _late = [];
     private readonly Memory<byte>[] _stripes;
@@ -34,7 +34,7 @@ internal sealed class StripeSet : IDisposable
     {
         _code = ErasureCode.Create(layout.Needed, layout.Parities);
         _timeout = timeout;
-        _failed = failed;
+        _onFailure = failed;
         _sources = [.. places.Select(place => new StripeSource(peers, gate, place))];
         _stripes = new Memory<byte>[_code.Total];
         _computed = [.. _stripes.Select(_ => Array.Empty<byte>())];
@@ -47,7 +47,7 @@ internal sealed class StripeSet : IDisposable
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
 
     /// <summary>Whether the stripe on the local disk is open.</summary>
-    public bool ReadsOwn => _sources.Any(source => source.IsOpenHere);
+    public bool ReadsOwn => _sources.Any(source => source.IsOpenLocally);
 
     /// <summary>Returns one range of the requested stripes, by index, valid until the next call.</summary>
     /// <exception cref="EosException">EIO if a cell has fewer than K sources, ESTALE if the file changed.</exception>
@@ -134,8 +134,8 @@ internal sealed class StripeSet : IDisposable
     )
     {
         var found = new SortedDictionary<int, StripeSource>();
-        var running = new List<Task<Answer>>();
-        var waiting = new Queue<StripeSource>(Prefer(wanted, out var enough));
+        var running = new List<Task<SourceResult>>();
+        var waiting = new Queue<StripeSource>(OrderSources(wanted, out var enough));
         var asked = new List<StripeSource>();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var last = default(Exception);
@@ -147,10 +147,10 @@ internal sealed class StripeSet : IDisposable
                 while (found.Count + running.Count - slow < enough && waiting.TryDequeue(out var next))
                 {
                     asked.Add(next);
-                    running.Add(AskAsync(next, part, readsOn, ended.Token));
+                    running.Add(ReadSourceAsync(next, part, readsOn, ended.Token));
                 }
                 if (running.Count == 0)
-                    throw TooFew(found.Count, last);
+                    throw TooFewStripesError(found.Count, last);
 
                 var timeout = waiting.Count > 0 ? _timeout : Timeout.InfiniteTimeSpan;
                 var ready = await FirstAsync(running, timeout, cancel);
@@ -161,7 +161,7 @@ internal sealed class StripeSet : IDisposable
                     asked.Remove(source);
                     last = IsStale(last) ? last : failure ?? last;
                     if (failure is not null)
-                        AskLast(source, source);
+                        Deprioritize(source, source);
                     else
                         found.TryAdd(source.Index, source);
                 }
@@ -175,29 +175,34 @@ internal sealed class StripeSet : IDisposable
         {
             await ended.CancelAsync();
             foreach (var source in asked)
-                AskLast(source, source.Fresh());
+                Deprioritize(source, source.CreateReplacement());
             foreach (var late in running)
                 _ = CloseAsync(late);
         }
     }
 
-    private async Task<Answer> AskAsync(StripeSource source, ByteSpan part, bool readsOn, CancellationToken cancel)
+    private async Task<SourceResult> ReadSourceAsync(
+        StripeSource source,
+        ByteSpan part,
+        bool readsOn,
+        CancellationToken cancel
+    )
     {
         try
         {
             await source.ReadAsync(part.First, (int)part.Length, readsOn, cancel);
-            return new Answer(source, null);
+            return new SourceResult(source, null);
         }
         catch (Exception failure) when (failure is DiskFault or PeerFault or EosException)
         {
             if (!cancel.IsCancellationRequested)
-                _failed(source.Place, failure);
-            return new Answer(source, failure);
+                _onFailure(source.Location, failure);
+            return new SourceResult(source, failure);
         }
     }
 
     /// <summary>Disposes the source of an abandoned read. A cancelled read closes its own source.</summary>
-    private static async Task CloseAsync(Task<Answer> late)
+    private static async Task CloseAsync(Task<SourceResult> late)
     {
         await late.WhenEndedAsync();
         if (late.IsCompletedSuccessfully)
@@ -209,10 +214,10 @@ internal sealed class StripeSet : IDisposable
     /// was slow or failed.
     /// </summary>
     /// <param name="enough">The number of sources that must respond.</param>
-    private IEnumerable<StripeSource> Prefer(IReadOnlyCollection<int> wanted, out int enough)
+    private IEnumerable<StripeSource> OrderSources(IReadOnlyCollection<int> wanted, out int enough)
     {
         var direct = _sources
-            .Where(source => wanted.Contains(source.Index) && !_late.Contains(source.Place.Position))
+            .Where(source => wanted.Contains(source.Index) && !_late.Contains(source.Location.Position))
             .DistinctBy(source => source.Index)
             .ToList();
         var isKnown = direct.Count == wanted.Count;
@@ -220,16 +225,16 @@ internal sealed class StripeSet : IDisposable
         return isKnown ? direct.Concat(_sources.Except(direct)) : _sources;
     }
 
-    private void AskLast(StripeSource source, StripeSource instead)
+    private void Deprioritize(StripeSource source, StripeSource instead)
     {
-        _late.Add(source.Place.Position);
+        _late.Add(source.Location.Position);
         _sources.Remove(source);
         _sources.Add(instead);
     }
 
     /// <summary>Returns the first task to complete, or null on timeout.</summary>
-    private static async Task<Task<Answer>?> FirstAsync(
-        IReadOnlyCollection<Task<Answer>> running,
+    private static async Task<Task<SourceResult>?> FirstAsync(
+        IReadOnlyCollection<Task<SourceResult>> running,
         TimeSpan timeout,
         CancellationToken cancel
     )
@@ -247,12 +252,12 @@ internal sealed class StripeSet : IDisposable
     private static bool IsStale(Exception? failure) =>
         failure is DiskFault { Why: Errno.Stale } or PeerFault { Why: Errno.Stale };
 
-    private EosException TooFew(int found, Exception? last) =>
+    private EosException TooFewStripesError(int found, Exception? last) =>
         new(
             IsStale(last) ? Errno.Stale : Errno.InputOutput,
             $"only {found} of the {_code.Data} required stripes can be read: {last?.Message ?? "there are no more"}"
         );
 
     /// <summary>The result of reading from one source. <c>Failure</c> is null on success.</summary>
-    private sealed record Answer(StripeSource Source, Exception? Failure);
+    private sealed record SourceResult(StripeSource Source, Exception? Failure);
 }

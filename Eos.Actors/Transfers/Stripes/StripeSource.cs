@@ -14,9 +14,9 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     private long _remoteAt;
     private byte[] _buffer = [];
 
-    public ChainGrant Place => place;
+    public ChainGrant Location => place;
 
-    public bool IsOpenHere => _own is not null;
+    public bool IsOpenLocally => _own is not null;
 
     /// <summary>The value reported by the first read. Before that read, the stripe index is -1.</summary>
     public int Index { get; private set; } = -1;
@@ -58,7 +58,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     }
 
     /// <summary>Returns an independent source for the same location, to replace one that is still busy.</summary>
-    public StripeSource Fresh() => new(peers, gate, place) { Index = Index };
+    public StripeSource CreateReplacement() => new(peers, gate, place) { Index = Index };
 
     public void Dispose() => Close();
 
@@ -68,7 +68,7 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         {
             var capability = place.Capability;
             _own = gate.Meter.Pins.Open(place) ?? OpenOwn(capability);
-            if (StoredBytesRules.WhyBroken(_own, capability.Content) is { } why)
+            if (StoredBytesRules.FindMismatch(_own, capability.Content) is { } why)
                 throw new DiskFault(Errno.InputOutput, why);
             Index = _own.Head.Stripe!.Value.Index;
             Modified = _own.Head.Modified;

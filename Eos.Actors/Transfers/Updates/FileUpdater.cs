@@ -19,11 +19,11 @@ namespace Eos.Transfers;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileUpdater : IAsyncDisposable
 {
-    private readonly DataServerParts _parts;
+    private readonly DataServerParts _dependencies;
     private readonly TransferSettings _settings;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Admission _to;
-    private ChainGrant _here;
+    private ChainGrant _grant;
     private readonly IFilesystemGate _gate;
     private HeadCommit _commit;
     private readonly Pacer _pacer;
@@ -31,7 +31,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private TransferId _transfer;
     private IFileChanges? _changes;
     private bool _isChanged;
-    private bool _isOver;
+    private bool _isFinished;
     private TransferRefusal? _failure;
 
     private FileUpdater(
@@ -42,14 +42,14 @@ public sealed class FileUpdater : IAsyncDisposable
         TransferId transfer
     )
     {
-        _parts = parts;
+        _dependencies = parts;
         _settings = settings;
         _to = to;
-        _here = to.Grant;
+        _grant = to.Grant;
         _gate = to.Gate;
         _commit = new HeadCommit(parts, settings, to.Grant, to.Gate);
         _transfer = transfer;
-        var capability = _here.Capability;
+        var capability = _grant.Capability;
         _pacer = new Pacer(IsHead ? capability.Pace.Bandwidth : 0, settings.Burst);
         _began = modified ?? parts.Clock.Now;
     }
@@ -60,9 +60,9 @@ public sealed class FileUpdater : IAsyncDisposable
     public long Received { get; private set; }
 
     /// <summary>The capability of the open that will be committed next.</summary>
-    internal Capability Capability => _here.Capability;
+    internal Capability Capability => _grant.Capability;
 
-    private bool IsHead => _here.Position == 0;
+    private bool IsHead => _grant.Position == 0;
 
     /// <summary>The idle timeout. Only the head times out a slow client, which aborts the update everywhere.</summary>
     private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
@@ -101,25 +101,25 @@ public sealed class FileUpdater : IAsyncDisposable
     public async Task<TransferRefusal?> ReceiveChangesAsync(PipeReader source, CancellationToken cancel)
     {
         using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
-        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, CutAsync, cancel));
+        return await StepAsync(() => UpdateFrames.ApplyAsync(bytes, StoreAsync, ResizeAsync, cancel));
     }
 
     /// <summary>Reads the file with the pending changes applied. Returns 0 only at the end of the file.</summary>
     public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
-        (_here.Capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
+        (_grant.Capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
             ? Task.FromResult(new TransferOutcome<int>(0, refusal))
             : TransferStep.Run(_changes!.ReadAsync(into, at, cancel).AsTask());
 
     /// <summary>Truncates the file or extends it with zeros.</summary>
     public Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
-        StepAsync(() => CutAsync(length, cancel));
+        StepAsync(() => ResizeAsync(length, cancel));
 
     /// <summary>
     /// Commits the changes so far, like <see cref="CloseAsync"/>, but keeps the file open. Returns null on success.
     /// After an error, no further changes are accepted.
     /// </summary>
     public Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
-        StepAsync(() => _isChanged ? GoOnAsync(cancel) : Task.CompletedTask);
+        StepAsync(() => _isChanged ? CommitAndContinueAsync(cancel) : Task.CompletedTask);
 
     /// <summary>
     /// Ends the update and commits the changes. Completes when the directory has accepted them and they are on stable
@@ -135,9 +135,9 @@ public sealed class FileUpdater : IAsyncDisposable
     /// <summary>Releases the update. If it was not closed or closing failed, the file is unchanged.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_isOver)
+        if (_isFinished)
             return;
-        _isOver = true;
+        _isFinished = true;
         if (_changes is not null)
             await _changes.DisposeAsync();
         _gate.End(_transfer);
@@ -162,7 +162,7 @@ public sealed class FileUpdater : IAsyncDisposable
         await _pacer.WentAsync(bytes.Length, cancel);
     }
 
-    private async Task CutAsync(long length, CancellationToken cancel)
+    private async Task ResizeAsync(long length, CancellationToken cancel)
     {
         CheckSize((ulong)length);
         _isChanged = true;
@@ -176,21 +176,28 @@ public sealed class FileUpdater : IAsyncDisposable
 
     private async Task BeginAsync(CancellationToken cancel)
     {
-        var to = new Admission(_here, _gate);
+        var to = new Admission(_grant, _gate);
         _changes =
-            IsHead && _here.Capability.Content.Layout.IsCoded
-                ? await StripeChanges.OpenAsync(_parts.Peers, _settings, to, BeforeIt(), Modified, cancel)
-                : await ReplicaChanges.OpenAsync(_parts.Peers, _settings, to, Modified, cancel);
+            IsHead && _grant.Capability.Content.Layout.IsCoded
+                ? await StripeChanges.OpenAsync(
+                    _dependencies.Peers,
+                    _settings,
+                    to,
+                    CreateBasisGrant(),
+                    Modified,
+                    cancel
+                )
+                : await ReplicaChanges.OpenAsync(_dependencies.Peers, _settings, to, Modified, cancel);
     }
 
     /// <summary>Creates a capability to read the old data, part of which is at other locations.</summary>
-    private ChainGrant BeforeIt()
+    private ChainGrant CreateBasisGrant()
     {
-        var before = _here.Capability.ToReadBasis();
-        return new ChainGrant(before, SignedCapability.Sign(before, _parts.Keys().Current), _here.Position);
+        var before = _grant.Capability.ToReadBasis();
+        return new ChainGrant(before, SignedCapability.Sign(before, _dependencies.Keys().Current), _grant.Position);
     }
 
-    private Instant Modified => _here.Capability.Modified ?? _began;
+    private Instant Modified => _grant.Capability.Modified ?? _began;
 
     private async Task ReceiveAllAsync(long at, PipeReader source, CancellationToken cancel)
     {
@@ -215,21 +222,25 @@ public sealed class FileUpdater : IAsyncDisposable
         }
     }
 
-    private async Task GoOnAsync(CancellationToken cancel)
+    private async Task CommitAndContinueAsync(CancellationToken cancel)
     {
         var next = new OpenId(_ops.Next());
         var record = await FinishAsync(next, cancel);
-        var capability = _here.Capability with
+        var capability = _grant.Capability with
         {
             Open = next,
             Updates = record.Open,
             Generation = record.Generation + 1,
-            Content = _here.Capability.Content with { Size = record.Size, Checksum = record.Checksum },
+            Content = _grant.Capability.Content with { Size = record.Size, Checksum = record.Checksum },
         };
-        _here = new ChainGrant(capability, SignedCapability.Sign(capability, _parts.Keys().Current), _here.Position);
-        _commit = new HeadCommit(_parts, _settings, _here, _gate);
+        _grant = new ChainGrant(
+            capability,
+            SignedCapability.Sign(capability, _dependencies.Keys().Current),
+            _grant.Position
+        );
+        _commit = new HeadCommit(_dependencies, _settings, _grant, _gate);
         _transfer = await _gate.BeginAsync(capability, cancel);
-        _isOver = false;
+        _isFinished = false;
         _isChanged = false;
         await BeginAsync(cancel);
     }
@@ -240,7 +251,7 @@ public sealed class FileUpdater : IAsyncDisposable
         var record = await _changes!.CompleteAsync(cancel);
         if (!IsHead)
             await HoldAsync(record);
-        _isOver = true;
+        _isFinished = true;
         await _changes.DisposeAsync();
         if (IsHead)
             await _commit.CommitAsync(new FilesystemProtocol.Finish(_transfer, record) { Next = next });
@@ -265,6 +276,6 @@ public sealed class FileUpdater : IAsyncDisposable
     private void CheckSize(ulong size)
     {
         if (IsHead)
-            SizeLimits.Check(_here.Capability, size);
+            SizeLimits.Check(_grant.Capability, size);
     }
 }

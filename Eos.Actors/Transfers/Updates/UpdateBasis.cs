@@ -9,10 +9,11 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class UpdateBasis(Admission to, TransferSettings settings)
 {
-    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxRepairTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The repair timeout, which expires before the head considers this location dead.</summary>
-    private TimeSpan Timeout => settings.PeerTimeout / 2 < LongestWait ? settings.PeerTimeout / 2 : LongestWait;
+    private TimeSpan Timeout =>
+        settings.PeerTimeout / 2 < MaxRepairTimeout ? settings.PeerTimeout / 2 : MaxRepairTimeout;
 
     /// <summary>The holes in the old data. Set by <see cref="PrepareAsync"/>.</summary>
     public BlockHoles Holes { get; private set; } = BlockHoles.None;
@@ -39,7 +40,10 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
             await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
             if (to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value))
-                throw new EosException(Errno.TryAgain, $"the repaired copy of file {capability.File} has not been accepted by its directory yet");
+                throw new EosException(
+                    Errno.TryAgain,
+                    $"the repaired copy of file {capability.File} has not been accepted by its directory yet"
+                );
             record = await ExamineAsync(cancel);
         }
         Holes = record.Blocks?.Holes ?? BlockHoles.None;
@@ -63,7 +67,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         {
             step();
         }
-        catch (DiskFault fault) when (fault.OfBasis is { } kind)
+        catch (DiskFault fault) when (fault.BasisFault is { } kind)
         {
             await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
             step();
@@ -77,12 +81,18 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         using var stored = disk.Open(capability.File, capability.Updates!.Value);
         var record = stored.Record; // Loads the whole record, so that damage is detected now.
         if ((ulong)stored.Length != record.Size)
-            throw new DiskFault(Errno.InputOutput, $"the length of file {record.File} on disk differs from its stored size");
+            throw new DiskFault(
+                Errno.InputOutput,
+                $"the length of file {record.File} on disk differs from its stored size"
+            );
         if (record.Blocks is not null)
             return record;
         var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Gate.Meter, new Pacer(0, default), cancel);
         if (sum != record.Checksum)
-            throw new DiskFault(Errno.InputOutput, $"the data of file {record.File} on disk does not match its stored checksum");
+            throw new DiskFault(
+                Errno.InputOutput,
+                $"the data of file {record.File} on disk does not match its stored checksum"
+            );
         disk.Rewrite(record with { Blocks = blocks });
         return record;
     }

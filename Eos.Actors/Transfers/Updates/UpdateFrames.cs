@@ -95,7 +95,10 @@ public static class UpdateFrames
         var length = BinaryPrimitives.ReadInt32LittleEndian(header[8..]);
         return offset >= 0 && length >= NewLength
             ? (offset, length)
-            : throw new EosException(Errno.Invalid, $"invalid change in the update stream: {length} bytes at offset {offset}");
+            : throw new EosException(
+                Errno.Invalid,
+                $"invalid change in the update stream: {length} bytes at offset {offset}"
+            );
     }
 
     /// <summary>Returns the complete frame that sets the file size.</summary>

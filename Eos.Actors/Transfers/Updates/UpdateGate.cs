@@ -7,7 +7,7 @@ namespace Eos.Transfers;
 /// Wraps a filesystem for use by an update. A repair must read the old data from other locations, which the write
 /// capability does not allow, so this class signs a read capability for it.
 /// </summary>
-internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : IFilesystemGate
+internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts dependencies) : IFilesystemGate
 {
     public FsId Id => gate.Id;
 
@@ -39,9 +39,9 @@ internal sealed class UpdateGate(IFilesystemGate gate, DataServerParts parts) : 
             Generation = capability.Generation - 1,
             IsWriteOnly = false,
             Pace = CapabilityPace.None,
-            Grant = capability.Grant with { Expires = parts.Clock.Now + CapabilityGrant.UsualLife },
+            Grant = capability.Grant with { Expires = dependencies.Clock.Now + CapabilityGrant.UsualLife },
         };
-        var text = SignedCapability.Sign(basis, parts.Keys().Current);
+        var text = SignedCapability.Sign(basis, dependencies.Keys().Current);
         return gate.RepairAsync(new ChainGrant(basis, text, update.Position), fault, timeout, cancel);
     }
 }

@@ -72,7 +72,7 @@ internal static class AclCommand
                     return 0;
                 }
                 var target = session.Path(typed[1]);
-                var place = parsed.GetValue(front) ? 1 : Place(parsed.GetValue(position));
+                var place = parsed.GetValue(front) ? 1 : ValidatePosition(parsed.GetValue(position));
                 if (parsed.GetValue(recursive))
                     return await TreeProgress.ShowAsync(session, "changed", take =>
                         session.Client.EditAclOfTreeAsync(target, typed[0], which, place, take, cancel)
@@ -84,7 +84,7 @@ internal static class AclCommand
         return command;
     }
 
-    private static uint? Place(uint? typed) =>
+    private static uint? ValidatePosition(uint? typed) =>
         typed != 0 ? typed : throw new EosException(Errno.Invalid, "--position must be at least 1");
 
     private static async Task ListAsync(Session session, string path, bool? ofUser, CancellationToken cancel)

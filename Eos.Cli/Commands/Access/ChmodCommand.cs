@@ -27,7 +27,7 @@ internal static class ChmodCommand
             {
                 var typed = parsed.GetValue(mode)!;
                 var target = session.Path(parsed.GetValue(path)!);
-                var bits = Bits(typed);
+                var bits = ParseMode(typed);
                 var code = 0;
                 if (parsed.GetValue(recursive))
                     code = await TreeProgress.ShowAsync(session, "changed", take =>
@@ -44,7 +44,7 @@ internal static class ChmodCommand
     }
 
     /// <summary>Parses a mode of one to four octal digits. Fails with EINVAL for any other text.</summary>
-    public static uint Bits(string typed) =>
+    public static uint ParseMode(string typed) =>
         typed.Length is > 0 and <= 4 && typed.All(c => c is >= '0' and <= '7')
             ? Convert.ToUInt32(typed, 8)
             : throw new EosException(Errno.Invalid, $"'{typed}' is not an octal mode");

@@ -34,7 +34,7 @@ internal static class ChownCommand
             {
                 var typed = parsed.GetValue(owner)!;
                 var target = session.Path(parsed.GetValue(path)!);
-                var (user, group) = Of(typed);
+                var (user, group) = ParseOwner(typed);
                 var links = parsed.GetValue(ofLink);
                 var code = 0;
                 if (parsed.GetValue(recursive))
@@ -52,12 +52,15 @@ internal static class ChownCommand
     }
 
     /// <summary>Parses <c>user</c>, <c>user:group</c> or <c>:group</c>. Fails with EINVAL for any other text.</summary>
-    public static (string User, string Group) Of(string typed) =>
+    public static (string User, string Group) ParseOwner(string typed) =>
         typed.Split(':') switch
         {
             [{ Length: > 0 } user] => (user, ""),
             [{ Length: > 0 } user, { Length: > 0 } group] => (user, group),
             ["", { Length: > 0 } group] => ("", group),
-            _ => throw new EosException(Errno.Invalid, $"'{typed}' is not a valid owner; use user, user:group or :group"),
+            _ => throw new EosException(
+                Errno.Invalid,
+                $"'{typed}' is not a valid owner; use user, user:group or :group"
+            ),
         };
 }

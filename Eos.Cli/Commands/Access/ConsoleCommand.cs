@@ -37,7 +37,7 @@ internal static class ConsoleCommand
     /// <param name="given">The base URL for the link, or null to use the first node that has a console.</param>
     public static async Task<string> LinkAsync(EosClient client, string? given, CancellationToken cancel)
     {
-        var chosen = given is null ? null : PageAt(given);
+        var chosen = given is null ? null : ConsoleUrlOf(given);
         var records = (await client.AdministerAsync("console", "link", [], cancel: cancel)).Records;
         var page = chosen
             ?? FindConsole(records)?.ValueOf("console")
@@ -51,8 +51,11 @@ internal static class ConsoleCommand
             .OrderBy(node => node.ValueOf("state") != "up")
             .FirstOrDefault(node => node.ValueOf("console").Length > 0);
 
-    private static string PageAt(string given) =>
+    private static string ConsoleUrlOf(string given) =>
         Uri.TryCreate(given, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? new Uri(url, "/console/").AbsoluteUri
-            : throw new EosException(Errno.Invalid, $"invalid URL '{given}'; use http://host:port or https://host:port");
+            : throw new EosException(
+                Errno.Invalid,
+                $"invalid URL '{given}'; use http://host:port or https://host:port"
+            );
 }

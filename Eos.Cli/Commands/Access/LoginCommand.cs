@@ -103,7 +103,10 @@ internal static class LoginCommand
     {
         var text = typed.Contains("://", StringComparison.Ordinal) ? typed.Trim() : $"https://{typed}";
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
-            throw new EosException(Errno.Invalid, "invalid URL; specify an invitation link, or an address such as https://host:8443");
+            throw new EosException(
+                Errno.Invalid,
+                "invalid URL; specify an invitation link, or an address such as https://host:8443"
+            );
         if (url.Scheme == Uri.UriSchemeHttp && !url.IsLoopback)
             throw new EosException(Errno.Invalid, "logging in to a remote host requires https://");
 
@@ -118,9 +121,9 @@ internal static class LoginCommand
     private static async Task UseAsync(Session session, SavedLogin login)
     {
         await session.DisconnectAsync();
-        var plain = session.Standing with { Urls = [], Claim = session.Standing.Claim with { Token = "" } };
-        session.Standing = login.ApplyTo(plain);
-        session.Options = session.Standing with { Timeout = session.Standing.Timeout ?? RequestTimeout };
+        var plain = session.ShellOptions with { Urls = [], Claim = session.ShellOptions.Claim with { Token = "" } };
+        session.ShellOptions = login.ApplyTo(plain);
+        session.Options = session.ShellOptions with { Timeout = session.ShellOptions.Timeout ?? RequestTimeout };
     }
 
     /// <summary>Returns the URL of the login node, followed by those of the other nodes as fallbacks.</summary>

@@ -16,12 +16,12 @@ internal static class S3Command
             {
                 Add(session),
                 Verb(session, new Command("ls", "List your access keys. Root sees those of all users."), _ => []),
-                Verb(session, new Command("show", "Print an access key and its secret.") { IdOfKey() }, _ => []),
-                Verb(session, new Command("rm", "Delete an access key.") { IdOfKey() }, _ => []),
+                Verb(session, new Command("show", "Print an access key and its secret.") { KeyIdArgument() }, _ => []),
+                Verb(session, new Command("rm", "Delete an access key.") { KeyIdArgument() }, _ => []),
             },
         };
 
-    private static Argument<string> IdOfKey() => new("id") { Description = "The access key id." };
+    private static Argument<string> KeyIdArgument() => new("id") { Description = "The access key id." };
 
     private static Command Add(Session session)
     {

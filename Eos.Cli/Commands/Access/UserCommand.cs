@@ -11,7 +11,7 @@ internal static class UserCommand
     public static Command Build(Session session) =>
         new("user", "Manage the users of the instance.")
         {
-            Inviting(
+            InvitationCommand(
                 session,
                 "add",
                 "Add users, each with a private home, and print their invitation links.",
@@ -25,7 +25,7 @@ internal static class UserCommand
                     new Option<bool>("--admin") { Description = "Make the user a sudoer." },
                 ]
             ),
-            Inviting(
+            InvitationCommand(
                 session,
                 "invite",
                 "Print a new invitation link, for example to replace a lost password.",
@@ -35,7 +35,13 @@ internal static class UserCommand
             Reports.Verb(session, "user", "show", "Show a user.", [OptionalUser()]),
             Reports.Verb(session, "user", "disable", "Refuse all credentials of a user.", [User()]),
             Reports.Verb(session, "user", "enable", "Accept the credentials of a disabled user again.", [User()]),
-            Reports.Verb(session, "user", "rm", "Remove a user and all of the user's credentials. The files are kept.", [User()]),
+            Reports.Verb(
+                session,
+                "user",
+                "rm",
+                "Remove a user and all of the user's credentials. The files are kept.",
+                [User()]
+            ),
             Reports.Verb(
                 session,
                 "user",
@@ -90,7 +96,7 @@ internal static class UserCommand
             Reports.Verb(session, "team", "rm", "Remove a team. Its directory is kept.", [TeamName()]),
         };
 
-    private static Command Inviting(Session session, string verb, string description, Option[] flags)
+    private static Command InvitationCommand(Session session, string verb, string description, Option[] flags)
     {
         var names = new Argument<string[]>("name") { Arity = ArgumentArity.OneOrMore, Description = "User names." };
         var command = new Command(verb, description) { names };

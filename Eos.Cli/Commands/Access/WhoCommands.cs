@@ -11,7 +11,7 @@ internal static class WhoCommands
     public static Command WhoAmI(Session session)
     {
         var command = new Command("whoami", "Print the identity that the instance maps you to.");
-        Reports.Fill(session, command, "whoami", "", [], []);
+        Reports.Configure(session, command, "whoami", "", [], []);
         return command;
     }
 
@@ -21,7 +21,7 @@ internal static class WhoCommands
             "who",
             "List the clients active in the last five minutes on the node you are connected to."
         );
-        Reports.Fill(
+        Reports.Configure(
             session,
             command,
             "who",
@@ -41,7 +41,7 @@ internal static class WhoCommands
     public static Command Member(Session session)
     {
         var command = new Command("member", "Check whether you are a member of an e-group.");
-        Reports.Fill(
+        Reports.Configure(
             session,
             command,
             "member",

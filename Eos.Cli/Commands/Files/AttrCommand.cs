@@ -15,7 +15,7 @@ internal static class AttrCommand
     private const string LinkKey = "sys.attr.link";
 
     /// <summary>The max number of directories whose attributes are requested concurrently.</summary>
-    private const int Width = 16;
+    private const int MaxConcurrency = 16;
 
     /// <summary>The attributes that <c>default=replica</c> expands to, as in CERN EOS.</summary>
     private static readonly KeyValuePair<string, string>[] Replica =
@@ -52,7 +52,7 @@ internal static class AttrCommand
             async (parsed, cancel) =>
             {
                 if (parsed.GetValue(recursive))
-                    return await EachAsync(session, session.Path(parsed.GetValue(path)!), cancel);
+                    return await ListRecursivelyAsync(session, session.Path(parsed.GetValue(path)!), cancel);
                 Print(
                     session,
                     "ls",
@@ -204,15 +204,15 @@ internal static class AttrCommand
     }
 
     /// <summary>Prints the path and the attributes of every directory in a tree.</summary>
-    private static async Task<int> EachAsync(Session session, string path, CancellationToken cancel)
+    private static async Task<int> ListRecursivelyAsync(Session session, string path, CancellationToken cancel)
     {
         var done = await session.Client.FindAsync(
             path,
             new FindQuery { Files = false },
             async part =>
             {
-                FindCommand.Complain(session, part);
-                foreach (var some in part.Rows.Chunk(Width))
+                FindCommand.PrintErrors(session, part);
+                foreach (var some in part.Rows.Chunk(MaxConcurrency))
                 {
                     var attributes = await Task.WhenAll(
                         some.Select(row => session.Client.AttributesAsync(row.Path, cancel))

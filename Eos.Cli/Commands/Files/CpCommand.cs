@@ -83,7 +83,7 @@ internal static class CpCommand
             async (parsed, cancel) =>
             {
                 session.Terminal.RequireLocalFiles();
-                var all = parsed.GetValue(places)!.Select(Place.Parse).ToList();
+                var all = parsed.GetValue(places)!.Select(TransferPath.Parse).ToList();
                 Encryption.RequireNoSecret();
                 foreach (var (key, value) in all.SelectMany(place => place.Query))
                     Encryption.RequireNoOption(key, value);
@@ -101,11 +101,11 @@ internal static class CpCommand
                 if (parsed.GetValue(append) && parsed.GetValue(keep))
                     throw new EosException(Errno.Invalid, "-a (append) and -k (do not overwrite) cannot be combined");
 
-                sources = await Sources.ExpandAsync(session.Client, sources, cancel);
+                sources = await SourceExpander.ExpandAsync(session.Client, sources, cancel);
                 if (parsed.GetValue(parents))
-                    await MakeParentAsync(session, target, target.InTheLarge || sources.Count > 1, cancel);
+                    await MakeParentAsync(session, target, target.HasTrailingSlash || sources.Count > 1, cancel);
                 var looking = new TreeProgress(session, "found");
-                var heard = quiet || parsed.GetValue(noProgress) ? (Action<TreePart>?)null : looking.Take;
+                var heard = quiet || parsed.GetValue(noProgress) ? (Action<TreePart>?)null : looking.Report;
                 var plan = await new CopyPlanner(
                     session.Client,
                     parsed.GetValue(recursive),
@@ -113,7 +113,7 @@ internal static class CpCommand
                     heard
                 ).PlanAsync(sources, target, cancel);
                 looking.Clear();
-                var rules = new CopyRules(!parsed.GetValue(keep), parsed.GetValue(preserve))
+                var rules = new FileCopyOptions(!parsed.GetValue(keep), parsed.GetValue(preserve))
                 {
                     Streams = parsed.GetValue(streams),
                     Appends = parsed.GetValue(append),
@@ -122,14 +122,18 @@ internal static class CpCommand
                         : null,
                 };
                 var copier = new FileCopier(session.Client, session.Terminal, rules);
-                var run = new CopyRun(session, copier, target.Kind == PlaceKind.Stream ? 1 : parsed.GetValue(jobs))
+                var run = new CopyRun(
+                    session,
+                    copier,
+                    target.Kind == TransferPathKind.Stream ? 1 : parsed.GetValue(jobs)
+                )
                 {
                     Traces = parsed.GetValue(debug),
                 };
-                var tally = new CopyTally(plan.Files.Count + plan.Skipped.Count);
+                var tally = new CopyCounters(plan.Files.Count + plan.Skipped.Count);
                 var started = TimeProvider.System.GetTimestamp();
                 var work = run.RunAsync(plan, tally, parsed.GetValue(checksums) && !quiet, cancel);
-                var toTerminal = target.Kind == PlaceKind.Stream;
+                var toTerminal = target.Kind == TransferPathKind.Stream;
                 if (session.ShowsProgress && !quiet && !toTerminal && !parsed.GetValue(noProgress))
                     await CopyProgress.ShowAsync(work, tally, plan.Bytes);
                 else
@@ -144,7 +148,7 @@ internal static class CpCommand
         return command;
     }
 
-    internal static string Summary(Form form, CopyTally tally, TimeSpan elapsed)
+    internal static string Summary(Form form, CopyCounters tally, TimeSpan elapsed)
     {
         var seconds = elapsed.TotalSeconds;
         var record = new Pairs()
@@ -163,15 +167,20 @@ internal static class CpCommand
         };
     }
 
-    private static async Task MakeParentAsync(Session session, Place target, bool isDirectory, CancellationToken cancel)
+    private static async Task MakeParentAsync(
+        Session session,
+        TransferPath target,
+        bool isDirectory,
+        CancellationToken cancel
+    )
     {
-        if (target.Kind == PlaceKind.Remote)
+        if (target.Kind == TransferPathKind.Remote)
             await session.Client.MakeDirectoryAsync(
                 isDirectory ? target.Path : RemotePath.Parent(target.Path),
                 parents: true,
                 cancel: cancel
             );
-        else if (target.Kind == PlaceKind.Local)
+        else if (target.Kind == TransferPathKind.Local)
             StableStorage.CreateFolder(Path.GetFullPath(isDirectory ? target.Path : Path.Combine(target.Path, "..")));
     }
 

@@ -61,7 +61,7 @@ internal static class DuCommand
                             else
                                 rows.Add(pairs);
                         }
-                        FindCommand.Complain(session, part);
+                        FindCommand.PrintErrors(session, part);
                         return ValueTask.CompletedTask;
                     },
                     cancel

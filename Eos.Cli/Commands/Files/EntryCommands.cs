@@ -135,7 +135,10 @@ internal static class EntryCommands
                     "+" => PlaceTag.Add,
                     "-" => PlaceTag.Remove,
                     "~" => PlaceTag.Unlink,
-                    _ => throw new EosException(Errno.Invalid, $"'{typed}' is not a valid location; use +fsid, -fsid or ~fsid"),
+                    _ => throw new EosException(
+                        Errno.Invalid,
+                        $"'{typed}' is not a valid location; use +fsid, -fsid or ~fsid"
+                    ),
                 };
                 if (
                     !uint.TryParse(typed.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out var fs)

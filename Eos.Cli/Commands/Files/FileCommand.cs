@@ -80,7 +80,7 @@ internal static class FileCommand
                     );
                 else
                 {
-                    var seen = parsed.GetValue(fullPath) ? await AskServersAsync(session, found, cancel) : null;
+                    var seen = parsed.GetValue(fullPath) ? await QueryReplicasAsync(session, found, cancel) : null;
                     Print(session, form, found, seen, parsed.GetValue(proxy));
                 }
                 return 0;
@@ -106,7 +106,7 @@ internal static class FileCommand
     }
 
     /// <summary>Queries the data servers of a small file, because only they record which replicas are packed.</summary>
-    private static async Task<IReadOnlyList<ReplicaState>?> AskServersAsync(
+    private static async Task<IReadOnlyList<ReplicaState>?> QueryReplicasAsync(
         Session session,
         IFinal found,
         CancellationToken cancel

@@ -36,7 +36,7 @@ internal static class FileCopyCommand
                 await new FileCopier(
                     session.Client,
                     session.Terminal,
-                    new CopyRules(parsed.GetValue(force), parsed.GetValue(clone))
+                    new FileCopyOptions(parsed.GetValue(force), parsed.GetValue(clone))
                 ).CopyAsync(copy, new Progress<long>(), cancel);
                 if (!parsed.GetValue(silent))
                     session.Out.WriteLine($"success: copy done '{from}'=>'{to}'");
@@ -46,5 +46,5 @@ internal static class FileCopyCommand
         return command;
     }
 
-    private static Place Remote(string path) => new(PlaceKind.Remote, path, false);
+    private static TransferPath Remote(string path) => new(TransferPathKind.Remote, path, false);
 }

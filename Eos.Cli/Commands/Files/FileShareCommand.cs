@@ -14,7 +14,7 @@ internal static class FileShareCommand
     private const string DefaultLifetime = "28d";
 
     /// <summary>The max lifetime of a link for users other than root.</summary>
-    private static readonly TimeSpan LongestLife = TimeSpan.FromDays(90);
+    private static readonly TimeSpan MaxLifetime = TimeSpan.FromDays(90);
 
     public static Command Build(Session session)
     {
@@ -46,9 +46,15 @@ internal static class FileShareCommand
                 var life =
                     LongSpan.Parse(text) is { } span && span > TimeSpan.Zero
                         ? span
-                        : throw new EosException(Errno.Invalid, $"'{text}' is not a valid lifetime; use a value such as 12h or 28d");
-                if (life > LongestLife && session.Options.Claim.Uid != 0)
-                    throw new EosException(Errno.Invalid, $"file share: the lifetime {text} exceeds the limit of 90 days");
+                        : throw new EosException(
+                            Errno.Invalid,
+                            $"'{text}' is not a valid lifetime; use a value such as 12h or 28d"
+                        );
+                if (life > MaxLifetime && session.Options.Claim.Uid != 0)
+                    throw new EosException(
+                        Errno.Invalid,
+                        $"file share: the lifetime {text} exceeds the limit of 90 days"
+                    );
                 var info = await session.Client.InfoAsync(target, cancel);
                 if (info is not Gateway.GatewayProtocol.FileInformation file)
                     throw new EosException(Errno.IsADirectory, $"{target} is a directory");
@@ -61,7 +67,7 @@ internal static class FileShareCommand
                     ["expires"] = expires.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture),
                     ["permission"] = "rx",
                 };
-                var token = Assert(
+                var token = RequireToken(
                     (await session.Client.AdministerAsync("token", "", [], options, cancel)).Lines.FirstOrDefault()
                 );
                 session.Out.WriteLine(
@@ -76,7 +82,7 @@ internal static class FileShareCommand
         return command;
     }
 
-    private static string Assert(string? token) =>
+    private static string RequireToken(string? token) =>
         token ?? throw new EosException(Errno.BadMessage, "the response does not contain a token");
 
     /// <summary>Returns the host of the first endpoint, with the default value of <c>eos.http.mgm-port</c>.</summary>

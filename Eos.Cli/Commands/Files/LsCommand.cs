@@ -104,7 +104,7 @@ internal static class LsCommand
                         );
                     }
                     var entries = parsed.GetValue(directory)
-                        ? Itself(session, session.Path(typed), cancel)
+                        ? SingleEntry(session, session.Path(typed), cancel)
                         : Entries(
                             session,
                             session.Path(typed),
@@ -146,7 +146,7 @@ internal static class LsCommand
             session.Out.WriteLine(Pairs.Envelope(rows));
     }
 
-    private static async IAsyncEnumerable<Entry> Itself(
+    private static async IAsyncEnumerable<Entry> SingleEntry(
         Session session,
         string path,
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
@@ -167,10 +167,10 @@ internal static class LsCommand
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
     )
     {
-        if (globbing && await Expansion.IsPatternAsync(session.Client, path, cancel))
+        if (globbing && await GlobExpander.IsPatternAsync(session.Client, path, cancel))
         {
             var found = false;
-            await foreach (var entry in Expansion.EntriesAsync(session.Client, path, detailed, cancel))
+            await foreach (var entry in GlobExpander.EntriesAsync(session.Client, path, detailed, cancel))
             {
                 found = true;
                 yield return entry;
@@ -183,18 +183,18 @@ internal static class LsCommand
         {
             // If the path is a file, it is listed alone, without "." and "..".
             if (first && all && !(entry.Kind != EntryKind.Directory && entry.Name == RemotePath.Name(path)))
-                foreach (var dots in await DotsAsync(session, path, cancel))
+                foreach (var dots in await DotEntriesAsync(session, path, cancel))
                     yield return dots;
             first = false;
             if (all || !entry.Name.StartsWith('.'))
                 yield return entry;
         }
         if (first && all)
-            foreach (var dots in await DotsAsync(session, path, cancel))
+            foreach (var dots in await DotEntriesAsync(session, path, cancel))
                 yield return dots;
     }
 
-    private static async Task<Entry[]> DotsAsync(Session session, string path, CancellationToken cancel) =>
+    private static async Task<Entry[]> DotEntriesAsync(Session session, string path, CancellationToken cancel) =>
         [
             (await session.Client.StatAsync(path, cancel)) with
             {

@@ -20,7 +20,7 @@ internal static class RecycleCommand
                 "ls",
                 "List deleted entries in the recycle bin (your own by default).",
                 [Date()],
-                Which()
+                SelectionOptions()
             ),
             Reports.Verb(
                 session,
@@ -29,7 +29,7 @@ internal static class RecycleCommand
                 "Permanently delete entries from the recycle bin.",
                 [Date()],
                 [
-                    .. Which(),
+                    .. SelectionOptions(),
                     new Option<string>("--key", "-k") { Description = "Purge only the entry with this restore key." },
                 ]
             ),
@@ -51,14 +51,14 @@ internal static class RecycleCommand
             ProjectVerb(session),
             Config(session),
         };
-        Reports.Fill(session, command, "recycle", "", [], []);
+        Reports.Configure(session, command, "recycle", "", [], []);
         return command;
     }
 
     private static Argument<string?> Date() =>
         new("date") { Arity = ArgumentArity.ZeroOrOne, Description = "year[/month[/day[/index]]]" };
 
-    private static Option[] Which() =>
+    private static Option[] SelectionOptions() =>
         [
             new Option<bool>("--all")
             {

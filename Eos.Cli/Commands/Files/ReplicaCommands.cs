@@ -225,7 +225,7 @@ internal static class ReplicaCommands
                 if (await session.Client.InfoAsync(target, cancel) is not FileInformation file)
                     throw new EosException(Errno.IsADirectory, $"{target} is a directory");
                 var states = await session.Client.CheckReplicasAsync(file, cancel);
-                var wrong = states.Count(s => !IsRight(file, s, wants));
+                var wrong = states.Count(s => !MatchesNamespace(file, s, wants));
                 var wanted = file.File.Content.Layout.Stripes;
                 var differs = wrong > 0 || (wants.Count && states.Length != wanted);
                 if (!wants.Silent && (differs || !wants.OnlyErrors))
@@ -304,12 +304,12 @@ internal static class ReplicaCommands
             var place = view is null ? "unknown" : $"{view.Report.Identity.Host}:{view.Report.Identity.Port}";
             yield return string.Create(
                 CultureInfo.InvariantCulture,
-                $"nrep=\"{i:00}\" fsid=\"{state.Fs}\" host=\"{place}\" fstpath=\"{(view is null ? "" : FileFields.PhysicalPath(view, file.Id, [state]))}\" size=\"{state.Size}\" checksum=\"{state.Checksum.Hex}\" status=\"{state.Problem?.Text ?? (IsRight(info, state, CheckTags.All) ? "ok" : "differs")}\""
+                $"nrep=\"{i:00}\" fsid=\"{state.Fs}\" host=\"{place}\" fstpath=\"{(view is null ? "" : FileFields.PhysicalPath(view, file.Id, [state]))}\" size=\"{state.Size}\" checksum=\"{state.Checksum.Hex}\" status=\"{state.Problem?.Text ?? (MatchesNamespace(info, state, CheckTags.All) ? "ok" : "differs")}\""
             );
         }
     }
 
-    private static bool IsRight(FileInformation file, ReplicaState state, CheckTags tags) =>
+    private static bool MatchesNamespace(FileInformation file, ReplicaState state, CheckTags tags) =>
         state.Problem is null
         && (!tags.Size || state.IsStripe || state.Size == file.File.Content.Size)
         && (!tags.Checksum || state.Checksum.Hex.Length == 0 || state.Checksum == file.File.Content.Checksum);

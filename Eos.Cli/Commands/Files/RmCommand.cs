@@ -64,7 +64,7 @@ internal static class RmCommand
                             parsed.GetValue(recursive)
                             || parsed.GetResult(force)?.IdentifierToken?.Value is "-rF" or "-Fr";
                         var isSure = parsed.GetValue(sure) || !isTree;
-                        var found = await Expansion.PathsAsync(session.Client, target, globbing, cancel);
+                        var found = await GlobExpander.PathsAsync(session.Client, target, globbing, cancel);
                         var isNamed = found.Count == 1 && found[0] == target;
                         if (!isSure && forced && !isNamed)
                         {

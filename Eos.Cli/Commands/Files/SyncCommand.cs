@@ -19,7 +19,10 @@ internal static class SyncCommand
         {
             Description = "A local directory, a directory under /eos/, s3://BUCKET/PREFIX or root://HOST//PATH.",
         };
-        var target = new Argument<string>("target") { Description = "The target directory. It is created if it is missing." };
+        var target = new Argument<string>("target")
+        {
+            Description = "The target directory. It is created if it is missing.",
+        };
         var delete = new Option<bool>("--delete") { Description = "Remove entries that do not exist in the source." };
         var checksum = new Option<bool>("--checksum")
         {
@@ -27,10 +30,14 @@ internal static class SyncCommand
         };
         var dryRun = new Option<bool>("--dry-run") { Description = "Only list the differences." };
         var verbose = new Option<bool>("--verbose", "-v") { Description = "List each change." };
-        var widen = new Option<bool>("--widen") { Description = "Also copy entries that more users could access in the target than in the source." };
+        var widen = new Option<bool>("--widen")
+        {
+            Description = "Also copy entries that more users could access in the target than in the source.",
+        };
         var map = new Option<string>("--map")
         {
-            Description = "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
+            Description =
+                "Map user and group ids using a file with lines such as 'user 1000 5001' and 'group 100 500'.",
             HelpName = "file",
         };
         var jobs = new Option<int>("--jobs")
@@ -69,17 +76,22 @@ internal static class SyncCommand
                 session.Terminal.RequireLocalFiles();
                 Encryption.RequireNoSecret();
                 string[] typed = [parsed.GetValue(source)!, parsed.GetValue(target)!];
-                var to = Place.Parse(typed[1]);
+                var to = TransferPath.Parse(typed[1]);
                 var isForeign =
-                    to.Kind == PlaceKind.Remote
+                    to.Kind == TransferPathKind.Remote
                     && (
                         typed[0].StartsWith(S3Directory.Scheme, StringComparison.Ordinal)
                         || XRootDDirectory.IsUrl(typed[0])
                     );
-                var from = isForeign ? null : Place.Parse(typed[0]);
+                var from = isForeign ? null : TransferPath.Parse(typed[0]);
                 if (
                     (from?.Kind, to.Kind)
-                        is not ((PlaceKind.Local or null, PlaceKind.Remote) or (PlaceKind.Remote, PlaceKind.Local))
+                        is not (
+
+                            (TransferPathKind.Local or null, TransferPathKind.Remote)
+                            or
+                            (TransferPathKind.Remote, TransferPathKind.Local)
+                        )
                     || (from?.Query.Count ?? 0) + to.Query.Count > 0
                 )
                     throw new EosException(
@@ -101,7 +113,7 @@ internal static class SyncCommand
                     Widens = parsed.GetValue(widen),
                 };
                 await RootUrl.RequireOwnAsync(session, isForeign ? typed[1..] : typed, cancel);
-                var creator = to.Kind == PlaceKind.Remote ? await FindCreatorAsync(session, cancel) : null;
+                var creator = to.Kind == TransferPathKind.Remote ? await FindCreatorAsync(session, cancel) : null;
                 var sourceName = "";
                 using var sourceParent = from is null
                     ? Connect(
@@ -115,17 +127,22 @@ internal static class SyncCommand
                 using var run = new SyncRun(options, report);
                 await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
                 targetParent.Flush();
-                if (to.Kind == PlaceKind.Local && report.HasChanges && !options.IsDryRun && Directory.Exists(to.Path))
+                if (
+                    to.Kind == TransferPathKind.Local
+                    && report.HasChanges
+                    && !options.IsDryRun
+                    && Directory.Exists(to.Path)
+                )
                     LocalPath.Of(to.Path).Child(".").SyncFilesystem();
                 if (!session.Options.Silent)
                     report.PrintSummary();
-                return (int)report.Why;
+                return (int)report.FirstErrno;
             }
         );
         return command;
     }
 
-    private static ISyncSource Connect(string url, string? endpoint, BareEntries bare) =>
+    private static ISyncSource Connect(string url, string? endpoint, DefaultEntryFactory bare) =>
         XRootDDirectory.IsUrl(url) ? XRootDDirectory.Connect(url, bare) : S3Directory.Connect(url, endpoint, bare);
 
     /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
@@ -151,7 +168,7 @@ internal static class SyncCommand
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Failure.OfLocal(file!, problem);
+            throw Failure.FromLocal(file!, problem);
         }
     }
 
@@ -171,9 +188,9 @@ internal static class SyncCommand
     }
 
     /// <summary>Opens the directory that contains the root of a tree. A local root may be a symbolic link.</summary>
-    private static ISyncDirectory OpenParent(Session session, Place top, Owner? creator, out string name)
+    private static ISyncDirectory OpenParent(Session session, TransferPath top, Owner? creator, out string name)
     {
-        if (top.Kind == PlaceKind.Remote)
+        if (top.Kind == TransferPathKind.Remote)
         {
             name = top.Name;
             return new EosDirectory(session.Client, RemotePath.Parent(top.Path), creator);

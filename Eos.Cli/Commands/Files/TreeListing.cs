@@ -10,10 +10,10 @@ namespace Eos.Cli.Commands;
 internal sealed class TreeListing(Session session, bool isDetailed, bool all)
 {
     /// <summary>The number of directories whose first page is prefetched.</summary>
-    private const int Ahead = 8;
+    private const int PrefetchCount = 8;
 
     private readonly Stack<(string Path, string Shown)> _next = new();
-    private readonly Dictionary<string, (IAsyncEnumerator<Entry> Entries, Task<bool> First)> _begun = [];
+    private readonly Dictionary<string, (IAsyncEnumerator<Entry> Entries, Task<bool> First)> _prefetched = [];
 
     /// <summary>Lists the tree and returns the errno of the last directory that failed, or 0.</summary>
     /// <param name="print">Prints the heading and the entries of one directory.</param>
@@ -40,8 +40,8 @@ internal sealed class TreeListing(Session session, bool isDetailed, bool all)
             }
             foreach (var child in below.AsEnumerable().Reverse())
                 _next.Push(child);
-            foreach (var (ahead, _) in _next.Take(Ahead))
-                Begin(ahead, cancel);
+            foreach (var (ahead, _) in _next.Take(PrefetchCount))
+                Prefetch(ahead, cancel);
             if (_next.Count > 0 && session.Options.Form == Form.Human)
                 session.Out.WriteLine();
         }
@@ -54,8 +54,8 @@ internal sealed class TreeListing(Session session, bool isDetailed, bool all)
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
     )
     {
-        Begin(directory.Path, cancel);
-        _begun.Remove(directory.Path, out var begun);
+        Prefetch(directory.Path, cancel);
+        _prefetched.Remove(directory.Path, out var begun);
         await using var entries = begun.Entries;
         for (var more = await begun.First; more; more = await entries.MoveNextAsync())
         {
@@ -66,13 +66,13 @@ internal sealed class TreeListing(Session session, bool isDetailed, bool all)
         }
     }
 
-    private void Begin(string path, CancellationToken cancel)
+    private void Prefetch(string path, CancellationToken cancel)
     {
-        if (_begun.ContainsKey(path))
+        if (_prefetched.ContainsKey(path))
             return;
         var entries = LsCommand
             .Entries(session, path, isDetailed, all, globbing: false, cancel)
             .GetAsyncEnumerator(cancel);
-        _begun.Add(path, (entries, entries.MoveNextAsync().AsTask()));
+        _prefetched.Add(path, (entries, entries.MoveNextAsync().AsTask()));
     }
 }

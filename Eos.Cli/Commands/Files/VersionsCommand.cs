@@ -37,7 +37,7 @@ internal static class VersionsCommand
                 )
                     throw new EosException(Errno.IsADirectory, $"{parsed.GetValue(path)} is a directory");
                 var count = (parsed.GetValue(keep) ?? HiddenNames.AllVersions).ToString(CultureInfo.InvariantCulture);
-                var source = new Place(PlaceKind.Remote, file.Path, false);
+                var source = new TransferPath(TransferPathKind.Remote, file.Path, false);
                 var target = source with { Query = NoOptions.SetItem("eos.versioning", count) };
                 var content = file.File.Content;
                 if (content.Size == 0)
@@ -51,7 +51,7 @@ internal static class VersionsCommand
                     await new FileCopier(
                         session.Client,
                         session.Terminal,
-                        new CopyRules(Overwrite: true, PreserveTimes: false)
+                        new FileCopyOptions(Overwrite: true, PreserveTimes: false)
                     ).CopyAsync(
                         new FileCopy(source, target, (long)content.Size, content.Checksum, null),
                         new Progress<long>(),

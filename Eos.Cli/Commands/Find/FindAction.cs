@@ -9,10 +9,10 @@ namespace Eos.Cli.Commands;
 internal sealed class FindAction
 {
     /// <summary>The age after which an unfinished atomic upload is considered abandoned.</summary>
-    private static readonly TimeSpan AtomicAge = TimeSpan.FromDays(1);
+    private static readonly TimeSpan AbandonedUploadAge = TimeSpan.FromDays(1);
 
     /// <summary>The max number of entries that are processed concurrently.</summary>
-    private const int Width = 16;
+    private const int MaxConcurrency = 16;
 
     private readonly Option<bool> _balance = new("-b")
     {
@@ -39,7 +39,7 @@ internal sealed class FindAction
         command.Options.Add(_purge);
     }
 
-    public bool IsAsked(ParseResult parsed) =>
+    public bool IsRequested(ParseResult parsed) =>
         parsed.GetValue(_balance) || parsed.GetValue(_purge) is not null || parsed.GetValue(_stripes) is not null;
 
     public Task<int> RunAsync(
@@ -121,7 +121,7 @@ internal sealed class FindAction
 
     private static Task<int> PurgeAtomicAsync(Session session, string path, FindQuery query, CancellationToken cancel)
     {
-        var old = Instant.From(TimeProvider.System.GetUtcNow()) - AtomicAge;
+        var old = Instant.From(TimeProvider.System.GetUtcNow()) - AbandonedUploadAge;
         return EachAsync(
             session,
             path,
@@ -164,10 +164,10 @@ internal sealed class FindAction
             },
             async part =>
             {
-                FindCommand.Complain(session, part);
+                FindCommand.PrintErrors(session, part);
                 await Parallel.ForEachAsync(
                     part.Rows.Where(isMeant ?? (_ => true)),
-                    new ParallelOptions { MaxDegreeOfParallelism = Width, CancellationToken = cancel },
+                    new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = cancel },
                     async (row, token) =>
                     {
                         try
@@ -210,7 +210,7 @@ internal sealed class FindAction
             },
             part =>
             {
-                FindCommand.Complain(session, part);
+                FindCommand.PrintErrors(session, part);
                 foreach (var content in part.Rows.Select(r => r.File!.Content))
                 {
                     foreach (var fs in content.Locations)

@@ -32,18 +32,18 @@ internal static class FindCommand
                 var form = printing.Form(parsed, session);
                 var query = filter.Query(parsed, Instant.From(TimeProvider.System.GetUtcNow()));
                 var typed = parsed.GetValue(path) ?? ".";
-                Schemes.Refuse(typed);
-                if (LocalFind.IsMeant(typed))
+                Schemes.RejectUnsupported(typed);
+                if (LocalFind.IsLocalPath(typed))
                 {
                     session.Terminal.RequireLocalFiles();
                     var isPlain =
-                        !action.IsAsked(parsed)
+                        !action.IsRequested(parsed)
                         && output.Style(parsed) is null or { OutputFormat: FindFormat.Path, Keys.IsEmpty: true };
                     return LocalFind.Run(session, form, typed, isPlain ? query : null, output.Style(parsed) is null);
                 }
                 await RootUrl.RequireOwnAsync(session, [typed], cancel);
                 var target = session.Path(RootUrl.PathOf(typed) ?? typed);
-                if (action.IsAsked(parsed))
+                if (action.IsRequested(parsed))
                     return await action.RunAsync(parsed, session, target, query, cancel);
                 if (output.Style(parsed) is not { } style)
                     return await CountAsync(session, form, target, query, cancel);
@@ -72,12 +72,12 @@ internal static class FindCommand
         foreach (var row in part.Rows)
             printer.Print(row);
         session.Out.Flush();
-        Complain(session, part);
+        PrintErrors(session, part);
         return ValueTask.CompletedTask;
     }
 
     /// <summary>Prints the errors in a partial result to standard error. They do not stop the traversal.</summary>
-    internal static void Complain(Session session, TreePart part)
+    internal static void PrintErrors(Session session, TreePart part)
     {
         foreach (var fault in part.Faults)
             session.Terminal.WriteFailure(fault.Why, fault.Text);
@@ -102,7 +102,7 @@ internal static class FindCommand
                 },
                 part =>
                 {
-                    progress.Take(part);
+                    progress.Report(part);
                     return ValueTask.CompletedTask;
                 },
                 cancel

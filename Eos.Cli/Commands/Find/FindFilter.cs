@@ -109,10 +109,10 @@ internal sealed class FindFilter
             Directories = directories || !files,
             MaxDepth = parsed.GetValue(_depth),
             Name = parsed.GetValue(_name) ?? "",
-            Uid = Number(parsed.GetValue(_uid), _names.Uid),
-            NotUid = Number(parsed.GetValue(_notUid), _names.Uid),
-            Gid = Number(parsed.GetValue(_gid), _names.Gid),
-            NotGid = Number(parsed.GetValue(_notGid), _names.Gid),
+            Uid = ParseId(parsed.GetValue(_uid), _names.Uid),
+            NotUid = ParseId(parsed.GetValue(_notUid), _names.Uid),
+            Gid = ParseId(parsed.GetValue(_gid), _names.Gid),
+            NotGid = ParseId(parsed.GetValue(_notGid), _names.Gid),
             Mode = Mode(parsed.GetValue(_mode)),
             NotMode = Mode(parsed.GetValue(_notMode)),
             ChangedBefore = changedBefore,
@@ -129,7 +129,7 @@ internal sealed class FindFilter
         };
     }
 
-    private static uint? Number(string? typed, Func<string, uint?> of) =>
+    private static uint? ParseId(string? typed, Func<string, uint?> of) =>
         typed is null
             ? null
             : of(typed) ?? throw new EosException(Errno.Invalid, $"'{typed}' is neither a number nor a known name");

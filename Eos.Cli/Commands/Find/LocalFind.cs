@@ -8,7 +8,7 @@ namespace Eos.Cli.Commands;
 /// <summary>Implements <c>find file:path</c>, which searches the local file system by type, name and depth.</summary>
 internal static class LocalFind
 {
-    public static bool IsMeant(string typed) => typed.StartsWith("file:", StringComparison.Ordinal);
+    public static bool IsLocalPath(string typed) => typed.StartsWith("file:", StringComparison.Ordinal);
 
     /// <param name="query">The filter, or null if the options are not supported for local files.</param>
     /// <param name="isCount">Whether to print only the number of matches.</param>
@@ -48,7 +48,7 @@ internal static class LocalFind
             {
                 foreach (var entry in folder.EnumerateFileSystemInfos().OrderBy(e => e.Name, StringComparer.Ordinal))
                 {
-                    if (LocalKinds.WhyNameless(folder, entry) is { } nameless)
+                    if (LocalKinds.ValidateName(folder, entry) is { } nameless)
                         _code = Failure.Report(session.Terminal, Form.Human, nameless);
                     else if (entry is DirectoryInfo { LinkTarget: null } below)
                         Walk(below, depth + 1);
@@ -58,7 +58,7 @@ internal static class LocalFind
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
             {
-                _code = Failure.Report(session.Terminal, Form.Human, Failure.OfLocal(folder.FullName, problem));
+                _code = Failure.Report(session.Terminal, Form.Human, Failure.FromLocal(folder.FullName, problem));
             }
         }
 

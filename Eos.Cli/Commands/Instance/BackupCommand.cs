@@ -66,7 +66,7 @@ internal static class BackupCommand
                     }
                     progress.Clear();
                     Reports.Print(session, form, report with { Lines = report.Lines.RemoveAll(Reports.IsFailure) });
-                    return Reports.Complain(session, report) == 0 ? 0 : (int)Errno.InputOutput;
+                    return Reports.PrintErrors(session, report) == 0 ? 0 : (int)Errno.InputOutput;
                 }
             }
         );

@@ -22,7 +22,7 @@ internal static class HealthCommand
         {
             Files(session),
         };
-        Reports.Fill(session, command, "health", "", [], [WithGroups()], HasOnlyTransientProblems);
+        Reports.Configure(session, command, "health", "", [], [WithGroups()], HasOnlyTransientProblems);
         foreach (var (section, about) in Sections)
             command.Add(Reports.Verb(session, "health", section, about, flags: [WithGroups()]));
         return command;

@@ -101,7 +101,7 @@ internal static class IoCommand
                     "Create or modify a policy. Rates are in bytes per second, such as 10M; "
                         + "0 removes a limit or reservation.",
                     [
-                        .. Subjects(),
+                        .. PolicyTargetOptions(),
                         Value("--limit-read", "The maximum read rate."),
                         Value("--limit-write", "The maximum write rate."),
                         Value(
@@ -118,7 +118,7 @@ internal static class IoCommand
                         Flag("--disable", "Disable the policy without removing it."),
                     ]
                 ),
-                Verb("policy rm", "Remove a policy.", Subjects()),
+                Verb("policy rm", "Remove a policy.", PolicyTargetOptions()),
             },
             new Command("pressure", "Check whether reservations are being met.")
             {
@@ -134,7 +134,7 @@ internal static class IoCommand
         Command Verb(string args, string description, Option[]? flags = null)
         {
             var command = new Command(args.Split(' ')[^1], description);
-            Reports.Fill(session, command, Noun, $"shaping {args}", [], flags ?? []);
+            Reports.Configure(session, command, Noun, $"shaping {args}", [], flags ?? []);
             return command;
         }
     }
@@ -178,7 +178,7 @@ internal static class IoCommand
     private static Option[] Kinds() =>
         [Flag("--apps", "Show applications."), Flag("--users", "Show users."), Flag("--groups", "Show groups.")];
 
-    private static Option[] Subjects() =>
+    private static Option[] PolicyTargetOptions() =>
         [
             Value("--app", "The application that the policy applies to."),
             Value("--uid", "The user that the policy applies to."),

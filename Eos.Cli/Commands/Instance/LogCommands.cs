@@ -63,7 +63,7 @@ internal static class LogCommands
     public static Command BuildRealTime(Session session)
     {
         var command = new Command("rtlog", "Print recent log messages from nodes.");
-        Reports.Fill(
+        Reports.Configure(
             session,
             command,
             "rtlog",

@@ -48,7 +48,7 @@ internal static class MotdCommand
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            throw Failure.OfLocal(path, problem);
+            throw Failure.FromLocal(path, problem);
         }
     }
 }

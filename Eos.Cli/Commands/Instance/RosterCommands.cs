@@ -9,7 +9,7 @@ namespace Eos.Cli.Commands;
 /// </summary>
 internal static class RosterCommands
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The time after which a command without a progress line prints what it is waiting for.</summary>
     private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(7);
@@ -17,13 +17,13 @@ internal static class RosterCommands
     public static Command Key(Session session) =>
         new("key", "Rotate the cluster key and the signing key.")
         {
-            Waiting(
+            PollingCommand(
                 session,
                 "key",
                 "rotate",
                 "Distribute new keys to all nodes. The old keys remain valid until they are retired."
             ),
-            Waiting(
+            PollingCommand(
                 session,
                 "key",
                 "retire",
@@ -36,7 +36,7 @@ internal static class RosterCommands
         new("upgrade", "Manage a rolling upgrade.")
         {
             Reports.Verb(session, "upgrade", "status", "Print the version and the compatibility levels of each node."),
-            Waiting(
+            PollingCommand(
                 session,
                 "upgrade",
                 "finish",
@@ -45,7 +45,7 @@ internal static class RosterCommands
         };
 
     public static Command Drain(Session session) =>
-        Waiting(
+        PollingCommand(
             session,
             "node",
             "drain",
@@ -58,7 +58,7 @@ internal static class RosterCommands
         );
 
     public static Command Resume(Session session) =>
-        Waiting(
+        PollingCommand(
             session,
             "node",
             "resume",
@@ -79,7 +79,7 @@ internal static class RosterCommands
     private static Argument<string> Node() =>
         new("node") { Description = "The node name, or the host:port of its remoting or data endpoint." };
 
-    private static Command Waiting(
+    private static Command PollingCommand(
         Session session,
         string noun,
         string verb,
@@ -101,7 +101,7 @@ internal static class RosterCommands
                 var options = new Dictionary<string, string>();
                 if (force is not null && parsed.GetValue(force))
                     options["force"] = "";
-                var report = await RepeatAsync(session, (noun, verb), args, options, cancel);
+                var report = await PollAsync(session, (noun, verb), args, options, cancel);
                 Reports.Print(session, printing.Form(parsed, session), report);
                 return 0;
             }
@@ -110,7 +110,7 @@ internal static class RosterCommands
     }
 
     /// <summary>Repeats a request until the response reports nothing left to wait for.</summary>
-    private static async Task<Gateway.GatewayProtocol.Report> RepeatAsync(
+    private static async Task<Gateway.GatewayProtocol.Report> PollAsync(
         Session session,
         (string Noun, string Verb) name,
         string[] args,
@@ -120,7 +120,7 @@ internal static class RosterCommands
     {
         using var progress = new ProgressLine(session);
         var clock = Stopwatch.StartNew();
-        for (var told = ""; ; await Task.Delay(Pause, cancel))
+        for (var told = ""; ; await Task.Delay(PollInterval, cancel))
         {
             var report = await session.Client.AdministerAsync(name.Noun, name.Verb, args, options, cancel);
             if (report.Records is not [var step] || step.ValueOf("waiting") is not { Length: > 0 } awaited)

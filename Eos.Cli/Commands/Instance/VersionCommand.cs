@@ -11,7 +11,7 @@ internal static class VersionCommand
     /// <summary>The hidden option that <c>eos --version</c> passes, so that it works without an instance.</summary>
     public const string InstanceIsOptional = "--optional-instance";
 
-    private static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan OptionalInstanceTimeout = TimeSpan.FromSeconds(3);
 
     public static Command Build(Session session)
     {
@@ -27,9 +27,9 @@ internal static class VersionCommand
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var (ownVersion, ownRelease) = Split(Own);
+                var (ownVersion, ownRelease) = Split(ClientVersion);
                 var ownLine = $"EOS_CLIENT_VERSION={ownVersion} EOS_CLIENT_RELEASE={ownRelease}";
-                if (parsed.GetValue(optional) && !await AnswersAsync(session, cancel))
+                if (parsed.GetValue(optional) && !await IsReachableAsync(session, cancel))
                 {
                     var own = new Pairs().Add("eos.client.version", ownVersion).Add("eos.client.release", ownRelease);
                     if (!Printing.Rows(session, form, [own]))
@@ -49,7 +49,7 @@ internal static class VersionCommand
                     return 0;
                 session.Out.WriteLine($"EOS_INSTANCE={server.Instance}");
                 session.Out.WriteLine($"EOS_SERVER_VERSION={version} EOS_SERVER_RELEASE={release}");
-                if (!session.Terminal.IsForProgram)
+                if (!session.Terminal.IsServerSide)
                     session.Out.WriteLine(ownLine);
                 if (parsed.GetValue(features))
                     session.Out.WriteLine($"xrootd.version=none\neos.engine={server.Engine}");
@@ -59,11 +59,11 @@ internal static class VersionCommand
         return command;
     }
 
-    private static async Task<bool> AnswersAsync(Session session, CancellationToken cancel)
+    private static async Task<bool> IsReachableAsync(Session session, CancellationToken cancel)
     {
         try
         {
-            await session.Client.VersionAsync(cancel).WaitAsync(OptionalWait, cancel);
+            await session.Client.VersionAsync(cancel).WaitAsync(OptionalInstanceTimeout, cancel);
             return true;
         }
         catch (Exception e) when (e is EosException or TimeoutException)
@@ -72,7 +72,7 @@ internal static class VersionCommand
         }
     }
 
-    private static string Own =>
+    private static string ClientVersion =>
         typeof(VersionCommand)
             .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
             ?.InformationalVersion

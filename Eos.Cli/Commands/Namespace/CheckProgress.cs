@@ -15,18 +15,18 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
 {
     public const string Key = "sys.check.progress";
 
-    public static readonly TimeSpan StoreEvery = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan DefaultSaveInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The max age of a resumable position. Older results say too little about the current namespace.
     /// </summary>
-    public static readonly TimeSpan Life = TimeSpan.FromDays(1);
+    public static readonly TimeSpan MaxAge = TimeSpan.FromDays(1);
 
     /// <summary>The time by which a check may miss its next save before it is considered stopped.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
 
     /// <summary>The timeout for an interrupted check to release its saved position.</summary>
-    private static readonly TimeSpan ReleaseWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The max size of the findings, in bytes. Beyond it the position stays, so that none are lost.</summary>
     private const int MaxBytes = 32 << 10;
@@ -34,7 +34,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     private readonly string _key = slots.Length == 0 ? Key : $"{Key}.{slots}";
     private readonly Guid _run = Guid.NewGuid();
     private readonly List<string> _differences = [];
-    private Instant _noted = clock.Now;
+    private Instant _lastSaveTime = clock.Now;
     private Task _storing = Task.CompletedTask;
     private Position? _last;
     private int _bytes;
@@ -50,34 +50,34 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     {
         Position? stored = null;
         await TryAsync(async () => stored = Parse(await ReadAsync(cancel)));
-        Other = OtherOf(stored);
-        if (!goesOn || stored is null || Other is not null || clock.Now.Seconds - stored.Stored > Life.TotalSeconds)
+        Other = OtherHolderOf(stored);
+        if (!goesOn || stored is null || Other is not null || clock.Now.Seconds - stored.Stored > MaxAge.TotalSeconds)
             return;
 
         Earlier = _last = stored;
         Add(stored.Differences);
-        await StoreAsync(Held(stored), cancel);
+        await StoreAsync(WithHolder(stored), cancel);
     }
 
     /// <summary>Records a partial result that has been printed, and periodically saves it in the background.</summary>
-    public void Note(GatewayProtocol.TreePart part, CancellationToken cancel)
+    public void Record(GatewayProtocol.TreePart part, CancellationToken cancel)
     {
         Add(part.Faults.Select(fault => fault.Text));
-        if (clock.Now - _noted < storeEvery || !_storing.IsCompleted)
+        if (clock.Now - _lastSaveTime < storeEvery || !_storing.IsCompleted)
             return;
 
-        _noted = clock.Now;
+        _lastSaveTime = clock.Now;
         var (files, directories) = (Earlier.Files + part.Files, Earlier.Directories + part.Directories);
         if (_bytes <= MaxBytes)
-            _last = new Position(part.At, files, directories, [.. _differences], _noted.Seconds);
+            _last = new Position(part.At, files, directories, [.. _differences], _lastSaveTime.Seconds);
         if (_last is not null)
-            _storing = StoreAsync(Held(_last), cancel);
+            _storing = StoreAsync(WithHolder(_last), cancel);
     }
 
     /// <summary>Releases the position after an interruption, so that the next check can resume immediately.</summary>
     public async Task ReleaseAsync()
     {
-        using var limit = new CancellationTokenSource(ReleaseWithin);
+        using var limit = new CancellationTokenSource(ReleaseTimeout);
         await TryAsync(() => _storing.WaitAsync(limit.Token));
         if (_last is not null)
             await StoreAsync(_last with { Holder = null }, limit.Token);
@@ -91,18 +91,18 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
         await _storing;
         await TryAsync(async () =>
         {
-            if (await ReadAsync(cancel) is { } text && OtherOf(Parse(text)) is null)
+            if (await ReadAsync(cancel) is { } text && OtherHolderOf(Parse(text)) is null)
                 await client.RemoveAttributeAsync("/", _key, cancel);
         });
     }
 
-    private Position Held(Position position) =>
+    private Position WithHolder(Position position) =>
         position with
         {
             Holder = CheckRun.OfThisProcess(_run, clock.Now + storeEvery + Grace),
         };
 
-    private CheckRun? OtherOf(Position? position) =>
+    private CheckRun? OtherHolderOf(Position? position) =>
         position?.Holder is { } holder && holder.Id != _run && holder.IsRunning(clock.Now) ? holder : null;
 
     private async Task<string?> ReadAsync(CancellationToken cancel) =>
@@ -112,7 +112,7 @@ internal sealed class CheckProgress(EosClient client, IClock clock, string slots
     private Task StoreAsync(Position position, CancellationToken cancel) =>
         TryAsync(async () =>
         {
-            if (OtherOf(Parse(await ReadAsync(cancel))) is null)
+            if (OtherHolderOf(Parse(await ReadAsync(cancel))) is null)
                 await client.SetAttributesAsync("/", [new(_key, JsonSerializer.Serialize(position))], cancel: cancel);
         });
 

@@ -62,7 +62,7 @@ internal static class NsCacheCommand
     private static Command Verb(Session session, string verb, string description, Argument[] arguments, Option[] flags)
     {
         var command = new Command(verb, description);
-        Reports.Fill(session, command, "ns", $"cache {verb}", arguments, flags);
+        Reports.Configure(session, command, "ns", $"cache {verb}", arguments, flags);
         return command;
     }
 }

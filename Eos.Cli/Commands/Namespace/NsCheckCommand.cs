@@ -68,7 +68,7 @@ internal static class NsCheckCommand
 
                 var interval = parsed.GetValue(storeEvery) is { } seconds
                     ? TimeSpan.FromSeconds(seconds)
-                    : CheckProgress.StoreEvery;
+                    : CheckProgress.DefaultSaveInterval;
                 var stored = new CheckProgress(session.Client, session.Clock, range, interval);
                 await stored.LoadAsync(goesOn: named.Length == 0 && !parsed.GetValue(restart), cancel);
                 var done = await CheckAsync(
@@ -90,7 +90,7 @@ internal static class NsCheckCommand
                     session.Out.WriteLine(
                         $"ns check: {done.Files} files, {done.Directories} directories, {done.Faults} differences"
                     );
-                return await WarnOfFilesAsync(session, cancel) && done.Faults == 0 ? 0 : 1;
+                return await WarnAboutUnhealthyFilesAsync(session, cancel) && done.Faults == 0 ? 0 : 1;
             }
         );
         return command;
@@ -120,7 +120,7 @@ internal static class NsCheckCommand
 
     /// <summary>Warns about files that lack copies, which can occur even in a consistent namespace.</summary>
     /// <returns>False if any files are lost.</returns>
-    private static async Task<bool> WarnOfFilesAsync(Session session, CancellationToken cancel)
+    private static async Task<bool> WarnAboutUnhealthyFilesAsync(Session session, CancellationToken cancel)
     {
         var health = (await session.Client.AdministerAsync("health", "", [], null, cancel)).Records;
         foreach (var problem in health.Where(record => record.ValueOf("type") == "files"))
@@ -194,7 +194,7 @@ internal static class NsCheckCommand
                 $"checked {earlier.Files + part.Files} files, {earlier.Directories + part.Directories} directories"
             );
             if (named.Length == 0) // With an explicit start position, the earlier findings are unknown.
-                stored.Note(part, cancel);
+                stored.Record(part, cancel);
             unsettled += part.Rows.Length;
             example = part.Rows.IsEmpty ? example : part.Rows[0].Path;
             after = part.At;

@@ -37,19 +37,19 @@ internal static class NsCommand
                     },
                 ]
             ),
-            Refused(session, "mutex"),
+            Unsupported(session, "mutex"),
             WithArguments(session, "drain", "Show or set drain limits.", "`list`, or `set KEY=VALUE`."),
             Tracker(session),
-            Refused(session, "behaviour"),
+            Unsupported(session, "behaviour"),
         };
-        foreach (var verb in QuotaCommand.OfNamespace(session))
+        foreach (var verb in QuotaCommand.NamespaceCommands(session))
             command.Add(verb);
         var printing = Printing.OptionsOf(command);
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var form = printing.Form(parsed, session);
-                var summary = await NsSummary.AskAsync(session, cancel);
+                var summary = await NsSummary.FetchAsync(session, cancel);
                 if (!Printing.Rows(session, form, summary.Rows))
                     summary.Draw(session.Out);
                 return 0;
@@ -64,7 +64,7 @@ internal static class NsCommand
             "clear",
             "Cancel running jobs and release their files. The services retry the jobs later."
         );
-        Reports.Fill(session, clear, "ns", "tracker clear", [], [Name()]);
+        Reports.Configure(session, clear, "ns", "tracker clear", [], [Name()]);
         var arguments = new Argument<string[]>("arguments")
         {
             Arity = ArgumentArity.ZeroOrMore,
@@ -85,7 +85,7 @@ internal static class NsCommand
             new("--name") { Description = "The job type: drain, balance, fsck or convert." };
     }
 
-    private static Command Refused(Session session, string verb) =>
+    private static Command Unsupported(Session session, string verb) =>
         WithArguments(session, verb, "Not supported.", "Ignored.");
 
     private static Command WithArguments(Session session, string verb, string description, string args) =>

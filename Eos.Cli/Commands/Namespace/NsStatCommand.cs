@@ -69,7 +69,7 @@ internal static class NsStatCommand
                     .Where(o => parsed.GetValue(o.Option))
                     .Select(o => KeyValuePair.Create(o.Name, ""));
                 var report = await session.Client.AdministerAsync("ns", "stat", [], options, cancel);
-                var summary = await NsSummary.AskAsync(session, cancel);
+                var summary = await NsSummary.FetchAsync(session, cancel);
                 if (
                     Printing.Rows(
                         session,
@@ -90,8 +90,8 @@ internal static class NsStatCommand
     {
         var rows = report.Records.Where(r => Value(r, "cmd").Length > 0).ToList();
         Table("who", r => Value(r, "uid") == "all" && Value(r, "gid") == "all", _ => "all", times: true);
-        Table("user", r => IsOne(r, "uid"), r => Named(Value(r, "uid"), session.Names.User));
-        Table("group", r => IsOne(r, "gid"), r => Named(Value(r, "gid"), session.Names.Group));
+        Table("user", r => HasSpecificId(r, "uid"), r => Named(Value(r, "uid"), session.Names.User));
+        Table("group", r => HasSpecificId(r, "gid"), r => Named(Value(r, "gid"), session.Names.Group));
         Table("app", r => Value(r, "app").Length > 0, r => Value(r, "app"));
         session.Out.Write(
             Render.Table.Draw(
@@ -134,7 +134,8 @@ internal static class NsStatCommand
             numeric ? id : name(uint.Parse(id, CultureInfo.InvariantCulture));
     }
 
-    private static bool IsOne(AdminRecord row, string key) => Value(row, key) is { Length: > 0 } id && id != "all";
+    private static bool HasSpecificId(AdminRecord row, string key) =>
+        Value(row, key) is { Length: > 0 } id && id != "all";
 
     private static string[] TimesOf(AdminRecord row) =>
         [.. new[] { "exec", "execsig", "exec99", "execmax", "cumulexecms" }.Select(key => Value(row, key))];

@@ -16,7 +16,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
     private const string Rule =
         "# ------------------------------------------------------------------------------------";
 
-    public static async Task<NsSummary> AskAsync(Session session, CancellationToken cancel) =>
+    public static async Task<NsSummary> FetchAsync(Session session, CancellationToken cancel) =>
         new(
             await session.Client.StatisticsAsync(cancel),
             ((DirectoryInformation)await session.Client.InfoAsync("/", cancel)).Tree,
@@ -27,7 +27,13 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
     /// The rows for <c>-m</c> and JSON output: the CERN EOS keys in their order, then the additional keys.
     /// </summary>
     public IEnumerable<Pairs> Rows =>
-        [.. Counts.Select(One), CompactionRow, .. Boot.Select(One), .. Process.Select(One), .. Own.Select(One)];
+        [
+            .. Counts.Select(ToRow),
+            CompactionRow,
+            .. Boot.Select(ToRow),
+            .. Process.Select(ToRow),
+            .. AdditionalFields.Select(ToRow),
+        ];
 
     private IEnumerable<(string Key, string Value)> Counts =>
         [
@@ -39,10 +45,10 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.generated.cid", Text(s.Namespace.DirectoriesCreated)),
             ("ns.contention.write", "0"),
             ("ns.contention.read", "0"),
-            ("ns.cache.files.maxsize", Figure(s, "ns.cache.files.maxsize")),
-            ("ns.cache.files.occupancy", Figure(s, "ns.cache.files.occupancy")),
-            ("ns.cache.containers.maxsize", Figure(s, "ns.cache.containers.maxsize")),
-            ("ns.cache.containers.occupancy", Figure(s, "ns.cache.containers.occupancy")),
+            ("ns.cache.files.maxsize", Metric(s, "ns.cache.files.maxsize")),
+            ("ns.cache.files.occupancy", Metric(s, "ns.cache.files.occupancy")),
+            ("ns.cache.containers.maxsize", Metric(s, "ns.cache.containers.maxsize")),
+            ("ns.cache.containers.occupancy", Metric(s, "ns.cache.containers.occupancy")),
             ("ns.total.files.changelog.size", "0"),
             ("ns.total.directories.changelog.size", "0"),
             ("ns.total.files.changelog.avg_entry_size", "0"),
@@ -52,7 +58,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
     private IEnumerable<(string Key, string Value)> Boot =>
         [
             ("ns.boot.status", BootStatus),
-            ("ns.boot.time", Whole(s.Process.BootTime.TotalSeconds)),
+            ("ns.boot.time", FormatInteger(s.Process.BootTime.TotalSeconds)),
             ("ns.boot.file.time", "0"),
         ];
 
@@ -63,16 +69,16 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.mgm.local", s.Leadership.Local),
             ("ns.mgm.role", IsMaster(s) ? "leader" : "follower"),
             ("ns.mgm.leader", s.Leadership.Master),
-            ("ns.mgm.followers", Places(s.Leadership.Followers)),
+            ("ns.mgm.followers", FormatEndpoints(s.Leadership.Followers)),
             ("ns.memory.virtual", Text(s.Process.Virtual)),
             ("ns.memory.resident", Text(s.Process.Resident)),
-            ("ns.memory.share", Figure(s, "ns.memory.share")),
-            ("ns.memory.growth", Figure(s, "ns.memory.growth")),
+            ("ns.memory.share", Metric(s, "ns.memory.share")),
+            ("ns.memory.growth", Metric(s, "ns.memory.growth")),
             ("ns.stat.threads", Text(s.Process.Threads)),
             ("ns.fds.all", Text(s.Process.Handles)),
-            ("ns.fusex.caps", Figure(s, "ns.fusex.caps")),
-            ("ns.fusex.clients", Figure(s, "ns.fusex.clients")),
-            ("ns.fusex.activeclients", Figure(s, "ns.fusex.activeclients")),
+            ("ns.fusex.caps", Metric(s, "ns.fusex.caps")),
+            ("ns.fusex.clients", Metric(s, "ns.fusex.clients")),
+            ("ns.fusex.activeclients", Metric(s, "ns.fusex.activeclients")),
             ("ns.fusex.lockedclients", "0"),
             ("ns.hanging", "0"),
             ("ns.hanging.since", "0"),
@@ -83,9 +89,9 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             ("ns.eosviewmutex.penultimateseclocktimepercent", "0"),
             ("ns.qclient.persistency_type", "raft"),
             ("ns.qdb.leader", s.Leadership.QdbLeader),
-            ("ns.qdb.followers", Places(s.Leadership.QdbFollowers)),
+            ("ns.qdb.followers", FormatEndpoints(s.Leadership.QdbFollowers)),
             .. new[] { "backlog.pending", "backlog.peak" }.Select(k =>
-                ($"ns.qclient.{k}", Figure(s, $"ns.qclient.{k}"))
+                ($"ns.qclient.{k}", Metric(s, $"ns.qclient.{k}"))
             ),
             ("ns.qclient.backlog.limit", "0"),
             ("ns.qclient.backlog.free_slots", "0"),
@@ -98,18 +104,21 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
                 "rtt_ms_peak.2min",
                 "rtt_ms_peak.5min",
             }.Select(k =>
-                ($"ns.qclient.{k}", Whole(double.Parse(Figure(s, $"ns.qclient.{k}"), CultureInfo.InvariantCulture)))
+                (
+                    $"ns.qclient.{k}",
+                    FormatInteger(double.Parse(Metric(s, $"ns.qclient.{k}"), CultureInfo.InvariantCulture))
+                )
             ),
-            ("ns.uptime", Whole(s.Process.Uptime.TotalSeconds)),
+            ("ns.uptime", FormatInteger(s.Process.Uptime.TotalSeconds)),
         ];
 
     /// <summary>The keys that CERN EOS does not have.</summary>
-    private IEnumerable<(string Key, string Value)> Own =>
+    private IEnumerable<(string Key, string Value)> AdditionalFields =>
         [
             .. CompactionFields.Select(w => ($"ns.compact.{w.Key}", w.Value)),
-            ("ns.directories.awake", Figure(s, "ns.directories.awake")),
-            ("ns.requests.running", Figure(s, "ns.requests.running")),
-            ("ns.requests.waiting", Figure(s, "ns.requests.waiting")),
+            ("ns.directories.awake", Metric(s, "ns.directories.awake")),
+            ("ns.requests.running", Metric(s, "ns.requests.running")),
+            ("ns.requests.waiting", Metric(s, "ns.requests.waiting")),
         ];
 
     /// <summary>A row such as <c>uid=all gid=all status=wait waitstart=12 interval=60 ratio=3.4:1</c>.</summary>
@@ -117,7 +126,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
 
     private static Pairs All => new Pairs().Add("uid", "all").Add("gid", "all");
 
-    private static Pairs One((string Key, string Value) pair) => All.Add(pair.Key, pair.Value);
+    private static Pairs ToRow((string Key, string Value) pair) => All.Add(pair.Key, pair.Value);
 
     public void Draw(TextWriter output)
     {
@@ -141,16 +150,16 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         Line(output, "current file id", Text(s.Namespace.CurrentFile.Value));
         Line(output, "current container id", Text(s.Namespace.CurrentDirectory.Value));
         output.WriteLine(Rule);
-        Line(output, "eosxd caps", Figure(s, "ns.fusex.caps"));
-        Line(output, "eosxd clients", Figure(s, "ns.fusex.clients"));
-        Line(output, "eosxd active clients", Figure(s, "ns.fusex.activeclients"));
+        Line(output, "eosxd caps", Metric(s, "ns.fusex.caps"));
+        Line(output, "eosxd clients", Metric(s, "ns.fusex.clients"));
+        Line(output, "eosxd active clients", Metric(s, "ns.fusex.activeclients"));
         Line(output, "eosxd locked clients", "0");
         output.WriteLine(Rule);
-        Line(output, "File cache max num", Figure(s, "ns.cache.files.maxsize"));
-        Line(output, "File cache occupancy", Figure(s, "ns.cache.files.occupancy"));
+        Line(output, "File cache max num", Metric(s, "ns.cache.files.maxsize"));
+        Line(output, "File cache occupancy", Metric(s, "ns.cache.files.occupancy"));
         Line(output, "In-flight FileMD", "0");
-        Line(output, "Container cache max num", Figure(s, "ns.cache.containers.maxsize"));
-        Line(output, "Container cache occupancy", Figure(s, "ns.cache.containers.occupancy"));
+        Line(output, "Container cache max num", Metric(s, "ns.cache.containers.maxsize"));
+        Line(output, "Container cache occupancy", Metric(s, "ns.cache.containers.occupancy"));
         Line(output, "In-flight ContainerMD", "0");
         output.WriteLine(Rule);
         Line(output, "eosViewRWMutex status", "available (0s)");
@@ -160,7 +169,7 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         Line(
             output,
             "QClient request backlog",
-            $"{Figure(s, "ns.qclient.backlog.pending")} (peak {Figure(s, "ns.qclient.backlog.peak")})"
+            $"{Metric(s, "ns.qclient.backlog.pending")} (peak {Metric(s, "ns.qclient.backlog.peak")})"
         );
         Line(
             output,
@@ -173,21 +182,21 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
             $"{Milliseconds("rtt_ms_peak.1min")} (1 min) {Milliseconds("rtt_ms_peak.2min")} (2 min) {Milliseconds("rtt_ms_peak.5min")} (5 min)"
         );
         output.WriteLine(Rule);
-        Line(output, "directories awake", Figure(s, "ns.directories.awake"));
-        Line(output, "requests running", Figure(s, "ns.requests.running"));
-        Line(output, "requests waiting", Figure(s, "ns.requests.waiting"));
+        Line(output, "directories awake", Metric(s, "ns.directories.awake"));
+        Line(output, "requests running", Metric(s, "ns.requests.running"));
+        Line(output, "requests waiting", Metric(s, "ns.requests.waiting"));
         output.WriteLine(Rule);
         Line(output, "memory virtual", HumanSize.Format((long)s.Process.Virtual));
         Line(output, "memory resident", HumanSize.Format((long)s.Process.Resident));
         Line(
             output,
             "memory share",
-            HumanSize.Format(long.Parse(Figure(s, "ns.memory.share"), CultureInfo.InvariantCulture))
+            HumanSize.Format(long.Parse(Metric(s, "ns.memory.share"), CultureInfo.InvariantCulture))
         );
         Line(
             output,
             "memory growths",
-            HumanSize.Format(long.Parse(Figure(s, "ns.memory.growth"), CultureInfo.InvariantCulture))
+            HumanSize.Format(long.Parse(Metric(s, "ns.memory.growth"), CultureInfo.InvariantCulture))
         );
         Line(output, "threads", Text(s.Process.Threads));
         Line(output, "fds", Text(s.Process.Handles));
@@ -237,17 +246,17 @@ internal sealed class NsSummary(Statistics s, TreeCounts tree, string compaction
         }
     }
 
-    private string Milliseconds(string key) => Figure(s, $"ns.qclient.{key}") + "ms";
+    private string Milliseconds(string key) => Metric(s, $"ns.qclient.{key}") + "ms";
 
     private static bool IsMaster(Statistics s) =>
         s.Leadership.Local.Length > 0 && s.Leadership.Local == s.Leadership.Master;
 
-    private static string Figure(Statistics s, string key) => s.Figures.GetValueOrDefault(key, "0");
+    private static string Metric(Statistics s, string key) => s.Figures.GetValueOrDefault(key, "0");
 
-    private static string Places(IReadOnlyCollection<string> places) =>
+    private static string FormatEndpoints(IReadOnlyCollection<string> places) =>
         places.Count == 0 ? "none" : string.Join(',', places);
 
-    private static string Whole(double number) => Math.Floor(number).ToString(CultureInfo.InvariantCulture);
+    private static string FormatInteger(double number) => Math.Floor(number).ToString(CultureInfo.InvariantCulture);
 
     private static string Seconds(TimeSpan time) =>
         Math.Round(time.TotalSeconds, 2).ToString(CultureInfo.InvariantCulture);

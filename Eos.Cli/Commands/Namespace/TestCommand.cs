@@ -11,7 +11,7 @@ namespace Eos.Cli.Commands;
 internal static class TestCommand
 {
     /// <summary>The number of test directories, which is the same as in CERN EOS.</summary>
-    private const int Width = 10;
+    private const int DirectoryCount = 10;
 
     public static Command Build(Session session)
     {
@@ -57,8 +57,8 @@ internal static class TestCommand
                 var started = TimeProvider.System.GetTimestamp();
                 await Parallel.ForAsync(
                     0,
-                    Width,
-                    new ParallelOptions { MaxDegreeOfParallelism = Width, CancellationToken = cancel },
+                    DirectoryCount,
+                    new ParallelOptions { MaxDegreeOfParallelism = DirectoryCount, CancellationToken = cancel },
                     async (i, token) =>
                         await one(
                             session,
@@ -70,17 +70,17 @@ internal static class TestCommand
                 if (arg == "rmdir")
                     await session.Client.RemoveDirectoryAsync(top, cancel);
                 var seconds = TimeProvider.System.GetElapsedTime(started).TotalSeconds;
-                var rate = Width * n / Math.Max(seconds, 1e-6);
+                var rate = DirectoryCount * n / Math.Max(seconds, 1e-6);
                 var row = new Pairs()
                     .Add("test", arg)
-                    .Add("operations", Width * n)
+                    .Add("operations", DirectoryCount * n)
                     .Add("seconds", seconds)
                     .Add("rate", rate);
                 if (!Printing.Rows(session, form, [row]))
                     session.Out.WriteLine(
                         string.Create(
                             CultureInfo.InvariantCulture,
-                            $"test {arg}: {Width} x {n} in {seconds:0.00} s, {rate:0} a second"
+                            $"test {arg}: {DirectoryCount} x {n} in {seconds:0.00} s, {rate:0} a second"
                         )
                     );
                 return 0;

@@ -20,7 +20,7 @@ internal static class MirrorCommand
     public static Command Build(Session session) =>
         new("mirror", "Keep a copy of another instance's tree, and fail over to it.")
         {
-            Linking(
+            PeerCommand(
                 session,
                 "add",
                 "Make an empty directory mirror a tree of another instance. The directory is created if it is missing."
@@ -31,17 +31,21 @@ internal static class MirrorCommand
             Simple(session, "resume", "Resume copying."),
             Simple(session, "demote", "Make a tree read-only, so that its mirror can take over."),
             Promote(session),
-            Linking(
+            PeerCommand(
                 session,
                 "follow",
                 "Become the mirror of the other site. Changes that exist only at this site are kept as conflicts."
             ),
-            Linking(
+            PeerCommand(
                 session,
                 "peer",
                 "Set or change the peer site. A source with a peer demotes itself after a forced failover."
             ),
-            Simple(session, "rm", "Remove the link to the other site. A mirror stays read-only until 'promote --force'."),
+            Simple(
+                session,
+                "rm",
+                "Remove the link to the other site. A mirror stays read-only until 'promote --force'."
+            ),
         };
 
     private static Command Simple(Session session, string verb, string description) =>
@@ -56,7 +60,7 @@ internal static class MirrorCommand
             TreeCommand.OptionalDirectory()
         );
 
-    private static Command Linking(Session session, string verb, string description)
+    private static Command PeerCommand(Session session, string verb, string description)
     {
         var directory = TreeCommand.Directory();
         var source = new Argument<string?>("source")
@@ -89,8 +93,8 @@ internal static class MirrorCommand
                 var options = new Dictionary<string, string?>
                 {
                     ["from"] = parsed.GetValue(from),
-                    ["token"] = Read(session, parsed.GetValue(token)),
-                    ["authority"] = CertificateIn(Read(session, parsed.GetValue(authority))),
+                    ["token"] = ReadCredentialFile(session, parsed.GetValue(token)),
+                    ["authority"] = ExtractCertificate(ReadCredentialFile(session, parsed.GetValue(authority))),
                 }
                     .Where(option => option.Value is not null)
                     .ToDictionary(option => option.Key, option => option.Value!);
@@ -208,7 +212,7 @@ internal static class MirrorCommand
     }
 
     /// <summary>Extracts only the certificate from a PEM file, so that a private key in it is never sent.</summary>
-    private static string? CertificateIn(string? pem)
+    private static string? ExtractCertificate(string? pem)
     {
         try
         {
@@ -221,7 +225,7 @@ internal static class MirrorCommand
         }
     }
 
-    private static string? Read(Session session, string? file)
+    private static string? ReadCredentialFile(Session session, string? file)
     {
         if (file is null)
             return null;
@@ -233,11 +237,14 @@ internal static class MirrorCommand
             var length = reader.ReadBlock(text);
             return length <= MaxCredentialBytes
                 ? new string(text, 0, length).Trim()
-                : throw new EosException(Errno.FileTooLarge, $"{file}: the file is too large for a credential (max {MaxCredentialBytes >> 10} KiB)");
+                : throw new EosException(
+                    Errno.FileTooLarge,
+                    $"{file}: the file is too large for a credential (max {MaxCredentialBytes >> 10} KiB)"
+                );
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Failure.OfLocal(file, problem);
+            throw Failure.FromLocal(file, problem);
         }
     }
 }

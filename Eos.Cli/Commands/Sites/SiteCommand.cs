@@ -14,7 +14,12 @@ internal static class SiteCommand
                 "site",
                 "home",
                 "Choose the site of the Raft leader, the master and the directories.",
-                [new Argument<string>("site") { Description = "A site name, auto for the site with the most voters, or none." }]
+                [
+                    new Argument<string>("site")
+                    {
+                        Description = "A site name, auto for the site with the most voters, or none.",
+                    },
+                ]
             ),
         };
 }

@@ -21,7 +21,10 @@ internal static class TreeCommand
     public static Command Build(Session session)
     {
         var directory = Directory();
-        var add = new Command("add", "Record the changes below a directory. Renames into or out of the tree then fail with EXDEV.")
+        var add = new Command(
+            "add",
+            "Record the changes below a directory. Renames into or out of the tree then fail with EXDEV."
+        )
         {
             directory,
             new Option<bool>("--feed") { Description = "Keep a change feed (the default)." },
@@ -58,7 +61,10 @@ internal static class TreeCommand
 
     public static Command Changes(Session session)
     {
-        var directory = new Argument<string>("directory") { Description = "The root directory of a tree, or a directory in the tree." };
+        var directory = new Argument<string>("directory")
+        {
+            Description = "The root directory of a tree, or a directory in the tree.",
+        };
         var since = new Option<string>("--since")
         {
             Description = "A cursor, or 'now' (default: the oldest change in the feed).",
@@ -162,7 +168,8 @@ internal static class TreeCommand
         return path;
     }
 
-    private static Argument<string> WebhookName() => new("name") { Description = "The name of the webhook, as used in its ARN." };
+    private static Argument<string> WebhookName() =>
+        new("name") { Description = "The name of the webhook, as used in its ARN." };
 
     private static string KindOf(TreeChange change) => $"{change.Kind}".ToLowerInvariant();
 

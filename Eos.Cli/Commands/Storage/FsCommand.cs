@@ -35,19 +35,19 @@ internal static class FsCommand
                 "fs",
                 "config",
                 "Configure a filesystem.",
-                [Which, new Argument<string>("key=value")]
+                [FilesystemArgument, new Argument<string>("key=value")]
             ),
-            FsDeedCommands.Boot(session),
+            FsBulkCommands.Boot(session),
             FsReplaceCommand.Build(session),
             Reports.Verb(
                 session,
                 "fs",
                 "retire",
                 "Drain a filesystem and then remove it.",
-                [Which],
+                [FilesystemArgument],
                 [new Option<bool>("--dead") { Description = "Do not read from the filesystem, even if it is online." }]
             ),
-            Reports.Verb(session, "fs", "rm", "Remove a filesystem whose status is `empty`.", [Which]),
+            Reports.Verb(session, "fs", "rm", "Remove a filesystem whose status is `empty`.", [FilesystemArgument]),
             Reports.Verb(
                 session,
                 "fs",
@@ -65,16 +65,16 @@ internal static class FsCommand
             ),
             FsFilesCommands.Status(session),
             FsFilesCommands.Dump(session),
-            FsDeedCommands.Clone(session),
-            FsDeedCommands.Compare(session),
-            FsDeedCommands.DropFiles(session),
-            FsDeedCommands.DropGhosts(session),
+            FsBulkCommands.Clone(session),
+            FsBulkCommands.Compare(session),
+            FsBulkCommands.DropFiles(session),
+            FsBulkCommands.DropGhosts(session),
             Reports.Verb(
                 session,
                 "fs",
                 "dropdeletion",
                 "Discard the pending deletions of a filesystem. The data remains on the disk as orphans.",
-                [Which]
+                [FilesystemArgument]
             ),
         };
 
@@ -93,13 +93,13 @@ internal static class FsCommand
     /// <summary>
     /// Returns the CERN EOS listing options that have no effect: names are always short, and geotags are shown in full.
     /// </summary>
-    public static IEnumerable<Option> Accepted() =>
+    public static IEnumerable<Option> CompatibilityOptions() =>
         [
             new Option<int?>("-g") { Description = ArgumentTexts.NoEffect, HelpName = "depth" },
             new Option<bool>("-b") { Description = "Print short names." },
         ];
 
-    private static Argument<string> Which => new("fsid|uuid|host:port/path");
+    private static Argument<string> FilesystemArgument => new("fsid|uuid|host:port/path");
 
     private static Command List(Session session)
     {
@@ -154,7 +154,7 @@ internal static class FsCommand
         {
             Report = fs.Report with
             {
-                Identity = fs.Report.Identity with { Host = ViewFields.Brief(fs.Report.Identity.Host) },
+                Identity = fs.Report.Identity with { Host = ViewFields.WithoutDomain(fs.Report.Identity.Host) },
             },
         };
 
@@ -163,7 +163,7 @@ internal static class FsCommand
         var id = fs.Report.Identity;
         return args.Count == 0
             || args.Contains(id.Id.ToString())
-            || ViewFields.IsMeant(
+            || ViewFields.MatchesFilter(
                 args,
                 $"{id.Host}:{id.Port}",
                 id.Path,

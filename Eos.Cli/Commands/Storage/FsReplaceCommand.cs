@@ -8,8 +8,8 @@ namespace Eos.Cli.Commands;
 /// <summary>The <c>fs replace</c> command, which replaces the disk of a filesystem with an empty one.</summary>
 internal static class FsReplaceCommand
 {
-    private const int Looks = 100;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private const int MaxPolls = 100;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     public static Command Build(Session session)
     {
@@ -65,9 +65,9 @@ internal static class FsReplaceCommand
     private static async Task RelabelAsync(Session session, FsView old, CancellationToken cancel)
     {
         await session.Client.AdministerAsync("fs", "boot", [$"{old.Id}"], [new("replaced", "")], cancel);
-        using var timer = new PeriodicTimer(Pause);
+        using var timer = new PeriodicTimer(PollInterval);
         var now = old;
-        for (var looks = 0; looks < Looks && await timer.WaitForNextTickAsync(cancel); looks++)
+        for (var looks = 0; looks < MaxPolls && await timer.WaitForNextTickAsync(cancel); looks++)
         {
             now = await FindAsync(session, old.Id, cancel);
             if (now is { Active: Activity.Online, Report.Health.Boot: FstProtocol.BootStatus.Booted })

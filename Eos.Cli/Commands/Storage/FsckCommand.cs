@@ -41,7 +41,7 @@ internal static class FsckCommand
                 var form = printing.Form(parsed, session);
                 var report = await session.Client.AdministerAsync("fsck", "stat", [], null, cancel);
                 var counts = new SortedDictionary<string, ulong>(StringComparer.Ordinal);
-                await foreach (var file in FoundAsync(session, cancel))
+                await foreach (var file in ListErrorsAsync(session, cancel))
                 {
                     foreach (var (_, tag) in FaultsOf(file))
                         counts[tag] = counts.GetValueOrDefault(tag) + 1;
@@ -86,7 +86,7 @@ internal static class FsckCommand
                 var form = printing.Form(parsed, session);
                 var wanted = parsed.GetValue(only) ?? [];
                 List<(string Tag, string Fs, string Fxid, string Path)> faults = [];
-                await foreach (var file in FoundAsync(session, cancel))
+                await foreach (var file in ListErrorsAsync(session, cancel))
                 {
                     var path = parsed.GetValue(paths) ? file.ValueOf("path") : "";
                     faults.AddRange(
@@ -195,6 +195,6 @@ internal static class FsckCommand
         return command;
     }
 
-    private static IAsyncEnumerable<AdminRecord> FoundAsync(Session session, CancellationToken cancel) =>
+    private static IAsyncEnumerable<AdminRecord> ListErrorsAsync(Session session, CancellationToken cancel) =>
         HealthCommand.UnhealthyAsync(session, cancel).Concat(Reports.PagesAsync(session, "fsck", "strays", [], cancel));
 }

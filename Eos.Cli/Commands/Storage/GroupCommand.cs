@@ -84,7 +84,7 @@ internal static class GroupCommand
         var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
         var silent = new Option<bool>("-s") { Description = "Suppress output." };
         var list = new Command("ls", "List groups.") { arguments, io, filesystems, silent };
-        foreach (var option in FsCommand.Accepted())
+        foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);
         var printing = Printing.OptionsOf(list);
         list.SetAction(
@@ -92,7 +92,7 @@ internal static class GroupCommand
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.GroupsAsync(cancel))
-                    .Rows.Where(g => IsMeant(parsed.GetValue(arguments) ?? [], g.Name))
+                    .Rows.Where(g => MatchesFilter(parsed.GetValue(arguments) ?? [], g.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;

@@ -105,7 +105,7 @@ internal static class NodeCommand
             node.Geotag,
             FsStatusNames.NameOf(node.Active),
             node.Status,
-            Seconds(node).ToString(CultureInfo.InvariantCulture),
+            HeartbeatSeconds(node).ToString(CultureInfo.InvariantCulture),
             Text(node.Sums.Filesystems),
         ];
 
@@ -118,7 +118,7 @@ internal static class NodeCommand
             .Add("hostport", node.Name)
             .Add("status", FsStatusNames.NameOf(node.Active))
             .Add("cfg.status", node.Status)
-            .Add("heartbeatdelta", Seconds(node))
+            .Add("heartbeatdelta", HeartbeatSeconds(node))
             .Add("nofs", s.Filesystems)
             .Load(s)
             .Rates(s)
@@ -183,11 +183,11 @@ internal static class NodeCommand
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.NodesAsync(cancel))
-                    .Rows.Where(n => IsMeant(parsed.GetValue(arguments) ?? [], n.Name))
+                    .Rows.Where(n => MatchesFilter(parsed.GetValue(arguments) ?? [], n.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;
-                var shown = parsed.GetValue(brief) ? rows.Select(n => n with { Name = Brief(n.Name) }) : rows;
+                var shown = parsed.GetValue(brief) ? rows.Select(n => n with { Name = WithoutDomain(n.Name) }) : rows;
                 session.Out.Write(
                     parsed.GetValue(io)
                         ? Table.Draw(
@@ -212,5 +212,5 @@ internal static class NodeCommand
         return list;
     }
 
-    private static long Seconds(NodeView node) => (long)node.HeartbeatAge.TotalSeconds;
+    private static long HeartbeatSeconds(NodeView node) => (long)node.HeartbeatAge.TotalSeconds;
 }

@@ -8,7 +8,7 @@ namespace Eos.Cli.Commands;
 /// <summary>The <c>quota</c> commands, which manage the usage and limits of users, groups and projects.</summary>
 internal static class QuotaCommand
 {
-    private static readonly string[] Values =
+    private static readonly string[] ValueHeaders =
     [
         "used bytes",
         "logi bytes",
@@ -75,7 +75,7 @@ internal static class QuotaCommand
     }
 
     /// <summary>Builds the <c>ns</c> subcommands that recompute or override tree sizes and quota usage.</summary>
-    public static IEnumerable<Command> OfNamespace(Session session) =>
+    public static IEnumerable<Command> NamespaceCommands(Session session) =>
         [
             Reports.Verb(
                 session,
@@ -219,7 +219,7 @@ internal static class QuotaCommand
                 )
                     output.Write(
                         Table.Draw(
-                            [new Column(kind.Item1), .. Values.Select((v, i) => new Column(v, i < 7))],
+                            [new Column(kind.Item1), .. ValueHeaders.Select((v, i) => new Column(v, i < 7))],
                             [.. part.Select(r => Cells(r, kind.Item2))]
                         )
                     );

@@ -57,8 +57,8 @@ internal static class SpaceCommand
                 "Define a space.",
                 [
                     Name,
-                    new Argument<string?>("groupsize") { Arity = Maybe },
-                    new Argument<string?>("groupmod") { Arity = Maybe },
+                    new Argument<string?>("groupsize") { Arity = Optional },
+                    new Argument<string?>("groupmod") { Arity = Optional },
                 ]
             ),
             Reports.Verb(
@@ -118,8 +118,13 @@ internal static class SpaceCommand
             ),
             InspectorCommand.Build(session),
             HealthCommand.Tracker(session),
-            OfGroups(session, "groupbalancer", "Show which groups are too full or too empty.", "`status SPACE`."),
-            OfGroups(
+            GroupServiceCommand(
+                session,
+                "groupbalancer",
+                "Show which groups are too full or too empty.",
+                "`status SPACE`."
+            ),
+            GroupServiceCommand(
                 session,
                 "groupdrainer",
                 "Show the status of group drains, or restart them.",
@@ -127,7 +132,7 @@ internal static class SpaceCommand
             ),
         };
 
-    private static Command OfGroups(Session session, string verb, string description, string args) =>
+    private static Command GroupServiceCommand(Session session, string verb, string description, string args) =>
         Reports.Verb(
             session,
             "space",
@@ -201,7 +206,7 @@ internal static class SpaceCommand
     }
 
     private static Argument<string> Name => new("space");
-    private static ArgumentArity Maybe => ArgumentArity.ZeroOrOne;
+    private static ArgumentArity Optional => ArgumentArity.ZeroOrOne;
 
     private static Command List(Session session)
     {
@@ -214,7 +219,7 @@ internal static class SpaceCommand
         var filesystems = new Option<bool>("-l") { Description = "Also list the filesystems." };
         var silent = new Option<bool>("-s") { Description = "Suppress output." };
         var list = new Command("ls", "List spaces.") { arguments, io, filesystems, silent };
-        foreach (var option in FsCommand.Accepted())
+        foreach (var option in FsCommand.CompatibilityOptions())
             list.Add(option);
         var printing = Printing.OptionsOf(list);
         list.SetAction(
@@ -222,7 +227,7 @@ internal static class SpaceCommand
             {
                 var form = printing.Form(parsed, session);
                 var rows = (await session.Client.SpacesAsync(cancel))
-                    .Rows.Where(s => IsMeant(parsed.GetValue(arguments) ?? [], s.Name))
+                    .Rows.Where(s => MatchesFilter(parsed.GetValue(arguments) ?? [], s.Name))
                     .ToList();
                 if (parsed.GetValue(silent) || Printing.Rows(session, form, rows.Select(Record)))
                     return 0;

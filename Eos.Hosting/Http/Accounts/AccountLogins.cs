@@ -20,9 +20,9 @@ internal sealed record VerifiedUser(string Name, string Credential, string Home)
 /// <summary>Verifies users' passwords, invitations and single sign-ons, and creates their logins.</summary>
 internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node, ILogger log) : IDisposable
 {
-    private const int MinLength = 8,
-        MaxLength = 256,
-        MaxName = 64;
+    private const int MinPasswordLength = 8,
+        MaxPasswordLength = 256,
+        MaxNameLength = 64;
 
     /// <summary>PBKDF2 with HMAC-SHA512, with the iteration count that OWASP recommends.</summary>
     private readonly PasswordHasher<string> _hasher = new(
@@ -42,15 +42,15 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
     public LoginThrottle Throttle => _throttle.Value;
 
     /// <summary>A hash to verify for unknown users, so that response times do not reveal which users exist.</summary>
-    private string Decoy => field ??= _hasher.HashPassword("", Passwords.Create());
+    private string DecoyHash => field ??= _hasher.HashPassword("", Passwords.Create());
 
     public Task<VerifiedUser> CheckPasswordAsync(HttpContext http, string user, string password) =>
-        Throttle.RunAsync(http, user[..Math.Min(user.Length, MaxName)], async () =>
+        Throttle.RunAsync(http, user[..Math.Min(user.Length, MaxNameLength)], async () =>
         {
-            var found = await AskAsync(http, "hash", user);
+            var found = await SendCommandAsync(http, "hash", user);
             var isRight =
-                password.Length <= MaxLength
-                && _hasher.VerifyHashedPassword("", found?["hash"] ?? Decoy, password)
+                password.Length <= MaxPasswordLength
+                && _hasher.VerifyHashedPassword("", found?["hash"] ?? DecoyHash, password)
                     != PasswordVerificationResult.Failed;
             return isRight && found is not null
                 ? UserOf(found)
@@ -59,20 +59,28 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
 
     /// <summary>Redeems an invitation and sets its user's password.</summary>
     public Task<VerifiedUser> AcceptAsync(HttpContext http, string code, string password) =>
-        Throttle.RunAsync(http, $"uid {code[..Math.Min(code.Length, MaxName)].Split('.')[0]}", async () =>
-            UserOf(await AskAsync(http, "accept", "", ("code", code), ("hash", Hash(password))))
+        Throttle.RunAsync(http, $"uid {code[..Math.Min(code.Length, MaxNameLength)].Split('.')[0]}", async () =>
+            UserOf(await SendCommandAsync(http, "accept", "", ("code", code), ("hash", Hash(password))))
         );
 
     public Task<VerifiedUser> ChangePasswordAsync(HttpContext http, VerifiedUser user, string password) =>
         Throttle.RunAsync(http, user.Name, async () =>
-            UserOf(await AskAsync(http, "change", user.Name, ("credential", user.Credential), ("hash", Hash(password))))
+            UserOf(
+                await SendCommandAsync(
+                    http,
+                    "change",
+                    user.Name,
+                    ("credential", user.Credential),
+                    ("hash", Hash(password))
+                )
+            )
         );
 
     /// <summary>Maps an external identity to its user.</summary>
     /// <param name="invitation">Empty if the identity is already bound or matches a user's email address.</param>
     public async Task<VerifiedUser> BindAsync(HttpContext http, ExternalIdentity identity, string invitation) =>
         UserOf(
-            await AskAsync(
+            await SendCommandAsync(
                 http,
                 "bind",
                 "",
@@ -112,9 +120,12 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             : new(record["name"]!, record["credential"]!, record["home"]!);
 
     private string Hash(string password) =>
-        password.Length is >= MinLength and <= MaxLength
+        password.Length is >= MinPasswordLength and <= MaxPasswordLength
             ? _hasher.HashPassword("", password)
-            : throw new EosException(Errno.Invalid, $"a password must have {MinLength} to {MaxLength} characters");
+            : throw new EosException(
+                Errno.Invalid,
+                $"a password must have {MinPasswordLength} to {MaxPasswordLength} characters"
+            );
 
     private Task<AdminRecord?> BeginAsync(
         HttpContext http,
@@ -123,7 +134,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         string secret,
         (string, string) kind
     ) =>
-        AskAsync(
+        SendCommandAsync(
             http,
             "begin",
             user.Name,
@@ -134,14 +145,14 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             kind
         );
 
-    private async Task<AdminRecord?> AskAsync(
+    private async Task<AdminRecord?> SendCommandAsync(
         HttpContext http,
         string verb,
         string user,
         params (string Key, string Value)[] options
     )
     {
-        var own = CallerResolver.OwnClient(node(), "login");
+        var own = CallerResolver.RootClient(node(), "login");
         var report = await own.AdministerAsync(
             "login",
             verb,

@@ -12,12 +12,12 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
     public const string Path = "/login",
         AuthorityPath = "/ca.pem";
 
-    private const int MaxBody = 8192;
+    private const int MaxBodyBytes = 8192;
 
     public Task SendAuthorityAsync(HttpContext http)
     {
         if (authority is null)
-            return HttpFailure.AnswerForPeopleAsync(http, Errno.NoEntry, "this instance has no certificate authority");
+            return HttpFailure.WriteErrorAsync(http, Errno.NoEntry, "this instance has no certificate authority");
         http.Response.ContentType = "application/x-pem-file";
         return http.Response.WriteAsync(authority.Pem, http.RequestAborted);
     }
@@ -34,11 +34,11 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         }
         catch (EosException refusal)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message);
+            await HttpFailure.WriteErrorAsync(http, refusal.Why, refusal.Message);
         }
-        catch (HttpRefusal refusal)
+        catch (HttpStatusException refusal)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message, refusal.Status);
+            await HttpFailure.WriteErrorAsync(http, refusal.Why, refusal.Message, refusal.Status);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -53,7 +53,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         try
         {
             return
-                http.Request.ContentLength is > 0 and <= MaxBody
+                http.Request.ContentLength is > 0 and <= MaxBodyBytes
                 && await JsonSerializer.DeserializeAsync<LoginRequest>(
                     http.Request.Body,
                     JsonSerializerOptions.Web,
@@ -73,7 +73,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
     {
         if (request is { Password: null, DeviceCode: null })
         {
-            logins.Throttle.Count(http);
+            logins.Throttle.CountProviderRequest(http);
             return await logins.Provider.StartDeviceAsync(http.RequestAborted);
         }
         if (await VerifyAsync(http, request) is not { } user)
@@ -91,7 +91,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
     {
         if (request.DeviceCode is { } code)
         {
-            logins.Throttle.Count(http);
+            logins.Throttle.CountProviderRequest(http);
             return await logins.Provider.PollDeviceAsync(code, http.RequestAborted) is { } identity
                 ? await logins.BindAsync(http, identity, request.Invitation ?? "")
                 : null;

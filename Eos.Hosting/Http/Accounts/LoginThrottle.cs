@@ -20,20 +20,20 @@ internal sealed class LoginThrottle : IDisposable
         Bucket(30, 4, attempt => attempt.Address),
     ];
 
-    private readonly ConcurrencyLimiter _running = new(
+    private readonly ConcurrencyLimiter _concurrency = new(
         new() { PermitLimit = Math.Max(1, Environment.ProcessorCount / 2), QueueLimit = MaxWaiting }
     );
 
     /// <summary>Runs a login attempt. EACCES and EKEYEXPIRED count as failures.</summary>
-    /// <exception cref="HttpRefusal">429: too many failed or waiting attempts.</exception>
+    /// <exception cref="HttpStatusException">429: too many failed or waiting attempts.</exception>
     public async Task<T> RunAsync<T>(HttpContext http, string user, Func<Task<T>> attempt)
     {
         var key = (AddressOf(http), user);
-        RequireAttempts(key);
-        using var turn = await _running.AcquireAsync(1, http.RequestAborted);
+        ThrowIfThrottled(key);
+        using var turn = await _concurrency.AcquireAsync(1, http.RequestAborted);
         if (!turn.IsAcquired)
-            throw TooMany();
-        RequireAttempts(key);
+            throw TooManyLoginsError();
+        ThrowIfThrottled(key);
         try
         {
             return await attempt();
@@ -47,20 +47,20 @@ internal sealed class LoginThrottle : IDisposable
     }
 
     /// <summary>Charges a request that calls the identity provider to the limit of the caller's address.</summary>
-    public void Count(HttpContext http)
+    public void CountProviderRequest(HttpContext http)
     {
         using var lease = _limits[^1].AttemptAcquire((AddressOf(http), ""));
         if (!lease.IsAcquired)
-            throw TooMany();
+            throw TooManyLoginsError();
     }
 
     public void Dispose()
     {
         Array.ForEach(_limits, limit => limit.Dispose());
-        _running.Dispose();
+        _concurrency.Dispose();
     }
 
-    private static HttpRefusal TooMany() =>
+    private static HttpStatusException TooManyLoginsError() =>
         new(StatusCodes.Status429TooManyRequests, Errno.TryAgain, "too many logins have failed: try again in a minute");
 
     /// <summary>Returns the caller's address, or for IPv6 its /64 prefix, which one machine may own entirely.</summary>
@@ -84,9 +84,9 @@ internal sealed class LoginThrottle : IDisposable
                 })
         );
 
-    private void RequireAttempts((string, string) key)
+    private void ThrowIfThrottled((string, string) key)
     {
         if (_limits.Any(limit => limit.GetStatistics(key)?.CurrentAvailablePermits == 0))
-            throw TooMany();
+            throw TooManyLoginsError();
     }
 }

@@ -33,7 +33,7 @@ internal sealed class SingleSignOn : IDisposable
     private const string Scheme = "oidc",
         InvitationItem = "invitation";
 
-    private const int MaxAnswer = 1 << 20;
+    private const int MaxResponseBytes = 1 << 20;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private readonly OidcSettings _settings;
@@ -47,8 +47,8 @@ internal sealed class SingleSignOn : IDisposable
         var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
         var handler = DirectHttp.Handler(Timeout);
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
-            authorities.Trust(shown, sent, errors);
-        _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxAnswer };
+            authorities.IsTrusted(shown, sent, errors);
+        _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseBytes };
         var services = new ServiceCollection()
             .AddLogging()
             .AddSingleton<Microsoft.Extensions.Configuration.IConfiguration>(
@@ -77,7 +77,7 @@ internal sealed class SingleSignOn : IDisposable
 
     /// <summary>Starts the device flow and returns the provider's response, with the codes and URL.</summary>
     public Task<JsonObject> StartDeviceAsync(CancellationToken cancel) =>
-        AskProviderAsync(async () =>
+        CallProviderAsync(async () =>
         {
             var endpoint = (await DiscoverAsync(cancel)).DeviceAuthorizationEndpoint
                 ?? throw Failed("the provider does not support the device flow");
@@ -87,7 +87,7 @@ internal sealed class SingleSignOn : IDisposable
 
     /// <summary>Polls the device flow. Returns null if the user has not approved the login yet.</summary>
     public Task<ExternalIdentity?> PollDeviceAsync(string code, CancellationToken cancel) =>
-        AskProviderAsync(async () =>
+        CallProviderAsync(async () =>
         {
             var provider = await DiscoverAsync(cancel);
             var answer = await PostAsync(
@@ -153,7 +153,7 @@ internal sealed class SingleSignOn : IDisposable
     }
 
     private Task<bool> RunHandlerAsync(HttpContext http, Func<IAuthenticationRequestHandler, Task> run) =>
-        AskProviderAsync(async () =>
+        CallProviderAsync(async () =>
         {
             await using var scope = _services.CreateAsyncScope();
             http.RequestServices = scope.ServiceProvider;
@@ -182,7 +182,7 @@ internal sealed class SingleSignOn : IDisposable
         return await response.Content.ReadFromJsonAsync<JsonObject>(cancel) ?? [];
     }
 
-    private async Task<T> AskProviderAsync<T>(Func<Task<T>> ask)
+    private async Task<T> CallProviderAsync<T>(Func<Task<T>> ask)
     {
         try
         {

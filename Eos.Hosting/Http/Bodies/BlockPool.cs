@@ -9,7 +9,7 @@ namespace Eos.Host.Http;
 /// server's default pool.
 /// </summary>
 /// <remarks>Blocks are pinned, and up to <c>kept</c> free blocks are retained. Idle connections hold none.</remarks>
-internal sealed class BlockPool(int blockSize, int kept) : MemoryPool<byte>
+internal sealed class BlockPool(int blockSize, int maxRetained) : MemoryPool<byte>
 {
     private readonly ConcurrentQueue<byte[]> _free = new();
 
@@ -31,7 +31,7 @@ internal sealed class BlockPool(int blockSize, int kept) : MemoryPool<byte>
 
     private void Return(byte[] bytes)
     {
-        if (_free.Count < kept)
+        if (_free.Count < maxRetained)
             _free.Enqueue(bytes);
     }
 

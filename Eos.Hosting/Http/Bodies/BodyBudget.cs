@@ -16,7 +16,7 @@ internal sealed class BodyBudget(long maxBytes)
     private long _total;
 
     /// <summary>The process-wide budget. A parsed body uses a few times the memory that is charged for it.</summary>
-    public static BodyBudget OfProcess { get; } = new(Math.Clamp(ProcessLimits.Memory / 32, 40 << 20, 512 << 20));
+    public static BodyBudget ProcessWide { get; } = new(Math.Clamp(ProcessLimits.Memory / 32, 40 << 20, 512 << 20));
 
     public Lease OpenForUser(uint uid) => new(this, [$"uid {uid}"]);
 

@@ -13,15 +13,15 @@ namespace Eos.Host.Http;
 internal static class BufferedBody
 {
     /// <summary>The bytes that are not charged, so that large requests never block small ones.</summary>
-    private const int FreeBytes = 16 << 10;
+    private const int UnchargedBytes = 16 << 10;
 
     /// <summary>The bytes charged per node that a parser may create, and the max number of nodes charged.</summary>
     private const int NodeBytes = 32,
         MaxNodes = 128 << 10;
 
-    private const int PieceSize = 16 << 10;
+    private const int ReadBufferSize = 16 << 10;
 
-    private static readonly SearchValues<byte> NodeMarks = SearchValues.Create("<={[,"u8);
+    private static readonly SearchValues<byte> NodeDelimiters = SearchValues.Create("<={[,"u8);
 
     /// <summary>Limits how long a slow upload can hold a part of the budget.</summary>
     private static readonly TimeSpan LargeBodyTimeout = TimeSpan.FromMinutes(2);
@@ -38,16 +38,16 @@ internal static class BufferedBody
     public static async Task<byte[]> ReadAsync(HttpContext http, Stream body, int maxBytes, Func<Task<uint>> findUid)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        using var piece = MemoryPool<byte>.Shared.Rent(PieceSize);
+        using var piece = MemoryPool<byte>.Shared.Rent(ReadBufferSize);
         using var bytes = new MemoryStream();
         BodyBudget.Lease? lease = null;
         for (var nodes = 0; await ReadPieceAsync() is var read and > 0; bytes.Write(piece.Memory.Span[..read]))
         {
             if (bytes.Length + read > maxBytes)
                 throw TooLarge(maxBytes);
-            nodes = Math.Min(MaxNodes, nodes + piece.Memory.Span[..read].CountAny(NodeMarks));
+            nodes = Math.Min(MaxNodes, nodes + piece.Memory.Span[..read].CountAny(NodeDelimiters));
             var cost = bytes.Length + read + (nodes * NodeBytes);
-            if (cost <= FreeBytes)
+            if (cost <= UnchargedBytes)
                 continue;
 
             if (lease is null)
@@ -80,8 +80,8 @@ internal static class BufferedBody
 
     public static BodyBudget.Lease OpenLease(HttpContext http, uint uid) =>
         uid == VirtualIdentity.NobodyId
-            ? BodyBudget.OfProcess.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
-            : BodyBudget.OfProcess.OpenForUser(uid);
+            ? BodyBudget.ProcessWide.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
+            : BodyBudget.ProcessWide.OpenForUser(uid);
 
     /// <exception cref="JsonException">The JSON is invalid or has too many tokens.</exception>
     public static T? ParseJson<T>(ReadOnlySpan<byte> body, int maxTokens, JsonSerializerOptions options)

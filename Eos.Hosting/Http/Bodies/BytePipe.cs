@@ -41,7 +41,7 @@ internal static class BytePipe
         {
             return await take(pipe.Reader);
         }
-        catch (Exception) when (ofGiver is EosException or HttpRefusal)
+        catch (Exception) when (ofGiver is EosException or HttpStatusException)
         {
             throw ofGiver;
         }

@@ -9,7 +9,7 @@ namespace Eos.Host.Http;
 /// <summary>Creates a file from stored files: the parts of a multipart upload, or the source of a copy.</summary>
 internal static class FileJoin
 {
-    private const int OpensAtOnce = 16;
+    private const int MaxConcurrentOpens = 16;
 
     /// <summary>
     /// Joins the parts into one file: on their own disks if possible, otherwise on the new file's server. The bytes
@@ -71,7 +71,7 @@ internal static class FileJoin
     private static async Task<Stream> OpenAllAsync(List<FileSnapshot> parts, CancellationToken cancel)
     {
         var list = new MemoryStream();
-        foreach (var some in parts.Chunk(OpensAtOnce))
+        foreach (var some in parts.Chunk(MaxConcurrentOpens))
         {
             foreach (var place in await Task.WhenAll(some.Select(part => part.OpenAsync([], cancel))))
                 list.Write(Encoding.ASCII.GetBytes($"{place.Capability}\n"));

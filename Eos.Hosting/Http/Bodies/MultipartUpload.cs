@@ -17,7 +17,7 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
         try
         {
             var place = await Client.OpenReadAsync(Path, excluded, cancel: cancel);
-            if (IsOfFile(place))
+            if (IsSameVersion(place))
                 return place;
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory or Errno.NotADirectory)
@@ -32,9 +32,11 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
     public Task CopyToAsync(Stream target, ByteRange? range, CancellationToken cancel) =>
         Size == 0
             ? Task.CompletedTask
-            : Client.DownloadBy(Path, range, excluded => OpenAsync(excluded, cancel)).RunAsync(target, null, cancel);
+            : Client
+                .CreateDownload(Path, range, excluded => OpenAsync(excluded, cancel))
+                .RunAsync(target, null, cancel);
 
-    protected bool IsOfFile(Redirect place) => place.File == File.Id && place.Open == File.Open;
+    protected bool IsSameVersion(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }
 
 /// <summary>An S3 or ownCloud multipart upload: a hidden directory with a file for each part.</summary>

@@ -16,8 +16,8 @@ internal static class ConsoleArchives
 
     public static async Task DownloadAsync(ConsoleCall call)
     {
-        var path = NamespaceCall.Bare(call["path"]);
-        call.Parts.Contents.RequireTls(call.Http.Request);
+        var path = NamespaceCall.TrimTrailingSlash(call["path"]);
+        call.Dependencies.Contents.RequireTls(call.Http.Request);
         var selected = call["names"].Split('/', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
         var entries = new List<(string Name, Entry Entry)>();
         await CollectAsync(call, path, "", selected, entries);
@@ -68,7 +68,10 @@ internal static class ConsoleArchives
             )
                 continue;
             if (entries.Count == MaxEntries)
-                throw new EosException(Errno.TooBig, $"an archive can have at most {MaxEntries} entries: use 'eos cp -r'");
+                throw new EosException(
+                    Errno.TooBig,
+                    $"an archive can have at most {MaxEntries} entries: use 'eos cp -r'"
+                );
             entries.Add((prefix + entry.Name, entry));
             if (entry.Kind == EntryKind.Directory)
                 await CollectAsync(

@@ -11,12 +11,14 @@ internal static class ConsoleBuckets
     /// <summary>Lists the buckets that the caller may enter.</summary>
     public static async Task ListAsync(ConsoleCall call)
     {
-        var (top, users) = (TopOf(call), await call.Parts.Names.ReadAsync());
+        var (top, users) = (BucketRootOf(call), await call.Dependencies.Names.ReadAsync());
         var records = new List<object>();
         if (await FindAsync(call, top) is not null)
         {
             await foreach (
-                var entry in call.Client.ListAsync(top, cancel: call.Cancel).Where(entry => Buckets.IsName(entry.Name))
+                var entry in call
+                    .Client.ListAsync(top, cancel: call.Cancel)
+                    .Where(entry => Buckets.IsValidName(entry.Name))
             )
             {
                 if (await FindAsync(call, $"{top}/{entry.Name}/") is not { Directory: var bucket } found)
@@ -37,24 +39,25 @@ internal static class ConsoleBuckets
                 );
             }
         }
-        await call.ListAsync(records);
+        await call.SendRecordsAsync(records);
     }
 
     public static async Task AddAsync(ConsoleCall call)
     {
         var name = call["name"];
-        if (!Buckets.IsName(name))
-            throw new EosException(Errno.Invalid, Buckets.NameRule);
+        if (!Buckets.IsValidName(name))
+            throw new EosException(Errno.Invalid, Buckets.InvalidNameMessage);
         if (await NamespaceCall.UidAsync(call.Client, call.Cancel) == Identity.VirtualIdentity.NobodyId)
             throw new EosException(Errno.NotPermitted, "log in to create a bucket");
-        var root = CallerResolver.OwnClient(call.Parts.Node(), ConsoleLogins.App);
-        if (!await Buckets.TryMakeAsync(root, call.Client, $"{TopOf(call)}/{name}", call.Cancel))
+        var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);
+        if (!await Buckets.TryMakeAsync(root, call.Client, $"{BucketRootOf(call)}/{name}", call.Cancel))
             throw new EosException(Errno.Exists, $"the name {name} is taken");
-        await call.TellAsync($"success: created the bucket {name}");
+        await call.SendMessageAsync($"success: created the bucket {name}");
     }
 
-    private static string TopOf(ConsoleCall call) =>
-        call.Parts.Settings.S3?.Buckets ?? throw new EosException(Errno.NotSupported, "this node does not serve S3");
+    private static string BucketRootOf(ConsoleCall call) =>
+        call.Dependencies.Settings.S3?.Buckets
+        ?? throw new EosException(Errno.NotSupported, "this node does not serve S3");
 
     /// <summary>Returns null if the path is not a directory or the caller may not enter it.</summary>
     private static async Task<DirectoryInformation?> FindAsync(ConsoleCall call, string path)
@@ -69,7 +72,7 @@ internal static class ConsoleBuckets
         }
         catch (EosException closed)
             when (closed.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied
-                && !ConsoleLogins.HasEnded(closed)
+                && !ConsoleLogins.RequiresNewLogin(closed)
             )
         {
             return null;

@@ -12,15 +12,15 @@ namespace Eos.Host.Http;
 
 /// <summary>One request to a console route.</summary>
 /// <param name="Values">The validated parameter values.</param>
-/// <param name="Shown">The request's credentials without its cookie. A Kerberos ticket can be read only once.</param>
+/// <param name="RequestCredentials">The request's credentials without its cookie. A Kerberos ticket can be read only once.</param>
 /// <param name="Client">A client that acts as the caller.</param>
 internal sealed record ConsoleCall(
     HttpContext Http,
     ConsoleRoute Route,
     IReadOnlyDictionary<string, string> Values,
-    CallerCredentials Shown,
+    CallerCredentials RequestCredentials,
     EosClient Client,
-    ConsoleParts Parts
+    ConsoleDependencies Dependencies
 )
 {
     public CancellationToken Cancel => Http.RequestAborted;
@@ -39,16 +39,16 @@ internal sealed record ConsoleCall(
     public async Task RunAsync()
     {
         if (Route.Method == ConsoleRoutes.Get)
-            await ListAsync(await ReadRecordsAsync());
+            await SendRecordsAsync(await ReadRecordsAsync());
         else
-            await TellAsync(await RunAsync(Route.ArgumentsFor(Values).All, Cancel));
+            await SendMessageAsync(await RunAsync(Route.ArgumentsFor(Values).All, Cancel));
     }
 
     /// <summary>Runs the route's command and returns the records that it prints.</summary>
     public async Task<IEnumerable<JsonElement>> ReadRecordsAsync()
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
-        deadline.CancelAfter(Parts.Settings.GatewayTimeout);
+        deadline.CancelAfter(Dependencies.Settings.GatewayTimeout);
         var printed = await RunAsync(["--json", .. Route.ArgumentsFor(Values).All], deadline.Token);
         var json = JsonElement.Parse(printed.Length > 0 ? printed : """{"result":[]}""");
         JsonElement[] records = json.TryGetProperty("result", out var all) ? [.. all.EnumerateArray()] : [json];
@@ -57,10 +57,10 @@ internal sealed record ConsoleCall(
     }
 
     /// <summary>Responds with entry records, adding the user and group names for <c>uid</c> and <c>gid</c>.</summary>
-    public async Task ListWithOwnersAsync(IEnumerable<JsonElement> records)
+    public async Task SendRecordsWithOwnersAsync(IEnumerable<JsonElement> records)
     {
-        var names = await Parts.Names.ReadAsync();
-        await ListAsync(
+        var names = await Dependencies.Names.ReadAsync();
+        await SendRecordsAsync(
             records.Select(record =>
             {
                 var named = JsonObject.Create(record)!;
@@ -75,10 +75,10 @@ internal sealed record ConsoleCall(
     /// <exception cref="EosException">The command failed.</exception>
     public async Task<string> RunAsync(IReadOnlyList<string> args, CancellationToken cancel)
     {
-        using var output = new AnswerText(Parts.Budget);
-        using var errors = new AnswerText(Parts.Budget);
+        using var output = new ConsoleOutputWriter(Dependencies.Budget);
+        using var errors = new ConsoleOutputWriter(Dependencies.Budget);
         var place = $"{Http.Request.Host.Host}:{Http.Connection.LocalPort}";
-        var code = await Parts.Commands(Client, args, place, output, errors, cancel);
+        var code = await Dependencies.Commands(Client, args, place, output, errors, cancel);
         Cancel.ThrowIfCancellationRequested();
         if (code == 0)
             return Encoding.UTF8.GetString(output.Bytes.Span).TrimEnd('\n');
@@ -94,8 +94,8 @@ internal sealed record ConsoleCall(
     }
 
     /// <summary>Responds with a page of records. <c>next</c> is the next page's cursor, or null at the end.</summary>
-    public Task ListAsync<T>(IEnumerable<T> records, string? next = null) =>
+    public Task SendRecordsAsync<T>(IEnumerable<T> records, string? next = null) =>
         Http.Response.WriteAsJsonAsync(new { Records = records, Next = next }, Cancel);
 
-    public Task TellAsync(string message) => Http.Response.WriteAsJsonAsync(new { Message = message }, Cancel);
+    public Task SendMessageAsync(string message) => Http.Response.WriteAsJsonAsync(new { Message = message }, Cancel);
 }

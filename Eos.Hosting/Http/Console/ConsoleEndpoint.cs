@@ -8,15 +8,15 @@ using Microsoft.AspNetCore.Http;
 namespace Eos.Host.Http;
 
 /// <summary>Serves the web console at <c>/console</c>, and the routes that its pages call under <c>api/</c>.</summary>
-internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
+internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMeter meter)
 {
     public const string Path = "/console",
         Api = $"{Path}/api/";
 
-    private const int LargestBody = 64 << 10;
+    private const int MaxBodyBytes = 64 << 10;
 
     /// <summary>The content security policy: scripts can't turn text into markup or load from other origins.</summary>
-    private const string Policy =
+    private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
@@ -36,32 +36,32 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
         }
         catch (EosException refusal)
         {
-            await HttpFailure.AnswerForPeopleAsync(http, refusal.Why, refusal.Message);
+            await HttpFailure.WriteErrorAsync(http, refusal.Why, refusal.Message);
         }
     }
 
     public async Task RunAsync(HttpContext http, string path)
     {
         using var measured = meter.Begin("console", http);
-        http.Response.OnStarting(() => ProtectAsync(http.Response.Headers));
+        http.Response.OnStarting(() => AddSecurityHeadersAsync(http.Response.Headers));
         try
         {
             if (path.StartsWith(Api, StringComparison.Ordinal))
                 await CallAsync(http, path[Api.Length..]);
             else if (path is SingleSignOn.StartPath or SingleSignOn.CallbackPath)
-                await ConsoleLogins.SignOnAsync(http, path, parts);
+                await ConsoleLogins.SignOnAsync(http, path, dependencies);
             else
-                await ConsolePages.AnswerAsync(http, path[Path.Length..]);
+                await ConsolePages.ServeAsync(http, path[Path.Length..]);
         }
         catch (EosException refusal)
         {
-            var isOver = ConsoleLogins.HasEnded(refusal);
+            var isOver = ConsoleLogins.RequiresNewLogin(refusal);
             var status = isOver ? StatusCodes.Status401Unauthorized : HttpFailure.StatusOf(refusal.Why);
-            await RefuseAsync(http, status, refusal.Why, refusal.Message);
+            await WriteErrorAsync(http, status, refusal.Why, refusal.Message);
         }
-        catch (HttpRefusal refusal)
+        catch (HttpStatusException refusal)
         {
-            await RefuseAsync(http, refusal.Status, refusal.Why, refusal.Message);
+            await WriteErrorAsync(http, refusal.Status, refusal.Why, refusal.Message);
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -69,9 +69,9 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
         }
     }
 
-    private static Task ProtectAsync(IHeaderDictionary headers)
+    private static Task AddSecurityHeadersAsync(IHeaderDictionary headers)
     {
-        headers.TryAdd("Content-Security-Policy", Policy);
+        headers.TryAdd("Content-Security-Policy", ContentSecurityPolicy);
         headers.TryAdd("Cache-Control", "no-store");
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "same-origin";
@@ -83,30 +83,37 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
     private async Task CallAsync(HttpContext http, string name)
     {
         var route = RouteOf(http, name);
-        if (OtherSites.Sent(http.Request))
+        if (CrossSiteRequests.IsCrossSite(http.Request))
             throw new EosException(Errno.AccessDenied, "pages of other sites may not call the console");
 
-        var shown = await parts.Logins.ReadAsync(http) with { App = ConsoleLogins.App };
-        var credentials = ConsoleLogins.WithCookie(shown, http, parts.Settings.ConsoleNeedsTls);
-        var client = parts.Callers.ClientFor(parts.Node(), credentials);
+        var shown = await dependencies.Logins.ReadAsync(http) with { App = ConsoleLogins.App };
+        var credentials = ConsoleLogins.WithCookie(shown, http, dependencies.Settings.ConsoleNeedsTls);
+        var client = dependencies.Callers.ClientFor(dependencies.Node(), credentials);
         var values =
             route.Method == ConsoleRoutes.Post ? await ReadBodyAsync(http.Request, client) : ReadQuery(http.Request);
         route.Check(values);
 
-        var call = new ConsoleCall(http, route, values, shown, client, parts);
-        await (route.Answer is { } answer ? answer(call) : call.RunAsync());
+        var call = new ConsoleCall(http, route, values, shown, client, dependencies);
+        await (route.Handler is { } answer ? answer(call) : call.RunAsync());
     }
 
     private static ConsoleRoute RouteOf(HttpContext http, string name)
     {
         var routes = Array.FindAll(ConsoleRoutes.All, route => route.Name == name);
         if (routes.Length == 0)
-            throw new EosException(Errno.NoEntry, $"there is no route '{name}': see {Path}/{ConsolePages.Document}");
+            throw new EosException(
+                Errno.NoEntry,
+                $"there is no route '{name}': see {Path}/{ConsolePages.OpenApiDocument}"
+            );
         if (Array.Find(routes, route => route.Method == http.Request.Method) is { } found)
             return found;
         var methods = string.Join(", ", routes.Select(route => route.Method));
         http.Response.Headers.Allow = methods;
-        throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, $"{name} accepts only {methods}");
+        throw new HttpStatusException(
+            StatusCodes.Status405MethodNotAllowed,
+            Errno.NotSupported,
+            $"{name} accepts only {methods}"
+        );
     }
 
     private static Dictionary<string, string> ReadQuery(HttpRequest request) =>
@@ -116,12 +123,12 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
     private static async Task<Dictionary<string, string>> ReadBodyAsync(HttpRequest request, Client.EosClient caller)
     {
         if (!request.HasJsonContentType())
-            throw new HttpRefusal(
+            throw new HttpStatusException(
                 StatusCodes.Status415UnsupportedMediaType,
                 Errno.Invalid,
                 "the body must be application/json"
             );
-        var body = await BufferedBody.ReadAsync(request.HttpContext, caller, LargestBody);
+        var body = await BufferedBody.ReadAsync(request.HttpContext, caller, MaxBodyBytes);
         try
         {
             using var json = JsonDocument.Parse(body, new() { AllowDuplicateProperties = false });
@@ -136,7 +143,7 @@ internal sealed class ConsoleEndpoint(ConsoleParts parts, HttpMeter meter)
             value.ValueKind == JsonValueKind.Number ? value.GetRawText() : value.GetString() ?? "";
     }
 
-    private static Task RefuseAsync(HttpContext http, int status, Errno why, string text)
+    private static Task WriteErrorAsync(HttpContext http, int status, Errno why, string text)
     {
         if (http.Response.HasStarted)
         {

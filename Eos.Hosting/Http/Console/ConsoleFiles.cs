@@ -14,7 +14,7 @@ internal static class ConsoleFiles
     public static Task DownloadAsync(ConsoleCall call)
     {
         SendAsAttachment(call.Http.Response, call["path"].Split('/')[^1]);
-        return call.Parts.Contents.GetAsync(TransferOf(call), sendsType: false);
+        return call.Dependencies.Contents.GetAsync(TransferOf(call), sendsType: false);
     }
 
     public static void SendAsAttachment(HttpResponse response, string name)
@@ -29,7 +29,7 @@ internal static class ConsoleFiles
         });
     }
 
-    public static Task UploadAsync(ConsoleCall call) => call.Parts.Contents.PutAsync(TransferOf(call));
+    public static Task UploadAsync(ConsoleCall call) => call.Dependencies.Contents.PutAsync(TransferOf(call));
 
     /// <summary>Creates a share link with the browser's origin, which is not available to the command.</summary>
     public static async Task ShareAsync(ConsoleCall call)
@@ -39,7 +39,7 @@ internal static class ConsoleFiles
         var printed = await call.RunAsync(args, call.Cancel);
         var request = call.Http.Request;
         var origin = request.Headers.Origin.FirstOrDefault($"{request.Scheme}://{request.Host}");
-        await call.TellAsync(origin + printed.Split($"http://{host}", 2)[^1]);
+        await call.SendMessageAsync(origin + printed.Split($"http://{host}", 2)[^1]);
     }
 
     /// <summary>Describes an entry. Unlike the command, shows a hard link's target under the link's name.</summary>
@@ -47,13 +47,13 @@ internal static class ConsoleFiles
     {
         if (await DescribeLinkedFileAsync(call) is not { } info)
         {
-            await call.ListWithOwnersAsync(await call.ReadRecordsAsync());
+            await call.SendRecordsWithOwnersAsync(await call.ReadRecordsAsync());
             return;
         }
 
         info["path"] = call["path"];
         info["name"] = call["path"].Split('/')[^1];
-        await call.ListWithOwnersAsync([JsonElement.Parse(info.ToJsonString())]);
+        await call.SendRecordsWithOwnersAsync([JsonElement.Parse(info.ToJsonString())]);
     }
 
     /// <summary>Returns null unless the path is a hard link whose target directory the caller may enter.</summary>

@@ -13,7 +13,7 @@ internal static class ConsoleLists
     private const int MaxPagesAtRisk = 20;
 
     public static async Task DisksAsync(ConsoleCall call) =>
-        await call.ListAsync((await call.Client.FilesystemsAsync(call.Cancel)).Rows.Select(RecordOf));
+        await call.SendRecordsAsync((await call.Client.FilesystemsAsync(call.Cancel)).Rows.Select(RecordOf));
 
     public static async Task DirectoryAsync(ConsoleCall call)
     {
@@ -21,7 +21,7 @@ internal static class ConsoleLists
             head => new List(head, call["path"], call["after"], Long: true),
             call.Cancel
         );
-        var users = await call.Parts.Names.ReadAsync();
+        var users = await call.Dependencies.Names.ReadAsync();
         var entries = page.Entries.Take(PageSize).ToList();
         var records = entries
             .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
@@ -37,11 +37,11 @@ internal static class ConsoleLists
                 entry.Target,
             });
         var hasMore = entries.Count > 0 && (page.More || page.Entries.Length > PageSize);
-        await call.ListAsync(records, hasMore ? entries[^1].Name : null);
+        await call.SendRecordsAsync(records, hasMore ? entries[^1].Name : null);
     }
 
-    public static async Task BinAsync(ConsoleCall call) =>
-        await call.ListWithOwnersAsync(await call.ReadRecordsAsync());
+    public static async Task RecycleBinAsync(ConsoleCall call) =>
+        await call.SendRecordsWithOwnersAsync(await call.ReadRecordsAsync());
 
     public static async Task FilesAtRiskAsync(ConsoleCall call)
     {
@@ -53,7 +53,7 @@ internal static class ConsoleLists
             records.AddRange(page.Records);
             after = page.Lines.FirstOrDefault();
         }
-        await call.ListAsync(records.Take(PageSize).Select(ConsoleCall.JsonOf));
+        await call.SendRecordsAsync(records.Take(PageSize).Select(ConsoleCall.JsonOf));
     }
 
     private static object RecordOf(FsView fs)

@@ -15,7 +15,7 @@ internal static class ConsoleLogins
         App = "console";
 
     /// <summary>The max token length. Browsers silently drop larger cookies.</summary>
-    private const int LongestToken = 4000;
+    private const int MaxTokenLength = 4000;
 
     /// <summary>Applies the cookie, which overrides a certificate but not credentials in the headers.</summary>
     /// <exception cref="EosException">EACCES: the session requires TLS.</exception>
@@ -26,7 +26,7 @@ internal static class ConsoleLogins
             || credentials is not { Token: "", Login: "", Key: "" }
         )
             return credentials;
-        if (!ConsoleSession.IsOne(cookie))
+        if (!ConsoleSession.IsSessionLogin(cookie))
             return credentials with { Token = cookie };
         RequireTls(http, needsTls);
         return credentials with { Login = cookie };
@@ -35,37 +35,37 @@ internal static class ConsoleLogins
     public static async Task DescribeAsync(ConsoleCall call)
     {
         var report = await call.Client.AdministerAsync("console", "status", [], cancel: call.Cancel);
-        await call.ListAsync(report.Records.Select(ConsoleCall.JsonOf));
+        await call.SendRecordsAsync(report.Records.Select(ConsoleCall.JsonOf));
     }
 
     public static async Task LogInAsync(ConsoleCall call)
     {
-        RequireTls(call.Http, call.Parts.Settings.ConsoleNeedsTls);
+        RequireTls(call.Http, call.Dependencies.Settings.ConsoleNeedsTls);
         var cookie =
             call["token"].Length > 0 ? await CheckTokenAsync(call)
             : call["password"].Length > 0 ? await CheckPasswordAsync(call)
             : await BeginSessionAsync(call);
         call.Http.Response.Cookies.Append(Cookie, cookie, OptionsOf(call.Http));
-        await call.TellAsync("success: logged in");
+        await call.SendMessageAsync("success: logged in");
     }
 
     public static Task ListMethodsAsync(ConsoleCall call) =>
-        call.ListAsync([new { Sso = call.Parts.Accounts.HasSingleSignOn }]);
+        call.SendRecordsAsync([new { Sso = call.Dependencies.Accounts.HasSingleSignOn }]);
 
     /// <summary>Changes the password. That ends all of the user's sessions, so this browser gets a new one.</summary>
     public static async Task ChangePasswordAsync(ConsoleCall call)
     {
-        var (http, accounts) = (call.Http, call.Parts.Accounts);
-        RequireTls(http, call.Parts.Settings.ConsoleNeedsTls);
+        var (http, accounts) = (call.Http, call.Dependencies.Accounts);
+        RequireTls(http, call.Dependencies.Settings.ConsoleNeedsTls);
         var status = await call.Client.AdministerAsync("console", "status", [], cancel: call.Cancel);
         var user = await accounts.CheckPasswordAsync(http, status.Records[0]["user"]!, call["password"]);
         user = await accounts.ChangePasswordAsync(http, user, call["replacement"]);
         http.Response.Cookies.Append(Cookie, await accounts.BeginSessionAsync(http, user), OptionsOf(http));
-        await call.TellAsync("success: the password is changed, and your other logins have ended");
+        await call.SendMessageAsync("success: the password is changed, and your other logins have ended");
     }
 
     /// <summary>Handles the start and the callback of a single sign-on. Errors are shown on the start page.</summary>
-    public static async Task SignOnAsync(HttpContext http, string path, ConsoleParts parts)
+    public static async Task SignOnAsync(HttpContext http, string path, ConsoleDependencies parts)
     {
         try
         {
@@ -73,7 +73,9 @@ internal static class ConsoleLogins
             if (path == SingleSignOn.StartPath)
             {
                 // Ignore a cross-site invitation: it could bind a visitor's identity to an attacker's account.
-                var invitation = OtherSites.Sent(http.Request) ? "" : http.Request.Query["invitation"].ToString();
+                var invitation = CrossSiteRequests.IsCrossSite(http.Request)
+                    ? ""
+                    : http.Request.Query["invitation"].ToString();
                 await parts.Accounts.Provider.StartAsync(http, invitation);
                 return;
             }
@@ -89,7 +91,7 @@ internal static class ConsoleLogins
     }
 
     /// <summary>Checks whether an error means that the user must log in again.</summary>
-    public static bool HasEnded(EosException refusal) =>
+    public static bool RequiresNewLogin(EosException refusal) =>
         refusal.Message is ConsoleSession.Ended or ClaimRules.NeedsLogin
         || refusal.Message == Lineage.Revoked.Text
         || refusal.Message == Lineage.Disabled.Text;
@@ -98,20 +100,20 @@ internal static class ConsoleLogins
     {
         try
         {
-            if (ConsoleSession.IsOne(call.Client.Claim.Login))
+            if (ConsoleSession.IsSessionLogin(call.Client.Claim.Login))
                 await call.Client.AdministerAsync("console", "logout", [], cancel: call.Cancel);
         }
-        catch (EosException over) when (HasEnded(over))
+        catch (EosException over) when (RequiresNewLogin(over))
         {
             // The session has already ended; only the cookie remains to be deleted.
         }
         call.Http.Response.Cookies.Delete(Cookie, OptionsOf(call.Http));
-        await call.TellAsync("success: logged out");
+        await call.SendMessageAsync("success: logged out");
     }
 
     private static async Task<string> CheckPasswordAsync(ConsoleCall call)
     {
-        var accounts = call.Parts.Accounts;
+        var accounts = call.Dependencies.Accounts;
         var user =
             call["invitation"].Length > 0
                 ? await accounts.AcceptAsync(call.Http, call["invitation"], call["password"])
@@ -122,9 +124,18 @@ internal static class ConsoleLogins
     private static async Task<string> CheckTokenAsync(ConsoleCall call)
     {
         var token = call["token"].Trim();
-        if (Uri.EscapeDataString(token).Length > LongestToken)
-            throw new EosException(Errno.TooBig, $"browsers cannot store a token of more than {LongestToken} characters");
-        var bearer = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown with { Token = token });
+        if (Uri.EscapeDataString(token).Length > MaxTokenLength)
+            throw new EosException(
+                Errno.TooBig,
+                $"browsers cannot store a token of more than {MaxTokenLength} characters"
+            );
+        var bearer = call.Dependencies.Callers.ClientFor(
+            call.Dependencies.Node(),
+            call.RequestCredentials with
+            {
+                Token = token,
+            }
+        );
         await bearer.AdministerAsync("whoami", "", [], cancel: call.Cancel);
         return token;
     }
@@ -134,28 +145,28 @@ internal static class ConsoleLogins
         var secret = RandomNumberGenerator.GetHexString(40, lowercase: true);
         KeyValuePair<string, string>[] options =
         [
-            new("code", call["code"].Length > 0 ? call["code"] : await AskForCodeAsync(call)),
+            new("code", call["code"].Length > 0 ? call["code"] : await RequestLoginCodeAsync(call)),
             new("digest", Passwords.DigestOf(secret)),
-            new("host", call.Shown.Host),
+            new("host", call.RequestCredentials.Host),
         ];
-        var own = CallerResolver.OwnClient(call.Parts.Node(), App);
+        var own = CallerResolver.RootClient(call.Dependencies.Node(), App);
         var report = await own.AdministerAsync("console", "login", [], options, call.Cancel);
         return ConsoleSession.LoginOf(report.Lines[0], secret);
     }
 
     /// <summary>Gets a login code for a certificate or Kerberos ticket. Browsers send tickets only if asked.</summary>
-    private static async Task<string> AskForCodeAsync(ConsoleCall call)
+    private static async Task<string> RequestLoginCodeAsync(ConsoleCall call)
     {
-        if (call.Shown is { Identity.Credentials: Proof.None, Key: "" })
+        if (call.RequestCredentials is { Identity.Credentials: Proof.None, Key: "" })
         {
-            call.Http.Response.Headers.WWWAuthenticate = call.Parts.Logins.KerberosChallenge;
-            throw new HttpRefusal(
+            call.Http.Response.Headers.WWWAuthenticate = call.Dependencies.Logins.KerberosChallenge;
+            throw new HttpStatusException(
                 StatusCodes.Status401Unauthorized,
                 Errno.AccessDenied,
                 "the browser sent neither a certificate nor a Kerberos ticket"
             );
         }
-        var caller = call.Parts.Callers.ClientFor(call.Parts.Node(), call.Shown);
+        var caller = call.Dependencies.Callers.ClientFor(call.Dependencies.Node(), call.RequestCredentials);
         var report = await caller.AdministerAsync("console", "link", [], cancel: call.Cancel);
         return report.Records[0].Pairs[0].Value;
     }

@@ -62,7 +62,7 @@ internal static class ConsoleOpenApi
             ["responses"] = new JsonObject
             {
                 ["2XX"] = SuccessOf(route),
-                ["default"] = Body("The request was rejected or failed.", Json, Named("Refusal")),
+                ["default"] = Body("The request was rejected or failed.", Json, SchemaReference("Refusal")),
             },
         };
         if (route.Verb.Length > 0)
@@ -75,7 +75,7 @@ internal static class ConsoleOpenApi
         else
             operation["parameters"] = new JsonArray([.. route.Parameters.Select(InQuery)]);
         if (route.Method == ConsoleRoutes.Put)
-            operation["requestBody"] = Bytes();
+            operation["requestBody"] = BinaryBody();
         return operation;
     }
 
@@ -83,9 +83,9 @@ internal static class ConsoleOpenApi
         route switch
         {
             { Method: ConsoleRoutes.Put } => new JsonObject { ["description"] = "The file is stored." },
-            { Name: ConsoleRoutes.Contents or ConsoleRoutes.Archive } => Bytes(),
-            { Method: ConsoleRoutes.Get } => Body("The requested records.", Json, Named("Records")),
-            _ => Body("The output of the command.", Json, Named("Message")),
+            { Name: ConsoleRoutes.Contents or ConsoleRoutes.Archive } => BinaryBody(),
+            { Method: ConsoleRoutes.Get } => Body("The requested records.", Json, SchemaReference("Records")),
+            _ => Body("The output of the command.", Json, SchemaReference("Message")),
         };
 
     private static JsonObject InQuery(RouteParameter parameter) =>
@@ -121,10 +121,10 @@ internal static class ConsoleOpenApi
         return schema;
     }
 
-    private static JsonObject Bytes() =>
+    private static JsonObject BinaryBody() =>
         Body("The contents.", "application/octet-stream", new() { ["type"] = "string", ["format"] = "binary" });
 
-    private static JsonObject Named(string schema) => new() { ["$ref"] = $"#/components/schemas/{schema}" };
+    private static JsonObject SchemaReference(string schema) => new() { ["$ref"] = $"#/components/schemas/{schema}" };
 
     private static JsonObject Body(string description, string type, JsonObject schema) =>
         new()

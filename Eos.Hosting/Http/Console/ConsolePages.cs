@@ -7,9 +7,9 @@ namespace Eos.Host.Http;
 /// <summary>Serves the embedded files of the <c>Pages</c> directory, and the OpenAPI document.</summary>
 internal static class ConsolePages
 {
-    public const string Document = "openapi.json";
+    public const string OpenApiDocument = "openapi.json";
 
-    private static readonly Dictionary<string, string> Types = new()
+    private static readonly Dictionary<string, string> ContentTypes = new()
     {
         [".html"] = "text/html; charset=utf-8",
         [".js"] = "text/javascript; charset=utf-8",
@@ -21,11 +21,15 @@ internal static class ConsolePages
 
     /// <summary>Sends the file at a path relative to <c>/console</c>.</summary>
     /// <exception cref="EosException">ENOENT: no such file.</exception>
-    public static async Task AnswerAsync(HttpContext http, string path)
+    public static async Task ServeAsync(HttpContext http, string path)
     {
         var response = http.Response;
         if (http.Request.Method is not ("GET" or "HEAD"))
-            throw new HttpRefusal(StatusCodes.Status405MethodNotAllowed, Errno.NotSupported, "console pages accept only GET and HEAD");
+            throw new HttpStatusException(
+                StatusCodes.Status405MethodNotAllowed,
+                Errno.NotSupported,
+                "console pages accept only GET and HEAD"
+            );
         if (path.Length == 0)
         {
             response.Redirect($"{ConsoleEndpoint.Path}/");
@@ -34,13 +38,13 @@ internal static class ConsolePages
 
         var name = path == "/" ? "index.html" : path[1..];
         await using var file = Open(name) ?? throw new EosException(Errno.NoEntry, $"the console has no page '{name}'");
-        response.ContentType = Types[Path.GetExtension(name)];
+        response.ContentType = ContentTypes[Path.GetExtension(name)];
         response.ContentLength = file.Length;
         await file.CopyToAsync(response.Body, http.RequestAborted);
     }
 
     private static Stream? Open(string name) =>
-        name == Document
+        name == OpenApiDocument
             ? new MemoryStream(Encoding.UTF8.GetBytes(ConsoleOpenApi.Write().ToJsonString()))
             : typeof(ConsolePages).Assembly.GetManifestResourceStream($"console/{name}");
 }

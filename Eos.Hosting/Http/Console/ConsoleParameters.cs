@@ -4,11 +4,11 @@ namespace Eos.Host.Http;
 
 /// <summary>Describes a parameter for all routes that use it.</summary>
 /// <param name="Choices">The allowed values; empty allows any text.</param>
-internal sealed record ParameterMeaning(string Title, string Description = "", params string[] Choices);
+internal sealed record ConsoleParameterInfo(string Title, string Description = "", params string[] Choices);
 
 internal static class ConsoleParameters
 {
-    public static readonly Dictionary<string, ParameterMeaning> All = new()
+    public static readonly Dictionary<string, ConsoleParameterInfo> All = new()
     {
         ["after"] = new("Start after", "The listing starts after this name."),
         ["backups"] = new("Directory", "A path on the node. Required unless eos.backup.folder is set."),
@@ -74,6 +74,9 @@ internal static class ConsoleParameters
         if (name is "path" or "to" or "folder" or "backups" && value[0] != '/')
             throw new EosException(Errno.Invalid, $"'{value}' is not an absolute path");
         if (All[name].Choices is [_, ..] choices && !choices.Contains(value))
-            throw new EosException(Errno.Invalid, $"'{name}' must be one of {string.Join(", ", choices)}, not '{value}'");
+            throw new EosException(
+                Errno.Invalid,
+                $"'{name}' must be one of {string.Join(", ", choices)}, not '{value}'"
+            );
     }
 }

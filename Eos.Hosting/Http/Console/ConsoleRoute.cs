@@ -24,26 +24,26 @@ internal sealed partial record ConsoleRoute(
     public string Options { get; init; } = "";
 
     /// <summary>Additional parameters that the command does not have, in the syntax of arguments.</summary>
-    public string More { get; init; } = "";
+    public string ExtraParameters { get; init; } = "";
 
     /// <summary>The confirmation text, which states what the action loses or interrupts. May be empty.</summary>
     public string Warning { get; init; } = "";
 
     /// <summary>The required right, if it can't be derived from the verb in the admin command table.</summary>
-    public AdminRight? Needs { get; init; }
+    public AdminRight? RightOverride { get; init; }
 
     /// <summary>A handler that replaces the command, when its output is too long or has the wrong format.</summary>
-    public Func<ConsoleCall, Task>? Answer { get; init; }
+    public Func<ConsoleCall, Task>? Handler { get; init; }
 
     /// <summary>The right that the gateway requires. File commands depend on directory permissions instead.</summary>
     public AdminRight Right =>
-        Needs
+        RightOverride
         ?? AdminTable.All.Values.FirstOrDefault(row => $"{row.Noun} {row.Verb}".TrimEnd() == Verb)?.Right
         ?? AdminRight.Everybody;
 
     public IEnumerable<RouteParameter> Parameters =>
         Placeholder()
-            .Matches($"{Options} {Arguments} {More}")
+            .Matches($"{Options} {Arguments} {ExtraParameters}")
             .Select(found => new RouteParameter(found.Groups["name"].Value, found.Groups["optional"].Success));
 
     /// <summary>The command line, with its placeholders.</summary>

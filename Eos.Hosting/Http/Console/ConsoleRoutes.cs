@@ -27,7 +27,7 @@ internal static class ConsoleRoutes
 
     private static ConsoleRoute[] Session() =>
         [
-            new(Get, "session", "Get the current user and nodes", "whoami") { Answer = ConsoleLogins.DescribeAsync },
+            new(Get, "session", "Get the current user and nodes", "whoami") { Handler = ConsoleLogins.DescribeAsync },
             new(
                 Post,
                 "session/login",
@@ -35,16 +35,16 @@ internal static class ConsoleRoutes
                 ""
             )
             {
-                More = "{code?} {token?} {user?} {password?} {invitation?}",
-                Answer = ConsoleLogins.LogInAsync,
+                ExtraParameters = "{code?} {token?} {user?} {password?} {invitation?}",
+                Handler = ConsoleLogins.LogInAsync,
             },
-            new(Get, "session/methods", "List the ways to log in", "") { Answer = ConsoleLogins.ListMethodsAsync },
+            new(Get, "session/methods", "List the ways to log in", "") { Handler = ConsoleLogins.ListMethodsAsync },
             new(Post, "session/password", "Change your password", "")
             {
-                More = "{password} {replacement}",
-                Answer = ConsoleLogins.ChangePasswordAsync,
+                ExtraParameters = "{password} {replacement}",
+                Handler = ConsoleLogins.ChangePasswordAsync,
             },
-            new(Post, "session/logout", "Log out", "console logout") { Answer = ConsoleLogins.LogOutAsync },
+            new(Post, "session/logout", "Log out", "console logout") { Handler = ConsoleLogins.LogOutAsync },
             new(Post, "session/link", "Create a single-use login link", "console"),
         ];
 
@@ -53,7 +53,7 @@ internal static class ConsoleRoutes
             new(Get, "health", "List problems and recommended actions", "health"),
             new(Get, "health/files", "List the first files with missing replicas", "health files")
             {
-                Answer = ConsoleLists.FilesAtRiskAsync,
+                Handler = ConsoleLists.FilesAtRiskAsync,
             },
             new(Get, "health/log", "List warnings from the last hour", "rtlog", "* 3600 warning"),
             new(Get, "load/hour", "Get throughput, requests, latency and errors for the last hour", "io history"),
@@ -63,7 +63,7 @@ internal static class ConsoleRoutes
 
     private static ConsoleRoute[] Disks() =>
         [
-            new(Get, "disks", "List filesystems", "fs ls") { Answer = ConsoleLists.DisksAsync },
+            new(Get, "disks", "List filesystems", "fs ls") { Handler = ConsoleLists.DisksAsync },
             new(Post, "disks/add", "Add a disk", "fs add", "{node} {folder}"),
             new(Post, "disks/drain", "Drain the disk", "fs config", "{fsid} configstatus=drain")
             {
@@ -73,7 +73,7 @@ internal static class ConsoleRoutes
             new(Post, "disks/use", "Enable the disk for writing", "fs config", "{fsid} configstatus=rw"),
             new(Post, "disks/replace", "Replace the disk", "fs replace", "{fsid} {folder?}")
             {
-                Needs = AdminRight.Root,
+                RightOverride = AdminRight.Root,
                 Warning =
                     "Mount the empty disk first. If you give no directory, the old path is used and files are "
                     + "rebuilt from their other replicas. Files with no other replica are lost.",
@@ -131,21 +131,21 @@ internal static class ConsoleRoutes
             new(Get, "files", "List one page of a directory", "ls", "{path}")
             {
                 Options = "-l",
-                More = "{after?}",
-                Answer = ConsoleLists.DirectoryAsync,
+                ExtraParameters = "{after?}",
+                Handler = ConsoleLists.DirectoryAsync,
             },
             new(Get, "files/info", "Get an entry's metadata, attributes and replicas", "fileinfo", "{path}")
             {
-                Answer = ConsoleFiles.DescribeAsync,
+                Handler = ConsoleFiles.DescribeAsync,
             },
-            new(Get, Contents, "Download a file", "cp", "{path} .") { Answer = ConsoleFiles.DownloadAsync },
+            new(Get, Contents, "Download a file", "cp", "{path} .") { Handler = ConsoleFiles.DownloadAsync },
             new(Get, Archive, "Download a directory, or some of its entries, as a ZIP file", "cp", "{path} .")
             {
                 Options = "-r",
-                More = "{names?}",
-                Answer = ConsoleArchives.DownloadAsync,
+                ExtraParameters = "{names?}",
+                Handler = ConsoleArchives.DownloadAsync,
             },
-            new(Put, Contents, "Upload a file", "cp", "FILE {path}") { Answer = ConsoleFiles.UploadAsync },
+            new(Put, Contents, "Upload a file", "cp", "FILE {path}") { Handler = ConsoleFiles.UploadAsync },
             new(Post, "files/mkdir", "Create a directory", "mkdir", "{path}"),
             new(Post, "files/rename", "Rename", "mv", "{path} {to}")
             {
@@ -166,24 +166,27 @@ internal static class ConsoleRoutes
             new(Post, "files/acl", "Change an ACL entry", "acl", "{rule} {path}"),
             new(Post, "files/share", "Create a share link", "file share", "{path} {lifetime}")
             {
-                Answer = ConsoleFiles.ShareAsync,
+                Handler = ConsoleFiles.ShareAsync,
             },
             new(Get, "files/versions", "List previous versions of a file", "file versions", "{path}"),
             new(Post, "files/restore", "Restore the version", "file versions", "{path} {version}")
             {
                 Warning = "The file reverts to this version. Its current contents are kept as a new version.",
             },
-            new(Get, "bin", "List your deleted files", "recycle ls", "{date?}") { Answer = ConsoleLists.BinAsync },
+            new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
+            {
+                Handler = ConsoleLists.RecycleBinAsync,
+            },
             new(Get, "bins", "List the deleted files of all users", "recycle ls", "{date?}")
             {
                 Options = "--all",
-                Needs = AdminRight.Root,
-                Answer = ConsoleLists.BinAsync,
+                RightOverride = AdminRight.Root,
+                Handler = ConsoleLists.RecycleBinAsync,
             },
             new(Post, "bins/purge", "Delete permanently", "recycle purge")
             {
                 Options = "--all --key={key}",
-                Needs = AdminRight.Root,
+                RightOverride = AdminRight.Root,
                 Warning = "The owner will no longer be able to restore it.",
             },
             new(Post, "bin/restore", "Restore", "recycle restore", "{key}") { Options = "-p" },
@@ -238,8 +241,12 @@ internal static class ConsoleRoutes
 
     private static ConsoleRoute[] Buckets() =>
         [
-            new(Get, "buckets", "List your S3 buckets", "") { Answer = ConsoleBuckets.ListAsync },
-            new(Post, "buckets/add", "Create a bucket", "") { More = "{name}", Answer = ConsoleBuckets.AddAsync },
+            new(Get, "buckets", "List your S3 buckets", "") { Handler = ConsoleBuckets.ListAsync },
+            new(Post, "buckets/add", "Create a bucket", "")
+            {
+                ExtraParameters = "{name}",
+                Handler = ConsoleBuckets.AddAsync,
+            },
         ];
 
     private static ConsoleRoute[] People() =>

@@ -9,9 +9,9 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
 {
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private (Instant At, long Bytes) _lastChange = (start, 0);
-    private (Instant At, long Bytes) _lastJudged = (start, 0);
+    private (Instant At, long Bytes) _lastRateCheck = (start, 0);
     private long _bytes;
-    private volatile bool _isStoring;
+    private volatile bool _isCommitting;
 
     /// <summary>A task that completes when both sides have accepted the copy.</summary>
     public Task Begun => _begun.Task;
@@ -25,24 +25,24 @@ internal sealed class CopyProgress(CopySettings settings, Instant start) : IProg
     }
 
     /// <summary>Stops the stall checks once all bytes have arrived. The commit has its own timeout.</summary>
-    public void Stores() => _isStoring = true;
+    public void BeginCommit() => _isCommitting = true;
 
     /// <summary>Returns the reason to abort the copy, or null. The rate is measured over twice the timeout.</summary>
-    public string? Judge(Instant now)
+    public string? CheckForStall(Instant now)
     {
         var bytes = Bytes;
-        if (_isStoring)
+        if (_isCommitting)
             return null;
         if (bytes != _lastChange.Bytes)
             _lastChange = (now, bytes);
         if (now - _lastChange.At >= settings.Timeout)
             return $"no data was transferred for {settings.Timeout.TotalSeconds:0} s";
 
-        var time = now - _lastJudged.At;
+        var time = now - _lastRateCheck.At;
         if (time < 2 * settings.Timeout)
             return null;
-        var moved = Math.Abs(bytes - _lastJudged.Bytes); // A redirect restarts a push, so the count can drop.
-        _lastJudged = (now, bytes);
+        var moved = Math.Abs(bytes - _lastRateCheck.Bytes); // A redirect restarts a push, so the count can drop.
+        _lastRateCheck = (now, bytes);
         return moved < settings.MinRate * time.TotalSeconds
             ? $"the transfer rate was less than {settings.MinRate} bytes a second for {time.TotalSeconds:0} s"
             : null;

@@ -7,23 +7,23 @@ namespace Eos.Host.Http;
 /// <summary>The headers of a third-party COPY.</summary>
 /// <param name="IsPull">Whether the remote server is the source.</param>
 /// <param name="Remote">The remote URL. Its query may hold a token, so keep it out of logs and errors.</param>
-/// <param name="Delegated">Each <c>TransferHeaderName</c> as <c>Name</c>, to be sent only to the remote server.</param>
-/// <param name="Sums">The checksums that the client expects.</param>
-/// <param name="NeedsSum">Whether the copy fails if the remote server reports no checksum.</param>
+/// <param name="ForwardedHeaders">Each <c>TransferHeaderName</c> as <c>Name</c>, to be sent only to the remote server.</param>
+/// <param name="Checksums">The checksums that the client expects.</param>
+/// <param name="RequiresChecksum">Whether the copy fails if the remote server reports no checksum.</param>
 internal sealed record CopyRequest(
     bool IsPull,
     Uri Remote,
-    IReadOnlyList<(string Name, string Value)> Delegated,
+    IReadOnlyList<(string Name, string Value)> ForwardedHeaders,
     bool Overwrites,
-    IReadOnlyList<Checksum> Sums,
-    bool NeedsSum
+    IReadOnlyList<Checksum> Checksums,
+    bool RequiresChecksum
 )
 {
     private const string Prefix = "TransferHeader";
-    private const int MaxDelegated = 32;
+    private const int MaxForwardedHeaders = 32;
 
     /// <summary>Headers that are never forwarded, because they would change a request's meaning or target.</summary>
-    private static readonly FrozenSet<string> NotDelegated = FrozenSet.Create(
+    private static readonly FrozenSet<string> BlockedHeaders = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "",
         "Connection",
@@ -38,8 +38,8 @@ internal sealed record CopyRequest(
     );
 
     /// <summary>Checks for a third-party COPY. Grid clients expect markers even if both files are local.</summary>
-    public static bool IsOne(HttpRequest request) =>
-        request.Headers.Keys.Any(name => IsDelegated(name) || Is(name, "Source") || Is(name, "Credential"))
+    public static bool IsThirdPartyCopy(HttpRequest request) =>
+        request.Headers.Keys.Any(name => IsTransferHeader(name) || Is(name, "Source") || Is(name, "Credential"))
         || DavHeaders.IsForOtherServer(request);
 
     /// <summary>Parses the headers. Fails with EINVAL if one is invalid.</summary>
@@ -64,7 +64,7 @@ internal sealed record CopyRequest(
         return new CopyRequest(
             isPull,
             remote,
-            ReadDelegated(headers),
+            ReadForwardedHeaders(headers),
             overwrites,
             UploadHeaders.FileSums(request),
             needsSum
@@ -84,25 +84,25 @@ internal sealed record CopyRequest(
         return RemoteUrl.Parse($"{meant}://{rest}");
     }
 
-    private static List<(string Name, string Value)> ReadDelegated(IHeaderDictionary headers)
+    private static List<(string Name, string Value)> ReadForwardedHeaders(IHeaderDictionary headers)
     {
         var all = (
             from header in headers
-            where IsDelegated(header.Key)
+            where IsTransferHeader(header.Key)
             from value in header.Value
             select (Name: header.Key[Prefix.Length..], Value: value ?? "")
         ).ToList();
-        if (all.Count > MaxDelegated)
-            throw Invalid($"more than {MaxDelegated} headers begin with {Prefix}");
+        if (all.Count > MaxForwardedHeaders)
+            throw Invalid($"more than {MaxForwardedHeaders} headers begin with {Prefix}");
         foreach (var (name, value) in all)
         {
-            if (NotDelegated.Contains(name) || value.Any(sign => sign is < ' ' or > '~'))
+            if (BlockedHeaders.Contains(name) || value.Any(sign => sign is < ' ' or > '~'))
                 throw Invalid($"{Prefix}{name} can't be sent to another server");
         }
         return all;
     }
 
-    private static bool IsDelegated(string name) => name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
+    private static bool IsTransferHeader(string name) => name.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     private static bool Is(string name, string other) => name.Equals(other, StringComparison.OrdinalIgnoreCase);
 

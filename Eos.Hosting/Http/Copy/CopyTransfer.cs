@@ -11,27 +11,32 @@ namespace Eos.Host.Http;
 /// Streams one third-party copy through this node. The caller's local permissions are checked before the remote server
 /// is contacted.
 /// </summary>
-internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, RemoteServer remote, CopyProgress progress)
+internal sealed class CopyTransfer(
+    NamespaceCall call,
+    CopyRequest copyRequest,
+    RemoteServer remote,
+    CopyProgress progress
+)
 {
     private const int BlockSize = 256 << 10;
 
-    public Task RunAsync(CancellationToken cancel) => order.IsPull ? PullAsync(cancel) : PushAsync(cancel);
+    public Task RunAsync(CancellationToken cancel) => copyRequest.IsPull ? PullAsync(cancel) : PushAsync(cancel);
 
     private async Task PullAsync(CancellationToken cancel)
     {
         await RequireWritableAsync(cancel);
-        var wanted = order.Sums.Select(sum => sum.Type).DefaultIfEmpty(ChecksumType.Adler32).First();
-        using var source = await remote.SendAsync(HttpMethod.Get, request => Want(request, wanted), cancel);
+        var wanted = copyRequest.Checksums.Select(sum => sum.Type).DefaultIfEmpty(ChecksumType.Adler32).First();
+        using var source = await remote.SendAsync(HttpMethod.Get, request => AddWantDigest(request, wanted), cancel);
         if (source.StatusCode != HttpStatusCode.OK)
-            throw remote.Refusal(source);
-        var told = SumsOf(source);
-        if (told.Count == 0 && order.NeedsSum)
-            told = await AskSumsAsync(wanted, cancel);
-        RequireSame(order.Sums, told, remote.Name);
-        if (told.Count == 0 && order.Sums.Count == 0 && order.NeedsSum)
+            throw remote.ErrorFromResponse(source);
+        var told = ChecksumsOf(source);
+        if (told.Count == 0 && copyRequest.RequiresChecksum)
+            told = await GetRemoteChecksumsAsync(wanted, cancel);
+        VerifyChecksums(copyRequest.Checksums, told, remote.Name);
+        if (told.Count == 0 && copyRequest.Checksums.Count == 0 && copyRequest.RequiresChecksum)
             throw Mismatch($"{remote.Name} reports no checksum");
 
-        var options = new PutOptions((ulong?)source.Content.Headers.ContentLength, order.Overwrites)
+        var options = new PutOptions((ulong?)source.Content.Headers.ContentLength, copyRequest.Overwrites)
         {
             Query = ContentsRequests.QueryOf(call.Request),
         };
@@ -39,7 +44,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
             call.Client,
             call.Path,
             options,
-            (to, ended) => ReceiveAsync(source.Content, [.. order.Sums.Union(told)], to, ended),
+            (to, ended) => ReceiveAsync(source.Content, [.. copyRequest.Checksums.Union(told)], to, ended),
             cancel
         );
     }
@@ -49,17 +54,17 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         try
         {
             await call.Client.AskAsync<IFinal>(
-                head => new OpenWrite(head, call.Path, null, order.Overwrites, null) { IsTrial = true },
+                head => new OpenWrite(head, call.Path, null, copyRequest.Overwrites, null) { IsTrial = true },
                 cancel
             );
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
         {
-            throw HttpRefusal.OfParent(missing);
+            throw HttpStatusException.MissingParent(missing);
         }
         catch (EosException there) when (there.Why == Errno.Exists)
         {
-            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, there.Why, there.Message);
+            throw new HttpStatusException(StatusCodes.Status412PreconditionFailed, there.Why, there.Message);
         }
     }
 
@@ -84,10 +89,10 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         }
         catch (IOException broken)
         {
-            throw remote.Fails(ErrorText.Of(broken));
+            throw remote.BadGatewayError(ErrorText.Of(broken));
         }
-        RequireSame(expected, [.. sums.Finish().Values], "the received data");
-        progress.Stores();
+        VerifyChecksums(expected, [.. sums.Finish().Values], "the received data");
+        progress.BeginCommit();
     }
 
     private async Task PushAsync(CancellationToken cancel)
@@ -95,26 +100,26 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         await call.Client.OpenReadAsync(call.Path, cancel: cancel);
         var file = await call.Client.StatStoredAsync(call.Path, cancel);
         Checksum[] own = DigestHeader.Write(file.Checksum).Length > 0 ? [file.Checksum] : [];
-        RequireSame(order.Sums, own, call.Path);
-        if (!order.Overwrites)
+        VerifyChecksums(copyRequest.Checksums, own, call.Path);
+        if (!copyRequest.Overwrites)
             await RequireAbsentAsync(cancel);
-        foreach (var sum in order.Sums.Except(own))
-            RequireSame(
+        foreach (var sum in copyRequest.Checksums.Except(own))
+            VerifyChecksums(
                 [sum],
                 [await call.Client.ComputeChecksumAsync(call.Path, sum.Type, cancel, progress)],
                 call.Path
             );
 
-        Checksum[] sums = [.. own.Union(order.Sums)];
-        using (var answer = await remote.SendAsync(HttpMethod.Put, request => Offer(request, file, sums), cancel))
+        Checksum[] sums = [.. own.Union(copyRequest.Checksums)];
+        using (var answer = await remote.SendAsync(HttpMethod.Put, request => PreparePut(request, file, sums), cancel))
         {
             if (!answer.IsSuccessStatusCode)
-                throw remote.Refusal(answer);
+                throw remote.ErrorFromResponse(answer);
         }
 
-        var told = sums.Length == 0 ? [] : await AskSumsAsync(sums[0].Type, cancel);
-        RequireSame(sums, told, remote.Name);
-        if (order.NeedsSum && !told.Intersect(sums).Any())
+        var told = sums.Length == 0 ? [] : await GetRemoteChecksumsAsync(sums[0].Type, cancel);
+        VerifyChecksums(sums, told, remote.Name);
+        if (copyRequest.RequiresChecksum && !told.Intersect(sums).Any())
             throw Mismatch($"{remote.Name} reports no checksum of a type that the file has here");
     }
 
@@ -123,40 +128,44 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
     {
         using var there = await remote.SendAsync(HttpMethod.Head, _ => { }, cancel);
         if (there.IsSuccessStatusCode)
-            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{remote.Name} already has the file");
+            throw new HttpStatusException(
+                StatusCodes.Status412PreconditionFailed,
+                Errno.Exists,
+                $"{remote.Name} already has the file"
+            );
     }
 
-    private void Offer(HttpRequestMessage request, Entry file, Checksum[] sums)
+    private void PreparePut(HttpRequestMessage request, Entry file, Checksum[] sums)
     {
         request.Content = new StoredFile(call, (long)file.Size, progress);
         request.Headers.ExpectContinue = true;
         if (sums.Length > 0)
             request.Headers.TryAddWithoutValidation("Digest", string.Join(',', sums.Select(DigestHeader.Write)));
-        if (!order.Overwrites)
+        if (!copyRequest.Overwrites)
             request.Headers.TryAddWithoutValidation("If-None-Match", "*");
     }
 
     /// <summary>Gets the remote checksums, or none if HEAD is rejected, as with a presigned URL.</summary>
-    private async Task<IReadOnlyList<Checksum>> AskSumsAsync(ChecksumType wanted, CancellationToken cancel)
+    private async Task<IReadOnlyList<Checksum>> GetRemoteChecksumsAsync(ChecksumType wanted, CancellationToken cancel)
     {
-        using var answer = await remote.SendAsync(HttpMethod.Head, request => Want(request, wanted), cancel);
-        return answer.IsSuccessStatusCode ? SumsOf(answer) : [];
+        using var answer = await remote.SendAsync(HttpMethod.Head, request => AddWantDigest(request, wanted), cancel);
+        return answer.IsSuccessStatusCode ? ChecksumsOf(answer) : [];
     }
 
-    private static void Want(HttpRequestMessage request, ChecksumType type) =>
+    private static void AddWantDigest(HttpRequestMessage request, ChecksumType type) =>
         request.Headers.TryAddWithoutValidation("Want-Digest", DigestHeader.Name(type));
 
-    private IReadOnlyList<Checksum> SumsOf(HttpResponseMessage answer) =>
+    private IReadOnlyList<Checksum> ChecksumsOf(HttpResponseMessage answer) =>
         [
             .. from name in (string[])["Digest", "Repr-Digest"]
             where answer.Headers.NonValidated.Contains(name)
             from sum in DigestHeader.Read($"{answer.Headers.NonValidated[name]}")
-                ?? throw remote.Fails($"its {name} header is malformed")
+                ?? throw remote.BadGatewayError($"its {name} header is malformed")
             select sum,
         ];
 
     /// <summary>Throws if two checksums of the same type differ. Different types are not compared.</summary>
-    private static void RequireSame(IReadOnlyList<Checksum> expected, IReadOnlyList<Checksum> found, string whose)
+    private static void VerifyChecksums(IReadOnlyList<Checksum> expected, IReadOnlyList<Checksum> found, string whose)
     {
         foreach (var sum in expected)
         {
@@ -167,7 +176,7 @@ internal sealed class CopyTransfer(NamespaceCall call, CopyRequest order, Remote
         }
     }
 
-    private static HttpRefusal Mismatch(string text) =>
+    private static HttpStatusException Mismatch(string text) =>
         new(StatusCodes.Status412PreconditionFailed, Errno.Invalid, text);
 
     /// <summary>A request body that streams the local file.</summary>

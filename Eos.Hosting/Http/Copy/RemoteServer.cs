@@ -17,14 +17,14 @@ internal sealed class RemoteServer : IDisposable
     /// <summary>The retry's timeout, for servers that redirect slowly and disconnect if the body has started.</summary>
     private static readonly TimeSpan LongContinueTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly CopyRequest _order;
-    private readonly CopySources _addresses;
+    private readonly CopyRequest _copyRequest;
+    private readonly CopySourcePolicy _addresses;
     private readonly HttpClient _http;
     private readonly HttpClient _httpForRetry;
 
-    public RemoteServer(CopyRequest order, CopySources addresses, SourceAuthorities authorities, TimeSpan timeout)
+    public RemoteServer(CopyRequest order, CopySourcePolicy addresses, SourceAuthorities authorities, TimeSpan timeout)
     {
-        _order = order;
+        _copyRequest = order;
         _addresses = addresses;
         _http = CreateClient(ShortContinueTimeout);
         _httpForRetry = CreateClient(LongContinueTimeout);
@@ -36,7 +36,7 @@ internal sealed class RemoteServer : IDisposable
             handler.Expect100ContinueTimeout = timeout / 2 < continueTimeout ? timeout / 2 : continueTimeout;
             handler.ConnectCallback = (to, cancel) => ConnectAsync(to.DnsEndPoint, cancel);
             handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                authorities.Trust(certificate, chain, errors);
+                authorities.IsTrusted(certificate, chain, errors);
             return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         }
     }
@@ -47,7 +47,7 @@ internal sealed class RemoteServer : IDisposable
     /// <summary>The address of the last connection, or null if there has been none.</summary>
     public IPEndPoint? Connected { get; private set; }
 
-    public string Name => $"the {(_order.IsPull ? "source" : "destination")} {_order.Remote.Authority}";
+    public string Name => $"the {(_copyRequest.IsPull ? "source" : "destination")} {_copyRequest.Remote.Authority}";
 
     public void Dispose()
     {
@@ -57,14 +57,14 @@ internal sealed class RemoteServer : IDisposable
 
     /// <summary>Sends a request, follows redirects, and returns the final response, whatever its status.</summary>
     /// <param name="prepare">Sets the headers and body of each request.</param>
-    /// <exception cref="HttpRefusal">No final response was received.</exception>
+    /// <exception cref="HttpStatusException">No final response was received.</exception>
     public async Task<HttpResponseMessage> SendAsync(
         HttpMethod method,
         Action<HttpRequestMessage> prepare,
         CancellationToken cancel
     )
     {
-        var url = _order.Remote;
+        var url = _copyRequest.Remote;
         for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
             var answer = await SendOnceAsync(_http, new HttpRequestMessage(method, url), prepare, cancel);
@@ -73,26 +73,28 @@ internal sealed class RemoteServer : IDisposable
             using (answer)
             {
                 answer.Headers.NonValidated.TryGetValues("Location", out var location);
-                url = RemoteUrl.Resolve(url, location.ToString()) ?? throw Fails("redirected to an invalid or non-HTTP URL");
+                url = RemoteUrl.Resolve(url, location.ToString())
+                    ?? throw BadGatewayError("redirected to an invalid or non-HTTP URL");
             }
         }
-        throw Fails($"more than {MaxRedirects} redirects");
+        throw BadGatewayError($"more than {MaxRedirects} redirects");
     }
 
     /// <summary>Converts a remote error. 401 and 407 become 403, as the client's own login is not at fault.</summary>
-    public HttpRefusal Refusal(HttpResponseMessage answer)
+    public HttpStatusException ErrorFromResponse(HttpResponseMessage answer)
     {
         var text = $"{Name} answered {answer.RequestMessage!.Method} with {(int)answer.StatusCode}";
         return (int)answer.StatusCode switch
         {
-            401 or 403 or 407 => new HttpRefusal(StatusCodes.Status403Forbidden, Errno.AccessDenied, text),
-            404 => new HttpRefusal(StatusCodes.Status404NotFound, Errno.NoEntry, text),
-            >= 400 and < 500 or 507 => new HttpRefusal((int)answer.StatusCode, Errno.InputOutput, text),
-            _ => new HttpRefusal(StatusCodes.Status502BadGateway, Errno.InputOutput, text),
+            401 or 403 or 407 => new HttpStatusException(StatusCodes.Status403Forbidden, Errno.AccessDenied, text),
+            404 => new HttpStatusException(StatusCodes.Status404NotFound, Errno.NoEntry, text),
+            >= 400 and < 500 or 507 => new HttpStatusException((int)answer.StatusCode, Errno.InputOutput, text),
+            _ => new HttpStatusException(StatusCodes.Status502BadGateway, Errno.InputOutput, text),
         };
     }
 
-    public HttpRefusal Fails(string why) => new(StatusCodes.Status502BadGateway, Errno.Communication, $"{Name}: {why}");
+    public HttpStatusException BadGatewayError(string why) =>
+        new(StatusCodes.Status502BadGateway, Errno.Communication, $"{Name}: {why}");
 
     private async Task<HttpResponseMessage> SendOnceAsync(
         HttpClient http,
@@ -105,8 +107,11 @@ internal sealed class RemoteServer : IDisposable
         if (NeedsTls && url.Scheme != Uri.UriSchemeHttps)
             throw new EosException(Errno.AccessDenied, "this node transfers file contents only over TLS");
         prepare(request);
-        if ((url.Scheme, url.IdnHost, url.Port) == (_order.Remote.Scheme, _order.Remote.IdnHost, _order.Remote.Port))
-            Delegate(request);
+        if (
+            (url.Scheme, url.IdnHost, url.Port)
+            == (_copyRequest.Remote.Scheme, _copyRequest.Remote.IdnHost, _copyRequest.Remote.Port)
+        )
+            AddForwardedHeaders(request);
         var start = SystemClock.Instance.Now;
         try
         {
@@ -122,13 +127,15 @@ internal sealed class RemoteServer : IDisposable
             throw failure.GetBaseException() switch
             {
                 EosException own => own,
-                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => Fails("the response is not valid HTTP"),
-                _ => Fails(ErrorText.Of(failure)),
+                _ when failure.HttpRequestError == HttpRequestError.InvalidResponse => BadGatewayError(
+                    "the response is not valid HTTP"
+                ),
+                _ => BadGatewayError(ErrorText.Of(failure)),
             };
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Fails("the connection attempt timed out");
+            throw BadGatewayError("the connection attempt timed out");
         }
 
         bool MayBeLateRedirect(HttpRequestException failure) =>
@@ -138,9 +145,9 @@ internal sealed class RemoteServer : IDisposable
             && SystemClock.Instance.Now - start < LongContinueTimeout;
     }
 
-    private void Delegate(HttpRequestMessage request)
+    private void AddForwardedHeaders(HttpRequestMessage request)
     {
-        foreach (var (name, value) in _order.Delegated)
+        foreach (var (name, value) in _copyRequest.ForwardedHeaders)
         {
             if (!request.Headers.TryAddWithoutValidation(name, value))
                 request.Content?.Headers.TryAddWithoutValidation(name, value);
@@ -153,7 +160,10 @@ internal sealed class RemoteServer : IDisposable
         var addresses = IPAddress.TryParse(to.Host, out var literal)
             ? [literal]
             : await Dns.GetHostAddressesAsync(to.Host, cancel);
-        Exception failure = new EosException(Errno.AccessDenied, $"copies from or to {to.Host}:{to.Port} are not allowed");
+        Exception failure = new EosException(
+            Errno.AccessDenied,
+            $"copies from or to {to.Host}:{to.Port} are not allowed"
+        );
         foreach (var place in addresses.Select(one => _addresses.Admit(new(one, to.Port))).OfType<IPEndPoint>())
         {
             var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

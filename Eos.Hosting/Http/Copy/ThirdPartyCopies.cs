@@ -44,18 +44,21 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         lock (_running)
         {
             if (_running.Count >= max || 2 * _running.Count(one => one == uid) >= max)
-                throw new EosException(Errno.TryAgain, "too many copies are running on this node (eos.grid.copy.max-running)");
+                throw new EosException(
+                    Errno.TryAgain,
+                    "too many copies are running on this node (eos.grid.copy.max-running)"
+                );
             _running.Add(uid);
         }
     }
 
     /// <summary>Returns the addresses that a copy may use. A client behind a web front end counts as remote.</summary>
-    private CopySources AddressesFor(HttpContext context)
+    private CopySourcePolicy AddressesFor(HttpContext context)
     {
         var connection = context.Connection;
         string[] ofFrontEnds = ["Forwarded", "X-Forwarded-For", "X-Real-IP", HttpCaller.FrontEndHeader];
         var isForwarded = ofFrontEnds.Any(context.Request.Headers.ContainsKey);
-        return CopySources.For(
+        return CopySourcePolicy.For(
             isForwarded ? IPAddress.None : connection.RemoteIpAddress!,
             new IPEndPoint(connection.LocalIpAddress!, dataPort()),
             connection.LocalPort
@@ -69,7 +72,7 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         string? slow;
         try
         {
-            slow = await MarkAsync(call, copying, progress, remote);
+            slow = await WriteMarkersAsync(call, copying, progress, remote);
         }
         finally
         {
@@ -80,19 +83,28 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
         try
         {
             if (slow is not null && !copying.IsCompletedSuccessfully)
-                throw new HttpRefusal(StatusCodes.Status504GatewayTimeout, Errno.TimedOut, $"{remote.Name}: {slow}");
+                throw new HttpStatusException(
+                    StatusCodes.Status504GatewayTimeout,
+                    Errno.TimedOut,
+                    $"{remote.Name}: {slow}"
+                );
             await copying;
-            await SayAsync(call, progress.Marker(clock.Now, remote.Connected) + "success: Created\n");
+            await WriteLinesAsync(call, progress.Marker(clock.Now, remote.Connected) + "success: Created\n");
         }
-        catch (Exception failure) when (failure is EosException or HttpRefusal && call.Response.HasStarted)
+        catch (Exception failure) when (failure is EosException or HttpStatusException && call.Response.HasStarted)
         {
-            await SayAsync(call, $"failure: {ErrorText.Of(failure).ReplaceLineEndings(" ")}\n");
+            await WriteLinesAsync(call, $"failure: {ErrorText.Of(failure).ReplaceLineEndings(" ")}\n");
         }
     }
 
     /// <summary>Writes progress markers until the copy ends or stalls.</summary>
     /// <returns>The reason for the stall, or null if the copy ended.</returns>
-    private async Task<string?> MarkAsync(NamespaceCall call, Task copying, CopyProgress progress, RemoteServer remote)
+    private async Task<string?> WriteMarkersAsync(
+        NamespaceCall call,
+        Task copying,
+        CopyProgress progress,
+        RemoteServer remote
+    )
     {
         while (true)
         {
@@ -101,15 +113,15 @@ internal sealed class ThirdPartyCopies(HttpSettings http, Func<int> dataPort, IC
                 .WaitAsync(http.Copies!.MarkerInterval)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (progress.Begun.IsCompleted && !(isBegun && copying.IsCompleted))
-                await SayAsync(call, progress.Marker(clock.Now, remote.Connected));
+                await WriteLinesAsync(call, progress.Marker(clock.Now, remote.Connected));
             if (copying.IsCompleted)
                 return null;
-            if (progress.Judge(clock.Now) is { } slow)
+            if (progress.CheckForStall(clock.Now) is { } slow)
                 return slow;
         }
     }
 
-    private static Task SayAsync(NamespaceCall call, string lines)
+    private static Task WriteLinesAsync(NamespaceCall call, string lines)
     {
         if (!call.Response.HasStarted)
         {

@@ -38,15 +38,20 @@ internal static class DavHeaders
         if (text.Length == 0)
             throw Invalid("Destination must be a URL or an absolute path");
         if (IsForOtherServer(request))
-            throw new EosException(Errno.NotSupported, "moving to another server is not supported: copy, then delete the source");
-        return NamespaceCall.Bare(RequestPath.Of(text) ?? throw Invalid($"Destination: {RequestPath.Rule}"));
+            throw new EosException(
+                Errno.NotSupported,
+                "moving to another server is not supported: copy, then delete the source"
+            );
+        return NamespaceCall.TrimTrailingSlash(
+            RequestPath.Of(text) ?? throw Invalid($"Destination: {RequestPath.InvalidPathMessage}")
+        );
     }
 
     public static bool IsForOtherServer(HttpRequest request) =>
-        request.Headers["Destination"].ToString() is [not '/', ..] text && !IsHere(text, request);
+        request.Headers["Destination"].ToString() is [not '/', ..] text && !IsThisServer(text, request);
 
     /// <summary>Returns the duration to grant for a lock, in seconds.</summary>
-    public static int Seconds(HttpRequest request)
+    public static int LockTimeoutSeconds(HttpRequest request)
     {
         const string unit = "Second-";
         var first = request.Headers["Timeout"].ToString().Split(',')[0].Trim();
@@ -68,7 +73,7 @@ internal static class DavHeaders
             : null;
 
     /// <summary>Checks whether a URL names this server. A TLS proxy changes the scheme and default port.</summary>
-    private static bool IsHere(string text, HttpRequest request) =>
+    private static bool IsThisServer(string text, HttpRequest request) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
             ? url.Host.Equals(request.Host.Host, StringComparison.OrdinalIgnoreCase)
                 && (url.Port == request.Host.Port || (url.IsDefaultPort && request.Host.Port is null))

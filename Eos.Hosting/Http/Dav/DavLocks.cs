@@ -19,7 +19,7 @@ internal static class DavLocks
 
     private static long Now => SystemClock.Instance.Now.Seconds;
 
-    public static IEnumerable<WriteLock> In(IReadOnlyDictionary<string, string> attributes) =>
+    public static IEnumerable<WriteLock> ActiveLocksIn(IReadOnlyDictionary<string, string> attributes) =>
         WriteLock.In(attributes, Now);
 
     /// <summary>Returns an entry's attributes, or none if it does not exist or access is denied.</summary>
@@ -37,8 +37,8 @@ internal static class DavLocks
     }
 
     /// <summary>Returns the locks that cover all entries of a directory.</summary>
-    public static async Task<IReadOnlyList<WriteLock>> DeepOfAsync(NamespaceCall call, string directory) =>
-        [.. In(await AttributesAsync(call, directory)).Where(held => held.IsDeep)];
+    public static async Task<IReadOnlyList<WriteLock>> DeepLocksOfAsync(NamespaceCall call, string directory) =>
+        [.. ActiveLocksIn(await AttributesAsync(call, directory)).Where(held => held.IsDeep)];
 
     /// <summary>Evaluates the If header. Fails with ESTALE if it has lists and none is satisfied.</summary>
     public static async Task CheckAsync(NamespaceCall call, IfHeader header)
@@ -47,10 +47,10 @@ internal static class DavLocks
         {
             var path = list.Path is null
                 ? call.Name
-                : NamespaceCall.Bare(await UnicodeNames.ResolveAsync(call, list.Path));
+                : NamespaceCall.TrimTrailingSlash(await UnicodeNames.ResolveAsync(call, list.Path));
             var entry = await call.FindAsync(path);
-            var locks = await AroundAsync(call, path);
-            if (list.Holds(entry is null ? null : FileHeaders.Tag(entry), [.. locks.Select(held => held.Id)]))
+            var locks = await OwnAndParentLocksAsync(call, path);
+            if (list.IsSatisfied(entry is null ? null : FileHeaders.Tag(entry), [.. locks.Select(held => held.Id)]))
                 return;
         }
 
@@ -60,9 +60,9 @@ internal static class DavLocks
 
     /// <summary>Checks locks for a move or removal, because the parent directory does not have them.</summary>
     /// <returns>The entry's locks. If there are any, the request must submit one.</returns>
-    public static async Task<IReadOnlyList<WriteLock>> RequireAsync(NamespaceCall call, string path)
+    public static async Task<IReadOnlyList<WriteLock>> RequireLockTokenAsync(NamespaceCall call, string path)
     {
-        var locks = In(await AttributesAsync(call, path)).ToList();
+        var locks = ActiveLocksIn(await AttributesAsync(call, path)).ToList();
         if (locks.Count == 0)
             return locks;
         var uid = await call.UidAsync();
@@ -75,21 +75,21 @@ internal static class DavLocks
     {
         var entry = await call.FindAsync(call.Name);
         var wanted = await ReadAsync(call, "lockinfo");
-        var expires = Now + DavHeaders.Seconds(call.Request);
+        var expires = Now + DavHeaders.LockTimeoutSeconds(call.Request);
         if (wanted is null)
         {
-            await AnswerAsync(call, StatusCodes.Status200OK, await RefreshAsync(call, expires));
+            await SendLockAsync(call, StatusCodes.Status200OK, await RefreshAsync(call, expires));
             return;
         }
 
-        var fresh = Read(call, wanted, expires);
+        var fresh = ParseLockInfo(call, wanted, expires);
         if (entry is null)
             await CreateAsync(call);
         var tree =
             entry?.Kind == EntryKind.Directory && fresh.IsDeep ? await WalkAsync(call, call.Name, fresh) : [call.Name];
-        await TakeAsync(call, tree, fresh);
+        await AcquireAsync(call, tree, fresh);
         call.Response.Headers["Lock-Token"] = $"<{DavHeaders.TokenOf(fresh)}>";
-        await AnswerAsync(call, entry is null ? StatusCodes.Status201Created : StatusCodes.Status200OK, fresh);
+        await SendLockAsync(call, entry is null ? StatusCodes.Status201Created : StatusCodes.Status200OK, fresh);
     }
 
     public static async Task UnlockAsync(NamespaceCall call)
@@ -97,15 +97,21 @@ internal static class DavLocks
         var token = call.Request.Headers["Lock-Token"].ToString();
         if (token.Length == 0)
             throw new EosException(Errno.Invalid, "UNLOCK needs a Lock-Token");
-        var held = (await CoveringAsync(call, call.Name)).FirstOrDefault(one => one.Id == DavHeaders.LockIdOf(token))
-            ?? throw new HttpRefusal(StatusCodes.Status409Conflict, Errno.NoData, $"{call.Name} has no such lock");
+        var held = (await CoveringLocksAsync(call, call.Name)).FirstOrDefault(one =>
+            one.Id == DavHeaders.LockIdOf(token)
+        )
+            ?? throw new HttpStatusException(
+                StatusCodes.Status409Conflict,
+                Errno.NoData,
+                $"{call.Name} has no such lock"
+            );
         await ReleaseAsync(call, RootOf(call, held), held);
         call.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     /// <summary>Extends a deep lock to a tree that was moved under it.</summary>
     public static async Task ExtendAsync(NamespaceCall call, string top, WriteLock held) =>
-        await TakeAsync(call, await WalkAsync(call, top, held), held);
+        await AcquireAsync(call, await WalkAsync(call, top, held), held);
 
     /// <summary>Unlocks an entry and its descendants. The top comes last, so that a failure can be retried.</summary>
     public static async Task ReleaseAsync(NamespaceCall call, string top, WriteLock held)
@@ -119,7 +125,7 @@ internal static class DavLocks
             Dav + "lockdiscovery",
             locks.Select(held => new XElement(
                 Dav + "activelock",
-                Kind(held.IsShared ? "shared" : "exclusive"),
+                ScopeAndType(held.IsShared ? "shared" : "exclusive"),
                 new XElement(Dav + "depth", held.IsDeep ? "infinity" : "0"),
                 held.Owner.Length > 0 ? ParseStored(held.Owner) : null,
                 new XElement(Dav + "timeout", $"Second-{Math.Max(0, held.Expires - Now)}"),
@@ -128,13 +134,13 @@ internal static class DavLocks
             ))
         );
 
-    public static XElement[] Kind(string scope) =>
+    public static XElement[] ScopeAndType(string scope) =>
         [new(Dav + "lockscope", new XElement(Dav + scope)), new(Dav + "locktype", new XElement(Dav + "write"))];
 
-    private static Task AnswerAsync(NamespaceCall call, int status, WriteLock held) =>
-        DavXml.AnswerAsync(call, status, "prop", new[] { Discovery([held]) }.ToAsyncEnumerable());
+    private static Task SendLockAsync(NamespaceCall call, int status, WriteLock held) =>
+        DavXml.SendXmlAsync(call, status, "prop", new[] { Discovery([held]) }.ToAsyncEnumerable());
 
-    private static WriteLock Read(NamespaceCall call, XElement wanted, long expires)
+    private static WriteLock ParseLockInfo(NamespaceCall call, XElement wanted, long expires)
     {
         var scope = wanted.Elements(Dav + "lockscope").Elements().FirstOrDefault()?.Name;
         var owner = wanted.Element(Dav + "owner") is { } element ? TextOf(element) : "";
@@ -158,12 +164,12 @@ internal static class DavLocks
         }
         catch (EosException missing) when (missing.Why == Errno.NoEntry)
         {
-            throw HttpRefusal.OfParent(missing);
+            throw HttpStatusException.MissingParent(missing);
         }
     }
 
     /// <summary>Locks all paths or none. A lock that can't be rolled back after a failure expires.</summary>
-    private static async Task TakeAsync(NamespaceCall call, List<string> paths, WriteLock fresh)
+    private static async Task AcquireAsync(NamespaceCall call, List<string> paths, WriteLock fresh)
     {
         var taken = 0;
         try
@@ -181,7 +187,7 @@ internal static class DavLocks
 
     private static async Task<WriteLock> RefreshAsync(NamespaceCall call, long expires)
     {
-        var held = (await CoveringAsync(call, call.Name)).FirstOrDefault(one => IsSubmitted(call, one))
+        var held = (await CoveringLocksAsync(call, call.Name)).FirstOrDefault(one => IsSubmitted(call, one))
             ?? throw new EosException(Errno.Stale, $"the If header names no lock on {call.Name}");
         var longer = held with { Expires = expires };
         foreach (var path in await TreeOfAsync(call, RootOf(call, held), held))
@@ -199,12 +205,14 @@ internal static class DavLocks
     private static string RootOf(NamespaceCall call, WriteLock held) =>
         NamespaceCall.IsWithin(call.Name, held.Root) ? held.Root : call.Name;
 
-    private static async Task<IEnumerable<WriteLock>> CoveringAsync(NamespaceCall call, string path) =>
-        In(await AttributesAsync(call, path)).Concat(await DeepOfAsync(call, NamespaceCall.ParentOf(path)));
+    private static async Task<IEnumerable<WriteLock>> CoveringLocksAsync(NamespaceCall call, string path) =>
+        ActiveLocksIn(await AttributesAsync(call, path))
+            .Concat(await DeepLocksOfAsync(call, NamespaceCall.ParentOf(path)));
 
     /// <summary>Returns the locks of an entry and its parent; clients name both to create or remove it.</summary>
-    private static async Task<IEnumerable<WriteLock>> AroundAsync(NamespaceCall call, string path) =>
-        In(await AttributesAsync(call, path)).Concat(In(await AttributesAsync(call, NamespaceCall.ParentOf(path))));
+    private static async Task<IEnumerable<WriteLock>> OwnAndParentLocksAsync(NamespaceCall call, string path) =>
+        ActiveLocksIn(await AttributesAsync(call, path))
+            .Concat(ActiveLocksIn(await AttributesAsync(call, NamespaceCall.ParentOf(path))));
 
     private static async Task<List<string>> TreeOfAsync(NamespaceCall call, string top, WriteLock held) =>
         held.IsDeep && await call.FindAsync(top) is { Kind: EntryKind.Directory }
@@ -235,7 +243,7 @@ internal static class DavLocks
 
     private static async Task RequireNoConflictAsync(NamespaceCall call, string file, WriteLock fresh)
     {
-        var locks = In(await AttributesAsync(call, file));
+        var locks = ActiveLocksIn(await AttributesAsync(call, file));
         if (locks.FirstOrDefault(held => !held.IsShared || !fresh.IsShared) is { } conflict)
             throw DavRules.Locked(conflict).At(file).ToException();
     }

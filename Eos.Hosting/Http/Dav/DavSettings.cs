@@ -10,9 +10,9 @@ internal sealed record DavSettings(int Port, int TlsPort, bool IsAtHttpPorts)
 {
     private static readonly Lazy<DavSettings> Default = new(() => From(new Settings(Settings.Reference, "eos.dav")));
 
-    public DefaultEndPoint Place(IPAddress address) => new(address, Port, "eos.dav.port", Default.Value.Port);
+    public DefaultEndPoint EndPoint(IPAddress address) => new(address, Port, "eos.dav.port", Default.Value.Port);
 
-    public DefaultEndPoint SecurePlace(IPAddress address) =>
+    public DefaultEndPoint TlsEndPoint(IPAddress address) =>
         new(address, TlsPort, "eos.dav.ssl-port", Default.Value.TlsPort);
 
     public static DavSettings From(Settings s)

@@ -38,15 +38,15 @@ internal static class DavTrees
         var failures = new List<(string Path, EosException Error)>();
         await CopyAsync(call, call.Name, source, to, target, isDeep: depth != 0, failures);
         if (failures.Count > 0)
-            await ReportAsync(call, failures);
+            await ReportFailuresAsync(call, failures);
         else
-            Answer(call, target);
+            SetSuccessStatus(call, target);
     }
 
     public static async Task MoveAsync(NamespaceCall call)
     {
         var (source, to, target) = await PrepareAsync(call);
-        var locks = await DavLocks.RequireAsync(call, call.Name);
+        var locks = await DavLocks.RequireLockTokenAsync(call, call.Name);
         if (target is null)
             await call.Client.RenameAsync(call.Name, to, overwrite: false, call.Cancel);
         else
@@ -54,7 +54,7 @@ internal static class DavTrees
 
         // Locks do not move with the resource.
         var above =
-            source.Kind == EntryKind.Directory ? await DavLocks.DeepOfAsync(call, NamespaceCall.ParentOf(to)) : [];
+            source.Kind == EntryKind.Directory ? await DavLocks.DeepLocksOfAsync(call, NamespaceCall.ParentOf(to)) : [];
         foreach (var held in locks.ExceptBy(above.Select(one => one.Id), one => one.Id))
             await DavLocks.ReleaseAsync(call, to, held);
         foreach (
@@ -63,18 +63,18 @@ internal static class DavTrees
                 .ExceptBy(locks.Select(one => one.Id), one => one.Id)
         )
             await DavLocks.ExtendAsync(call, to, held);
-        Answer(call, target);
+        SetSuccessStatus(call, target);
     }
 
     /// <summary>Deletes a directory, which must be empty unless <paramref name="takesAll"/> is set.</summary>
     public static async Task DeleteDirectoryAsync(NamespaceCall call, bool takesAll)
     {
-        await DavLocks.RequireAsync(call, call.Name);
+        await DavLocks.RequireLockTokenAsync(call, call.Name);
         call.Response.StatusCode = StatusCodes.Status204NoContent;
         if (!takesAll)
             await call.Client.RemoveDirectoryAsync(call.Name, call.Cancel);
         else if (await RemoveTreeAsync(call, call.Name) is ([var first, ..] failures, var hasRemoved))
-            await (hasRemoved ? ReportAsync(call, failures) : throw first.Error);
+            await (hasRemoved ? ReportFailuresAsync(call, failures) : throw first.Error);
     }
 
     private static async Task<(List<(string Path, EosException Error)> Failures, bool HasRemoved)> RemoveTreeAsync(
@@ -96,8 +96,8 @@ internal static class DavTrees
         );
     }
 
-    private static Task ReportAsync(NamespaceCall call, List<(string Path, EosException Error)> failures) =>
-        DavXml.AnswerAsync(
+    private static Task ReportFailuresAsync(NamespaceCall call, List<(string Path, EosException Error)> failures) =>
+        DavXml.SendXmlAsync(
             call,
             StatusCodes.Status207MultiStatus,
             "multistatus",
@@ -123,16 +123,23 @@ internal static class DavTrees
         await Preconditions.CheckAsync(call);
         var parent = NamespaceCall.ParentOf(to);
         if (await call.FindAsync(parent) is not { Kind: EntryKind.Directory })
-            throw HttpRefusal.OfParent(new EosException(Errno.NoEntry, $"{parent}: no such directory"));
+            throw HttpStatusException.MissingParent(new EosException(Errno.NoEntry, $"{parent}: no such directory"));
 
         var target = await call.FindAsync(to);
         var realTo = target is null
             ? NamespaceCall.Join(await RealPathAsync(call, parent), to[(to.LastIndexOf('/') + 1)..])
             : await RealPathAsync(call, to);
         if (Overlap(call.Name, to) || Overlap(await RealPathAsync(call, call.Name), realTo))
-            throw new EosException(Errno.NotPermitted, "source and destination are the same, or one contains the other");
+            throw new EosException(
+                Errno.NotPermitted,
+                "source and destination are the same, or one contains the other"
+            );
         if (target is not null && !overwrites)
-            throw new HttpRefusal(StatusCodes.Status412PreconditionFailed, Errno.Exists, $"{to} already exists");
+            throw new HttpStatusException(
+                StatusCodes.Status412PreconditionFailed,
+                Errno.Exists,
+                $"{to} already exists"
+            );
         return (source, to, target);
     }
 
@@ -145,7 +152,7 @@ internal static class DavTrees
     /// <summary>Replaces a file with a file atomically. Other targets are removed after a trial move.</summary>
     private static async Task MoveOverAsync(NamespaceCall call, string to)
     {
-        await DavLocks.RequireAsync(call, to);
+        await DavLocks.RequireLockTokenAsync(call, to);
         try
         {
             await call.Client.RenameOverAsync(call.Name, to, call.Cancel);
@@ -166,7 +173,7 @@ internal static class DavTrees
     /// <summary>Checks that a target can be removed or, if <c>goes</c> is false, only emptied.</summary>
     private static async Task RequireRemovableAsync(NamespaceCall call, string path, bool goes)
     {
-        await DavLocks.RequireAsync(call, path);
+        await DavLocks.RequireLockTokenAsync(call, path);
         await call.Client.AskAsync<TreeDone>(
             head => new RemoveTree(head, path) { IsTrial = true, KeepsHistory = goes },
             call.Cancel
@@ -293,6 +300,6 @@ internal static class DavTrees
             .Client.ListAsync(path, detailed: true, call.Cancel)
             .Where(entry => EntryRoles.OfName(entry.Name).IsListed());
 
-    private static void Answer(NamespaceCall call, Entry? replaced) =>
+    private static void SetSuccessStatus(NamespaceCall call, Entry? replaced) =>
         call.Response.StatusCode = replaced is null ? StatusCodes.Status201Created : StatusCodes.Status204NoContent;
 }

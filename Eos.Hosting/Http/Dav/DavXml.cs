@@ -15,7 +15,7 @@ internal static class DavXml
     /// <summary>The max number of elements and attributes. With the name limit, it bounds a body's text.</summary>
     public const int MaxNodes = 4096;
 
-    private static readonly XmlWriterSettings Writing = new()
+    private static readonly XmlWriterSettings WriterSettings = new()
     {
         OmitXmlDeclaration = true,
         NewLineHandling = NewLineHandling.Entitize,
@@ -34,7 +34,9 @@ internal static class DavXml
             return null;
 
         var element = Parse(bytes);
-        return element.Name == Dav + root ? element : throw new EosException(Errno.Invalid, $"the body is not a {root} element");
+        return element.Name == Dav + root
+            ? element
+            : throw new EosException(Errno.Invalid, $"the body is not a {root} element");
     }
 
     /// <summary>Parses XML. Fails with EINVAL if it is malformed or too large.</summary>
@@ -56,7 +58,7 @@ internal static class DavXml
     public static string TextOf(XElement element)
     {
         var text = new StringBuilder();
-        using (var writer = XmlWriter.Create(text, Writing))
+        using (var writer = XmlWriter.Create(text, WriterSettings))
             element.WriteTo(writer);
         return text.ToString();
     }
@@ -80,7 +82,7 @@ internal static class DavXml
         );
 
     /// <summary>Sends a root element, streaming its children as they are produced.</summary>
-    public static async Task AnswerAsync(
+    public static async Task SendXmlAsync(
         NamespaceCall call,
         int status,
         string root,

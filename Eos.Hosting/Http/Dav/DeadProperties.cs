@@ -23,7 +23,7 @@ internal static class DeadProperties
     /// <summary>The property with which Windows sets the modification time. It is also stored.</summary>
     private static XName Win32LastModified => "{urn:schemas-microsoft-com:}Win32LastModifiedTime";
 
-    public static IEnumerable<XElement> In(IReadOnlyDictionary<string, string> attributes) =>
+    public static IEnumerable<XElement> FromAttributes(IReadOnlyDictionary<string, string> attributes) =>
         from attribute in attributes
         where attribute.Key.StartsWith(DavRules.PropertyPrefix, StringComparison.Ordinal)
         let property = ParseStored(attribute.Value)
@@ -52,7 +52,7 @@ internal static class DeadProperties
             await ApplyAsync(call, changes);
 
         var response = Response(call.Path, changes.Keys.Select(name => (StatusOf(name), new XElement(name))));
-        await AnswerAsync(
+        await SendXmlAsync(
             call,
             StatusCodes.Status207MultiStatus,
             "multistatus",
@@ -68,9 +68,9 @@ internal static class DeadProperties
     public static async Task CopyAsync(NamespaceCall call, string from, string to)
     {
         var changes = new Dictionary<string, string>();
-        foreach (var property in In(await call.Client.AttributesAsync(to, call.Cancel)))
+        foreach (var property in FromAttributes(await call.Client.AttributesAsync(to, call.Cancel)))
             changes[KeyOf(property.Name)] = "";
-        foreach (var property in In(await call.Client.AttributesAsync(from, call.Cancel)))
+        foreach (var property in FromAttributes(await call.Client.AttributesAsync(from, call.Cancel)))
             changes[KeyOf(property.Name)] = TextOf(property);
         if (changes.Count > 0)
             await call.Client.SetAttributesAsync(to, changes, cancel: call.Cancel);

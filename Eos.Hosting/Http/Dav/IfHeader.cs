@@ -32,7 +32,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
         for (var rest = header.AsSpan().Trim(); !rest.IsEmpty; rest = rest.TrimStart())
         {
             if (rest[0] == '<')
-                resource = RequestPath.Of(Take(ref rest, '>')) ?? throw Malformed();
+                resource = RequestPath.Of(ReadDelimited(ref rest, '>')) ?? throw Malformed();
             rest = rest.TrimStart();
             if (!rest.StartsWith('(') || lists.Count == MaxLists)
                 throw Malformed();
@@ -54,7 +54,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
             if (rest is not ['<' or '[', ..])
                 throw Malformed();
             var isTag = rest[0] == '[';
-            conditions.Add(new Condition(isNot, isTag, Take(ref rest, isTag ? ']' : '>')));
+            conditions.Add(new Condition(isNot, isTag, ReadDelimited(ref rest, isTag ? ']' : '>')));
             rest = rest.TrimStart();
         } while (!rest.StartsWith(')'));
 
@@ -63,7 +63,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
     }
 
     /// <summary>Consumes a delimited value and returns the text between the delimiters.</summary>
-    private static string Take(ref ReadOnlySpan<char> rest, char closing)
+    private static string ReadDelimited(ref ReadOnlySpan<char> rest, char closing)
     {
         var end = rest.IndexOf(closing);
         var inner = end > 0 ? rest[1..end].ToString() : throw Malformed();
@@ -78,7 +78,7 @@ internal sealed record IfHeader(ImmutableArray<IfHeader.List> Lists)
     internal sealed record List(string? Path, ImmutableArray<Condition> Conditions)
     {
         /// <summary>Checks all conditions against the resource's entity tag (null if none) and its locks.</summary>
-        public bool Holds(string? tag, IReadOnlyCollection<string> lockIds) =>
+        public bool IsSatisfied(string? tag, IReadOnlyCollection<string> lockIds) =>
             Conditions.All(one =>
                 one.IsNot != (one.IsTag ? one.Value == tag : lockIds.Contains(DavHeaders.LockIdOf(one.Value)))
             );

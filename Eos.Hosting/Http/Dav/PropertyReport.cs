@@ -11,27 +11,27 @@ using static Eos.Host.Http.DavXml;
 namespace Eos.Host.Http;
 
 /// <summary>Handles PROPFIND for an entry and, with depth 1, for a directory's entries.</summary>
-/// <param name="named">The requested properties, or null for all.</param>
+/// <param name="requested">The requested properties, or null for all.</param>
 /// <param name="onlyNames">Whether to omit the values.</param>
-internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? named, bool onlyNames)
+internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? requested, bool onlyNames)
 {
     /// <summary>The max number of requested properties, since each is returned for every entry.</summary>
-    public const int MaxNamed = 256;
+    public const int MaxRequestedProperties = 256;
 
-    private ulong? _free;
+    private ulong? _freeBytes;
     private IReadOnlyList<WriteLock> _deepLocks = [];
 
     private static XNamespace OwnCloud => "http://owncloud.org/ns";
 
-    private static XName Locks => Dav + "lockdiscovery";
+    private static XName LockDiscovery => Dav + "lockdiscovery";
 
-    private static XName Free => Dav + "quota-available-bytes";
+    private static XName QuotaAvailableBytes => Dav + "quota-available-bytes";
 
     /// <summary>Whether attributes must be read, which costs a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
-        named is null
-        || named.Any(name =>
-            name == Locks || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
+        requested is null
+        || requested.Any(name =>
+            name == LockDiscovery || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
         );
 
     public static async Task FindAsync(NamespaceCall call)
@@ -42,20 +42,20 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         var onlyNames = question?.Element(Dav + "propname") is not null;
         if (question is not null && named is null && !onlyNames && question.Element(Dav + "allprop") is null)
             throw new EosException(Errno.Invalid, "propfind needs prop, propname or allprop");
-        if (named?.Count > MaxNamed)
-            throw new EosException(Errno.Invalid, $"more than {MaxNamed} properties were requested");
+        if (named?.Count > MaxRequestedProperties)
+            throw new EosException(Errno.Invalid, $"more than {MaxRequestedProperties} properties were requested");
 
         var depth = DavHeaders.Depth(call.Request) ?? DavHeaders.Infinity;
         var lists = depth > 0 && entry.Kind == EntryKind.Directory;
         if (lists && depth > 1)
-            await AnswerAsync(
+            await SendXmlAsync(
                 call,
                 StatusCodes.Status403Forbidden,
                 "error",
                 new[] { new XElement(Dav + "propfind-finite-depth") }.ToAsyncEnumerable()
             );
         else
-            await AnswerAsync(
+            await SendXmlAsync(
                 call,
                 StatusCodes.Status207MultiStatus,
                 "multistatus",
@@ -65,10 +65,10 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
 
     private async IAsyncEnumerable<XElement> ReportAsync(Entry top, bool lists)
     {
-        if (named?.Contains(Free) == true && top.Kind == EntryKind.Directory)
-            _free = await FindFreeAsync();
-        if (named?.Contains(Locks) != false)
-            _deepLocks = await DavLocks.DeepOfAsync(
+        if (requested?.Contains(QuotaAvailableBytes) == true && top.Kind == EntryKind.Directory)
+            _freeBytes = await FindFreeAsync();
+        if (requested?.Contains(LockDiscovery) != false)
+            _deepLocks = await DavLocks.DeepLocksOfAsync(
                 call,
                 top.Kind == EntryKind.Directory ? call.Name : NamespaceCall.ParentOf(call.Name)
             );
@@ -89,20 +89,21 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
     {
         var attributes =
             NeedsAttributes && entry.Attributes.Extended ? await DavLocks.AttributesAsync(call, path) : NoOptions;
-        var locks = DavLocks.In(attributes).UnionBy(_deepLocks, held => held.Id);
-        var live = LiveOf(path, entry, ContentTypes.Find(path, attributes), locks);
-        var all = DeadProperties.In(attributes).UnionBy(live, property => property.Name);
+        var locks = DavLocks.ActiveLocksIn(attributes).UnionBy(_deepLocks, held => held.Id);
+        var live = LivePropertiesOf(path, entry, ContentTypes.Find(path, attributes), locks);
+        var all = DeadProperties.FromAttributes(attributes).UnionBy(live, property => property.Name);
         var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(path, "") : path;
-        if (named is null)
+        if (requested is null)
             return Response(
                 href,
                 all.Select(one => (StatusCodes.Status200OK, onlyNames ? new XElement(one.Name) : one))
             );
 
-        var known = all.UnionBy(OnRequest(entry), property => property.Name).ToDictionary(property => property.Name);
+        var known = all.UnionBy(ExplicitOnlyProperties(entry), property => property.Name)
+            .ToDictionary(property => property.Name);
         return Response(
             href,
-            named.Select(name =>
+            requested.Select(name =>
                 known.TryGetValue(name, out var property)
                     ? (StatusCodes.Status200OK, property)
                     : (StatusCodes.Status404NotFound, new XElement(name))
@@ -110,7 +111,12 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         );
     }
 
-    private static IEnumerable<XElement> LiveOf(string path, Entry entry, string type, IEnumerable<WriteLock> locks)
+    private static IEnumerable<XElement> LivePropertiesOf(
+        string path,
+        Entry entry,
+        string type,
+        IEnumerable<WriteLock> locks
+    )
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
         var times = entry.Attributes.Times;
@@ -130,19 +136,19 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? n
         yield return new(Dav + "getcontentlength", entry.Size);
         yield return new(Dav + "getetag", FileHeaders.Tag(entry));
 
-        static XElement Supported(string scope) => new(Dav + "lockentry", DavLocks.Kind(scope));
+        static XElement Supported(string scope) => new(Dav + "lockentry", DavLocks.ScopeAndType(scope));
     }
 
     /// <summary>Returns the properties that <c>allprop</c> omits.</summary>
-    private IEnumerable<XElement> OnRequest(Entry entry)
+    private IEnumerable<XElement> ExplicitOnlyProperties(Entry entry)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
         yield return new(OwnCloud + "id", isDirectory ? entry.Id : new FileId(entry.Id).Inode);
         yield return new(OwnCloud + "size", entry.Size);
         if (isDirectory)
             yield return new(Dav + "quota-used-bytes", entry.Size);
-        if (isDirectory && _free is { } free)
-            yield return new(Free, free);
+        if (isDirectory && _freeBytes is { } free)
+            yield return new(QuotaAvailableBytes, free);
     }
 
     /// <summary>Returns the free space in bytes, or null if the caller may not read it.</summary>

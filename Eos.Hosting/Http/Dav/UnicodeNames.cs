@@ -12,7 +12,11 @@ internal static class UnicodeNames
     /// <summary>Returns the path with each name in its stored form. Names that do not exist are unchanged.</summary>
     public static async ValueTask<string> ResolveAsync(NamespaceCall call, string path)
     {
-        if (!call.IsDav || Ascii.IsValid(path) || await call.FindAsync(NamespaceCall.Bare(path)) is not null)
+        if (
+            !call.IsDav
+            || Ascii.IsValid(path)
+            || await call.FindAsync(NamespaceCall.TrimTrailingSlash(path)) is not null
+        )
             return path;
 
         var resolved = "";

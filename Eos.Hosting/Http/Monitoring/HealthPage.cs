@@ -16,7 +16,7 @@ public sealed record Health(
 /// <summary>Serves <c>/health</c> as JSON, with status 200 if the node is up and 503 otherwise.</summary>
 internal static class HealthPage
 {
-    public static Task AnswerAsync(HttpContext http, Health health)
+    public static Task WriteAsync(HttpContext http, Health health)
     {
         http.Response.StatusCode =
             health.State == "up" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;

@@ -31,10 +31,10 @@ internal sealed class HttpMeter : IDisposable
     }
 
     /// <summary>Starts measuring a request. Dispose the result when the request ends.</summary>
-    public Measured Begin(string port, HttpContext http)
+    public RequestScope Begin(string port, HttpContext http)
     {
         _active.Add(1, new KeyValuePair<string, object?>("port", port));
-        return new Measured(
+        return new RequestScope(
             this,
             port,
             http,
@@ -67,7 +67,7 @@ internal sealed class HttpMeter : IDisposable
         _seconds.Record(Stopwatch.GetElapsedTime(began).TotalSeconds, portTag, methodTag);
     }
 
-    internal readonly struct Measured(HttpMeter meter, string port, HttpContext http, long began, Activity? span)
+    internal readonly struct RequestScope(HttpMeter meter, string port, HttpContext http, long began, Activity? span)
         : IDisposable
     {
         public void Dispose()

@@ -9,8 +9,8 @@ namespace Eos.Host.Http;
 internal sealed class MetricsPage : IDisposable
 {
     /// <summary>The max number of series per metric. The exporter allocates memory for all of them up front.</summary>
-    private const int DefaultSeries = 40,
-        ManySeries = 1000;
+    private const int DefaultSeriesLimit = 40,
+        HighSeriesLimit = 1000;
 
     private static readonly double[] Buckets =
     [
@@ -31,7 +31,7 @@ internal sealed class MetricsPage : IDisposable
     ];
 
     /// <summary>The prefixes of the metrics that have a series per method and status, node, or space.</summary>
-    private static readonly string[] WithManySeries = ["eos_http_request", "eos_node_", "eos_space_"];
+    private static readonly string[] HighCardinalityPrefixes = ["eos_http_request", "eos_node_", "eos_space_"];
 
     private readonly MeterProvider _provider;
     private readonly PrometheusText _text = new();
@@ -48,7 +48,7 @@ internal sealed class MetricsPage : IDisposable
     }
 
     /// <summary>Sends the metrics in text format 0.0.4, because OpenMetrics requires units in names.</summary>
-    public Task AnswerAsync(HttpContext http)
+    public Task WriteAsync(HttpContext http)
     {
         http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
         lock (_reader)
@@ -67,9 +67,11 @@ internal sealed class MetricsPage : IDisposable
                 ? new ExplicitBucketHistogramConfiguration { Boundaries = Buckets }
                 : new MetricStreamConfiguration();
         var isCounter = kind == typeof(Counter<>) || kind == typeof(ObservableCounter<>);
-        var hasMany = WithManySeries.Any(prefix => instrument.Name.StartsWith(prefix, StringComparison.Ordinal));
+        var hasMany = HighCardinalityPrefixes.Any(prefix =>
+            instrument.Name.StartsWith(prefix, StringComparison.Ordinal)
+        );
         view.Name = isCounter ? $"{instrument.Name}_total" : instrument.Name;
-        view.CardinalityLimit = hasMany ? ManySeries : DefaultSeries;
+        view.CardinalityLimit = hasMany ? HighSeriesLimit : DefaultSeriesLimit;
         return view;
     }
 }

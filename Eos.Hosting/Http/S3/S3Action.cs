@@ -62,7 +62,7 @@ internal sealed record S3Action(string Name, string? Key)
         ];
         var context = PolicyCondition.ContextOf(
             CallerCredentials.HostOf(call.Http.Connection.RemoteIpAddress!),
-            call.Parts.Clock.Now
+            call.Dependencies.Clock.Now
         );
         return new(
             [Name, .. ImpliedBy(headers)],
@@ -81,7 +81,7 @@ internal sealed record S3Action(string Name, string? Key)
         if (scope.Bucket.Length == 0 || Name == "ListAllMyBuckets")
             return true;
         if (
-            (call.Named?.Name ?? call.Request.Bucket) != scope.Bucket
+            (call.RequestedBucket?.Name ?? call.Request.Bucket) != scope.Bucket
             || ImpliedBy(Headers ?? call.Request.Headers)
                 .Append(Name)
                 .Any(name =>

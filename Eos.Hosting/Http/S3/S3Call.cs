@@ -13,9 +13,9 @@ namespace Eos.Host.Http;
 
 /// <summary>The dependencies shared by all S3 requests.</summary>
 /// <param name="NeedsTls">Whether this node transfers file contents only over TLS.</param>
-internal sealed record S3Parts(
+internal sealed record S3Dependencies(
     S3Settings Settings,
-    Func<EosClient> Node,
+    Func<EosClient> NodeClient,
     CallerResolver Callers,
     bool NeedsTls,
     IClock Clock
@@ -27,13 +27,13 @@ internal sealed record S3Parts(
     public OwnerNames Names { get; init; } = new();
 
     /// <summary>A client with root rights, for reads before the caller is authenticated.</summary>
-    public EosClient Own => CallerResolver.OwnClient(Node(), "s3");
+    public EosClient RootClient => CallerResolver.RootClient(NodeClient(), "s3");
 
     /// <param name="user">The caller, or null if anonymous.</param>
     /// <param name="grant">The grant to use; an anonymous caller then gets a ticket as nobody.</param>
     public EosClient ClientFor(HttpContext http, Owner? user, GrantQuery? grant = null) =>
         Callers.ClientFor(
-            Node(),
+            NodeClient(),
             new CallerCredentials(
                 http.Request.Scheme,
                 CallerCredentials.HostOf(http.Connection.RemoteIpAddress!),
@@ -54,8 +54,8 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     /// <summary>Whether the bucket's path is a symbolic link to the directory.</summary>
     public bool IsLink { get; init; }
 
-    /// <summary>Whether the bucket came from <see cref="KnownBuckets"/> and may be out of date.</summary>
-    public bool IsGuess { get; init; }
+    /// <summary>Whether the bucket came from <see cref="BucketCache"/> and may be out of date.</summary>
+    public bool IsCached { get; init; }
 
     public Owner Owner => Record.Owner;
 
@@ -66,25 +66,30 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     public GrantList Grants => GrantList.Parse(this[BucketSettings.GrantsKey], Owner.Uid);
 
     /// <summary>The directory's id as a path, which stays valid if a link to it is changed.</summary>
-    public string Number => $"cid:{Record.Id.Value}";
+    public string IdPath => $"cid:{Record.Id.Value}";
 
     public string? this[string attribute] => Record.Attributes.GetValueOrDefault(attribute);
 
     public KeyAddress At(string key) => new(Path, Record.Id, key);
 
     /// <summary>Looks up a bucket by name. Returns null if it does not exist.</summary>
-    public static async Task<Bucket?> FindAsync(S3Parts parts, string name, CancellationToken cancel)
+    public static async Task<Bucket?> FindAsync(S3Dependencies parts, string name, CancellationToken cancel)
     {
         if (Namespace.EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
             return null;
         var path = $"{parts.Settings.Buckets}/{name}";
         try
         {
-            var entry = await parts.Own.InfoAsync(path, cancel);
+            var entry = await parts.RootClient.InfoAsync(path, cancel);
             var found = entry switch
             {
                 DirectoryInformation directory => directory.Directory,
-                FileInformation { File: { IsLink: true } link } => await FollowAsync(parts.Own, path, link, cancel),
+                FileInformation { File: { IsLink: true } link } => await FollowAsync(
+                    parts.RootClient,
+                    path,
+                    link,
+                    cancel
+                ),
                 _ => null,
             };
             return found is null ? null : new(name, path, found) { IsLink = entry is FileInformation };
@@ -120,18 +125,24 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
 
 /// <summary>An S3 request with its authenticated caller.</summary>
 /// <param name="Signer">The signer, or null for an anonymous request.</param>
-internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts, Signer? Signer, UserBook Users)
+internal sealed record S3Call(
+    HttpContext Http,
+    S3Request Request,
+    S3Dependencies Dependencies,
+    Signer? Signer,
+    UserBook Users
+)
 {
     /// <summary>The bucket that the request names, or null if there is none.</summary>
-    public Bucket? Named { get; init; }
+    public Bucket? RequestedBucket { get; init; }
 
-    public Bucket Bucket => Named ?? throw Bucket.Missing();
+    public Bucket Bucket => RequestedBucket ?? throw Bucket.Missing();
 
     /// <summary>A client with the caller's normal permissions plus those from the bucket policy.</summary>
     public EosClient Client =>
-        Named is { HasPolicy: true } bucket
+        RequestedBucket is { HasPolicy: true } bucket
             ? ClientFor(bucket, new GrantQuery(bucket.At(""), default, null) { IsPolicyOnly = true })
-            : Parts.ClientFor(Http, Signer?.Key.User);
+            : Dependencies.ClientFor(Http, Signer?.Key.User);
 
     /// <summary>The policy action that the request performs.</summary>
     public S3Action Action { get; private init; } = new("", null);
@@ -145,7 +156,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
 
     public CancellationToken Cancel => Http.RequestAborted;
 
-    public DateTimeOffset Now => Parts.Clock.Now.ToDateTimeOffset();
+    public DateTimeOffset Now => Dependencies.Clock.Now.ToDateTimeOffset();
 
     /// <summary>Whether the bucket policy allows the request. Decides only a new object's owner, not access.</summary>
     public bool IsAllowedByPolicy =>
@@ -188,7 +199,7 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     public EosClient ClientFor(S3Right right) => ClientFor(Bucket, new GrantQuery(Bucket.At(""), right, null));
 
     public EosClient ClientFor(Bucket bucket, GrantQuery grant) =>
-        Parts.ClientFor(
+        Dependencies.ClientFor(
             Http,
             Signer?.Key.User,
             bucket.HasPolicy ? grant with { Policy = Action.ToRequest(this) }
@@ -206,13 +217,13 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
     }
 
     /// <summary>Opens the body as a stream that verifies its declared length, checksums and signatures.</summary>
-    public Payload OpenBody(PayloadTerms terms)
+    public Payload OpenBody(PayloadOptions terms)
     {
         var hash = Request.Header("x-amz-content-sha256") ?? SignatureV4.Unsigned;
         if (hash.StartsWith("STREAMING-", StringComparison.Ordinal))
         {
             var chunks = new AwsChunks(Http.Request.BodyReader, ChunkSigner.For(hash, Signer));
-            var length = S3Request.Number(
+            var length = S3Request.ParseNumber(
                 Request.Header("x-amz-decoded-content-length"),
                 "x-amz-decoded-content-length"
             );
@@ -220,14 +231,16 @@ internal sealed record S3Call(HttpContext Http, S3Request Request, S3Parts Parts
         }
 
         if (hash != SignatureV4.Unsigned && (hash.Length != 64 || !hash.All(char.IsAsciiHexDigit)))
-            throw S3Error.Argument("x-amz-content-sha256 must be a SHA-256 hash, UNSIGNED-PAYLOAD or a STREAMING- value");
+            throw S3Error.Argument(
+                "x-amz-content-sha256 must be a SHA-256 hash, UNSIGNED-PAYLOAD or a STREAMING- value"
+            );
         var sha256 = hash == SignatureV4.Unsigned ? null : Convert.FromHexString(hash);
         return new Payload(Http.Request.Body, terms with { Length = Http.Request.ContentLength, Sha256 = sha256 });
     }
 
     public void RequireTls()
     {
-        if (Parts.NeedsTls && !Http.Request.IsHttps)
+        if (Dependencies.NeedsTls && !Http.Request.IsHttps)
             throw S3Error.Denied("this node transfers file contents only over TLS");
     }
 

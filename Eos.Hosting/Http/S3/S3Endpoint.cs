@@ -10,12 +10,12 @@ using Microsoft.Extensions.Logging;
 namespace Eos.Host.Http;
 
 /// <summary>Serves the S3 ports: resolves the bucket, authenticates the caller and sends error responses.</summary>
-internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
+internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, ILogger log)
 {
     private const string RequestId = "x-amz-request-id";
 
-    private readonly AccessKeys _keys = new(parts);
-    private readonly KnownBuckets _buckets = new(parts);
+    private readonly AccessKeys _keys = new(dependencies);
+    private readonly BucketCache _buckets = new(dependencies);
 
     public async Task RunAsync(HttpContext http)
     {
@@ -33,7 +33,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         {
             http.Abort(); // The client has disconnected.
         }
-        catch (Exception failure) when (Explain(failure) is { } error)
+        catch (Exception failure) when (ToS3Error(failure) is { } error)
         {
             log.LogDebug(
                 "{Method} {Path}: {Code}: {Text}",
@@ -42,11 +42,11 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
                 error.Code,
                 error.Message
             );
-            await RefuseAsync(http, error);
+            await WriteErrorAsync(http, error);
         }
     }
 
-    private static S3Error? Explain(Exception failure) =>
+    private static S3Error? ToS3Error(Exception failure) =>
         failure switch
         {
             S3Error error => error,
@@ -64,9 +64,9 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
             http.Request.Method,
             http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget,
             http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
-            parts.Settings.Domains
+            dependencies.Settings.Domains
         );
-        if (_buckets.Guess(request) is { } guess)
+        if (_buckets.GetCached(request) is { } guess)
         {
             try
             {
@@ -81,7 +81,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
 
         var bucket = request.Bucket.Length == 0 ? null : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
         if (bucket is null && IsHealthCheck(request))
-            await parts.Own.StatAsync("/eos", http.RequestAborted);
+            await dependencies.RootClient.StatAsync("/eos", http.RequestAborted);
         else
             await ServeAsync(http, request, bucket);
     }
@@ -97,7 +97,10 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
 
     private async Task ServeAsync(HttpContext http, S3Request request, Bucket? bucket)
     {
-        var call = new S3Call(http, request, parts, null, await parts.Names.ReadAsync()) { Named = bucket };
+        var call = new S3Call(http, request, dependencies, null, await dependencies.Names.ReadAsync())
+        {
+            RequestedBucket = bucket,
+        };
         if (HttpMethods.IsOptions(request.Method))
         {
             Cors.AnswerPreflight(call);
@@ -121,7 +124,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         await S3Routes.Find(request)(call with { Signer = signer });
     }
 
-    private static async Task RefuseAsync(HttpContext http, S3Error error)
+    private static async Task WriteErrorAsync(HttpContext http, S3Error error)
     {
         var response = http.Response;
         if (response.HasStarted && response.ContentLength is not null)
@@ -131,7 +134,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         }
 
         if (!response.HasStarted)
-            BeginRefusal(http, error);
+            SetErrorHeaders(http, error);
         if (HttpMethods.IsHead(http.Request.Method))
             return;
         await S3Xml.AnswerAsync(
@@ -146,7 +149,7 @@ internal sealed class S3Endpoint(S3Parts parts, HttpMeter meter, ILogger log)
         );
     }
 
-    private static void BeginRefusal(HttpContext http, S3Error error)
+    private static void SetErrorHeaders(HttpContext http, S3Error error)
     {
         var headers = http.Response.Headers;
         foreach (var name in headers.Keys.Where(name => name != RequestId && !Cors.IsHeader(name)).ToList())

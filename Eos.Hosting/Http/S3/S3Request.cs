@@ -23,10 +23,10 @@ internal sealed class S3Request
             Headers[name.ToLowerInvariant()] = value;
         var halves = target.Split('?', 2);
         RawPath = RequestPath.PathOf(halves[0]);
-        Pairs = halves is [_, var query]
+        QueryParameters = halves is [_, var query]
             ? [.. query.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(PairOf)]
             : [];
-        foreach (var (name, value) in Pairs)
+        foreach (var (name, value) in QueryParameters)
         {
             if (!_query.TryAdd(name, value ?? ""))
                 throw S3Error.Argument($"the query parameter '{name}' occurs twice");
@@ -59,7 +59,7 @@ internal sealed class S3Request
     public string Key { get; }
 
     /// <summary>The decoded query parameters. The value is null if there is no equals sign.</summary>
-    public IReadOnlyList<(string Name, string? Value)> Pairs { get; }
+    public IReadOnlyList<(string Name, string? Value)> QueryParameters { get; }
 
     /// <summary>The headers by lowercase name, including <c>x-amz-</c> parameters of a presigned URL.</summary>
     public Dictionary<string, string> Headers { get; } = [];
@@ -79,10 +79,10 @@ internal sealed class S3Request
     public bool Has(string name) => _query.ContainsKey(name);
 
     /// <summary>Returns a numeric query parameter capped at <c>max</c>, or <c>max</c> if it is missing.</summary>
-    public int Limit(string name, int max) => (int)Math.Min(Number(Query(name), name) ?? max, max);
+    public int Limit(string name, int max) => (int)Math.Min(ParseNumber(Query(name), name) ?? max, max);
 
     /// <summary>Parses a non-negative integer. Returns null if the text is null.</summary>
-    public static long? Number(string? text, string name)
+    public static long? ParseNumber(string? text, string name)
     {
         if (text is null)
             return null;

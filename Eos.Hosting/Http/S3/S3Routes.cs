@@ -18,7 +18,7 @@ internal static class S3Routes
         .ToFrozenSet();
 
     /// <summary>The prefixes of headers that request unsupported features.</summary>
-    private static readonly string[] Unserved =
+    private static readonly string[] UnsupportedHeaderPrefixes =
     [
         "x-amz-server-side-encryption",
         "x-amz-copy-source-server-side-encryption",
@@ -33,7 +33,7 @@ internal static class S3Routes
     public static Func<S3Call, Task> Find(S3Request request)
     {
         CheckHeaders(request.Headers);
-        var part = string.Join('&', request.Pairs.Select(pair => pair.Name).Where(Subresources.Contains));
+        var part = string.Join('&', request.QueryParameters.Select(pair => pair.Name).Where(Subresources.Contains));
         var route = request switch
         {
             { Bucket: "", Method: "GET" } when part.Length == 0 => Buckets.ListAsync,
@@ -56,7 +56,7 @@ internal static class S3Routes
         {
             if (name == SessionToken && value.Length == 0)
                 continue; // Clients send this when AWS_SESSION_TOKEN is set but empty.
-            if (Array.Exists(Unserved, start => name.StartsWith(start, StringComparison.Ordinal)))
+            if (Array.Exists(UnsupportedHeaderPrefixes, start => name.StartsWith(start, StringComparison.Ordinal)))
                 throw S3Error.NotImplemented($"the header {name}");
         }
 

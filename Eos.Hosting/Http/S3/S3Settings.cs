@@ -17,9 +17,9 @@ internal sealed record S3Settings(int Port, int TlsPort, ImmutableArray<string> 
     /// <summary>The directory that contains the buckets.</summary>
     public string Buckets => ObjectNames.BucketsOf(Instance);
 
-    public DefaultEndPoint Place(IPAddress address) => new(address, Port, "eos.s3.port", Default.Value.Port);
+    public DefaultEndPoint GetEndPoint(IPAddress address) => new(address, Port, "eos.s3.port", Default.Value.Port);
 
-    public DefaultEndPoint SecurePlace(IPAddress address) =>
+    public DefaultEndPoint GetSecureEndPoint(IPAddress address) =>
         new(address, TlsPort, "eos.s3.ssl-port", Default.Value.TlsPort);
 
     public static S3Settings From(Settings s)

@@ -44,7 +44,7 @@ internal static class S3Xml
     public static async Task<byte[]> ReadBytesAsync(S3Call call, int maxBytes)
     {
         // In CompleteMultipartUpload, a checksum header describes the object, not the body.
-        var terms = PayloadTerms.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
+        var terms = PayloadOptions.Of(call.Request.Headers, hasOwnChecksum: !call.Request.Has("uploadId"));
         await using var body = call.OpenBody(terms with { MaxBytes = maxBytes });
         return await BufferedBody.ReadAsync(call.Http, body, maxBytes, () => Task.FromResult(call.UidOrNobody));
     }

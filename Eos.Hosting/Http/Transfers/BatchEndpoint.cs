@@ -14,7 +14,10 @@ internal static class BatchEndpoint
     public static async Task RunAsync(HttpContext http, DataServer server)
     {
         if (http.Request.ContentLength is not (> 0 and <= ReplicaBatch.MaxBytes and var length))
-            throw new EosException(Errno.Invalid, $"a batch needs a Content-Length of 1 to {ReplicaBatch.MaxBytes} bytes");
+            throw new EosException(
+                Errno.Invalid,
+                $"a batch needs a Content-Length of 1 to {ReplicaBatch.MaxBytes} bytes"
+            );
         var body = GC.AllocateUninitializedArray<byte>((int)length);
         await http.Request.Body.ReadExactlyAsync(body, http.RequestAborted);
         var outcomes = await ReplicaBatch.RunAsync(server, ReplicaBatch.Read(body), http.RequestAborted);

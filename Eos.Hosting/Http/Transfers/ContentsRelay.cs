@@ -19,7 +19,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
     private const int BufferSize = 256 << 10;
 
     /// <summary>Hop-by-hop headers, and the client's credentials, which the capability replaces.</summary>
-    private static readonly FrozenSet<string> NotPassedOn = FrozenSet.Create(
+    private static readonly FrozenSet<string> ExcludedHeaders = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         "Authorization",
         "Connection",
@@ -93,14 +93,18 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         foreach (var (name, values) in http.Request.Headers)
         {
             var isText = values.All(value => System.Text.Ascii.IsValid(value));
-            if (isText && !NotPassedOn.Contains(name) && !request.Headers.TryAddWithoutValidation(name, [.. values]))
+            if (
+                isText
+                && !ExcludedHeaders.Contains(name)
+                && !request.Headers.TryAddWithoutValidation(name, [.. values])
+            )
                 body?.Headers.TryAddWithoutValidation(name, [.. values]);
         }
 
         // Time out if the server stalls and neither responds nor accepts data.
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         silence.CancelAfter(timeout);
-        body?.Waits = isForServer => silence.CancelAfter(isForServer ? timeout : Timeout.InfiniteTimeSpan);
+        body?.OnWaiting = isForServer => silence.CancelAfter(isForServer ? timeout : Timeout.InfiniteTimeSpan);
         try
         {
             return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, silence.Token);
@@ -118,7 +122,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         response.StatusCode = (int)answer.StatusCode;
         foreach (var (name, values) in answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated))
         {
-            if (!NotPassedOn.Contains(name))
+            if (!ExcludedHeaders.Contains(name))
                 response.Headers[name] = values.ToArray();
         }
 
@@ -150,7 +154,7 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
         public bool HasBegun { get; private set; }
 
         /// <summary>Called before each wait: with true for the data port, and false for the client.</summary>
-        public Action<bool>? Waits { get; set; }
+        public Action<bool>? OnWaiting { get; set; }
 
         protected override Task SerializeToStreamAsync(Stream stream, TransportContext? context) =>
             SerializeToStreamAsync(stream, context, CancellationToken.None);
@@ -167,9 +171,9 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
             using var buffer = System.Buffers.MemoryPool<byte>.Shared.Rent(BufferSize);
             while (true)
             {
-                Waits!(false);
+                OnWaiting!(false);
                 var read = await http.Request.Body.ReadAsync(buffer.Memory, cancellationToken);
-                Waits(true);
+                OnWaiting(true);
                 if (read == 0)
                     return;
                 await stream.WriteAsync(buffer.Memory[..read], cancellationToken);

@@ -130,7 +130,7 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls)
         var headers = call.Request.Headers;
         var waits = headers.Expect.ToString().Equals("100-continue", StringComparison.OrdinalIgnoreCase);
         if (!call.IsRelayed && headers.TransferEncoding.Count > 0 && !waits)
-            throw new HttpRefusal(
+            throw new HttpStatusException(
                 StatusCodes.Status411LengthRequired,
                 Errno.Invalid,
                 "a body of unknown length cannot be resent after a redirect: send Expect: 100-continue, or Content-Length"

@@ -35,7 +35,7 @@ internal sealed class DataEndpoint(
         {
             refusal = await DispatchAsync(http);
         }
-        catch (Exception failure) when (Explain(failure, http) is { } explained)
+        catch (Exception failure) when (ToTransferError(failure, http) is { } explained)
         {
             refusal = explained;
         }
@@ -48,7 +48,7 @@ internal sealed class DataEndpoint(
             refusal.Text,
             (int)refusal.Why
         );
-        await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Text, refusal.Failed);
+        await HttpFailure.WriteRawErrorAsync(http, refusal.Why, refusal.Text, refusal.Failed);
     }
 
     /// <summary>Reserves a share of the open-file budget. Returns null for a write that is counted elsewhere.</summary>
@@ -82,7 +82,7 @@ internal sealed class DataEndpoint(
             "GET" or "HEAD" => CapabilityOperation.Read,
             _ => throw new EosException(Errno.NotSupported, $"the data port does not support {request.Method}"),
         };
-        var place = PlaceOf(request);
+        var place = GetChainPosition(request);
         var admitted = server.Admit(request.Query[FstProtocol.CapabilityQuery].ToString(), operation, place);
         if (admitted.Value is not { } admission)
             return admitted.Refusal;
@@ -100,7 +100,7 @@ internal sealed class DataEndpoint(
         }
         if (request.Query.ContainsKey(FstProtocol.AnsweredQuery) && operation == CapabilityOperation.Read)
         {
-            var length = handles.AnsweredLength(admission.Grant.Capability.File);
+            var length = handles.AcknowledgedLength(admission.Grant.Capability.File);
             http.Response.Headers[FstProtocol.SizeHeader] = length.ToString(CultureInfo.InvariantCulture);
             return null;
         }
@@ -142,7 +142,7 @@ internal sealed class DataEndpoint(
     {
         if (alone || HttpMethods.IsHead(http.Request.Method))
             return await _downloads.RunAsync(http, from, alone);
-        from = from.Counted(hearsCalls: false);
+        from = from.WithAccounting(hearsCalls: false);
         try
         {
             return await _downloads.RunAsync(http, from, alone);
@@ -154,7 +154,7 @@ internal sealed class DataEndpoint(
     }
 
     /// <summary>Returns the chain position in the request: null if absent, -1 if malformed.</summary>
-    private static int? PlaceOf(HttpRequest request)
+    private static int? GetChainPosition(HttpRequest request)
     {
         var named = request.Query[FstProtocol.ChainQuery].ToString();
         if (named.Length == 0)
@@ -165,7 +165,7 @@ internal sealed class DataEndpoint(
     /// <summary>
     /// Maps an expected exception to an error. Returns null for a bug, which is logged and gets a 500.
     /// </summary>
-    private static TransferRefusal? Explain(Exception failure, HttpContext http) =>
+    private static TransferRefusal? ToTransferError(Exception failure, HttpContext http) =>
         failure switch
         {
             BadHttpRequestException { StatusCode: StatusCodes.Status408RequestTimeout } => new TransferRefusal(
@@ -176,10 +176,10 @@ internal sealed class DataEndpoint(
                 Errno.Invalid,
                 "the request body is malformed, incomplete or too slow"
             ),
-            ConnectionResetException or ConnectionAbortedException => ClientIsGone,
-            OperationCanceledException when http.RequestAborted.IsCancellationRequested => ClientIsGone,
+            ConnectionResetException or ConnectionAbortedException => ClientDisconnected,
+            OperationCanceledException when http.RequestAborted.IsCancellationRequested => ClientDisconnected,
             _ => TransferRefusal.FromFailure(failure),
         };
 
-    private static TransferRefusal ClientIsGone { get; } = new(Errno.TimedOut, "the client is gone");
+    private static TransferRefusal ClientDisconnected { get; } = new(Errno.TimedOut, "the client is gone");
 }

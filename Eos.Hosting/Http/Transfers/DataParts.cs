@@ -30,12 +30,12 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     internal KeyRing? Ring { get; init; }
 
     /// <summary>The gateway's in-process access to this data server, or null if it has none.</summary>
-    internal CarriedFiles? Carried { get; init; }
+    internal InlineFileTransfers? Carried { get; init; }
 
     internal DataServerParts With(IPeers peers, ILogger log) =>
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 
-    internal HandleParts ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
+    internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
         new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitTimeout)
         {
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),

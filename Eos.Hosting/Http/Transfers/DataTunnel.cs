@@ -49,7 +49,7 @@ internal sealed class DataTunnel(Func<EosClient> client, TimeSpan timeout, Cance
         }
         catch (EosException refusal)
         {
-            await HttpFailure.AnswerAsync(http, refusal.Why, refusal.Message);
+            await HttpFailure.WriteRawErrorAsync(http, refusal.Why, refusal.Message);
         }
         catch (Exception e) when (e is OperationCanceledException or WebSocketException or SocketException)
         {
@@ -63,7 +63,7 @@ internal sealed class DataTunnel(Func<EosClient> client, TimeSpan timeout, Cance
             throw new EosException(Errno.AccessDenied, "only clients behind a trusted proxy may tunnel to a data port");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
-        var port = (await CallerResolver.OwnClient(client(), "tunnel").FilesystemsAsync(deadline.Token))
+        var port = (await CallerResolver.RootClient(client(), "tunnel").FilesystemsAsync(deadline.Token))
             .Rows.Select(fs => new DnsEndPoint(fs.Report.Identity.Host.Trim('[', ']'), fs.Report.Identity.Port))
             .FirstOrDefault(known => target.Equals($"{known.Host}:{known.Port}", StringComparison.OrdinalIgnoreCase))
             ?? throw new EosException(Errno.NoEntry, "the tunnel target is not a data port of the instance");

@@ -68,15 +68,15 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         var range = isCurrent ? request.Headers.Range.ToString() : null;
         var parts = ByteRanges.Parse(range, file.Length);
         if (ByteRanges.AreTooMany(range))
-            await RefuseRangeAsync(response, file, $"a request may have at most {ByteRanges.MaxParts} ranges");
+            await RejectRangeAsync(response, file, $"a request may have at most {ByteRanges.MaxParts} ranges");
         else if (parts is { Count: 0 })
-            await RefuseRangeAsync(response, file, ""); // Content-Range gives the file length.
+            await RejectRangeAsync(response, file, ""); // Content-Range gives the file length.
         else
             return await SendPartsOrWholeAsync(http, file, parts);
         return null;
     }
 
-    private static Task RefuseRangeAsync(HttpResponse response, FileReader file, string text)
+    private static Task RejectRangeAsync(HttpResponse response, FileReader file, string text)
     {
         response.StatusCode = StatusCodes.Status416RangeNotSatisfiable;
         response.Headers.ContentRange = $"bytes */{file.Length}";

@@ -16,13 +16,13 @@ internal sealed class StalledReaders : IAsyncDisposable
     private readonly ConcurrentDictionary<Socket, Watched> _connections = new();
     private readonly TimeSpan _timeout;
     private readonly PeriodicTimer _timer;
-    private readonly Task _looking;
+    private readonly Task _polling;
 
     public StalledReaders(TimeSpan timeout)
     {
         _timeout = timeout;
-        _timer = new PeriodicTimer(timeout / TakenBytes.MaxPolls);
-        _looking = LookAsync();
+        _timer = new PeriodicTimer(timeout / ClientReadProgress.MaxPolls);
+        _polling = PollAsync();
     }
 
     /// <summary>Monitors a connection for as long as it is served.</summary>
@@ -56,7 +56,7 @@ internal sealed class StalledReaders : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
-        await _looking;
+        await _polling;
     }
 
     /// <summary>Enables TCP keepalive, which detects a dead host after twice the timeout.</summary>
@@ -78,7 +78,7 @@ internal sealed class StalledReaders : IAsyncDisposable
         }
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         while (await _timer.WaitForNextTickAsync())
         {
@@ -86,31 +86,31 @@ internal sealed class StalledReaders : IAsyncDisposable
             {
                 if (TcpProgress.Read(socket) is not { } progress)
                     continue;
-                var taken = watched.Taken.After(progress);
-                _connections.TryUpdate(socket, watched with { Taken = taken }, watched);
+                var taken = watched.Progress.After(progress);
+                _connections.TryUpdate(socket, watched with { Progress = taken }, watched);
                 if (taken.IsStalled)
                     watched.Abort();
             }
         }
     }
 
-    private sealed record Watched(Action Abort, TakenBytes Taken);
+    private sealed record Watched(Action Abort, ClientReadProgress Progress);
 }
 
 /// <summary>
 /// The bytes that a client has acknowledged, and the number of consecutive polls without progress while data was
 /// pending.
 /// </summary>
-internal readonly record struct TakenBytes(ulong Acknowledged, int IdleLooks)
+internal readonly record struct ClientReadProgress(ulong Acknowledged, int IdlePolls)
 {
     public const int MaxPolls = 4;
 
-    public bool IsStalled => IdleLooks >= MaxPolls;
+    public bool IsStalled => IdlePolls >= MaxPolls;
 
-    public TakenBytes After(TcpProgress now)
+    public ClientReadProgress After(TcpProgress now)
     {
         var isIdle = now.IsWaiting && now.Acknowledged == Acknowledged;
-        return new TakenBytes(now.Acknowledged, isIdle ? IdleLooks + 1 : 0);
+        return new ClientReadProgress(now.Acknowledged, isIdle ? IdlePolls + 1 : 0);
     }
 }
 

@@ -11,9 +11,9 @@ internal sealed class UpdateChecks : IDisposable
 {
     private readonly Capability _capability;
     private readonly long? _total;
-    private readonly UploadChecks _ofBody;
-    private readonly UploadChecks _ofFile;
-    private readonly List<Checksum> _ofEither;
+    private readonly UploadChecks _bodyChecks;
+    private readonly UploadChecks _fileChecks;
+    private readonly List<Checksum> _bodyOrFileSums;
     private readonly ChecksumSet _bodySums;
 
     /// <exception cref="EosException">EINVAL: a header or option is malformed.</exception>
@@ -26,10 +26,10 @@ internal sealed class UpdateChecks : IDisposable
             Content = content with { Size = null, MinSize = 0, Checksum = new Checksum(content.Checksum.Type, "") },
         };
         _total = UpdateRange.Find(request)?.Total;
-        _ofBody = new UploadChecks(null, UploadHeaders.BodySums(request));
-        _ofFile = UploadChecks.Read(_capability, key => request.Query[key].ToString(), [], null);
-        _ofEither = UploadHeaders.FileSums(request);
-        _bodySums = new ChecksumSet([.. _ofBody.Sums, .. _ofEither]);
+        _bodyChecks = new UploadChecks(null, UploadHeaders.BodySums(request));
+        _fileChecks = UploadChecks.Read(_capability, key => request.Query[key].ToString(), [], null);
+        _bodyOrFileSums = UploadHeaders.FileSums(request);
+        _bodySums = new ChecksumSet([.. _bodyChecks.Sums, .. _bodyOrFileSums]);
         Body = new SummingReader(request.BodyReader, _bodySums);
     }
 
@@ -42,11 +42,14 @@ internal sealed class UpdateChecks : IDisposable
     public async Task<TransferRefusal?> CompareAsync(FileHandle file, CancellationToken cancel)
     {
         var body = _bodySums.Finish();
-        _ofBody.Compare(0, type => body[type], _capability);
+        _bodyChecks.Compare(0, type => body[type], _capability);
         if (file.Length < _total)
             return null;
 
-        var ofFile = _ofFile with { Sums = [.. _ofFile.Sums, .. _ofEither.Where(sum => body[sum.Type] != sum)] };
+        var ofFile = _fileChecks with
+        {
+            Sums = [.. _fileChecks.Sums, .. _bodyOrFileSums.Where(sum => body[sum.Type] != sum)],
+        };
         using var sums = new ChecksumSet(ofFile.Sums);
         if (ofFile.Sums.Count > 0 && await ReadAllAsync(file, sums, cancel) is { } refusal)
             return refusal;

@@ -21,7 +21,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
         using var changes = isUpload ? null : new UpdateChecks(request, to.Capability);
         var open = new HandleRequest(to.Text)
         {
-            Place = to.Position,
+            ChainPosition = to.Position,
             Modified = ModifiedOf(request),
             Checks = grant =>
                 grant.TakesStripe
@@ -52,10 +52,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
         if (request.ContentType == UpdateFrames.MediaType)
             return await file.ReceiveChangesAsync(body, http.RequestAborted);
         if (UpdateRange.Find(request) is not { } range)
-            return new TransferRefusal(
-                Errno.Invalid,
-                "an update needs a Content-Range or X-Update-Range header"
-            );
+            return new TransferRefusal(Errno.Invalid, "an update needs a Content-Range or X-Update-Range header");
         var at = range.OffsetIn(file.Length);
         var (received, broken) = await file.ReceiveAsync(at, body, http.RequestAborted);
         return broken is null && range.Last is { } last && last + 1 - at != received
@@ -85,7 +82,7 @@ internal sealed class UploadEndpoint(HandleServer handles)
         if (file.Stored is { } stored)
             FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
         if (file is WriteHandle draft)
-            response.Headers[FstProtocol.HandleHeader] = draft.Writer.HeldAs;
+            response.Headers[FstProtocol.HandleHeader] = draft.Writer.ReopenCapability;
         var size = file.Stored?.Size ?? (ulong)file.Length;
         response.Headers["X-Eos-File-Id"] = file.File.Value.ToString(CultureInfo.InvariantCulture);
         response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);

@@ -22,7 +22,9 @@ internal static class UploadHeaders
             || headers["Upload-Complete"] == "?0"
             || headers["Upload-Incomplete"] == "?1";
         if (isPart)
-            throw Invalid("an upload must start at the first byte of the file; continue it with Content-Range or X-Update-Range");
+            throw Invalid(
+                "an upload must start at the first byte of the file; continue it with Content-Range or X-Update-Range"
+            );
     }
 
     /// <summary>

@@ -8,20 +8,20 @@ internal sealed class ClientCommand
     private const string Message = "mgm.cmd.proto";
 
     private readonly CommandKeys _keys;
-    private readonly Fields? _message;
+    private readonly ProtobufFields? _message;
 
     /// <exception cref="EosException">EINVAL: the protobuf message is malformed.</exception>
     public ClientCommand(string query)
     {
         _keys = new CommandKeys(query);
         if (_keys[Message] is { Length: > 0 } message)
-            _message = Fields.Parse(FromBase64(message));
+            _message = ProtobufFields.Parse(FromBase64(message));
         Form = _message is null
-            ? new AnswerForm(true, FormatOf(_keys["mgm.format"]), NamesOf(_keys))
-            : AnswerForm.OfMessage((AnswerFormat)_message.UInt(MessageCommands.Format));
+            ? new ConsoleResponseEncoder(true, FormatOf(_keys["mgm.format"]), NamesOf(_keys))
+            : ConsoleResponseEncoder.ForProtobuf((ConsoleResponseFormat)_message.UInt(MessageCommands.Format));
     }
 
-    public AnswerForm Form { get; }
+    public ConsoleResponseEncoder Form { get; }
 
     /// <summary>Returns the equivalent <c>eos</c> command line, with the global options first.</summary>
     /// <exception cref="EosException">
@@ -33,7 +33,7 @@ internal sealed class ClientCommand
         var comment = _message is null ? _keys.Text("mgm.comment") : _message.Text(MessageCommands.Comment);
         return
         [
-            .. Form.Format == AnswerFormat.Json ? ["-j"] : Array.Empty<string>(),
+            .. Form.Format == ConsoleResponseFormat.Json ? ["-j"] : Array.Empty<string>(),
             .. comment.Length > 0 ? [$"--comment={comment}"] : Array.Empty<string>(),
             .. command.All,
         ];
@@ -57,12 +57,12 @@ internal sealed class ClientCommand
             : throw new EosException(Errno.Invalid, "the command contains invalid base64");
     }
 
-    private static AnswerFormat FormatOf(string name) =>
+    private static ConsoleResponseFormat FormatOf(string name) =>
         name switch
         {
-            "json" => AnswerFormat.Json,
-            "fuse" => AnswerFormat.Plain,
-            _ => AnswerFormat.Text,
+            "json" => ConsoleResponseFormat.Json,
+            "fuse" => ConsoleResponseFormat.Plain,
+            _ => ConsoleResponseFormat.Text,
         };
 
     private static string[] NamesOf(CommandKeys keys) =>

@@ -9,7 +9,10 @@ internal static class ClientOnly
     [
         ("it reads a file on the client's machine", ["config export", "login", "logout", "motd", "source"]),
         ("the client must open and transfer the files itself", ["cat", "cp", "sync"]),
-        ("it measures performance from the client's machine", ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]),
+        (
+            "it measures performance from the client's machine",
+            ["ns benchmark", "test ls", "test lsla", "test mkdir", "test rmdir"]
+        ),
         (
             "the client sends it as a different command",
             ["attr link", "attr unlink", "cd", "ln", "mv", "stat", "touch", "vid add", "vid remove"]
@@ -160,6 +163,6 @@ internal static class ClientOnly
         Table.Where(row => row.Verbs.Contains(verb)).Select(row => row.Reason).FirstOrDefault();
 
     /// <summary>Creates the ENOTSUP error for a command that nodes do not run.</summary>
-    public static EosException Refuse(string verb) =>
+    public static EosException CreateError(string verb) =>
         new(Errno.NotSupported, $"'{verb}' is not run by a server: {ReasonOf(verb)}");
 }

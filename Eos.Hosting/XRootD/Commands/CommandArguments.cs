@@ -10,13 +10,14 @@ namespace Eos.Host.XRootD.Commands;
 internal sealed class CommandArguments(params string[] verb)
 {
     private readonly List<string> _options = [];
-    private readonly List<string> _texts = [];
+    private readonly List<string> _operands = [];
 
     /// <summary>The command and its subcommand, such as <c>file drop</c>.</summary>
     public string Verb { get; } = string.Join(' ', verb);
 
     /// <summary>The complete argument list, in command line order.</summary>
-    public IReadOnlyList<string> All => [.. verb, .. _options, .. _texts.Count > 0 ? ["--", .. _texts] : _texts];
+    public IReadOnlyList<string> All =>
+        [.. verb, .. _options, .. _operands.Count > 0 ? ["--", .. _operands] : _operands];
 
     public CommandArguments Flag(string name, bool isSet = true)
     {
@@ -38,21 +39,21 @@ internal sealed class CommandArguments(params string[] verb)
     {
         if (text.Length == 0)
             throw new EosException(Errno.Invalid, $"{Verb}: {name} is missing");
-        _texts.Add(text);
+        _operands.Add(text);
         return this;
     }
 
     public CommandArguments OptionalText(string text)
     {
         if (text.Length > 0)
-            _texts.Add(text);
+            _operands.Add(text);
         return this;
     }
 
-    /// <inheritdoc cref="PathOf"/>
-    public CommandArguments Path(string path) => Text(PathOf(path), "the path");
+    /// <inheritdoc cref="ValidatePath"/>
+    public CommandArguments Path(string path) => Text(ValidatePath(path), "the path");
 
-    /// <inheritdoc cref="PathOf"/>
+    /// <inheritdoc cref="ValidatePath"/>
     public CommandArguments OptionalPath(string path) => path.Length == 0 ? this : Path(path);
 
     /// <summary>
@@ -60,7 +61,7 @@ internal sealed class CommandArguments(params string[] verb)
     /// local file on the server.
     /// </summary>
     /// <exception cref="EosException">EINVAL: the path is relative.</exception>
-    public static string PathOf(string path) =>
+    public static string ValidatePath(string path) =>
         path.Length == 0 || path[0] == '/' || EntryNumber.IsOne(path)
             ? path
             : throw new EosException(Errno.Invalid, $"'{path}' is not an absolute path");

@@ -12,17 +12,17 @@ namespace Eos.Host.XRootD.Commands;
 /// </summary>
 internal sealed class CommandFiles(CommandRunner run)
 {
-    private const int Max = 16;
+    private const int MaxOpenCommands = 16;
     private const long MaxBytes = 64 << 20;
 
     /// <summary>The open command responses, by file handle.</summary>
-    private readonly ConcurrentDictionary<uint, byte[]> _answers = new();
+    private readonly ConcurrentDictionary<uint, byte[]> _responses = new();
     private readonly ByteBudget _budget = new(MaxBytes);
     private int _count;
     private int _lastHandle = -1;
 
     /// <summary>Checks whether opening this path runs a command.</summary>
-    public static bool IsOne(string path) => path is "/proc/user" or "/proc/admin";
+    public static bool IsCommandPath(string path) => path is "/proc/user" or "/proc/admin";
 
     /// <inheritdoc cref="RunAsync(EosClient, string, string, CancellationToken)"/>
     /// <exception cref="RootException">The client has too many commands open.</exception>
@@ -34,18 +34,21 @@ internal sealed class CommandFiles(CommandRunner run)
         CancellationToken cancel
     )
     {
-        if (Interlocked.Increment(ref _count) > Max)
+        if (Interlocked.Increment(ref _count) > MaxOpenCommands)
         {
             Interlocked.Decrement(ref _count);
-            throw new RootException(RootError.NoMemory, $"a client may have at most {Max} commands open at once");
+            throw new RootException(
+                RootError.NoMemory,
+                $"a client may have at most {MaxOpenCommands} commands open at once"
+            );
         }
         try
         {
             var answer = await RunAsync(caller, query, endpoint, cancel);
             if (!_budget.TryTake(answer.Length))
-                throw AnswerText.TooLong();
+                throw ConsoleOutputWriter.TooLong();
             var handle = (uint)Interlocked.Increment(ref _lastHandle);
-            _answers[handle] = answer;
+            _responses[handle] = answer;
             return Reply.Opened(handle, withStat ? StatOf(answer) : null);
         }
         catch
@@ -61,16 +64,17 @@ internal sealed class CommandFiles(CommandRunner run)
     /// <exception cref="RoutedException">The command is routed to another instance.</exception>
     public async Task<byte[]> RunAsync(EosClient caller, string query, string endpoint, CancellationToken cancel)
     {
-        using var output = new AnswerText(_budget);
-        using var errors = new AnswerText(_budget);
-        var form = AnswerForm.OfMessage(AnswerFormat.Text);
+        using var output = new ConsoleOutputWriter(_budget);
+        using var errors = new ConsoleOutputWriter(_budget);
+        var form = ConsoleResponseEncoder.ForProtobuf(ConsoleResponseFormat.Text);
         var problem = "";
         int code;
         try
         {
             var command = new ClientCommand(query);
             form = command.Form;
-            output.IsSealed = form is { IsSealed: true, Format: AnswerFormat.Text or AnswerFormat.Http };
+            output.IsSealed =
+                form is { IsSealed: true, Format: ConsoleResponseFormat.Text or ConsoleResponseFormat.Http };
             code = await run(caller, command.Arguments(), endpoint, output, errors, cancel);
         }
         catch (EosException refusal) when (refusal is not RoutedException)
@@ -86,7 +90,7 @@ internal sealed class CommandFiles(CommandRunner run)
     /// <summary>Serves a request on a command response. Returns null if the handle is unknown.</summary>
     public Reply? Read(uint handle, long at, int length)
     {
-        if (!_answers.TryGetValue(handle, out var answer))
+        if (!_responses.TryGetValue(handle, out var answer))
             return null;
         if (at < 0 || length < 0)
             throw new EosException(Errno.Invalid, "the offset and length must not be negative");
@@ -95,12 +99,13 @@ internal sealed class CommandFiles(CommandRunner run)
     }
 
     /// <inheritdoc cref="Read"/>
-    public Reply? Stat(uint handle) => _answers.TryGetValue(handle, out var answer) ? Reply.Text(StatOf(answer)) : null;
+    public Reply? Stat(uint handle) =>
+        _responses.TryGetValue(handle, out var answer) ? Reply.Text(StatOf(answer)) : null;
 
     /// <inheritdoc cref="Read"/>
     public Reply? Close(uint handle)
     {
-        if (!_answers.TryRemove(handle, out var answer))
+        if (!_responses.TryRemove(handle, out var answer))
             return null;
         _budget.Return(answer.Length);
         Interlocked.Decrement(ref _count);

@@ -7,7 +7,7 @@ namespace Eos.Host.XRootD.Commands;
 internal sealed class CommandKeys
 {
     /// <summary>The key prefixes. An <c>&amp;</c> that is not followed by one is part of the value.</summary>
-    private static readonly string[] Beginnings = ["mgm.", "eos.", "xrd.", "callback", "authz"];
+    private static readonly string[] KeyPrefixes = ["mgm.", "eos.", "xrd.", "callback", "authz"];
 
     public CommandKeys(string query)
     {
@@ -38,7 +38,7 @@ internal sealed class CommandKeys
     private static int EndOf(string query, int from)
     {
         for (var end = query.IndexOf('&', from); end >= 0; end = query.IndexOf('&', end + 1))
-            if (Beginnings.Any(key => string.CompareOrdinal(query, end + 1, key, 0, key.Length) == 0))
+            if (KeyPrefixes.Any(key => string.CompareOrdinal(query, end + 1, key, 0, key.Length) == 0))
                 return end;
         return query.Length;
     }

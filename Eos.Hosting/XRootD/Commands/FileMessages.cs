@@ -5,15 +5,15 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>file</c> requests to command line arguments.</summary>
 internal static class FileMessages
 {
-    public static CommandArguments Parse(Fields request)
+    public static CommandArguments Parse(ProtobufFields request)
     {
-        var file = FileOf(request.Part(1));
-        return ParseOne(
+        var file = FileOf(request.Nested(1));
+        return ParseSubcommand(
             "file",
             request,
             (2, adjust => Of("adjustreplica").Flag("--nodrop", adjust.Flag(1)).Option("--exclude-fs", adjust.Text(4))),
             (3, check => Of("check").OptionalText(check.Text(1))),
-            (4, _ => throw ClientOnly.Refuse("file convert")),
+            (4, _ => throw ClientOnly.CreateError("file convert")),
             (5, copy => WithFlags(Of("copy"), copy, (2, "-f"), (3, "-c"), (4, "-s")).Path(copy.Text(1))),
             (6, drop => Of("drop").Flag("-f", drop.Flag(2)).Text(drop.Number(1), "the filesystem")),
             (7, layout =>
@@ -39,7 +39,7 @@ internal static class FileMessages
 
         CommandArguments Of(string verb) => new CommandArguments("file", verb).Path(file);
 
-        CommandArguments Verify(Fields verify) =>
+        CommandArguments Verify(ProtobufFields verify) =>
             WithFlags(
                     Of("verify"),
                     verify,
@@ -52,9 +52,9 @@ internal static class FileMessages
                 .Option("-rate", verify.Number(6))
                 .OptionalText(verify.Number(1));
 
-        CommandArguments Information(Fields info) =>
+        CommandArguments Information(ProtobufFields info) =>
             WithFlags(
-                new CommandArguments("file", "info").Path(file.Length > 0 ? file : FileOf(info.Part(1))),
+                new CommandArguments("file", "info").Path(file.Length > 0 ? file : FileOf(info.Nested(1))),
                 info,
                 (2, "--path"),
                 (3, "--fid"),
@@ -66,7 +66,7 @@ internal static class FileMessages
                 (9, "-m")
             );
 
-        CommandArguments Touch(Fields touch) =>
+        CommandArguments Touch(ProtobufFields touch) =>
             KeyedFileCommands.Touch(
                 WithFlags(new CommandArguments("file", "touch"), touch, (2, "-n"), (3, "-0")),
                 file,
@@ -77,7 +77,7 @@ internal static class FileMessages
     }
 
     /// <summary>Returns the target of a request as a path, an inode number, a directory id or a file id.</summary>
-    private static string FileOf(Fields? named)
+    private static string FileOf(ProtobufFields? named)
     {
         const int directory = 1;
         if (named is null)
@@ -90,7 +90,7 @@ internal static class FileMessages
     }
 
     /// <summary>Returns the tag prefix: + adds a location, - removes it, and ~ deletes its data.</summary>
-    private static string SignOf(Fields tag)
+    private static string SignOf(ProtobufFields tag)
     {
         if (tag.Flag(1))
             return "+";

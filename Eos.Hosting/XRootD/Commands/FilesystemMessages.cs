@@ -6,8 +6,8 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>fs</c> requests to command line arguments.</summary>
 internal static class FilesystemMessages
 {
-    public static CommandArguments Parse(Fields fs) =>
-        ParseOne(
+    public static CommandArguments Parse(ProtobufFields fs) =>
+        ParseSubcommand(
             "fs",
             fs,
             (1, Add),
@@ -15,15 +15,15 @@ internal static class FilesystemMessages
                 WithFlags(new("fs", "boot"), boot, (1, "--syncmgm"), (5, "--syncdisk"))
                     .Text(FirstOf(boot.Number(2), boot.Text(3), boot.Text(4)), "the filesystem")
             ),
-            (3, two => Two("clone", two)),
-            (4, two => Two("compare", two)),
+            (3, two => WithTwoFilesystems("clone", two)),
+            (4, two => WithTwoFilesystems("compare", two)),
             (5, config =>
                 new CommandArguments("fs", "config")
                     .Text(config.Number(3), "the filesystem")
                     .Text($"{config.Text(1)}={config.Text(2)}", "")
             ),
-            (6, drop => One("dropdeletion", drop)),
-            (7, drop => One("dropfiles", drop).Flag("-f", drop.Flag(2))),
+            (6, drop => WithOneFilesystem("dropdeletion", drop)),
+            (7, drop => WithOneFilesystem("dropfiles", drop).Flag("-f", drop.Flag(2))),
             (8, DumpFiles),
             (9, move =>
                 new CommandArguments("fs", "mv")
@@ -42,7 +42,7 @@ internal static class FilesystemMessages
             (13, DropGhosts)
         );
 
-    private static CommandArguments Add(Fields add) =>
+    private static CommandArguments Add(ProtobufFields add) =>
         new CommandArguments("fs", "add")
             .Option("-m", add.Flag(1) ? add.Number(2) : "")
             .Text(add.Text(4), "the uuid")
@@ -51,14 +51,21 @@ internal static class FilesystemMessages
             .OptionalText(add.Text(8))
             .OptionalText(add.Text(9));
 
-    private static CommandArguments DumpFiles(Fields dump)
+    private static CommandArguments DumpFiles(ProtobufFields dump)
     {
         const int monitoring = 1;
-        return WithFlags(One("dumpmd", dump, field: 1), dump, (3, "--fid"), (4, "--path"), (5, "--size"), (6, "--fxid"))
+        return WithFlags(
+                WithOneFilesystem("dumpmd", dump, field: 1),
+                dump,
+                (3, "--fid"),
+                (4, "--path"),
+                (5, "--size"),
+                (6, "--fxid")
+            )
             .Flag("-m", dump.UInt(2) == monitoring);
     }
 
-    private static CommandArguments List(Fields list)
+    private static CommandArguments List(ProtobufFields list)
     {
         var form = NameOf(list, 1, "", "-m", "-l", "-e", "--io", "--fsck", "-d", "-d", "-d");
         return new CommandArguments("fs", "ls")
@@ -67,9 +74,9 @@ internal static class FilesystemMessages
             .OptionalText(list.Text(3));
     }
 
-    private static CommandArguments DropGhosts(Fields drop)
+    private static CommandArguments DropGhosts(ProtobufFields drop)
     {
-        var args = One("dropghosts", drop);
+        var args = WithOneFilesystem("dropghosts", drop);
         foreach (var file in drop.Numbers(2))
             args.Option(
                 "--fxid",
@@ -78,11 +85,11 @@ internal static class FilesystemMessages
         return args;
     }
 
-    private static CommandArguments One(string verb, Fields command, int field = 1) =>
+    private static CommandArguments WithOneFilesystem(string verb, ProtobufFields command, int field = 1) =>
         new CommandArguments("fs", verb).Text(command.Number(field), "the filesystem");
 
-    private static CommandArguments Two(string verb, Fields command) =>
-        One(verb, command).Text(command.Number(2), "the target");
+    private static CommandArguments WithTwoFilesystems(string verb, ProtobufFields command) =>
+        WithOneFilesystem(verb, command).Text(command.Number(2), "the target");
 
     /// <summary>Returns the first non-empty name. A request can identify a filesystem in several ways.</summary>
     private static string FirstOf(params string[] names) => names.FirstOrDefault(name => name.Length > 0, "");

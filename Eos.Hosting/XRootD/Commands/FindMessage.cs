@@ -51,7 +51,7 @@ internal static class FindMessage
         (33, 34, "--layoutstripes"),
     ];
 
-    public static CommandArguments Parse(Fields find)
+    public static CommandArguments Parse(ProtobufFields find)
     {
         const int diskUsage = 53;
         if (find.Flag(diskUsage))

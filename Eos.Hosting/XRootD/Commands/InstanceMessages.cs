@@ -7,8 +7,8 @@ internal static class InstanceMessages
 {
     private static readonly string[] Rules = ["", "redirect", "stall", "limit"];
 
-    public static CommandArguments Access(Fields access) =>
-        ParseOne(
+    public static CommandArguments Access(ProtobufFields access) =>
+        ParseSubcommand(
             "access",
             access,
             (1, list => new CommandArguments("access", "ls").Flag("-m", list.Flag(1)).Flag("-n", !list.Flag(2))),
@@ -35,15 +35,15 @@ internal static class InstanceMessages
             )
         );
 
-    public static CommandArguments Config(Fields config) =>
+    public static CommandArguments Config(ProtobufFields config) =>
         config.Flag(3)
             ? new CommandArguments("config", "reset")
-            : ParseOne(
+            : ParseSubcommand(
                 "config",
                 config,
                 (1, list => new CommandArguments("config", "ls").Flag("-b", list.Flag(1))),
                 (2, dump => new CommandArguments("config", "dump").OptionalText(dump.Text(1))),
-                (4, _ => throw ClientOnly.Refuse("config export")),
+                (4, _ => throw ClientOnly.CreateError("config export")),
                 (5, save =>
                     new CommandArguments("config", "save").Flag("-f", save.Flag(2)).Text(save.Text(1), "the name")
                 ),
@@ -51,8 +51,8 @@ internal static class InstanceMessages
                 (7, log => new CommandArguments("config", "changelog").OptionalText(log.Number(1)))
             );
 
-    public static CommandArguments Debug(Fields debug) =>
-        ParseOne(
+    public static CommandArguments Debug(ProtobufFields debug) =>
+        ParseSubcommand(
             "debug",
             debug,
             (1, set =>
@@ -64,7 +64,7 @@ internal static class InstanceMessages
             (2, _ => new CommandArguments("debug").Text("get", ""))
         );
 
-    private static CommandArguments Caller(string verb, Fields who) =>
+    private static CommandArguments Caller(string verb, ProtobufFields who) =>
         new CommandArguments("access", verb)
             .Text(NameOf(who, 1, "", "user", "group", "host", "domain", "token"), "who")
             .Text(who.Text(2), "who");

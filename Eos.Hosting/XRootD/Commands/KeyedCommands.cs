@@ -38,7 +38,7 @@ internal static class KeyedCommands
             "who" => WithLetters(new("who"), keys[Option], "cnzasm"),
             "whoami" => WithLetters(new("whoami"), keys[Option], "m"),
             "version" => WithLetters(new("version"), keys[Option], "fm"),
-            "motd" when keys["mgm.motd"].Length > 0 => throw ClientOnly.Refuse("motd"),
+            "motd" when keys["mgm.motd"].Length > 0 => throw ClientOnly.CreateError("motd"),
             "motd" => new CommandArguments("motd"),
             "map" => Map(keys),
             "member" => new CommandArguments("member")
@@ -53,7 +53,7 @@ internal static class KeyedCommands
             "access" => Access(keys),
             // For these commands, the command line suggests an alternative.
             "archive" or "backup" or "fusex" or "monit" => new(keys["mgm.cmd"]),
-            var verb when ClientOnly.ReasonOf(verb) is not null => throw ClientOnly.Refuse(verb),
+            var verb when ClientOnly.ReasonOf(verb) is not null => throw ClientOnly.CreateError(verb),
             var other => throw new EosException(Errno.NotSupported, $"there is no command '{other}'"),
         };
 

@@ -63,7 +63,7 @@ internal static class KeyedFileCommands
                     "clients cannot compare the copies on Eos data servers: use 'file check' in Eos's own command line"
                 );
             case "convert":
-                throw ClientOnly.Refuse("file convert");
+                throw ClientOnly.CreateError("file convert");
             case "workflow":
                 return args.Path(FileOf(keys))
                     .Text(keys["mgm.workflow"], "the workflow")

@@ -7,7 +7,7 @@ internal static class KeyedQuotaCommands
     {
         var verb = keys["mgm.subcmd"];
         var args = verb == "lsuser" ? new CommandArguments("quota") : new CommandArguments("quota", verb);
-        args.Option("-p", CommandArguments.PathOf(keys.Path("mgm.quota.space")));
+        args.Option("-p", CommandArguments.ValidatePath(keys.Path("mgm.quota.space")));
         if (verb is "ls" or "set" or "rm")
             args.Option("-u", keys["mgm.quota.uid"]).Option("-g", keys["mgm.quota.gid"]);
         return verb switch

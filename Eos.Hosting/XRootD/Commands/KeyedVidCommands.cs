@@ -4,7 +4,7 @@ namespace Eos.Host.XRootD.Commands;
 internal static class KeyedVidCommands
 {
     /// <summary>The pattern that matches every name authenticated by a protocol.</summary>
-    private const string ByName = "<pwd>";
+    private const string AnyNamePattern = "<pwd>";
 
     public static CommandArguments Parse(CommandKeys keys)
     {
@@ -20,7 +20,7 @@ internal static class KeyedVidCommands
 
     /// <summary>Translates <c>vid rm</c>. Clients disable a protocol by removing its wildcard mapping.</summary>
     private static CommandArguments Remove(string key) =>
-        key.IndexOf($":\"{ByName}\":", StringComparison.Ordinal) is var end and > 0
+        key.IndexOf($":\"{AnyNamePattern}\":", StringComparison.Ordinal) is var end and > 0
             ? new CommandArguments("vid", "disable").Text(key[..end], "")
             : new CommandArguments("vid", "rm").Text(key, "the key");
 
@@ -58,7 +58,7 @@ internal static class KeyedVidCommands
     {
         var way = keys["mgm.vid.auth"];
         var pattern = keys["mgm.vid.pattern"];
-        if (pattern == ByName)
+        if (pattern == AnyNamePattern)
             return new CommandArguments("vid", "enable").Text(way, "the protocol");
         var args = new CommandArguments("vid", "set")
             .Text("map", "")

@@ -12,7 +12,7 @@ internal static class MessageCommands
         Comment = 30;
 
     /// <summary>The parser for each command, by the number of its field in the request.</summary>
-    private static readonly (int Field, Func<Fields, CommandArguments> Parse)[] Table =
+    private static readonly (int Field, Func<ProtobufFields, CommandArguments> Parse)[] Table =
     [
         (2, UserMessages.Acl),
         (3, NamespaceMessages.Parse),
@@ -29,9 +29,9 @@ internal static class MessageCommands
         (16, SpaceMessages.Parse),
         (17, InstanceMessages.Config),
         (18, InstanceMessages.Access),
-        (19, _ => throw ClientOnly.Refuse("fsck")),
+        (19, _ => throw ClientOnly.CreateError("fsck")),
         (20, UserMessages.Token),
-        (22, _ => throw ClientOnly.Refuse("convert")),
+        (22, _ => throw ClientOnly.CreateError("convert")),
         (29, FileMessages.Parse),
         (51, UserMessages.Df),
         (52, _ => new("sched")),
@@ -40,10 +40,10 @@ internal static class MessageCommands
     ];
 
     /// <exception cref="EosException">EINVAL: an argument is missing. ENOTSUP: the command is unknown.</exception>
-    public static CommandArguments Parse(Fields request)
+    public static CommandArguments Parse(ProtobufFields request)
     {
         foreach (var (field, parse) in Table)
-            if (request.Part(field) is { } command)
+            if (request.Nested(field) is { } command)
             {
                 var args = parse(command);
                 return args.Verb == "config save" ? args.Option("--comment", request.Text(Comment)) : args;
@@ -53,20 +53,20 @@ internal static class MessageCommands
 
     /// <summary>Parses the subcommand whose field is set.</summary>
     /// <exception cref="EosException">ENOTSUP: no known subcommand is set.</exception>
-    public static CommandArguments ParseOne(
+    public static CommandArguments ParseSubcommand(
         string noun,
-        Fields command,
-        params (int Field, Func<Fields, CommandArguments> Parse)[] verbs
+        ProtobufFields command,
+        params (int Field, Func<ProtobufFields, CommandArguments> Parse)[] verbs
     )
     {
         foreach (var (field, parse) in verbs)
-            if (command.Part(field) is { } verb)
+            if (command.Nested(field) is { } verb)
                 return parse(verb);
         throw new EosException(Errno.NotSupported, $"{noun} has no such command");
     }
 
     /// <summary>Returns the name of an enum field's value. Throws ENOTSUP if the value is unknown.</summary>
-    public static string NameOf(Fields command, int field, params string[] names) =>
+    public static string NameOf(ProtobufFields command, int field, params string[] names) =>
         command.UInt(field) is var value && value < (ulong)names.Length
             ? names[value]
             : throw new EosException(Errno.NotSupported, $"the command contains the unsupported enum value {value}");
@@ -74,14 +74,14 @@ internal static class MessageCommands
     /// <summary>Adds an option for each boolean field that is true.</summary>
     public static CommandArguments WithFlags(
         CommandArguments args,
-        Fields command,
+        ProtobufFields command,
         params (int Field, string Option)[] flags
     ) => flags.Aggregate(args, (all, flag) => all.Flag(flag.Option, command.Flag(flag.Field)));
 
     /// <summary>Adds an option with a value for each non-empty string field.</summary>
     public static CommandArguments WithTexts(
         CommandArguments args,
-        Fields command,
+        ProtobufFields command,
         params (int Field, string Option)[] texts
     ) => texts.Aggregate(args, (all, text) => all.Option(text.Option, command.Text(text.Field)));
 }

@@ -5,8 +5,8 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>ns</c> requests to command line arguments.</summary>
 internal static class NamespaceMessages
 {
-    public static CommandArguments Parse(Fields ns) =>
-        ParseOne(
+    public static CommandArguments Parse(ProtobufFields ns) =>
+        ParseSubcommand(
             "ns",
             ns,
             (1, Statistics),
@@ -20,30 +20,30 @@ internal static class NamespaceMessages
             ),
             (6, Cache),
             (7, Quota),
-            (8, _ => throw ClientOnly.Refuse("ns drain")),
+            (8, _ => throw ClientOnly.CreateError("ns drain")),
             (9, ids =>
                 new CommandArguments("ns", "reserve-ids")
                     .Text(ids.Number(1), "the file")
                     .Text(ids.Number(2), "the directory")
             ),
-            (10, _ => throw ClientOnly.Refuse("ns benchmark")),
+            (10, _ => throw ClientOnly.CreateError("ns benchmark")),
             (11, Tracker),
             (12, _ => new("ns", "behaviour"))
         );
 
-    private static CommandArguments Tracker(Fields tracker) =>
+    private static CommandArguments Tracker(ProtobufFields tracker) =>
         (
             NameOf(tracker, 1, "", "list", "clear") == "clear"
                 ? new CommandArguments("ns", "tracker", "clear")
                 : new("ns", "tracker")
         ).Option("--name", tracker.Text(2));
 
-    private static CommandArguments Statistics(Fields stat) =>
+    private static CommandArguments Statistics(ProtobufFields stat) =>
         stat.Flag(5)
             ? new CommandArguments("ns").Flag("-m", stat.Flag(2))
             : WithFlags(new("ns", "stat"), stat, (1, "-a"), (2, "-m"), (3, "-n"), (4, "--reset"));
 
-    private static CommandArguments Compact(Fields compact)
+    private static CommandArguments Compact(ProtobufFields compact)
     {
         var args = new CommandArguments("ns", "compact");
         if (!compact.Flag(1))
@@ -61,7 +61,7 @@ internal static class NamespaceMessages
         return args.Text("on", "").Text($"{compact.UInt(3)}", "").Text($"{compact.UInt(4)}", "").Text(what, "");
     }
 
-    private static CommandArguments Master(Fields master)
+    private static CommandArguments Master(ProtobufFields master)
     {
         var args = new CommandArguments("ns", "master");
         if (master.Text(2) is { Length: > 0 } node)
@@ -69,7 +69,7 @@ internal static class NamespaceMessages
         return args.Flag(NameOf(master, 1, "--log", "--log", "--log-clear", "--disable", "--enable"));
     }
 
-    private static CommandArguments Cache(Fields cache)
+    private static CommandArguments Cache(ProtobufFields cache)
     {
         var size = $"{cache.UInt(2)}";
         var single = cache.Number(4);
@@ -86,7 +86,7 @@ internal static class NamespaceMessages
     }
 
     /// <summary>Builds a command that sets the usage of a user or group, or else recomputes all usage.</summary>
-    private static CommandArguments Quota(Fields quota)
+    private static CommandArguments Quota(ProtobufFields quota)
     {
         var node = DirectoryOf(quota, 1);
         var owner =
@@ -102,9 +102,9 @@ internal static class NamespaceMessages
         return args;
     }
 
-    private static string DirectoryOf(Fields command, int field)
+    private static string DirectoryOf(ProtobufFields command, int field)
     {
-        if (command.Part(field) is not { } directory)
+        if (command.Nested(field) is not { } directory)
             return "";
         return directory.Text(2) is { Length: > 0 } number ? $"cid:{number}"
             : directory.Text(3) is { Length: > 0 } hexadecimal ? $"cxid:{hexadecimal}"

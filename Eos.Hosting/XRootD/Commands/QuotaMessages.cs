@@ -5,8 +5,8 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>quota</c> requests to command line arguments.</summary>
 internal static class QuotaMessages
 {
-    public static CommandArguments Parse(Fields quota) =>
-        ParseOne(
+    public static CommandArguments Parse(ProtobufFields quota) =>
+        ParseSubcommand(
             "quota",
             quota,
             (1, own =>
@@ -18,11 +18,11 @@ internal static class QuotaMessages
             (5, node =>
                 new CommandArguments("quota", "rmnode")
                     .Flag("--really-want")
-                    .Option("-p", CommandArguments.PathOf(node.Text(1)))
+                    .Option("-p", CommandArguments.ValidatePath(node.Text(1)))
             )
         );
 
-    private static CommandArguments List(Fields list) =>
+    private static CommandArguments List(ProtobufFields list) =>
         WithNode(
             WithTexts(new CommandArguments("quota", "ls"), list, (1, "-u"), (2, "-g"))
                 .Flag("-m", list.Flag(4))
@@ -32,7 +32,7 @@ internal static class QuotaMessages
             list.Flag(7)
         );
 
-    private static CommandArguments Remove(Fields remove)
+    private static CommandArguments Remove(ProtobufFields remove)
     {
         const int bytes = 1,
             files = 2;
@@ -40,15 +40,15 @@ internal static class QuotaMessages
         return Limit("rm", remove).Flag("-v", limit == bytes).Flag("-i", limit == files);
     }
 
-    private static CommandArguments Limit(string verb, Fields limit) =>
+    private static CommandArguments Limit(string verb, ProtobufFields limit) =>
         WithTexts(new CommandArguments("quota", verb), limit, (1, "-u"), (2, "-g"))
-            .Option("-p", CommandArguments.PathOf(limit.Text(3)));
+            .Option("-p", CommandArguments.ValidatePath(limit.Text(3)));
 
     private static CommandArguments WithNode(CommandArguments args, string path, bool mustExist, bool isNode) =>
         args.Option(
             isNode ? "-q"
                 : mustExist ? "-x"
                 : "-p",
-            CommandArguments.PathOf(path)
+            CommandArguments.ValidatePath(path)
         );
 }

@@ -5,8 +5,8 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>space</c> requests to command line arguments.</summary>
 internal static class SpaceMessages
 {
-    public static CommandArguments Parse(Fields space) =>
-        ParseOne(
+    public static CommandArguments Parse(ProtobufFields space) =>
+        ParseSubcommand(
             "space",
             space,
             (1, list => ViewMessages.List("space", list, 2, "", "-m", "-l", "--io", "").OptionalText(list.Text(3))),
@@ -23,11 +23,11 @@ internal static class SpaceMessages
             (10, get => Of("node-get", get).Text(get.Text(2), "the key")),
             (11, _ => new("space", "tracker")),
             (12, _ => new("space", "inspector")),
-            (13, _ => throw ClientOnly.Refuse("space groupbalancer")),
-            (14, _ => throw ClientOnly.Refuse("space groupdrainer"))
+            (13, _ => throw ClientOnly.CreateError("space groupbalancer")),
+            (14, _ => throw ClientOnly.CreateError("space groupdrainer"))
         );
 
-    private static CommandArguments Reset(Fields reset)
+    private static CommandArguments Reset(ProtobufFields reset)
     {
         string[] parts =
         [
@@ -46,7 +46,7 @@ internal static class SpaceMessages
         return Of("reset", reset).Flag(part, part.Length > 0);
     }
 
-    private static CommandArguments Configure(Fields config)
+    private static CommandArguments Configure(ProtobufFields config)
     {
         var args = new CommandArguments("space", "config");
         var key = config.Text(2);
@@ -55,8 +55,8 @@ internal static class SpaceMessages
             : args.Text(config.Text(1), "the space").Text($"{key}={config.Text(3)}", "");
     }
 
-    private static CommandArguments Of(string verb, Fields command) =>
+    private static CommandArguments Of(string verb, ProtobufFields command) =>
         new CommandArguments("space", verb).Text(command.Text(1), "the space");
 
-    private static string OnOrOff(Fields command, int field) => command.Flag(field) ? "on" : "off";
+    private static string OnOrOff(ProtobufFields command, int field) => command.Flag(field) ? "on" : "off";
 }

@@ -5,7 +5,7 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf acl, rm, evict, route, token and df requests to command line arguments.</summary>
 internal static class UserMessages
 {
-    public static CommandArguments Acl(Fields acl)
+    public static CommandArguments Acl(ProtobufFields acl)
     {
         const int list = 1;
         var ofSys = acl.Flag(3);
@@ -21,7 +21,7 @@ internal static class UserMessages
     }
 
     /// <summary>Translates an <c>rm</c> request. The client has already asked the user for confirmation.</summary>
-    public static CommandArguments Remove(Fields remove)
+    public static CommandArguments Remove(ProtobufFields remove)
     {
         var args = WithFlags(new CommandArguments("rm"), remove, (1, "-r"), (2, "-F"), (6, "-n"), (7, "--no-globbing"))
             .Flag("--no-confirmation");
@@ -30,17 +30,17 @@ internal static class UserMessages
         return args.Path(remove.Number(5) is { Length: > 0 } directory ? $"cid:{directory}" : remove.Text(4));
     }
 
-    public static CommandArguments Evict(Fields evict) =>
+    public static CommandArguments Evict(ProtobufFields evict) =>
         evict
-            .Parts(1)
+            .RepeatedNested(1)
             .Aggregate(
                 WithFlags(new CommandArguments("evict"), evict, (3, "--ignore-evict-counter"))
-                    .Option("--fsid", evict.Part(2)?.Number(1) ?? ""),
+                    .Option("--fsid", evict.Nested(2)?.Number(1) ?? ""),
                 (args, file) => args.Path(file.Number(2) is { Length: > 0 } id ? $"fid:{id}" : file.Text(1))
             );
 
-    public static CommandArguments Route(Fields route) =>
-        ParseOne(
+    public static CommandArguments Route(ProtobufFields route) =>
+        ParseSubcommand(
             "route",
             route,
             (1, list => new CommandArguments("route", "ls").OptionalPath(list.Text(1))),
@@ -50,20 +50,20 @@ internal static class UserMessages
             (3, unlink => new CommandArguments("route", "unlink").Path(unlink.Text(1)))
         );
 
-    public static CommandArguments Token(Fields token)
+    public static CommandArguments Token(ProtobufFields token)
     {
         if (token.Text(8) is { Length: > 0 } given)
             return new CommandArguments("token").Option("--token", given);
         var args = WithTexts(new CommandArguments("token"), token, (1, "--permission"), (3, "--owner"), (4, "--group"))
-            .Option("--path", CommandArguments.PathOf(token.Text(6)))
+            .Option("--path", CommandArguments.ValidatePath(token.Text(6)))
             .Option("--expires", token.Number(2))
             .Flag("--tree", token.Flag(7));
-        foreach (var origin in token.Parts(11))
+        foreach (var origin in token.RepeatedNested(11))
             args.Option("--origin", $"{origin.Text(3)}#{origin.Text(2)}#{origin.Text(1)}");
         return args;
     }
 
-    public static CommandArguments Df(Fields df)
+    public static CommandArguments Df(ProtobufFields df)
     {
         var isMonitoring = df.Flag(1);
         var isReadable = df.Flag(3);
@@ -74,10 +74,10 @@ internal static class UserMessages
             .OptionalPath(df.Text(4));
     }
 
-    private static string EndpointsOf(Fields link) =>
+    private static string EndpointsOf(ProtobufFields link) =>
         string.Join(
             ',',
-            link.Parts(2)
+            link.RepeatedNested(2)
                 .Select(end =>
                     string.Join(
                         ':',

@@ -5,8 +5,8 @@ namespace Eos.Host.XRootD.Commands;
 /// <summary>Translates protobuf <c>group</c> and <c>node</c> requests to command line arguments.</summary>
 internal static class ViewMessages
 {
-    public static CommandArguments Group(Fields group) =>
-        ParseOne(
+    public static CommandArguments Group(ProtobufFields group) =>
+        ParseSubcommand(
             "group",
             group,
             (1, list =>
@@ -21,8 +21,8 @@ internal static class ViewMessages
             )
         );
 
-    public static CommandArguments Node(Fields node) =>
-        ParseOne(
+    public static CommandArguments Node(ProtobufFields node) =>
+        ParseSubcommand(
             "node",
             node,
             (1, list =>
@@ -39,14 +39,14 @@ internal static class ViewMessages
             (8, proxy => ProxyGroup(NameOf(proxy, 2, "", "add", "rm", "clear"), proxy.Text(3), proxy.Text(1)))
         );
 
-    public static CommandArguments List(string noun, Fields list, int form, params string[] options)
+    public static CommandArguments List(string noun, ProtobufFields list, int form, params string[] options)
     {
         var option = NameOf(list, form, options);
         return new CommandArguments(noun, "ls").Flag(option, option.Length > 0);
     }
 
     /// <summary>Translates node config. Newer clients also use it for proxy groups: +NAME, -NAME or clear.</summary>
-    private static CommandArguments ConfigureNode(Fields config)
+    private static CommandArguments ConfigureNode(ProtobufFields config)
     {
         var node = config.Text(1);
         var key = config.Text(2);

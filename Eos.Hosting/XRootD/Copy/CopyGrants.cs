@@ -9,27 +9,27 @@ namespace Eos.Host.XRootD;
 internal sealed class CopyGrants
 {
     /// <summary>The lifetime of a grant. The destination server may arrive before or after the client's open.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(30);
-    private const int Max = 10_000;
-    private const int ShortestKey = 16;
+    private static readonly TimeSpan GrantLifetime = TimeSpan.FromSeconds(30);
+    private const int MaxGrants = 10_000;
+    private const int MinKeyLength = 16;
 
     private readonly ConcurrentDictionary<(string Key, string Path), TaskCompletionSource<string>> _grants = new();
 
     /// <summary>Allows the holder of the key to read the file that the capability covers.</summary>
     public void Add(string key, string path, string capability)
     {
-        if (key.Length >= ShortestKey)
+        if (key.Length >= MinKeyLength)
             Find(key, path)?.TrySetResult(capability);
     }
 
     /// <summary>Waits for the capability granted under a key, and removes it. Returns null on timeout.</summary>
     public async Task<string?> TakeAsync(string key, string path, CancellationToken cancel)
     {
-        if (key.Length < ShortestKey || Find(key, path) is not { } grant)
+        if (key.Length < MinKeyLength || Find(key, path) is not { } grant)
             return null;
         try
         {
-            var capability = await grant.Task.WaitAsync(Life, cancel);
+            var capability = await grant.Task.WaitAsync(GrantLifetime, cancel);
             return _grants.TryRemove(KeyValuePair.Create((key, path), grant)) ? capability : null;
         }
         catch (TimeoutException)
@@ -40,19 +40,19 @@ internal sealed class CopyGrants
 
     private TaskCompletionSource<string>? Find(string key, string path)
     {
-        if (_grants.Count >= Max)
+        if (_grants.Count >= MaxGrants)
             return null;
         return _grants.GetOrAdd((key, path), entry =>
         {
             var grant = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _ = ForgetAsync(entry, grant);
+            _ = ExpireAsync(entry, grant);
             return grant;
         });
     }
 
-    private async Task ForgetAsync((string Key, string Path) entry, TaskCompletionSource<string> grant)
+    private async Task ExpireAsync((string Key, string Path) entry, TaskCompletionSource<string> grant)
     {
-        await Task.Delay(Life);
+        await Task.Delay(GrantLifetime);
         _grants.TryRemove(KeyValuePair.Create(entry, grant));
     }
 }

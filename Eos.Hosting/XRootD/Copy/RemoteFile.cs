@@ -19,7 +19,11 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         const int statAt = 12;
         var parameters = new byte[16];
         BinaryPrimitives.WriteUInt16BigEndian(parameters.AsSpan(2), (ushort)options);
-        var reply = await connection.AskAsync(RequestCode.Open, parameters, Encoding.UTF8.GetBytes(url.PathAndQuery));
+        var reply = await connection.RequestAsync(
+            RequestCode.Open,
+            parameters,
+            Encoding.UTF8.GetBytes(url.PathAndQuery)
+        );
         if (reply.Status == ResponseStatus.Redirect)
         {
             var (port, text) = SourceConnection.NumberAndText(reply);
@@ -45,10 +49,10 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
             for (var at = 0L; at < length; )
             {
                 var wanted = (int)Math.Min(ReadLength, length - at);
-                await AskForAsync(at, wanted);
+                await SendReadAsync(at, wanted);
                 for (var isLast = false; !isLast; )
                 {
-                    (var left, isLast) = await ReadPartHeadAsync(wanted);
+                    (var left, isLast) = await ReadChunkHeaderAsync(wanted);
                     wanted -= left;
                     while (left > 0)
                     {
@@ -71,7 +75,7 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         }
     }
 
-    private Task AskForAsync(long at, int count)
+    private Task SendReadAsync(long at, int count)
     {
         var parameters = new byte[16];
         BinaryPrimitives.WriteUInt32BigEndian(parameters, handle);
@@ -80,11 +84,11 @@ internal sealed class RemoteFile(SourceConnection connection, uint handle, long 
         return connection.SendAsync(RequestCode.Read, parameters, []);
     }
 
-    private async Task<(int Length, bool IsLast)> ReadPartHeadAsync(int max)
+    private async Task<(int Length, bool IsLast)> ReadChunkHeaderAsync(int max)
     {
-        var (status, count) = await connection.ReadHeadAsync();
+        var (status, count) = await connection.ReadHeaderAsync();
         if (status is not (ResponseStatus.Ok or ResponseStatus.OkSoFar))
-            throw SourceConnection.RefusalOf(new Reply(status, await connection.ReadBodyAsync(count)));
+            throw SourceConnection.ToException(new Reply(status, await connection.ReadBodyAsync(count)));
         return count < 0 || count > max
             ? throw new InvalidDataException("the server sent more bytes than requested")
             : (count, status == ResponseStatus.Ok);

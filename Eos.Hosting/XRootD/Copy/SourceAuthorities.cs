@@ -11,29 +11,29 @@ internal sealed class SourceAuthorities(string configured)
     private const string DefaultFolder = "/etc/grid-security/certificates";
 
     /// <summary>The cache lifetime of the CA certificates. A grid folder has about a thousand files to read.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(5);
 
     private readonly Lock _reading = new();
     private X509Certificate2Collection _known = [];
-    private long _until;
+    private long _cacheExpiry;
 
     /// <summary>Checks that a certificate matches the server's name, is valid now and has a trusted issuer.</summary>
-    public bool Trust(X509Certificate? certificate, X509Chain? sent, SslPolicyErrors errors)
+    public bool IsTrusted(X509Certificate? certificate, X509Chain? sent, SslPolicyErrors errors)
     {
         if (errors != SslPolicyErrors.RemoteCertificateChainErrors || certificate is not X509Certificate2 shown)
             return errors == SslPolicyErrors.None;
         using var chain = new X509Chain();
         chain.ChainPolicy = sent?.ChainPolicy.Clone() ?? chain.ChainPolicy;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(Newest());
+        chain.ChainPolicy.CustomTrustStore.AddRange(GetCertificates());
         return chain.Build(shown);
     }
 
-    private X509Certificate2Collection Newest()
+    private X509Certificate2Collection GetCertificates()
     {
         lock (_reading)
         {
-            if (Environment.TickCount64 < _until)
+            if (Environment.TickCount64 < _cacheExpiry)
                 return _known;
             _known = [];
             string[] places = [configured, Environment.GetEnvironmentVariable("X509_CERT_DIR") ?? DefaultFolder];
@@ -41,7 +41,7 @@ internal sealed class SourceAuthorities(string configured)
                 var file in places.SelectMany(place => Directory.Exists(place) ? Directory.GetFiles(place) : [place])
             )
                 Import(file, _known);
-            _until = Environment.TickCount64 + (long)Life.TotalMilliseconds;
+            _cacheExpiry = Environment.TickCount64 + (long)CacheLifetime.TotalMilliseconds;
             return _known;
         }
     }

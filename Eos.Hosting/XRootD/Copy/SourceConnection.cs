@@ -15,7 +15,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
 {
     private const int MaxText = 64 << 10;
     private const int MaxWaits = 30;
-    private const int LongestWaitSeconds = 10;
+    private const int MaxWaitSeconds = 10;
 
     private readonly CancellationTokenSource _deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
     private Stream _stream = Stream.Null;
@@ -36,13 +36,13 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     /// <summary>Connects and logs in.</summary>
     /// <exception cref="EosException">The server returned an error.</exception>
     /// <exception cref="InvalidDataException">The address is not allowed, or does not speak XRootD.</exception>
-    public async Task OpenAsync(SourceUrl url, CopySources sources, SourceAuthorities authorities)
+    public async Task OpenAsync(SourceUrl url, CopySourcePolicy sources, SourceAuthorities authorities)
     {
         _stream = await ConnectAsync(url, sources);
-        await _stream.WriteAsync(RootConnection.Handshake.ToArray(), Deadline());
+        await _stream.WriteAsync(RootConnection.Handshake.ToArray(), RestartTimeout());
         if (await ReadReplyAsync() is not { Status: ResponseStatus.Ok, Body.Length: 8 })
             throw new InvalidDataException("the peer is not an XRootD server");
-        var tls = await AgreeOnTlsAsync(url);
+        var tls = await NegotiateTlsAsync(url);
         if (tls == TlsStart.BeforeLogin)
             await SecureAsync(url.Host, authorities);
         await LogInAsync(url.Token);
@@ -51,7 +51,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     }
 
     /// <summary>Sends a request, and returns its short response or a redirect. Retries on a "wait" response.</summary>
-    public async Task<Reply> AskAsync(RequestCode code, byte[] parameters, byte[] payload)
+    public async Task<Reply> RequestAsync(RequestCode code, byte[] parameters, byte[] payload)
     {
         for (var waits = 0; waits < MaxWaits; waits++)
         {
@@ -60,8 +60,8 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             if (reply.Status is ResponseStatus.Ok or ResponseStatus.Redirect)
                 return reply;
             if (reply is not { Status: ResponseStatus.Wait, Body.Length: >= 4 })
-                throw RefusalOf(reply);
-            var seconds = Math.Clamp(BinaryPrimitives.ReadInt32BigEndian(reply.Body.Span), 1, LongestWaitSeconds);
+                throw ToException(reply);
+            var seconds = Math.Clamp(BinaryPrimitives.ReadInt32BigEndian(reply.Body.Span), 1, MaxWaitSeconds);
             _deadline.CancelAfter(Timeout.InfiniteTimeSpan);
             await Task.Delay(TimeSpan.FromSeconds(seconds), cancel);
         }
@@ -70,18 +70,18 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
 
     public async Task SendAsync(RequestCode code, byte[] parameters, byte[] payload)
     {
-        var request = new byte[Request.HeadLength + payload.Length];
+        var request = new byte[Request.HeaderLength + payload.Length];
         BinaryPrimitives.WriteUInt16BigEndian(request.AsSpan(2), (ushort)code);
         parameters.CopyTo(request, 4);
         BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(20), payload.Length);
-        payload.CopyTo(request, Request.HeadLength);
-        await _stream.WriteAsync(request, Deadline());
+        payload.CopyTo(request, Request.HeaderLength);
+        await _stream.WriteAsync(request, RestartTimeout());
     }
 
     /// <summary>Reads the next response header, skipping any notice of a delayed response. The body follows.</summary>
-    public async Task<(ResponseStatus Status, int Length)> ReadHeadAsync()
+    public async Task<(ResponseStatus Status, int Length)> ReadHeaderAsync()
     {
-        var head = new byte[ResponseWriter.HeadLength];
+        var head = new byte[ResponseWriter.HeaderLength];
         while (true)
         {
             await FillAsync(head);
@@ -107,12 +107,12 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
 
     public async Task FillAsync(Memory<byte> into)
     {
-        await _stream.ReadExactlyAsync(into, Deadline());
+        await _stream.ReadExactlyAsync(into, RestartTimeout());
         _deadline.CancelAfter(Timeout.InfiniteTimeSpan); // Time spent on the target must not time out the source.
     }
 
     /// <summary>Converts an error response to an exception with the source's errno and message.</summary>
-    public static EosException RefusalOf(Reply reply)
+    public static EosException ToException(Reply reply)
     {
         if (reply is not { Status: ResponseStatus.Error, Body.Length: > 4 })
             return new EosException(Errno.Communication, $"unexpected response {reply.Status}");
@@ -130,12 +130,12 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             );
 
     /// <summary>Connects to a checked address rather than to the name, which could resolve differently later.</summary>
-    private async Task<Stream> ConnectAsync(SourceUrl url, CopySources sources)
+    private async Task<Stream> ConnectAsync(SourceUrl url, CopySourcePolicy sources)
     {
         Exception failure = new InvalidDataException("copying from this address is not allowed");
         var addresses = IPAddress.TryParse(url.Host, out var literal)
             ? [literal]
-            : await Dns.GetHostAddressesAsync(url.Host, Deadline());
+            : await Dns.GetHostAddressesAsync(url.Host, RestartTimeout());
         foreach (
             var place in addresses
                 .Select(address => sources.Admit(new IPEndPoint(address, url.Port)))
@@ -145,7 +145,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             try
             {
-                await socket.ConnectAsync(place, Deadline());
+                await socket.ConnectAsync(place, RestartTimeout());
                 return new NetworkStream(socket, ownsSocket: true);
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
@@ -158,7 +158,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
     }
 
     /// <summary>Negotiates whether and when TLS starts, as required by the URL or the server.</summary>
-    private async Task<TlsStart> AgreeOnTlsAsync(SourceUrl url)
+    private async Task<TlsStart> NegotiateTlsAsync(SourceUrl url)
     {
         const byte ableTls = 2,
             wantsTls = 4,
@@ -169,7 +169,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         BinaryPrimitives.WriteInt32BigEndian(parameters, RootConnection.Version);
         parameters[4] = (byte)(url.IsSecure ? ableTls | wantsTls : ableTls);
         parameters[5] = copyFollows; // A server may require TLS only for third-party copies.
-        var answer = (await AskAsync(RequestCode.Protocol, parameters, [])).Body;
+        var answer = (await RequestAsync(RequestCode.Protocol, parameters, [])).Body;
         var flags = answer.Length >= 8 ? BinaryPrimitives.ReadInt32BigEndian(answer.Span[4..]) : 0;
         if ((flags & beforeLogin) != 0)
             return TlsStart.BeforeLogin;
@@ -192,11 +192,11 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
                 RevocationMode = X509RevocationMode.NoCheck,
             },
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                authorities.Trust(certificate, chain, errors)
+                authorities.IsTrusted(certificate, chain, errors)
                     ? true
                     : throw new InvalidDataException($"the server's certificate is not trusted ({errors})"),
         };
-        await secure.AuthenticateAsClientAsync(options, Deadline());
+        await secure.AuthenticateAsClientAsync(options, RestartTimeout());
     }
 
     /// <summary>Returns the name to verify. XRootD uses IPv4-mapped addresses, but certificates do not.</summary>
@@ -216,7 +216,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
         "eos"u8.CopyTo(login.AsSpan(4));
         login[13] = 1; // Accepts full URLs in redirects.
         login[14] = 0x85; // Accepts delayed responses and the newest response format.
-        var answer = (await AskAsync(RequestCode.Login, login, [])).Body;
+        var answer = (await RequestAsync(RequestCode.Login, login, [])).Body;
         if (answer.Length <= sessionLength)
             return;
 
@@ -229,7 +229,7 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
             );
         var name = new byte[16];
         Encoding.ASCII.GetBytes(way, name.AsSpan(12));
-        await AskAsync(RequestCode.Auth, name, CredentialsOf(way, token));
+        await RequestAsync(RequestCode.Auth, name, CredentialsOf(way, token));
     }
 
     private static byte[] CredentialsOf(string way, string token)
@@ -242,12 +242,12 @@ internal sealed class SourceConnection(TimeSpan timeout, CancellationToken cance
 
     private async Task<Reply> ReadReplyAsync()
     {
-        var (status, length) = await ReadHeadAsync();
+        var (status, length) = await ReadHeaderAsync();
         return new Reply(status, await ReadBodyAsync(length));
     }
 
     /// <summary>Restarts the timeout for the next operation.</summary>
-    private CancellationToken Deadline()
+    private CancellationToken RestartTimeout()
     {
         _deadline.CancelAfter(timeout);
         return _deadline.Token;

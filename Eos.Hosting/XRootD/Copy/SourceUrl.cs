@@ -14,7 +14,7 @@ internal sealed record SourceUrl(
 {
     public const int DefaultPort = 1094;
 
-    public string Server => RootHost.Write((Host, Port));
+    public string Server => RootHost.Format((Host, Port));
 
     /// <summary>The path and query string to send in an open request.</summary>
     public string PathAndQuery => $"{Path}?{string.Join('&', Query.Select(pair => $"{pair.Key}={pair.Value}"))}";

@@ -18,15 +18,15 @@ internal static class TreeCopy
     {
         var value = RootPath.Parse(open.Text).Value("authz");
         var slash = value.IndexOf('/', StringComparison.Ordinal);
-        if (slash < 0 || !IsToken(ClaimRules.BareToken(value[..slash])))
+        if (slash < 0 || !IsToken(ClaimRules.UnwrapToken(value[..slash])))
             return null;
 
         var path = open.Text.Split('?')[0];
         var isUpload = ((OpenOptions)open.UInt16(6) & OpenOptions.Writing) != 0;
         var meant = path.Insert(isUpload ? path.LastIndexOf('/') : path.Length, value[slash..]);
-        return Reply.Redirect($"root://{RootHost.Write(here)}/{meant}", WholeUrl, $"authz={value[..slash]}");
+        return Reply.Redirect($"root://{RootHost.Format(here)}/{meant}", WholeUrl, $"authz={value[..slash]}");
     }
 
     private static bool IsToken(string text) =>
-        SignedToken.IsToken(text) || Macaroon.IsOne(text) || IssuerTokens.IsOne(text);
+        SignedToken.IsToken(text) || Macaroon.IsMacaroon(text) || IssuerTokens.LooksLikeJwt(text);
 }

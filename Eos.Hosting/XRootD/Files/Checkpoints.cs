@@ -16,7 +16,7 @@ internal static class Checkpoints
 
     /// <summary>Checks whether the payload is the header of a write or truncate, to be served normally.</summary>
     public static bool Wraps(Request request) =>
-        request is { Code: RequestCode.Checkpoint, PayloadLength: Request.HeadLength }
+        request is { Code: RequestCode.Checkpoint, PayloadLength: Request.HeaderLength }
         && request.Byte(ActionAt) == Execute;
 
     public static async Task<Reply> AnswerAsync(Request request, ServedFile file, CancellationToken cancel)
@@ -28,7 +28,7 @@ internal static class Checkpoints
             );
         if (request.Byte(ActionAt) == Query)
             return Limits();
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
             var refusal = request.Byte(ActionAt) switch
@@ -42,7 +42,7 @@ internal static class Checkpoints
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 

@@ -11,7 +11,7 @@ namespace Eos.Host.XRootD;
 /// </remarks>
 internal sealed partial class DataRequests
 {
-    private const int StartingSeconds = 1;
+    private const int StartupRetrySeconds = 1;
 
     private async Task<Reply> OpenAsync(Request request, CancellationToken cancel)
     {
@@ -35,7 +35,7 @@ internal sealed partial class DataRequests
         catch (EosException starting)
             when (starting.Why == Errno.TryAgain && (options & OpenOptions.Writing) != 0 && IsReopening(options))
         {
-            return Reply.Wait(StartingSeconds, starting.Message);
+            return Reply.Wait(StartupRetrySeconds, starting.Message);
         }
         finally
         {
@@ -57,8 +57,8 @@ internal sealed partial class DataRequests
             capability = await grants.TakeAsync(copyKey, path.Path, cancel) ?? "";
         var admitted = server.Admit(capability, CapabilityOperation.Read, null);
         if (admitted.Value is not { } from)
-            return Refused(admitted.Refusal!);
-        from = from.Counted(hearsCalls: true);
+            return ToErrorReply(admitted.Refusal!);
+        from = from.WithAccounting(hearsCalls: true);
         var opened = default(TransferOutcome<FileReader>);
         try
         {
@@ -70,11 +70,11 @@ internal sealed partial class DataRequests
                 from.Account?.Dispose();
         }
         if (opened.Value is not { } reader)
-            return Refused(opened.Refusal!);
+            return ToErrorReply(opened.Refusal!);
 
         if (path.Value("tpc.dst").Length > 0)
             grants.Add(copyKey, path.Path, capability);
-        return GiveHandle(new ReadFile(reader, from, handles.Server), from.Grant.Capability, path, options, share);
+        return AssignHandle(new ReadFile(reader, from, handles.Server), from.Grant.Capability, path, options, share);
     }
 
     private async Task<Reply> OpenToWriteAsync(
@@ -84,22 +84,22 @@ internal sealed partial class DataRequests
         CancellationToken cancel
     )
     {
-        var order = CopyOrder.Find(path, session);
+        var order = ThirdPartyCopyJob.Find(path, session);
         var text = path.Value(FstProtocol.CapabilityQuery);
         var (file, refusal) = await FindOrBeginAsync(text, path, options, cancel);
         var capability = SignedCapability.Peek(text);
         if (file is not null)
         {
-            file.Order = order;
-            return GiveHandle(file, capability!, path, options, share);
+            file.CopyJob = order;
+            return AssignHandle(file, capability!, path, options, share);
         }
 
         if (!IsReopening(options) || capability is null)
-            return Refused(refusal!);
+            return ToErrorReply(refusal!);
         if (!capability.HasDraft && (refusal!.Failed is not null || refusal.Why == Errno.Busy))
-            return OpenFile.SendBack(path, capability.File, refusal, session.Manager) ?? Refused(refusal);
+            return OpenFile.RedirectToRestart(path, capability.File, refusal, session.Manager) ?? ToErrorReply(refusal);
         var mayWait = refusal!.Why == Errno.TryAgain && (!capability.HasDraft || HasChanged(path, options));
-        return mayWait ? Reply.Wait(StartingSeconds, refusal.Text) : Refused(refusal);
+        return mayWait ? Reply.Wait(StartupRetrySeconds, refusal.Text) : ToErrorReply(refusal);
     }
 
     private async Task<TransferOutcome<ServedFile>> FindOrBeginAsync(
@@ -121,8 +121,10 @@ internal sealed partial class DataRequests
         var request = new HandleRequest(capability)
         {
             Checks = grant => UploadChecks.Read(grant.Capability, path.Value, [], null),
-            Announced = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length) ? length : null,
-            TellsCalls = true,
+            AnnouncedLength = long.TryParse(path.AnnouncedLength, NumberStyles.None, null, out var length)
+                ? length
+                : null,
+            ReportsCalls = true,
             IsReopening = IsReopening(options),
             HasChanged = HasChanged(path, options),
         };
@@ -130,7 +132,7 @@ internal sealed partial class DataRequests
         return new(handle is null ? null : new WrittenFile(handle, handles), refusal);
     }
 
-    private Reply GiveHandle(
+    private Reply AssignHandle(
         ServedFile file,
         Capability capability,
         RootPath path,
@@ -149,5 +151,5 @@ internal sealed partial class DataRequests
     private static bool IsReopening(OpenOptions options) => (options & OpenOptions.FirstOnly) == 0;
 
     private static bool HasChanged(RootPath path, OpenOptions options) =>
-        IsReopening(options) && path.FirstOptions != OpenOptions.None;
+        IsReopening(options) && path.OriginalOptions != OpenOptions.None;
 }

@@ -7,7 +7,7 @@ namespace Eos.Host.XRootD;
 internal sealed partial class DataRequests
 {
     /// <summary>The size of a <c>readv</c> response buffer, which holds the largest range and its header.</summary>
-    private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeadLength;
+    private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeaderLength;
 
     /// <summary>The max batch of small ranges, so the client can process one batch while the next is read.</summary>
     private const int VectorPart = 64 << 10;
@@ -20,25 +20,25 @@ internal sealed partial class DataRequests
         var left = request.Int32(16);
         if (at < 0 || left < 0)
             throw new EosException(Errno.Invalid, "the offset and length must not be negative");
-        file.Account?.Called(isWrite: false, at, Math.Clamp(file.Length - at, 0, left));
+        file.Account?.RecordCall(isWrite: false, at, Math.Clamp(file.Length - at, 0, left));
         var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
-        var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(left, RunLength));
+        var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(left, ChunkLength));
         try
         {
             while (true)
             {
-                var max = Math.Min(left, RunLength - (int)(at % Pages.Size));
+                var max = Math.Min(left, ChunkLength - (int)(at % Pages.Size));
                 var read = await FillAsync(file, buffer.AsMemory(0, max), at, cancel);
                 if (read.Refusal is { } refusal)
-                    return Refused(refusal);
+                    return ToErrorReply(refusal);
                 left -= read.Value;
                 var isLast = left == 0 || read.Value < max;
                 var bytes = buffer.AsMemory(0, read.Value);
                 if (withSums)
-                    await to.SendPagesAsync(request.Stream, at, bytes, isLast);
+                    await to.SendPagesAsync(request.StreamId, at, bytes, isLast);
                 else
                     await to.SendAsync(
-                        request.Stream,
+                        request.StreamId,
                         new Reply(isLast ? ResponseStatus.Ok : ResponseStatus.OkSoFar, bytes)
                     );
                 if (isLast)
@@ -55,9 +55,10 @@ internal sealed partial class DataRequests
     /// <summary>Handles <c>readv</c>, which may span files. Each range follows its 16-byte request header.</summary>
     private async Task<Reply?> ReadVectorAsync(Request request, CancellationToken cancel)
     {
-        var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new EosException(Errno.Invalid, FileRange.Rule);
+        var ranges = FileRange.ParseAll(request.Payload.Span)
+            ?? throw new EosException(Errno.Invalid, FileRange.InvalidListMessage);
         foreach (var ofFile in ranges.GroupBy(range => range.Handle, range => range.Length))
-            Find(ofFile.Key).Account?.CalledVector([.. ofFile]);
+            Find(ofFile.Key).Account?.RecordVectorRead([.. ofFile]);
         var to = session.Stream(request.Byte(19));
         var buffer = ArrayPool<byte>.Shared.Rent(VectorBuffer);
         var filled = 0;
@@ -67,21 +68,29 @@ internal sealed partial class DataRequests
             {
                 if (range.Length > FileRange.MaxBytes)
                     throw new EosException(Errno.Invalid, $"a range may have at most {FileRange.MaxBytes} bytes");
-                if (filled > 0 && filled + FileRange.HeadLength + range.Length > VectorPart)
+                if (filled > 0 && filled + FileRange.HeaderLength + range.Length > VectorPart)
                 {
-                    await to.SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));
+                    await to.SendAsync(request.StreamId, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));
                     filled = 0;
                 }
                 range.Write(buffer.AsSpan(filled));
-                filled += FileRange.HeadLength;
-                var read = await FillAsync(Find(range.Handle), buffer.AsMemory(filled, range.Length), range.At, cancel);
+                filled += FileRange.HeaderLength;
+                var read = await FillAsync(
+                    Find(range.Handle),
+                    buffer.AsMemory(filled, range.Length),
+                    range.Offset,
+                    cancel
+                );
                 if (read.Refusal is { } refusal)
-                    return Refused(refusal);
+                    return ToErrorReply(refusal);
                 if (read.Value < range.Length)
-                    return Reply.Error(RootError.Filesystem, $"the file ends before byte {range.At + range.Length}");
+                    return Reply.Error(
+                        RootError.Filesystem,
+                        $"the file ends before byte {range.Offset + range.Length}"
+                    );
                 filled += range.Length;
             }
-            await to.SendAsync(request.Stream, Reply.Ok(buffer.AsMemory(0, filled)));
+            await to.SendAsync(request.StreamId, Reply.Ok(buffer.AsMemory(0, filled)));
             return null;
         }
         finally
@@ -98,7 +107,7 @@ internal sealed partial class DataRequests
         CancellationToken cancel
     )
     {
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
             var filled = 0;
@@ -115,7 +124,7 @@ internal sealed partial class DataRequests
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 }

@@ -10,9 +10,9 @@ namespace Eos.Host.XRootD;
 /// </remarks>
 internal sealed partial class DataRequests
 {
-    private const int MaxBad = 128;
-    private const int MaxBadPerFile = 256;
-    private const int RunWithSums = RunLength + (4 * RunLength / Pages.Size);
+    private const int MaxBadPagesPerWrite = 128;
+    private const int MaxBadPagesPerFile = 256;
+    private const int ChunkLengthWithChecksums = ChunkLength + (4 * ChunkLength / Pages.Size);
 
     public async Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel)
     {
@@ -23,12 +23,15 @@ internal sealed partial class DataRequests
             await bytes.SkipAsync(request.PayloadLength);
             return Task.FromResult(NotOpen);
         }
-        if (request.PayloadLength > RunWithSums && await ExpectAsync(request, open.File, cancel) is { } refusal)
+        if (
+            request.PayloadLength > ChunkLengthWithChecksums
+            && await ExpectAsync(request, open.File, cancel) is { } refusal
+        )
         {
             await bytes.SkipAsync(request.PayloadLength);
-            return Task.FromResult(open.Refuse(refusal, session.Manager));
+            return Task.FromResult(open.CreateFailureReply(refusal, session.Manager));
         }
-        open.File.Account?.Called(isWrite: true, request.Int64(8), LengthOf(request));
+        open.File.Account?.RecordCall(isWrite: true, request.Int64(8), LengthOf(request));
         var stored =
             request.Code == RequestCode.Write
                 ? await ReceivePlainAsync(request, open, bytes, cancel)
@@ -47,14 +50,14 @@ internal sealed partial class DataRequests
 
     private static async Task<TransferRefusal?> ExpectAsync(Request write, ServedFile file, CancellationToken cancel)
     {
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
             return await file.ExpectAsync(write.Int64(8), LengthOf(write), cancel);
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 
@@ -65,17 +68,17 @@ internal sealed partial class DataRequests
             return stored;
         foreach (var open in files)
         {
-            await open.File.BeginTurnAsync(CancellationToken.None);
+            await open.File.LockAsync(CancellationToken.None);
             try
             {
                 await Task.Yield(); // Lets requests for other files be read during the sync.
-                if (await open.File.PrepareAnswerAsync() is { } refusal)
-                    return open.Refuse(refusal, session.Manager);
-                open.HasAnswer = true;
+                if (await open.File.PrepareAcknowledgementAsync() is { } refusal)
+                    return open.CreateFailureReply(refusal, session.Manager);
+                open.HasAcknowledgedWrite = true;
             }
             finally
             {
-                open.File.EndTurn();
+                open.File.Unlock();
             }
         }
         return stored;
@@ -92,7 +95,8 @@ internal sealed partial class DataRequests
     private async Task<Reply> ReceiveVectorAsync(Request request, FrameReader bytes, CancellationToken cancel)
     {
         // Without valid lengths, the start of the next request cannot be found.
-        var ranges = FileRange.ParseAll(request.Payload.Span) ?? throw new InvalidDataException(FileRange.Rule);
+        var ranges = FileRange.ParseAll(request.Payload.Span)
+            ?? throw new InvalidDataException(FileRange.InvalidListMessage);
         var refusal = default(Reply);
         var written = new HashSet<OpenFile>(ReferenceEqualityComparer.Instance);
         foreach (var range in ranges)
@@ -100,8 +104,8 @@ internal sealed partial class DataRequests
             if (refusal is null && _files.TryGetValue(range.Handle, out var open))
             {
                 written.Add(open);
-                open.File.Account?.Called(isWrite: true, range.At, range.Length);
-                refusal = await StoreAsync(open, range.At, range.Length, bytes, cancel);
+                open.File.Account?.RecordCall(isWrite: true, range.Offset, range.Length);
+                refusal = await StoreAsync(open, range.Offset, range.Length, bytes, cancel);
             }
             else
             {
@@ -127,18 +131,18 @@ internal sealed partial class DataRequests
         CancellationToken cancel
     )
     {
-        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(left, RunLength));
+        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(left, ChunkLength));
         try
         {
             while (left > 0)
             {
-                var run = buffer.AsMemory(0, (int)Math.Min(left, RunLength));
+                var run = buffer.AsMemory(0, (int)Math.Min(left, ChunkLength));
                 await bytes.ReadBytesAsync(run);
                 left -= run.Length;
                 if (await StoreAsync(open.File, at, run, cancel) is { } refusal)
                 {
                     await bytes.SkipAsync(left);
-                    return open.Refuse(refusal, session.Manager);
+                    return open.CreateFailureReply(refusal, session.Manager);
                 }
                 at += run.Length;
             }
@@ -162,13 +166,13 @@ internal sealed partial class DataRequests
         long left = request.PayloadLength;
         var file = open.File;
         var bad = new List<BadPiece>();
-        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(left, RunWithSums));
+        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(left, ChunkLengthWithChecksums));
         try
         {
             for (var at = first; left > 0; )
             {
                 // Each chunk ends at a page boundary.
-                var max = Pages.LengthOf(at, RunLength - (int)(at % Pages.Size));
+                var max = Pages.LengthOf(at, ChunkLength - (int)(at % Pages.Size));
                 var packed = buffer.AsMemory(0, (int)Math.Min(left, max));
                 await bytes.ReadBytesAsync(packed);
                 left -= packed.Length;
@@ -178,7 +182,7 @@ internal sealed partial class DataRequests
                 if (await StoreAroundAsync(file, at, packed[..length], wrong, cancel) is { } refusal)
                 {
                     await bytes.SkipAsync(left);
-                    return open.Refuse(refusal, session.Manager);
+                    return open.CreateFailureReply(refusal, session.Manager);
                 }
                 at += length;
             }
@@ -191,9 +195,9 @@ internal sealed partial class DataRequests
             file.RemoveBad(first);
         foreach (var piece in bad)
             file.AddBad(piece);
-        return bad.Count > MaxBad || file.BadPieces > MaxBadPerFile
+        return bad.Count > MaxBadPagesPerWrite || file.BadPieces > MaxBadPagesPerFile
             ? Reply.Error(RootError.TooManyErrors, "too many pages have wrong checksums")
-            : Pages.Written(request.Stream, first, bad);
+            : Pages.CreateWriteResponse(request.StreamId, first, bad);
     }
 
     /// <summary>Stores the data between the corrupt pages.</summary>
@@ -225,14 +229,14 @@ internal sealed partial class DataRequests
     {
         if (bytes.IsEmpty)
             return null;
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
             return await file.WriteAsync(at, bytes, cancel);
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed partial class DataRequests(
     RootSession session,
     DataServer server,
     WaitingFiles waiting,
-    HandleKeeper handles,
+    HandleMaintainer handles,
     OpenFileBudget budget,
     Func<EosClient> gateway,
     CopyGrants grants,
@@ -24,7 +24,7 @@ internal sealed partial class DataRequests(
 ) : IRootRequests
 {
     /// <summary>The size of one read or write: a single block, which fits in the CPU cache.</summary>
-    private const int RunLength = BlockTable.UsualBlockSize;
+    private const int ChunkLength = BlockTable.UsualBlockSize;
 
     /// <summary>The open files, by handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
@@ -32,7 +32,7 @@ internal sealed partial class DataRequests(
 
     public bool HasOpenFiles => !_files.IsEmpty;
 
-    public async Task<Reply?> AnswerAsync(Request request, CancellationToken cancel) =>
+    public async Task<Reply?> HandleAsync(Request request, CancellationToken cancel) =>
         request.Code switch
         {
             RequestCode.Open => await OpenAsync(request, cancel),
@@ -41,18 +41,18 @@ internal sealed partial class DataRequests(
             RequestCode.ReadVector => await ReadVectorAsync(request, cancel),
             RequestCode.Close => await CloseAsync(request),
             RequestCode.Stat when request.Payload.IsEmpty => Stat(
-                Find(BinaryPrimitives.ReadUInt32BigEndian(request.Head.Span[16..]))
+                Find(BinaryPrimitives.ReadUInt32BigEndian(request.Header.Span[16..]))
             ),
             RequestCode.Truncate when request.Payload.IsEmpty => await TruncateAsync(request, cancel),
             RequestCode.Truncate => await TruncateByPathAsync(request, cancel),
             RequestCode.Sync => await SyncAsync(Find(request.Handle), cancel),
             RequestCode.Checkpoint => await Checkpoints.AnswerAsync(request, Find(request.Handle), cancel),
-            RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerResponses.Answer(
+            RequestCode.Query when request.UInt16(4) == (int)QueryType.Configuration => ServerResponses.Configuration(
                 request.Text,
                 "server"
             ),
             RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => await AttributesAsync(request, cancel),
-            _ when IsForNames(request) => AskForNames(request),
+            _ when IsNamespaceRequest(request) => RedirectToNamespace(request),
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
 
@@ -85,21 +85,21 @@ internal sealed partial class DataRequests(
             return Reply.Error(RootError.FileNotOpen, "close does not refer to an open file");
         var file = open.File;
         // Once requested, the commit continues even if the client disconnects.
-        await file.BeginTurnAsync(CancellationToken.None);
+        await file.LockAsync(CancellationToken.None);
         try
         {
-            if (file.Order is { IsDone: false })
+            if (file.CopyJob is { IsDone: false })
                 return Reply.Error(RootError.Filesystem, "the third-party copy is not complete");
             if (file.BadPieces > 0)
                 return Reply.Error(RootError.ChecksumWrong, $"{file.BadPieces} uncorrected checksum errors");
             if (await file.CloseAsync(CancellationToken.None) is { } refusal)
-                return Refused(refusal);
+                return ToErrorReply(refusal);
             await open.Attributes.StoreAsync(file.Id);
             return Reply.Done;
         }
         finally
         {
-            file.EndTurn(isLast: true);
+            file.Unlock(isLast: true);
             await file.EndAsync();
         }
     }
@@ -107,33 +107,35 @@ internal sealed partial class DataRequests(
     /// <summary>Commits the changes to an existing file, or advances the third-party copy to this file.</summary>
     private async Task<Reply> SyncAsync(ServedFile file, CancellationToken cancel)
     {
-        if (file.Order is { } order)
+        if (file.CopyJob is { } order)
         {
             var failure = await order.SyncAsync((at, run, end) => StoreAsync(file, at, run, end), timeout, cancel);
-            return failure is null ? Reply.Done : Refused(failure);
+            return failure is null ? Reply.Done : ToErrorReply(failure);
         }
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
-            return await file.SyncAsync(cancel) is { } refusal ? Refused(refusal) : Reply.Done;
+            return await file.SyncAsync(cancel) is { } refusal ? ToErrorReply(refusal) : Reply.Done;
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 
     private async Task<Reply> TruncateAsync(Request request, CancellationToken cancel)
     {
         var file = Find(request.Handle);
-        await file.BeginTurnAsync(cancel);
+        await file.LockAsync(cancel);
         try
         {
-            return await file.SetLengthAsync(LengthIn(request), cancel) is { } refusal ? Refused(refusal) : Reply.Done;
+            return await file.SetLengthAsync(LengthIn(request), cancel) is { } refusal
+                ? ToErrorReply(refusal)
+                : Reply.Done;
         }
         finally
         {
-            file.EndTurn();
+            file.Unlock();
         }
     }
 
@@ -144,11 +146,11 @@ internal sealed partial class DataRequests(
         var length = LengthIn(request);
         var (file, why) = await handles.Server.OpenAsync(new(path.Value(FstProtocol.CapabilityQuery)), cancel);
         if (file is null)
-            return Refused(why!);
+            return ToErrorReply(why!);
         try
         {
             var refusal = await file.SetLengthAsync(length, cancel) ?? await file.CloseAsync(cancel);
-            return refusal is null ? Reply.Done : Refused(refusal);
+            return refusal is null ? Reply.Done : ToErrorReply(refusal);
         }
         finally
         {
@@ -157,10 +159,12 @@ internal sealed partial class DataRequests(
     }
 
     private static long LengthIn(Request request) =>
-        request.Int64(8) is >= 0 and var length ? length : throw new EosException(Errno.Invalid, "the length must not be negative");
+        request.Int64(8) is >= 0 and var length
+            ? length
+            : throw new EosException(Errno.Invalid, "the length must not be negative");
 
     /// <summary>Checks whether a request is for the namespace port, such as a checksum query after a copy.</summary>
-    private static bool IsForNames(Request request) =>
+    private static bool IsNamespaceRequest(Request request) =>
         request.Code
             is RequestCode.Query
                 or RequestCode.Stat
@@ -175,7 +179,7 @@ internal sealed partial class DataRequests(
                 or RequestCode.Attributes
                 or RequestCode.Prepare;
 
-    private Reply AskForNames(Request request) =>
+    private Reply RedirectToNamespace(Request request) =>
         session.Manager is var (host, port)
             ? session.Opened.Redirect(request, host, port)
             : Reply.Error(
@@ -188,5 +192,5 @@ internal sealed partial class DataRequests(
             ? open.File
             : throw new RootException(RootError.FileNotOpen, "the request does not refer to an open file");
 
-    private static Reply Refused(TransferRefusal refusal) => Reply.Error(refusal.Why, refusal.Text);
+    private static Reply ToErrorReply(TransferRefusal refusal) => Reply.Error(refusal.Why, refusal.Text);
 }

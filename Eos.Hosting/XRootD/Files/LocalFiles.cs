@@ -14,11 +14,12 @@ namespace Eos.Host.XRootD;
 /// </summary>
 /// <remarks>
 /// After a lost connection, the XRootD client reopens such a file here without the details of the first open, so
-/// <see cref="LeftFiles"/> stores them. A restart loses them, which only <c>xrdcp</c> tolerates, since it transfers a
+/// <see cref="DisconnectedLocalFiles"/> stores them. A restart loses them, which only <c>xrdcp</c> tolerates, since it transfers a
 /// small file in one request. Other clients get only read handles, once they are <see cref="PinnedReads">pinned</see>.
 /// </remarks>
 /// <param name="node">Returns this node's data server, or null if it has none that can serve the session.</param>
-internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<LocalFiles.Node?> node) : IAsyncDisposable
+internal sealed class LocalFiles(RootSession session, DisconnectedLocalFiles disconnected, Func<LocalFiles.Node?> node)
+    : IAsyncDisposable
 {
     /// <summary>The first handle used for files. Lower handles belong to command responses.</summary>
     public const int FirstHandle = int.MinValue;
@@ -40,9 +41,9 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
         && IsCopy(path)
         && ((options & OpenOptions.Writing) == 0 || IsSmall(path));
 
-    /// <inheritdoc cref="LeftFiles.Take"/>
-    public Reply? TakeLeft(RootPath path, OpenOptions options) =>
-        left.Take(session, path, (options & OpenOptions.Writing) != 0);
+    /// <inheritdoc cref="DisconnectedLocalFiles.Take"/>
+    public Reply? TakeReconnectRedirect(RootPath path, OpenOptions options) =>
+        disconnected.Take(session, path, (options & OpenOptions.Writing) != 0);
 
     /// <summary>Checks whether this is a plain <c>xrdcp</c> transfer, which may be served here without a pin.</summary>
     public bool IsCopy(RootPath path) =>
@@ -71,7 +72,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
 
         lock (_lock)
             _data ??= here.Serve(session);
-        var reply = await AskAsync(Redirected(open, options, spared.Keys()), cancel);
+        var reply = await TrySendOpenAsync(Redirected(open, options, spared.Keys()), cancel);
         if (reply?.Status != ResponseStatus.Ok)
             return null; // The data port returns the same error, which the client can handle there.
         if (IsCopy(path))
@@ -90,7 +91,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
             RequestCode.Attributes => request.Payload.Span is [] or [0, ..] && request.Int32(4) < 0,
             RequestCode.Read or RequestCode.PageRead or RequestCode.Close or RequestCode.Sync => request.Int32(4) < 0,
             RequestCode.Checkpoint => request.Int32(4) < 0,
-            var code => FrameReader.BringsBytes(code) && request.Int32(4) < 0,
+            var code => FrameReader.HasStreamedPayload(code) && request.Int32(4) < 0,
         };
 
     public bool Blocks(Request request) => _data!.Blocks(request);
@@ -99,7 +100,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     {
         if (request.Code == RequestCode.Close)
             _copies.TryRemove(request.Handle, out _);
-        return _data!.AnswerAsync(request, cancel);
+        return _data!.HandleAsync(request, cancel);
     }
 
     public Task<Task<Reply>> ReceiveAsync(Request request, FrameReader bytes, CancellationToken cancel) =>
@@ -110,7 +111,7 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
         if (_data is not null)
             await _data.DisposeAsync();
         foreach (var (path, writes, redirect) in _copies.Values)
-            left.Add(session, path, writes, redirect);
+            disconnected.Add(session, path, writes, redirect);
     }
 
     /// <summary>Checks that the open is neither a third-party copy nor a retry after a data server failed.</summary>
@@ -124,17 +125,17 @@ internal sealed class LocalFiles(RootSession session, LeftFiles left, Func<Local
     /// <summary>Builds the open request that the client would send after a redirect.</summary>
     private static Request Redirected(Request open, OpenOptions options, string query)
     {
-        var head = open.Head.ToArray();
+        var head = open.Header.ToArray();
         BinaryPrimitives.WriteUInt16BigEndian(head.AsSpan(6), (ushort)options);
         var text = open.Text;
         return new Request(head, Encoding.UTF8.GetBytes($"{text}{(text.Contains('?') ? '&' : '?')}{query}"));
     }
 
-    private async Task<Reply?> AskAsync(Request open, CancellationToken cancel)
+    private async Task<Reply?> TrySendOpenAsync(Request open, CancellationToken cancel)
     {
         try
         {
-            return await _data!.AnswerAsync(open, cancel);
+            return await _data!.HandleAsync(open, cancel);
         }
         catch (Exception refusal) when (refusal is EosException or RootException)
         {

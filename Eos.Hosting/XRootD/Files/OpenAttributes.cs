@@ -11,11 +11,11 @@ namespace Eos.Host.XRootD;
 /// <param name="gateway">Returns a client that acts as root.</param>
 internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability capability)
 {
-    private const string OfUsers = "user.";
-    private const string Rules = "user.acl";
+    private const string UserPrefix = "user.";
+    private const string AclAttribute = "user.acl";
     private const int MaxCharacters = 1 << 20;
 
-    private readonly Dictionary<string, string> _wanted = [];
+    private readonly Dictionary<string, string> _pending = [];
 
     public async Task<Reply> AnswerAsync(Request request, FileId file, CancellationToken cancel)
     {
@@ -25,14 +25,14 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
             asked.Action == AttributeAction.Set
             && capability is { Operation: Fst.CapabilityOperation.Write, Updates: null }
         )
-            return Keep(asked);
+            return Buffer(asked);
         if (asked.Action is AttributeAction.Set or AttributeAction.Remove)
             return Reply.Error(RootError.Unsupported, "attributes of an existing file must be changed by path");
         if (capability.IsWriteOnly)
             return Reply.Error(Errno.AccessDenied, "no permission to read");
 
         var all = (await gateway().AttributesAsync(PathOf(file), cancel))
-            .Where(pair => pair.Key.StartsWith(OfUsers, StringComparison.Ordinal))
+            .Where(pair => pair.Key.StartsWith(UserPrefix, StringComparison.Ordinal))
             .ToDictionary();
         return asked.Action == AttributeAction.Get
             ? AttributeReply.OfValues(asked.Names, all)
@@ -41,21 +41,27 @@ internal sealed class OpenAttributes(Func<EosClient> gateway, Fst.Capability cap
 
     /// <summary>Stores the buffered attributes. Call after the file has been committed.</summary>
     public Task StoreAsync(FileId file) =>
-        _wanted.Count == 0 ? Task.CompletedTask : gateway().SetAttributesAsync(PathOf(file), _wanted);
+        _pending.Count == 0 ? Task.CompletedTask : gateway().SetAttributesAsync(PathOf(file), _pending);
 
-    private Reply Keep(AttributeRequest asked)
+    private Reply Buffer(AttributeRequest asked)
     {
-        lock (_wanted)
+        lock (_pending)
         {
-            if (_wanted.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MaxCharacters)
-                return Reply.Error(Errno.TooBig, $"the attributes of an open file may have at most {MaxCharacters} characters in total");
-            foreach (var (name, value) in asked.Pairs.Where(pair => IsPlain(pair.Key)))
-                _wanted[name] = value;
+            if (_pending.Concat(asked.Pairs).Sum(pair => (long)pair.Key.Length + pair.Value.Length) > MaxCharacters)
+                return Reply.Error(
+                    Errno.TooBig,
+                    $"the attributes of an open file may have at most {MaxCharacters} characters in total"
+                );
+            foreach (var (name, value) in asked.Pairs.Where(pair => IsSettable(pair.Key)))
+                _pending[name] = value;
         }
-        return AttributeReply.OfNames(asked.Names, name => IsPlain(name) ? 0 : RootErrors.NumberOf(Errno.NotPermitted));
+        return AttributeReply.OfNames(asked.Names, name =>
+            IsSettable(name) ? 0 : RootErrors.NumberOf(Errno.NotPermitted)
+        );
     }
 
-    private static bool IsPlain(string name) => name.StartsWith(OfUsers, StringComparison.Ordinal) && name != Rules;
+    private static bool IsSettable(string name) =>
+        name.StartsWith(UserPrefix, StringComparison.Ordinal) && name != AclAttribute;
 
     private static string PathOf(FileId file) => $"fxid:{file}";
 }

@@ -9,34 +9,39 @@ namespace Eos.Host.XRootD;
 /// <param name="Path">The path and query of the client's open request.</param>
 internal sealed record OpenFile(ServedFile File, RootPath Path)
 {
-    private Reply? _back;
+    private Reply? _restartRedirect;
 
     public required OpenAttributes Attributes { get; init; }
 
     /// <summary>Whether a write has been acknowledged, so that the client will not resend all data.</summary>
-    public bool HasAnswer { get; set; }
+    public bool HasAcknowledgedWrite { get; set; }
 
     /// <summary>
     /// Returns the reply to a failed write. If another server that stores a new file has failed, the reply is instead a
     /// redirect that restarts the upload.
     /// </summary>
     /// <param name="names">The endpoint of the namespace port, or null if unknown.</param>
-    public Reply Refuse(TransferRefusal refusal, (string Host, int Port)? names)
+    public Reply CreateFailureReply(TransferRefusal refusal, (string Host, int Port)? names)
     {
-        if (_back is null && refusal.Failed is not null && !HasAnswer)
-            _back = SendBack(Path, File.Id, refusal, names);
-        return _back ?? Reply.Error(refusal.Why, refusal.Text);
+        if (_restartRedirect is null && refusal.Failed is not null && !HasAcknowledgedWrite)
+            _restartRedirect = RedirectToRestart(Path, File.Id, refusal, names);
+        return _restartRedirect ?? Reply.Error(refusal.Why, refusal.Text);
     }
 
     /// <summary>
     /// Redirects the writer of a new file to the namespace port, where it reopens the file and resends its data.
     /// Returns null if the client did not come from that port, or is updating an existing file.
     /// </summary>
-    public static Reply? SendBack(RootPath path, FileId file, TransferRefusal refusal, (string Host, int Port)? names)
+    public static Reply? RedirectToRestart(
+        RootPath path,
+        FileId file,
+        TransferRefusal refusal,
+        (string Host, int Port)? names
+    )
     {
         // A filesystem that is only busy with writes from before the disconnect can take the new file.
         var lost = refusal.Why == Errno.Busy ? null : refusal.Failed;
-        if (names is not { } place || (path.FirstOptions & OpenOptions.Fresh) == 0)
+        if (names is not { } place || (path.OriginalOptions & OpenOptions.Fresh) == 0)
             return null;
         var query = path
             .Query.Remove(FstProtocol.CapabilityQuery)
@@ -45,7 +50,7 @@ internal sealed record OpenFile(ServedFile File, RootPath Path)
             .SetItem(RedirectKeys.Refused, $"{path.Value(RedirectKeys.Refused)},{lost}")
             .SetItem(RedirectKeys.File, file.Value.ToString(CultureInfo.InvariantCulture));
         return Reply.Redirect(
-            RootHost.Write(place.Host),
+            RootHost.Format(place.Host),
             place.Port,
             string.Join('&', query.Select(pair => $"{pair.Key}={pair.Value}"))
         );

@@ -17,7 +17,7 @@ internal enum StatusType : byte
 internal static class Pages
 {
     public const int Size = 4096;
-    private const int SumLength = 4;
+    private const int ChecksumLength = 4;
 
     /// <summary>Returns the length of the piece that starts at an offset.</summary>
     public static int PieceAt(long offset, long left) => (int)Math.Min(Size - (offset % Size), left);
@@ -27,7 +27,7 @@ internal static class Pages
         length == 0 ? 0 : (int)((offset + length - 1) / Size - offset / Size) + 1;
 
     /// <summary>Returns the encoded length of a byte range, including its checksums.</summary>
-    public static int LengthOf(long offset, int length) => length + SumLength * CountOf(offset, length);
+    public static int LengthOf(long offset, int length) => length + ChecksumLength * CountOf(offset, length);
 
     /// <summary>Encodes the data at a file offset, adding its checksums.</summary>
     public static void Write(Span<byte> to, long offset, ReadOnlySpan<byte> bytes)
@@ -36,8 +36,8 @@ internal static class Pages
         {
             var piece = bytes[..PieceAt(offset, bytes.Length)];
             BinaryPrimitives.WriteUInt32BigEndian(to, Castagnoli.Compute(piece));
-            piece.CopyTo(to[SumLength..]);
-            to = to[(SumLength + piece.Length)..];
+            piece.CopyTo(to[ChecksumLength..]);
+            to = to[(ChecksumLength + piece.Length)..];
             offset += piece.Length;
             bytes = bytes[piece.Length..];
         }
@@ -54,10 +54,10 @@ internal static class Pages
         var from = 0;
         while (from < packed.Length)
         {
-            if (packed.Length - from <= SumLength)
+            if (packed.Length - from <= ChecksumLength)
                 throw new InvalidDataException("a page has a checksum but no data");
             var sum = BinaryPrimitives.ReadUInt32BigEndian(packed[from..]);
-            from += SumLength;
+            from += ChecksumLength;
             var length = PieceAt(offset, packed.Length - from);
             var piece = packed.Slice(from, length);
             if (Castagnoli.Compute(piece) != sum)
@@ -86,7 +86,7 @@ internal static class Pages
     }
 
     /// <summary>Builds the response to <c>pgwrite</c>, which lists the pieces to resend.</summary>
-    public static Reply Written(ushort stream, long offset, IReadOnlyList<BadPiece> bad)
+    public static Reply CreateWriteResponse(ushort stream, long offset, IReadOnlyList<BadPiece> bad)
     {
         if (bad.Count == 0)
             return StatusOf(stream, RequestCode.PageWrite, StatusType.Final, 0, offset);

@@ -21,7 +21,7 @@ namespace Eos.Host.XRootD;
 internal sealed class PinnedReads(string alias, IClock clock)
 {
     private const int MaxWaiting = 4096;
-    private static readonly TimeSpan HopTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<string, (Redirect Answer, Instant Until)> _waiting = new();
 
@@ -33,7 +33,7 @@ internal sealed class PinnedReads(string alias, IClock clock)
 
     /// <summary>Opens the file at the gateway. A client that reopens gets its pinned version or ESTALE.</summary>
     /// <param name="open">Opens the file, excluding the given filesystems.</param>
-    public static async Task<Redirect> AskAsync(
+    public static async Task<Redirect> OpenAtGatewayAsync(
         RootPath path,
         ImmutableArray<FsId> refused,
         Func<ImmutableArray<FsId>, Task<Redirect>> open
@@ -51,11 +51,11 @@ internal sealed class PinnedReads(string alias, IClock clock)
         try
         {
             var answer = await open(refused);
-            return VersionOf(answer) == path.Value(RedirectKeys.Version) ? answer : throw Changed(path);
+            return VersionOf(answer) == path.Value(RedirectKeys.Version) ? answer : throw CreateStaleError(path);
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.IsADirectory)
         {
-            throw Changed(path);
+            throw CreateStaleError(path);
         }
     }
 
@@ -74,43 +74,47 @@ internal sealed class PinnedReads(string alias, IClock clock)
         if (!IsPinned(path))
             return opened;
         if (opened.Value is not { } reader)
-            return opened.Refusal!.Why == Errno.InputOutput && from.IsGone() ? throw Changed(path) : opened;
+            return opened.Refusal!.Why == Errno.InputOutput && from.IsGone() ? throw CreateStaleError(path) : opened;
         if (reader.Record.Generation == from.Grant.Capability.Generation)
             return opened;
         await reader.DisposeAsync();
-        throw Changed(path);
+        throw CreateStaleError(path);
     }
 
     /// <summary>Redirects the client to this same port, with the version added to its query.</summary>
     public Reply Pin(RootSession session, RootPath path, Redirect answer)
     {
         var hop = RandomNumberGenerator.GetHexString(32);
-        Keep(hop, answer);
-        var query = path.Query.SetItem(RedirectKeys.Version, VersionOf(answer)).SetItem(RedirectKeys.Hop, hop);
+        Cache(hop, answer);
+        var query = path
+            .Query.SetItem(RedirectKeys.Version, VersionOf(answer))
+            .SetItem(RedirectKeys.PinnedResponse, hop);
         return Reply.Redirect(
-            RootHost.Write(alias.Length > 0 ? alias : session.Here.Host),
-            session.Here.Port,
+            RootHost.Format(alias.Length > 0 ? alias : session.ServerAddress.Host),
+            session.ServerAddress.Port,
             string.Join('&', query.Select(pair => $"{pair.Key}={pair.Value}"))
         );
     }
 
     /// <summary>Removes and returns the gateway response cached for this client, or null if there is none.</summary>
     public Redirect? Take(RootPath path) =>
-        _waiting.TryRemove(path.Value(RedirectKeys.Hop), out var kept) && clock.Now < kept.Until ? kept.Answer : null;
+        _waiting.TryRemove(path.Value(RedirectKeys.PinnedResponse), out var kept) && clock.Now < kept.Until
+            ? kept.Answer
+            : null;
 
     /// <summary>Returns the value for <see cref="RedirectKeys.Version"/>.</summary>
     public static string VersionOf(Redirect answer) => $"{answer.File}.{answer.Open}";
 
     private static bool IsPinned(RootPath path) => path.Value(RedirectKeys.Version).Length > 0;
 
-    private static EosException Changed(RootPath path) =>
+    private static EosException CreateStaleError(RootPath path) =>
         new(Errno.Stale, $"{path.Path} was changed, renamed or removed since it was opened");
 
     /// <summary>Caches a response. If abandoned entries fill the cache, it is cleared; a miss is harmless.</summary>
-    private void Keep(string hop, Redirect answer)
+    private void Cache(string hop, Redirect answer)
     {
         if (_waiting.Count >= MaxWaiting)
             _waiting.Clear();
-        _waiting[hop] = (answer, clock.Now + HopTime);
+        _waiting[hop] = (answer, clock.Now + CacheLifetime);
     }
 }

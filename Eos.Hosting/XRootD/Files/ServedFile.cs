@@ -4,15 +4,15 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-/// <summary>A file that is open at the data port. Operations are serialized by <see cref="BeginTurnAsync"/>.</summary>
+/// <summary>A file that is open at the data port. Operations are serialized by <see cref="LockAsync"/>.</summary>
 internal abstract class ServedFile : IAsyncDisposable
 {
-    private readonly SortedDictionary<long, int> _bad = [];
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SortedDictionary<long, int> _badPieces = [];
+    private readonly SemaphoreSlim _lock = new(1);
     private bool _isClosed;
 
     /// <summary>The third-party copy that writes this file, or null if there is none.</summary>
-    public CopyOrder? Order { get; set; }
+    public ThirdPartyCopyJob? CopyJob { get; set; }
 
     /// <summary>The file's share of the node's budget of open files.</summary>
     public IDisposable? Share { get; set; }
@@ -27,24 +27,24 @@ internal abstract class ServedFile : IAsyncDisposable
     public abstract Instant Modified { get; }
 
     /// <summary>The number of pages that had a wrong checksum and must be resent before the file is complete.</summary>
-    public int BadPieces => _bad.Count;
+    public int BadPieces => _badPieces.Count;
 
     /// <summary>Waits for exclusive access to the file.</summary>
     /// <exception cref="RootException">The file was closed during the wait.</exception>
-    public async Task BeginTurnAsync(CancellationToken cancel)
+    public async Task LockAsync(CancellationToken cancel)
     {
-        await _turn.WaitAsync(cancel);
+        await _lock.WaitAsync(cancel);
         if (!_isClosed)
             return;
-        _turn.Release();
+        _lock.Release();
         throw new RootException(RootError.FileNotOpen, "the file has already been closed");
     }
 
     /// <param name="isLast">Whether to mark the file as closed.</param>
-    public void EndTurn(bool isLast = false)
+    public void Unlock(bool isLast = false)
     {
         _isClosed = isLast;
-        _turn.Release();
+        _lock.Release();
     }
 
     /// <summary>Reads at an offset. Returns 0 only at the end of the file.</summary>
@@ -58,10 +58,10 @@ internal abstract class ServedFile : IAsyncDisposable
 
     /// <summary>Writes data at an offset. Returns the error, or null on success.</summary>
     public virtual Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
-        Task.FromResult<TransferRefusal?>(ForReading);
+        Task.FromResult<TransferRefusal?>(ReadOnlyError);
 
     public virtual Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
-        Task.FromResult<TransferRefusal?>(ForReading);
+        Task.FromResult<TransferRefusal?>(ReadOnlyError);
 
     /// <summary>
     /// Durably commits the changes to an existing file. Returns the error, or null on success. A file that is written
@@ -75,7 +75,7 @@ internal abstract class ServedFile : IAsyncDisposable
         Task.FromResult<TransferRefusal?>(null);
 
     /// <summary>Whether the data written so far can be kept until a disconnected client reconnects.</summary>
-    public virtual bool CanWait => false;
+    public virtual bool CanAwaitReconnect => false;
 
     /// <summary>Called when the client has reconnected, before it resends unacknowledged writes.</summary>
     public virtual void Resume() { }
@@ -83,17 +83,17 @@ internal abstract class ServedFile : IAsyncDisposable
     /// <summary>
     /// Prepares to acknowledge a write, which the client then will not resend. Returns the error or null.
     /// </summary>
-    public virtual Task<TransferRefusal?> PrepareAnswerAsync() => Task.FromResult<TransferRefusal?>(null);
+    public virtual Task<TransferRefusal?> PrepareAcknowledgementAsync() => Task.FromResult<TransferRefusal?>(null);
 
     /// <summary>
     /// Saves the state that the server needs to resume after a restart. Called at shutdown, before disposal.
     /// </summary>
     public virtual ValueTask SuspendAsync() => ValueTask.CompletedTask;
 
-    public void AddBad(BadPiece piece) => _bad[piece.Offset] = piece.Length;
+    public void AddBad(BadPiece piece) => _badPieces[piece.Offset] = piece.Length;
 
     /// <summary>Records that the piece at an offset has been received intact.</summary>
-    public void RemoveBad(long offset) => _bad.Remove(offset);
+    public void RemoveBad(long offset) => _badPieces.Remove(offset);
 
     /// <summary>Disposes the file and releases its share of the open file budget.</summary>
     public async ValueTask EndAsync()
@@ -104,5 +104,6 @@ internal abstract class ServedFile : IAsyncDisposable
 
     public abstract ValueTask DisposeAsync();
 
-    private static TransferRefusal ForReading { get; } = new(Errno.NotPermitted, "the file is open for reading only");
+    private static TransferRefusal ReadOnlyError { get; } =
+        new(Errno.NotPermitted, "the file is open for reading only");
 }

@@ -8,7 +8,7 @@ namespace Eos.Host.XRootD;
 /// </summary>
 internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
 {
-    private const int Max = 1000;
+    private const int MaxFiles = 1000;
 
     private readonly ConcurrentDictionary<string, ServedFile> _files = new();
     private readonly CancellationTokenSource _end = new();
@@ -16,7 +16,12 @@ internal sealed class WaitingFiles(TimeSpan timeout) : IAsyncDisposable
     /// <summary>Holds the file until the timeout, unless it cannot be resumed or the table is full.</summary>
     public async ValueTask AddAsync(string capability, ServedFile file)
     {
-        if (!file.CanWait || file.Order is not null || _files.Count >= Max || !_files.TryAdd(capability, file))
+        if (
+            !file.CanAwaitReconnect
+            || file.CopyJob is not null
+            || _files.Count >= MaxFiles
+            || !_files.TryAdd(capability, file)
+        )
             await file.EndAsync();
         else
             _ = DropLaterAsync(capability, file);

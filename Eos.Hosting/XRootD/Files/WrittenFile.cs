@@ -5,7 +5,7 @@ using Eos.Transfers;
 namespace Eos.Host.XRootD;
 
 /// <summary>A file that is open for writing. All operations are delegated to its <see cref="FileHandle"/>.</summary>
-internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : ServedFile
+internal sealed class WrittenFile(FileHandle handle, HandleMaintainer keeper) : ServedFile
 {
     public FileHandle Handle => handle;
 
@@ -18,7 +18,7 @@ internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : Serv
     public override Instant Modified => handle.Modified;
 
     /// <summary>True only for direct writes. A draft is kept on disk instead.</summary>
-    public override bool CanWait => handle is DirectHandle;
+    public override bool CanAwaitReconnect => handle is DirectHandle;
 
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         handle.ReadAsync(into, at, cancel);
@@ -36,7 +36,8 @@ internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : Serv
 
     public override Task<TransferRefusal?> CloseAsync(CancellationToken cancel) => handle.CloseAsync(cancel);
 
-    public override Task<TransferRefusal?> PrepareAnswerAsync() => handle.ConfirmAsync(isComplete: BadPieces == 0);
+    public override Task<TransferRefusal?> PrepareAcknowledgementAsync() =>
+        handle.ConfirmAsync(isComplete: BadPieces == 0);
 
     public override void Resume() => handle.Resume();
 
@@ -44,5 +45,5 @@ internal sealed class WrittenFile(FileHandle handle, HandleKeeper keeper) : Serv
 
     /// <summary>Releases the handle. A file that is known to be incomplete is abandoned, not committed.</summary>
     public override async ValueTask DisposeAsync() =>
-        await (BadPieces > 0 || Order is not null ? handle.AbandonAsync() : keeper.LeaveAsync(handle));
+        await (BadPieces > 0 || CopyJob is not null ? handle.AbandonAsync() : keeper.DisconnectAsync(handle));
 }

@@ -73,8 +73,8 @@ internal sealed record AttributeRequest(
     ImmutableArray<string> Values
 )
 {
-    private const string OfUsers = "user.";
-    private const string OfSystem = "sys.";
+    private const string UserPrefix = "user.";
+    private const string SystemPrefix = "sys.";
 
     public IEnumerable<KeyValuePair<string, string>> Pairs => Names.Zip(Values, KeyValuePair.Create);
 
@@ -92,13 +92,13 @@ internal sealed record AttributeRequest(
         for (var i = 0; i < request.Byte(9) && action != AttributeAction.List; i++)
         {
             if (!reader.TryReadBigEndian(out short _) || !reader.TryReadTo(out ReadOnlySpan<byte> name, (byte)0))
-                throw Short();
+                throw CreateTruncatedError();
             names.Add(ToEos(Request.TextOf(name)));
         }
         for (var i = 0; i < names.Count && action == AttributeAction.Set; i++)
         {
             if (!reader.TryReadBigEndian(out int length) || length < 0 || !reader.TryReadExact(length, out var value))
-                throw Short();
+                throw CreateTruncatedError();
             values.Add(Request.TextOf(value.ToArray()));
         }
         return new AttributeRequest(action, path, names.ToImmutable(), values.ToImmutable());
@@ -106,14 +106,14 @@ internal sealed record AttributeRequest(
 
     /// <summary>Adds the prefix <c>user.</c> to a name that starts with neither <c>user.</c> nor <c>sys.</c>.</summary>
     public static string ToEos(string name) =>
-        name.StartsWith(OfSystem, StringComparison.Ordinal) || name.StartsWith(OfUsers, StringComparison.Ordinal)
+        name.StartsWith(SystemPrefix, StringComparison.Ordinal) || name.StartsWith(UserPrefix, StringComparison.Ordinal)
             ? name
-            : OfUsers + name;
+            : UserPrefix + name;
 
     public static string ToClient(string name) =>
-        name.StartsWith(OfUsers, StringComparison.Ordinal) ? name[OfUsers.Length..] : name;
+        name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : name;
 
-    private static EosException Short() => new(Errno.Invalid, "the list of attributes is truncated");
+    private static EosException CreateTruncatedError() => new(Errno.Invalid, "the list of attributes is truncated");
 }
 
 /// <summary>Builds the responses to <c>fattr</c> requests.</summary>

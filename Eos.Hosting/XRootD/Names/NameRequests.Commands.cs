@@ -9,7 +9,7 @@ internal sealed partial class NameRequests
 {
     private readonly CommandFiles? _commands = commands is null ? null : new CommandFiles(commands);
 
-    private static bool IsCommand(Request request) => CommandFiles.IsOne(RootPath.Parse(request.Text).Path);
+    private static bool IsCommand(Request request) => CommandFiles.IsCommandPath(RootPath.Parse(request.Text).Path);
 
     private async Task<Reply> RunCommandAsync(Request request, CancellationToken cancel)
     {
@@ -21,14 +21,14 @@ internal sealed partial class NameRequests
             // Use the command parser, because a path value may contain '?', which would hide the keys after it.
             ClientFor(new RootPath("/", new CommandKeys(query).All)),
             query,
-            RootHost.Write(session.Here),
+            RootHost.Format(session.ServerAddress),
             ((OpenOptions)request.UInt16(6)).HasFlag(OpenOptions.ReturnStat),
             cancel
         );
     }
 
     /// <summary>Handles the queries that EOS mounts, routes and tools send about the instance or a path.</summary>
-    private async Task<Reply> AskOfEosAsync(RootPath path, CancellationToken cancel)
+    private async Task<Reply> HandleEosQueryAsync(RootPath path, CancellationToken cancel)
     {
         var caller = ClientFor(path);
         switch (path.Value("mgm.pcmd"))
@@ -40,12 +40,12 @@ internal sealed partial class NameRequests
                 var answer = await _commands.RunAsync(
                     caller,
                     $"mgm.cmd=version{option}",
-                    RootHost.Write(session.Here),
+                    RootHost.Format(session.ServerAddress),
                     cancel
                 );
                 return Reply.Text($"version: retc=0 {Encoding.UTF8.GetString(answer)}");
             case "stat":
-                return Reply.Text(StatText.OfInode(await caller.StatAsync(path.Path, cancel)));
+                return Reply.Text(StatText.FormatInodeStat(await caller.StatAsync(path.Path, cancel)));
             case "checksum":
                 return Reply.Text($"checksum: {(await caller.StatAsync(path.Path, cancel)).Checksum.Hex} retc=0");
             case var other:
@@ -59,16 +59,16 @@ internal sealed partial class NameRequests
         var at = request.Int64(8);
         do
         {
-            var part = bytes[..Math.Min(bytes.Length, PartLength - (int)(at % Pages.Size))];
+            var part = bytes[..Math.Min(bytes.Length, ListChunkSize - (int)(at % Pages.Size))];
             bytes = bytes[part.Length..];
-            await session.Stream(0).SendPagesAsync(request.Stream, at, part, bytes.IsEmpty);
+            await session.Stream(0).SendPagesAsync(request.StreamId, at, part, bytes.IsEmpty);
             at += part.Length;
         } while (!bytes.IsEmpty);
         return null;
     }
 
     /// <summary>Serves a read, stat or close of a command response. Returns null for any other request.</summary>
-    private Reply? FindAnswer(Request request) =>
+    private Reply? TryServeCommandResponse(Request request) =>
         request.Code switch
         {
             RequestCode.Read or RequestCode.PageRead => _commands?.Read(
@@ -78,7 +78,7 @@ internal sealed partial class NameRequests
             ),
             RequestCode.Close => _commands?.Close(request.Handle),
             RequestCode.Stat when request.Payload.IsEmpty => _commands?.Stat(
-                BinaryPrimitives.ReadUInt32BigEndian(request.Head.Span[16..])
+                BinaryPrimitives.ReadUInt32BigEndian(request.Header.Span[16..])
             ),
             _ => null,
         };

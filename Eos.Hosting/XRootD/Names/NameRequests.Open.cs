@@ -11,23 +11,23 @@ namespace Eos.Host.XRootD;
 
 internal sealed partial class NameRequests
 {
-    private const string Booking = "eos.bookingsize";
+    private const string BookingSizeKey = "eos.bookingsize";
 
     private async Task<Reply> OpenAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
-        var options = (OpenOptions)request.UInt16(6) | path.FirstOptions;
+        var options = (OpenOptions)request.UInt16(6) | path.OriginalOptions;
         var caller = ClientFor(path);
-        var refused = RefusedBefore(path);
+        var refused = GetFailedFilesystems(path);
         var isAgain = local.IsReopening(path, options);
-        if (isAgain && local.TakeLeft(path, options) is { } earlier)
+        if (isAgain && local.TakeReconnectRedirect(path, options) is { } earlier)
             return earlier;
         if ((options & OpenOptions.Writing) == 0)
             return isAgain
                 ? throw new EosException(Errno.Stale, $"{path.Path} may have changed since it was opened")
                 : await OpenToReadAsync(request, caller, path, refused, cancel);
 
-        Check(RequestOptions.Parse(path.Options).Refusal);
+        ThrowIfInvalid(RequestOptions.Parse(path.Options).Refusal);
         if (isAgain)
             options |= OpenOptions.New; // It is no longer known whether the first open allowed overwriting.
         var mode = ModeOf(request);
@@ -44,9 +44,9 @@ internal sealed partial class NameRequests
         }
         return await local.TryOpenAsync(request, path, options, to, (Keys, Redirect), cancel) ?? Redirect();
 
-        string Keys() => KeysOf(to, refused, options);
+        string Keys() => BuildRedirectQuery(to, refused, options);
 
-        Reply Redirect() => To(to, refused, options);
+        Reply Redirect() => RedirectToDataPort(to, refused, options);
     }
 
     private async Task<Reply> OpenToReadAsync(
@@ -57,10 +57,10 @@ internal sealed partial class NameRequests
         CancellationToken cancel
     )
     {
-        Check(RequestOptions.ParseToRead(path.Options).Refusal);
+        ThrowIfInvalid(RequestOptions.ParseToRead(path.Options).Refusal);
         var pinned = pins.Take(path);
         var found = pinned
-            ?? await PinnedReads.AskAsync(path, refused, without =>
+            ?? await PinnedReads.OpenAtGatewayAsync(path, refused, without =>
                 caller.OpenReadAsync(path.Path, without, path.Options, cancel)
             );
         var needsPin = PinnedReads.NeedsPin(session, path);
@@ -72,11 +72,13 @@ internal sealed partial class NameRequests
             return here;
         if (needsPin)
             return pins.Pin(session, path, found);
-        return pinned is null ? To(found, refused) : To(found, refused).WithKey(RedirectKeys.FirstOpen, "1");
+        return pinned is null
+            ? RedirectToDataPort(found, refused)
+            : RedirectToDataPort(found, refused).WithKey(RedirectKeys.FirstOpen, "1");
 
-        string Keys() => KeysOf(found, refused);
+        string Keys() => BuildRedirectQuery(found, refused);
 
-        Reply Again() => To(found, refused).WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found));
+        Reply Again() => RedirectToDataPort(found, refused).WithKey(RedirectKeys.Version, PinnedReads.VersionOf(found));
     }
 
     /// <summary>Returns the requested mode plus owner read and write access, or null if no mode is given.</summary>
@@ -108,8 +110,8 @@ internal sealed partial class NameRequests
             }
         }
         var query = path.Options;
-        if (path.AnnouncedLength is { Length: > 0 } size && !query.ContainsKey(Booking))
-            query = query.SetItem(Booking, size);
+        if (path.AnnouncedLength is { Length: > 0 } size && !query.ContainsKey(BookingSizeKey))
+            query = query.SetItem(BookingSizeKey, size);
         var whole = new PutOptions(Overwrite: options.HasFlag(OpenOptions.Delete))
         {
             Query = query,
@@ -158,11 +160,11 @@ internal sealed partial class NameRequests
     private async Task<Reply> TruncateAsync(Request request, CancellationToken cancel)
     {
         var path = RootPath.Parse(request.Text);
-        return To(await ClientFor(path).OpenUpdateAsync(path.Path, cancel), []);
+        return RedirectToDataPort(await ClientFor(path).OpenUpdateAsync(path.Path, cancel), []);
     }
 
     /// <summary>Returns the filesystems that failed for this open. The <c>tried</c> key names only hosts.</summary>
-    private static ImmutableArray<FsId> RefusedBefore(RootPath path) =>
+    private static ImmutableArray<FsId> GetFailedFilesystems(RootPath path) =>
         path.Value(RedirectKeys.Tried).Length == 0
             ? []
             :
@@ -177,7 +179,7 @@ internal sealed partial class NameRequests
     /// <summary>
     /// Builds the redirect to a data port. A loopback host is replaced by the host that the client used for this node.
     /// </summary>
-    private Reply To(
+    private Reply RedirectToDataPort(
         GatewayProtocol.Redirect redirect,
         ImmutableArray<FsId> refused,
         OpenOptions options = OpenOptions.None
@@ -188,27 +190,27 @@ internal sealed partial class NameRequests
         if (port == 0)
             throw new EosException(Errno.NotSupported, $"{redirect.Host} does not serve its files over root://");
         var isHere = IPAddress.TryParse(redirect.Host, out var address) && IPAddress.IsLoopback(address);
-        var host = isHere ? session.Here.Host : redirect.Host;
-        return Reply.Redirect(RootHost.Write(host), port, KeysOf(redirect, refused, options));
+        var host = isHere ? session.ServerAddress.Host : redirect.Host;
+        return Reply.Redirect(RootHost.Format(host), port, BuildRedirectQuery(redirect, refused, options));
     }
 
     /// <summary>Returns the query parameters for the data port, which are added to the client's own.</summary>
-    private string KeysOf(
+    private string BuildRedirectQuery(
         GatewayProtocol.Redirect redirect,
         ImmutableArray<FsId> refused,
         OpenOptions options = OpenOptions.None
     )
     {
         var query =
-            $"{FstProtocol.CapabilityQuery}={redirect.Capability}&{RedirectKeys.Manager}={RootHost.Write(session.Here)}"
+            $"{FstProtocol.CapabilityQuery}={redirect.Capability}&{RedirectKeys.Manager}={RootHost.Format(session.ServerAddress)}"
             + $"&{RedirectKeys.Filesystem}={redirect.Locations.FirstOrDefault()}"
             + $"&{RedirectKeys.Refused}={string.Join(',', refused)}";
         if ((options & OpenOptions.FirstOnly) != 0)
-            query += $"&{RedirectKeys.Purpose}={(int)(options & OpenOptions.FirstOnly)}";
+            query += $"&{RedirectKeys.OriginalOptions}={(int)(options & OpenOptions.FirstOnly)}";
         return query;
     }
 
-    private static void Check(Refusal? bad)
+    private static void ThrowIfInvalid(Refusal? bad)
     {
         if (bad is not null)
             throw new EosException(bad.Why, bad.Text);

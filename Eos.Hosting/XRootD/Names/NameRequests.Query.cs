@@ -10,17 +10,19 @@ internal sealed partial class NameRequests
     private async Task<Reply> QueryAsync(Request request, CancellationToken cancel) =>
         (QueryType)request.UInt16(4) switch
         {
-            QueryType.Configuration => ServerResponses.Answer(request.Text, "manager"),
-            QueryType.Statistics => ServerResponses.Statistics(session.Here),
+            QueryType.Configuration => ServerResponses.Configuration(request.Text, "manager"),
+            QueryType.Statistics => ServerResponses.Statistics(session.ServerAddress),
             QueryType.Checksum => await ChecksumAsync(
                 RootPath.Parse($"{request.Text}?{session.Opened.FindKeys(request) ?? session.ChecksumKeys}"),
                 cancel
             ),
-            QueryType.Space => Reply.Text(SpaceText.OfBytes(await SpaceAsync(RootPath.Parse(request.Text), cancel))),
+            QueryType.Space => Reply.Text(
+                SpaceText.FormatSpaceQuery(await GetSpaceAsync(RootPath.Parse(request.Text), cancel))
+            ),
             QueryType.Attributes => await AttributeTextAsync(RootPath.Parse(request.Text), cancel),
             QueryType.Prepare => await new PrepareRequests(ClientFor).QueryAsync(request.Text, cancel),
-            QueryType.OpaqueFile => await AskOfEosAsync(RootPath.Parse(request.Text), cancel),
-            QueryType.Opaque => await AskOfEosAsync(new RootPath("/", RootPath.ParseQuery(request.Text)), cancel),
+            QueryType.OpaqueFile => await HandleEosQueryAsync(RootPath.Parse(request.Text), cancel),
+            QueryType.Opaque => await HandleEosQueryAsync(new RootPath("/", RootPath.ParseQuery(request.Text)), cancel),
             var other => Reply.Error(RootError.Unsupported, $"query {(int)other} is not supported"),
         };
 

@@ -23,14 +23,14 @@ internal sealed partial class NameRequests(
     LocalFiles local
 ) : IRootRequests
 {
-    private const int PartLength = 256 << 10;
-    private const int StartingSeconds = 1;
+    private const int ListChunkSize = 256 << 10;
+    private const int StartupRetrySeconds = 1;
 
     public bool HasOpenFiles => local.HasOpenFiles;
 
     public bool Blocks(Request request) => local.Serves(request) && local.Blocks(request);
 
-    public async Task<Reply?> AnswerAsync(Request request, CancellationToken cancel)
+    public async Task<Reply?> HandleAsync(Request request, CancellationToken cancel)
     {
         if (local.Serves(request))
             return await local.AnswerAsync(request, cancel);
@@ -40,15 +40,15 @@ internal sealed partial class NameRequests(
         }
         catch (EosException starting) when (starting.Why == Errno.TryAgain)
         {
-            return Reply.Wait(StartingSeconds, starting.Message);
+            return Reply.Wait(StartupRetrySeconds, starting.Message);
         }
         return request.Code switch
         {
-            _ when FindAnswer(request) is { } answer => request.Code == RequestCode.PageRead
+            _ when TryServeCommandResponse(request) is { } answer => request.Code == RequestCode.PageRead
                 ? await SendPagesAsync(request, answer.Body)
                 : answer,
             RequestCode.Open when IsCommand(request) => await RunCommandAsync(request, cancel),
-            RequestCode.Open when TreeCopy.Redirect(request, session.Here) is { } meant => meant,
+            RequestCode.Open when TreeCopy.Redirect(request, session.ServerAddress) is { } meant => meant,
             RequestCode.Open => await OpenAsync(request, cancel),
             RequestCode.Truncate when !request.Payload.IsEmpty => await TruncateAsync(request, cancel),
             RequestCode.Stat when !request.Payload.IsEmpty => await StatAsync(request, cancel),
@@ -88,13 +88,13 @@ internal sealed partial class NameRequests(
         {
             Token = path.Value("authz"),
             App = path.Value("eos.app") is { Length: > 0 } app ? app : "root",
-            RoleUid = NumberOf(path, "eos.ruid"),
-            RoleGid = NumberOf(path, "eos.rgid"),
+            RoleUid = ParseId(path, "eos.ruid"),
+            RoleGid = ParseId(path, "eos.rgid"),
         };
         return callers.ClientFor(client(), credentials);
     }
 
-    private static uint? NumberOf(RootPath path, string key)
+    private static uint? ParseId(RootPath path, string key)
     {
         if (path.Value(key) is not { Length: > 0 } text)
             return null;
@@ -108,7 +108,7 @@ internal sealed partial class NameRequests(
         const int ofSpace = 1;
         var path = RootPath.Parse(request.Text);
         if ((request.Byte(4) & ofSpace) != 0)
-            return Reply.Text(SpaceText.OfFilesystem(await SpaceAsync(path, cancel)));
+            return Reply.Text(SpaceText.FormatStatVfs(await GetSpaceAsync(path, cancel)));
         var entry = await ClientFor(path).StatAsync(path.Path, cancel);
         return Reply.Text(StatText.Of(entry, await names.ReadAsync()));
     }
@@ -138,22 +138,22 @@ internal sealed partial class NameRequests(
         var caller = ClientFor(path);
         await foreach (var entry in caller.ListAsync(path.Path, isDetailed, cancel))
         {
-            if (await IsItselfAsync(caller, path.Path, entry, cancel))
+            if (await IsFileListingAsync(caller, path.Path, entry, cancel))
                 return Reply.Error(Errno.NotADirectory, $"{path.Path} is not a directory");
             if (!EntryRoles.OfName(entry.Name).IsListed())
                 continue;
-            if ((isDetailed ? await FollowAsync(caller, path.Path, entry, cancel) : entry) is { } shown)
+            if ((isDetailed ? await ResolveLinkAsync(caller, path.Path, entry, cancel) : entry) is { } shown)
                 list.Add(shown);
-            if (list.Length >= PartLength)
+            if (list.Length >= ListChunkSize)
                 await session
                     .Stream(0)
-                    .SendAsync(request.Stream, new Reply(ResponseStatus.OkSoFar, list.Take(isLast: false)));
+                    .SendAsync(request.StreamId, new Reply(ResponseStatus.OkSoFar, list.Take(isLast: false)));
         }
         return Reply.Ok(list.Take(isLast: true));
     }
 
     /// <summary>Resolves a symbolic link, since the protocol has none. Returns null if it is dangling.</summary>
-    private static async Task<GatewayProtocol.Entry?> FollowAsync(
+    private static async Task<GatewayProtocol.Entry?> ResolveLinkAsync(
         EosClient caller,
         string directory,
         GatewayProtocol.Entry entry,
@@ -178,7 +178,7 @@ internal sealed partial class NameRequests(
     }
 
     /// <summary>Checks whether the listed path is a file, not a directory with a file of the same name.</summary>
-    private static async Task<bool> IsItselfAsync(
+    private static async Task<bool> IsFileListingAsync(
         EosClient caller,
         string path,
         GatewayProtocol.Entry entry,
@@ -197,7 +197,7 @@ internal sealed partial class NameRequests(
             var path = RootPath.Parse(text);
             await ClientFor(path).StatAsync(path.Path, cancel);
         }
-        return Reply.Text("Sw" + RootHost.Write(session.Here));
+        return Reply.Text("Sw" + RootHost.Format(session.ServerAddress));
     }
 
     /// <summary>Creates a directory. Adds all owner permissions to the mode, as clients expect of XRootD.</summary>
@@ -270,7 +270,7 @@ internal sealed partial class NameRequests(
     }
 
     /// <summary>Returns the space that the query specifies, or the default space.</summary>
-    private async Task<SpaceView> SpaceAsync(RootPath path, CancellationToken cancel)
+    private async Task<SpaceView> GetSpaceAsync(RootPath path, CancellationToken cancel)
     {
         var name = path.Value("eos.space") is { Length: > 0 } named ? named : "default";
         var spaces = await ClientFor(path).SpacesAsync(cancel);

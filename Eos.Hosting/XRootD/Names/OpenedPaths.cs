@@ -50,12 +50,12 @@ internal sealed class OpenedPaths
     public Reply Redirect(Request request, string host, int port)
     {
         if (FindKeys(request) is not { } keys)
-            return Reply.Redirect(RootHost.Write(host), port);
+            return Reply.Redirect(RootHost.Format(host), port);
 
         // The XRootD library keeps one connection per user name and logs in only on a new connection.
         var user = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(keys)), 0, 8);
         return Reply.Redirect(
-            $"{user}@{RootHost.Write(host)}",
+            $"{user}@{RootHost.Format(host)}",
             port,
             $"mgm.login=1?{LoginKey}={Uri.EscapeDataString(keys)}"
         );

@@ -10,22 +10,22 @@ namespace Eos.Host.XRootD;
 /// <param name="clientFor">Returns the caller's client, using the credentials in a path's query.</param>
 internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
 {
-    private const int Cancels = 1,
-        WithoutErrors = 4,
-        Stages = 8;
-    private const int Evicts = 1;
+    private const int CancelFlag = 1,
+        NoErrorsFlag = 4,
+        StageFlag = 8;
+    private const int EvictFlag = 1;
 
     /// <summary>Runs a prepare request. Staging fails only if all files fail; queries show each error.</summary>
     public async Task<Reply> AnswerAsync(Request request, CancellationToken cancel)
     {
         var options = request.Byte(4);
         var lines = request.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        var cancels = (options & Cancels) != 0;
+        var cancels = (options & CancelFlag) != 0;
         var id = cancels ? lines.FirstOrDefault("") : $"{Guid.NewGuid():n}";
         var step =
             cancels ? TapeStep.Abort
-            : (request.UInt16(8) & Evicts) != 0 ? TapeStep.Evict
-            : (options & Stages) != 0 ? TapeStep.Stage
+            : (request.UInt16(8) & EvictFlag) != 0 ? TapeStep.Evict
+            : (options & StageFlag) != 0 ? TapeStep.Stage
             : default(TapeStep?);
         var paths = lines.Skip(cancels ? 1 : 0).Select(RootPath.Parse).ToList();
         var failures = new List<EosException>();
@@ -49,7 +49,7 @@ internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
             }
         }
         var isTaken = failures.Count == 0 || (step == TapeStep.Stage && failures.Count < paths.Count);
-        if (!isTaken && (options & WithoutErrors) == 0)
+        if (!isTaken && (options & NoErrorsFlag) == 0)
             throw failures[0];
         return cancels ? Reply.Done : Reply.Ok(Encoding.ASCII.GetBytes(id));
     }
@@ -63,7 +63,7 @@ internal sealed class PrepareRequests(Func<RootPath, EosClient> clientFor)
         var rows = new List<object>();
         foreach (var path in lines.Skip(1).Select(RootPath.Parse))
         {
-            var (file, problem) = (await clientFor(path).LookAtEachAsync([path.Path], cancel))[0];
+            var (file, problem) = (await clientFor(path).StatEachAsync([path.Path], cancel))[0];
             var attributes = file?.Attributes ?? Gateway.GatewayProtocol.NoOptions;
             var error = attributes.GetValueOrDefault(TapeCopy.RetrieveErrorKey)
                 ?? attributes.GetValueOrDefault(TapeCopy.ArchiveErrorKey);

@@ -9,19 +9,19 @@ internal static class SpaceText
     /// <summary>
     /// Formats a <c>statvfs</c> response: writable filesystems, free MiB, percent used, and zeros for staging.
     /// </summary>
-    public static string OfFilesystem(SpaceView space) =>
+    public static string FormatStatVfs(SpaceView space) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{space.Sums.Writable} {space.Sums.FreeRw >> 20} {PerCent(space.Sums.Used, space.Sums.Capacity)} 0 0 0"
+            $"{space.Sums.Writable} {space.Sums.FreeRw >> 20} {Percent(space.Sums.Used, space.Sums.Capacity)} 0 0 0"
         );
 
     /// <summary>Formats a <c>query space</c> response, with sizes in bytes.</summary>
-    public static string OfBytes(SpaceView space) =>
+    public static string FormatSpaceQuery(SpaceView space) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"oss.cgroup={space.Name}&oss.space={space.Sums.Capacity}&oss.free={space.Sums.FreeRw}"
                 + $"&oss.maxf={space.Sums.FreeRw}&oss.used={space.Sums.Used}&oss.quota=-1"
         );
 
-    private static ulong PerCent(ulong part, ulong whole) => whole == 0 ? 0 : (ulong)(100m * part / whole);
+    private static ulong Percent(ulong part, ulong whole) => whole == 0 ? 0 : (ulong)(100m * part / whole);
 }

@@ -36,7 +36,7 @@ internal static class StatText
     }
 
     /// <summary>Formats the fields of stat(2) as EOS's FUSE clients expect them.</summary>
-    public static string OfInode(GatewayProtocol.Entry entry)
+    public static string FormatInodeStat(GatewayProtocol.Entry entry)
     {
         const int blockSize = 4096,
             sectorSize = 512;
@@ -73,7 +73,7 @@ internal static class StatText
     }
 
     /// <summary>Formats the checksum suffix of a listing entry.</summary>
-    public static string SumOf(Checksum sum) =>
+    public static string FormatChecksum(Checksum sum) =>
         sum.Hex.Length > 0
             ? $" [ {RootChecksumNames.NameOf(sum.Type)}:{sum.Hex} ]"
             : $" [ {RootChecksumNames.NameOf(ChecksumType.Adler32)}:none ]";
@@ -84,10 +84,10 @@ internal static class StatText
 }
 
 /// <summary>Builds the response to a directory listing request.</summary>
-internal sealed class ListText(bool withStat, bool withSums, UserBook users)
+internal sealed class ListText(bool withStat, bool withChecksums, UserBook users)
 {
     /// <summary>The header that indicates to clients that each name is followed by its status.</summary>
-    private const string Head = ".\n0 0 0 0\n";
+    private const string StatHeader = ".\n0 0 0 0\n";
 
     private readonly StringBuilder _text = new();
     private bool _isEmpty = true;
@@ -100,15 +100,15 @@ internal sealed class ListText(bool withStat, bool withSums, UserBook users)
         if (entry.Name.Contains('\n', StringComparison.Ordinal))
             return;
         if (_isEmpty && withStat)
-            _text.Append(Head);
+            _text.Append(StatHeader);
         else if (!_isEmpty)
             _text.Append('\n');
         _isEmpty = false;
         _text.Append(entry.Name);
         if (withStat)
             _text.Append('\n').Append(StatText.Of(entry, users));
-        if (withSums)
-            _text.Append(StatText.SumOf(entry.Checksum));
+        if (withChecksums)
+            _text.Append(StatText.FormatChecksum(entry.Checksum));
     }
 
     /// <summary>Returns and clears the buffered text.</summary>

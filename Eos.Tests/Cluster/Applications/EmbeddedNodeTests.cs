@@ -213,7 +213,7 @@ public sealed class EmbeddedNodeTests : IDisposable
             "its source had no bytes",
             (await Assert.ThrowsAsync<EosException>(() => stalled.CommitAsync())).Message
         );
-        Assert.Empty(application.Files.Suspects.Now);
+        Assert.Empty(application.Files.Suspects.Current);
     }
 
     [Fact]

@@ -86,7 +86,7 @@ public sealed class GuestTests : IDisposable
                 .WithActors(
                     (system, _) =>
                     {
-                        Array.ForEach(actors, name => system.ActorOf(Props.Create<Own>(), name));
+                        Array.ForEach(actors, name => system.ActorOf(Props.Create<ApplicationActor>(), name));
                         StartRegion(system, "dir");
                     }
                 )
@@ -115,7 +115,7 @@ public sealed class GuestTests : IDisposable
                 .WithActors(
                     (system, _) =>
                     {
-                        system.ActorOf(Props.Create<Own>(), "gateway");
+                        system.ActorOf(Props.Create<ApplicationActor>(), "gateway");
                         StartRegion(system, "dir");
                     }
                 )
@@ -160,7 +160,7 @@ public sealed class GuestTests : IDisposable
             .Get(system)
             .Start(
                 type,
-                Props.Create<Own>(),
+                Props.Create<ApplicationActor>(),
                 ClusterShardingSettings.Create(
                     EosNode.Configuration.GetConfig("akka.cluster.sharding"),
                     EosNode.Configuration.GetConfig("akka.cluster.singleton")
@@ -168,7 +168,7 @@ public sealed class GuestTests : IDisposable
                 HashCodeMessageExtractor.Create(1, message => $"{message}")
             );
 
-    private sealed class Own : ReceiveActor;
+    private sealed class ApplicationActor : ReceiveActor;
 
     private sealed class EarlyWriter(EosClient files) : IHostedService
     {

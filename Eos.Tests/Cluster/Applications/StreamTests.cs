@@ -229,7 +229,7 @@ public sealed class StreamTests(SharedInstance instance)
             Assert.Equal(Errno.Invalid, error.Why);
             Assert.StartsWith($"{announced} bytes were announced", error.Message);
         }
-        Assert.Empty(Files.Suspects.Now);
+        Assert.Empty(Files.Suspects.Current);
         Assert.Equal(Errno.NoEntry, await ErrnoOfAsync(() => Files.StatAsync(path)));
     }
 
@@ -244,9 +244,9 @@ public sealed class StreamTests(SharedInstance instance)
         var error = (Exception)Activator.CreateInstance(kind)!;
         await Files.PutAsync(path, new MemoryStream(Bytes(Mebibyte)));
 
-        Assert.Same(error, await Record.ExceptionAsync(() => Files.PutAsync(path, new Failing(error))));
-        Assert.Same(error, await Record.ExceptionAsync(() => Files.GetAsync(path, new Failing(error))));
-        Assert.Empty(Files.Suspects.Now);
+        Assert.Same(error, await Record.ExceptionAsync(() => Files.PutAsync(path, new FailingCallerStream(error))));
+        Assert.Same(error, await Record.ExceptionAsync(() => Files.GetAsync(path, new FailingCallerStream(error))));
+        Assert.Empty(Files.Suspects.Current);
         Assert.Equal(Mebibyte, (await instance.ReadAsync(path)).Length);
     }
 
@@ -329,7 +329,7 @@ public sealed class StreamTests(SharedInstance instance)
     private static async Task<Errno> ErrnoOfAsync(Func<Task> call) =>
         (await Assert.ThrowsAsync<EosException>(call)).Why;
 
-    private sealed class Failing(Exception error) : MemoryStream(new byte[10])
+    private sealed class FailingCallerStream(Exception error) : MemoryStream(new byte[10])
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             throw error;

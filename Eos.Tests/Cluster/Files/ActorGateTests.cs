@@ -31,10 +31,10 @@ public sealed class ActorGateTests : IAsyncLifetime
         bool asksDirectory
     )
     {
-        var waiting = RefusalOfAsync(call);
-        _gate.Meter.Life.NoteStop();
+        var waiting = ErrorOfAsync(call);
+        _gate.Meter.Lifetime.MarkStopped();
         var during = await waiting.WaitAsync(TimeSpan.FromSeconds(20));
-        var after = await RefusalOfAsync(call).WaitAsync(TimeSpan.FromSeconds(20));
+        var after = await ErrorOfAsync(call).WaitAsync(TimeSpan.FromSeconds(20));
 
         Assert.Equal((Errno.TryAgain, asksDirectory), (during.Why, during.Text.Contains("not known")));
         Assert.Equal((Errno.TryAgain, false), (after.Why, after.Text.Contains("not known")));
@@ -48,7 +48,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     public async Task A_call_to_an_unresponsive_actor_times_out(string call, string text)
     {
         _gate = CreateGate(TimeSpan.FromMilliseconds(20));
-        var refusal = await RefusalOfAsync(call).WaitAsync(Eventually.Timeout);
+        var refusal = await ErrorOfAsync(call).WaitAsync(Eventually.Timeout);
         Assert.Equal(new Refusal(Errno.TryAgain, $"filesystem 1 {text}"), refusal);
     }
 
@@ -64,7 +64,7 @@ public sealed class ActorGateTests : IAsyncLifetime
     private ActorGate CreateGate(TimeSpan timeout) =>
         new(new FsId(1), new FolderDisk("unused"), new(), _system.ActorOf(Props.Empty), timeout, timeout);
 
-    private async Task<Refusal> RefusalOfAsync(string call)
+    private async Task<Refusal> ErrorOfAsync(string call)
     {
         var record = FilesystemCase.Record(Upload);
         var held = new FstProtocol.Held(record.File, record.Open);

@@ -68,10 +68,10 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     [Fact]
     public async Task A_restored_replica_is_attached_only_after_its_earlier_deletion_is_acknowledged()
     {
-        await KeptAsync(5);
+        await StoreAndCommitAsync(5);
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(5)]));
-        var notice = await Said<ReplicaDropped>();
-        Actor.Tell(new LeftBad(new FileId(5), ReplicaFault.Missing)); // A repair can fail after the deletion.
+        var notice = await NextDirectoryMessage<ReplicaDropped>();
+        Actor.Tell(new LocalRepairFailed(new FileId(5), ReplicaFault.Missing)); // A repair can fail after the deletion.
         await ReportUntil(report => !report.Missing.IsEmpty);
         var capability = FilesystemCase.Capability(5, CapabilityOperation.Read);
         capability = capability with
@@ -88,11 +88,11 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
             )
         );
 
-        await HandOnAsync<Begin>(); // rejected
+        await ForwardRestoreRequestAsync<Begin>(); // rejected
         Actor.Tell(new Noted(notice.Op));
-        await HandOnAsync<Begin>();
-        await HandOnAsync<Finish>();
-        var attach = await Said<AttachReplica>();
+        await ForwardRestoreRequestAsync<Begin>();
+        await ForwardRestoreRequestAsync<Finish>();
+        var attach = await NextDirectoryMessage<AttachReplica>();
         Assert.Equal((capability.File, new FsId(1), "x"), (attach.Replica.File, attach.Fs, attach.Name));
         Actor.Tell(new Committed(attach.Op, capability.File));
         await ReportUntil(report => report.Load.OpenForWrite == 0 && report.Missing.IsEmpty);
@@ -152,11 +152,11 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
         return (transfer, Write(capability));
     }
 
-    private protected async Task KeptAsync(ulong file)
+    private protected async Task StoreAndCommitAsync(ulong file)
     {
         var (transfer, record) = await StoreAsync(FilesystemCase.Capability(file));
         var answer = Gate.CommitAsync(new Finish(transfer, record));
-        var commit = await Said<CommitFile>();
+        var commit = await NextDirectoryMessage<CommitFile>();
         Actor.Tell(new Committed(commit.Op, commit.File));
         await answer.WaitAsync(TimeSpan.FromSeconds(60));
     }
@@ -174,7 +174,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     /// <summary>
     /// Returns the next message of type <c>T</c> sent to a directory, skipping others such as retries.
     /// </summary>
-    private protected async Task<T> Said<T>()
+    private protected async Task<T> NextDirectoryMessage<T>()
     {
         while (true)
             if (await Directories.Next<object>() is T said)
@@ -182,7 +182,7 @@ public abstract class FilesystemActorFixture : IAsyncLifetime
     }
 
     /// <summary>Forwards the restore actor's next request to the filesystem actor.</summary>
-    private protected async Task HandOnAsync<T>()
+    private protected async Task ForwardRestoreRequestAsync<T>()
         where T : notnull => Actor.Tell(await GateOfRestorer.Next<T>(), GateOfRestorer.LastSender);
 
     private protected async Task<FsReport> ReportUntil(Func<FsReport, bool> wanted)

@@ -29,8 +29,8 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         var capability = FilesystemCase.Capability(5);
         var (transfer, record) = await StoreAsync(capability);
         var answer = Gate.CommitAsync(new Finish(transfer, record));
-        var commit = await Said<CommitFile>();
-        Assert.Equal(commit, (await Said<CommitFile>()) with { Locations = commit.Locations });
+        var commit = await NextDirectoryMessage<CommitFile>();
+        Assert.Equal(commit, (await NextDirectoryMessage<CommitFile>()) with { Locations = commit.Locations });
         Assert.False(answer.IsCompleted);
         Actor.Tell(new Committed(commit.Op, commit.File));
         await answer.WaitAsync(TimeSpan.FromSeconds(60));
@@ -44,7 +44,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     {
         var (transfer, record) = await StoreAsync(FilesystemCase.Capability(5));
         var answer = Gate.CommitAsync(new Finish(transfer, record));
-        var commit = await Said<CommitFile>();
+        var commit = await NextDirectoryMessage<CommitFile>();
         Actor.Tell(new CommitRefused(commit.Op, Errno.Busy, "superseded"));
         var refused = await Assert.ThrowsAsync<EosException>(() => answer.WaitAsync(TimeSpan.FromSeconds(60)));
         Assert.Equal((Errno.Busy, "superseded"), (refused.Why, refused.Message));
@@ -90,7 +90,7 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Timeout);
         using var slow = new ManualResetEventSlim();
-        _ = Meter.Life.Lane.Run(() => slow.Wait(Eventually.Timeout), refusal => refusal);
+        _ = Meter.Lifetime.DiskQueue.Run(() => slow.Wait(Eventually.Timeout), refusal => refusal);
         child.Tell(Kill.Instance);
 
         await Eventually.Is(BootsAsync, boots => boots, "the next one runs");
@@ -107,14 +107,14 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
     [Fact]
     public async Task A_delete_order_survives_restarts_until_the_directory_acknowledges_the_deletion()
     {
-        await KeptAsync(5);
+        await StoreAndCommitAsync(5);
         await ReportUntil(report => report.Usage.Replicas == 1);
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(5)]));
-        var notice = await Said<ReplicaDropped>();
+        var notice = await NextDirectoryMessage<ReplicaDropped>();
         Assert.Equal([new FileId(5)], notice.Files.ToArray());
         await FilesUntil(0);
         await RestartAsync();
-        var again = await Said<ReplicaDropped>();
+        var again = await NextDirectoryMessage<ReplicaDropped>();
         Assert.NotEqual(notice.Op, again.Op);
         Assert.Equal([new FileId(5)], again.Files.ToArray());
         Actor.Tell(new Noted(again.Op));
@@ -122,9 +122,9 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         // The second order is journaled after the first one's completion, so its notification proves that the
         // completion is stored.
         Actor.Tell(new DropReplicas(new FsId(1), new DirectoryId(7), [new FileId(6)]));
-        while ((await Said<ReplicaDropped>()).Op == again.Op) { } // skip earlier retries
+        while ((await NextDirectoryMessage<ReplicaDropped>()).Op == again.Op) { } // skip earlier retries
         await RestartAsync();
-        Assert.Equal([new FileId(6)], (await Said<ReplicaDropped>()).Files.ToArray());
+        Assert.Equal([new FileId(6)], (await NextDirectoryMessage<ReplicaDropped>()).Files.ToArray());
     }
 
     [Fact]

@@ -91,7 +91,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
 
     private string PathOf(FsId fs, FileId file) => Of(fs).Disk.PathOf(file);
 
-    private async Task ReadsRightAsync()
+    private async Task AssertReadableAsync()
     {
         foreach (var member in Members)
         {
@@ -149,7 +149,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     }
 
     /// <summary>Waits until the file has the expected number of intact replicas, and returns their locations.</summary>
-    private async Task<ImmutableArray<FsId>> WholeAsync(int replicas = 2)
+    private async Task<ImmutableArray<FsId>> WaitForIntactReplicasAsync(int replicas = 2)
     {
         var info = await Eventually.Is(
             InfoAsync,
@@ -166,13 +166,13 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     private async Task<FstProtocol.FsFaults> FaultsAsync(FsId fs) =>
         (await Client.FilesystemsAsync()).Rows.Single(r => r.Id == fs).Report.Usage.Faults;
 
-    private Task TellsAsync(FsId fs, Func<FstProtocol.FsFaults, bool> wanted) =>
+    private Task WaitForFaultsAsync(FsId fs, Func<FstProtocol.FsFaults, bool> wanted) =>
         Eventually.Is(() => FaultsAsync(fs), wanted, "the report tells it");
 
     [Fact]
     public async Task A_file_has_replicas_on_two_nodes_and_removing_it_deletes_both()
     {
-        var places = await WholeAsync();
+        var places = await WaitForIntactReplicasAsync();
         Assert.Equal(2, places.Distinct().Count());
         Assert.Equal(2u, (await Client.StatAsync(Path)).Replicas);
         Assert.All(await Client.CheckReplicasAsync(await InfoAsync()), state => Assert.Null(state.Problem));
@@ -185,22 +185,22 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     [Fact]
     public async Task A_flipped_bit_is_reported_and_repaired_once_it_is_read()
     {
-        var fs = (await WholeAsync())[0];
+        var fs = (await WaitForIntactReplicasAsync())[0];
         var before = await FaultsAsync(fs);
         var path = PathOf(fs, (await InfoAsync()).File.Id);
         var bad = File.ReadAllBytes(path);
         bad[1000] ^= 4;
         File.WriteAllBytes(path, bad);
-        await ReadsRightAsync();
+        await AssertReadableAsync();
         await Client.VerifyReplicasAsync(Path); // all reads may have used the good replica
-        await TellsAsync(fs, faults => faults.Broken > before.Broken && faults.Open == 0);
-        await WholeAsync();
+        await WaitForFaultsAsync(fs, faults => faults.Broken > before.Broken && faults.Open == 0);
+        await WaitForIntactReplicasAsync();
     }
 
     [Fact]
     public async Task Verify_can_adopt_the_size_and_checksum_of_one_replica_and_the_other_is_updated()
     {
-        var fs = (await WholeAsync())[1];
+        var fs = (await WaitForIntactReplicasAsync())[1];
         var file = (await InfoAsync()).File.Id;
         var more = Bytes.Append((byte)7).ToArray();
         File.WriteAllBytes(PathOf(fs, file), more);
@@ -228,7 +228,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
     [Fact]
     public async Task A_missing_replica_is_detected_by_check_and_recreated_by_adjustreplica()
     {
-        var places = await WholeAsync();
+        var places = await WaitForIntactReplicasAsync();
         var before = await FaultsAsync(places[1]);
         var info = await InfoAsync();
         File.Delete(PathOf(places[1], info.File.Id));
@@ -236,12 +236,12 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
             Errno.InputOutput,
             (await Client.CheckReplicasAsync(info)).Single(s => s.Problem is not null).Problem!.Why
         );
-        await ReadsRightAsync();
+        await AssertReadableAsync();
 
         File.Delete(PathOf(places[1], info.File.Id));
         await Client.AdjustReplicasAsync(Path);
-        Assert.Equal(places.ToArray(), (await WholeAsync()).ToArray());
-        await TellsAsync(places[1], faults => faults.Missing > before.Missing && faults.Open == 0);
+        Assert.Equal(places.ToArray(), (await WaitForIntactReplicasAsync()).ToArray());
+        await WaitForFaultsAsync(places[1], faults => faults.Missing > before.Missing && faults.Open == 0);
     }
 
     [Fact]
@@ -252,20 +252,20 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         // The new location may be the old filesystem, whose deletion may not be acknowledged yet.
         for (var round = 0; round < 20; round++)
         {
-            var place = (await WholeAsync())[0];
+            var place = (await WaitForIntactReplicasAsync())[0];
             await Client.DropReplicaAsync(Path, place);
             await Eventually.True(() => !File.Exists(PathOf(place, file)), "the bytes are deleted");
             Assert.Equal(GatewayProtocol.ReplicaDeed.Make, Assert.Single(await Client.AdjustReplicasAsync(Path)).Deed);
         }
 
-        await WholeAsync();
-        await ReadsRightAsync();
+        await WaitForIntactReplicasAsync();
+        await AssertReadableAsync();
     }
 
     [Fact]
     public async Task A_replica_can_be_copied_and_moved_to_another_filesystem()
     {
-        var places = await WholeAsync();
+        var places = await WaitForIntactReplicasAsync();
         var third = Members.Select(m => new FsId((uint)m.Number)).First(fs => !places.Contains(fs));
         Assert.Equal(
             Errno.NoEntry,
@@ -276,7 +276,7 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
             (await Assert.ThrowsAsync<EosException>(() => Client.CopyReplicaAsync(Path, places[0], places[1]))).Why
         );
         await Client.CopyReplicaAsync(Path, places[0], third);
-        Assert.Contains(third, await WholeAsync(3));
+        Assert.Contains(third, await WaitForIntactReplicasAsync(3));
 
         await Client.DropReplicaAsync(Path, places[1]);
         var file = (await InfoAsync()).File.Id;
@@ -284,17 +284,17 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         await Client.CopyReplicaAsync(Path, places[0], places[1], moves: true);
         await Eventually.Is(InfoAsync, i => !i.File.Content.Locations.Contains(places[0]), "the source is given up");
         await Eventually.True(() => !File.Exists(PathOf(places[0], file)), "its bytes are deleted");
-        await ReadsRightAsync();
+        await AssertReadableAsync();
     }
 
     [Fact]
     public async Task Adjustreplica_adds_a_replica_after_the_layout_is_changed_to_require_more()
     {
-        await WholeAsync();
+        await WaitForIntactReplicasAsync();
         await Client.ChangeLayoutAsync(Path, stripes: 3);
         Assert.Equal(3, (await InfoAsync()).File.Content.Layout.Stripes);
         Assert.Equal(GatewayProtocol.ReplicaDeed.Make, Assert.Single(await Client.AdjustReplicasAsync(Path)).Deed);
-        await WholeAsync(3);
+        await WaitForIntactReplicasAsync(3);
         Assert.Equal(
             Errno.Invalid,
             (await Assert.ThrowsAsync<EosException>(() => Client.ChangeLayoutAsync(Path, stripes: 17))).Why
@@ -307,16 +307,16 @@ public sealed class ReplicaTests(ReplicaNodes shared) : IClassFixture<ReplicaNod
         _own = new ReplicaNodes();
         await _own.InitializeAsync();
         await InitializeAsync();
-        var lost = (await WholeAsync()).First(fs => fs != new FsId(1));
+        var lost = (await WaitForIntactReplicasAsync()).First(fs => fs != new FsId(1));
         await _own.CrashAsync(Of(lost));
-        await ReadsRightAsync();
+        await AssertReadableAsync();
         await Eventually.Is(
             () => Client.FilesystemsAsync(),
             a => a.Rows.Single(r => r.Id == lost).Active == Activity.Offline,
             "the view knows"
         );
         await Eventually.Is(() => Client.AdjustReplicasAsync(Path), work => work.Length == 1, "a replica is ordered");
-        Assert.DoesNotContain(lost, await WholeAsync());
-        await ReadsRightAsync();
+        Assert.DoesNotContain(lost, await WaitForIntactReplicasAsync());
+        await AssertReadableAsync();
     }
 }

@@ -27,7 +27,10 @@ public sealed class StripedFileTests : IAsyncLifetime
             [new("sys.forced.layout", "raid6"), new("sys.forced.blocksize", "1M")]
         );
         var stored = await Client.PutAsync(Path, new MemoryStream(Bytes));
-        await Eventually.True(() => _eos.Having(stored.File).Length == 6, "all know that their stripes count");
+        await Eventually.True(
+            () => _eos.FilesystemsWithCopy(stored.File).Length == 6,
+            "all know that their stripes count"
+        );
     }
 
     public Task DisposeAsync() => _eos.DisposeAsync().AsTask();
@@ -42,7 +45,7 @@ public sealed class StripedFileTests : IAsyncLifetime
         foreach (var fs in content.Locations.Take(2))
         {
             await _eos.StopAsync(fs);
-            await ReadsRightAsync();
+            await AssertReadableAsync();
         }
         await _eos.StopAsync(content.Locations[2]);
         await Assert.ThrowsAsync<EosException>(() => Client.GetAsync(Path, new MemoryStream()));
@@ -60,7 +63,7 @@ public sealed class StripedFileTests : IAsyncLifetime
 
         await Client.VerifyReplicasAsync(Path);
         await Eventually.True(() => File.ReadAllBytes(damaged).SequenceEqual(right), "the damaged stripe is mended");
-        await WholeAsync(info.File.Id, places);
+        await AssertStoredAtAsync(info.File.Id, places);
     }
 
     [Fact]
@@ -74,19 +77,25 @@ public sealed class StripedFileTests : IAsyncLifetime
             [new GatewayProtocol.ReplicaWork(GatewayProtocol.ReplicaDeed.Make, seventh, null)],
             (await Client.AdjustReplicasAsync(Path)).Select(work => work with { Source = null })
         );
-        await WholeAsync(info.File.Id, [.. places.Remove(places[2]), seventh]);
+        await AssertStoredAtAsync(info.File.Id, [.. places.Remove(places[2]), seventh]);
 
         await _eos.ConfigureAsync(places[2], "rw");
-        await Eventually.True(() => !_eos.Having(info.File.Id).Contains(places[2]), "the old stripe is deleted");
+        await Eventually.True(
+            () => !_eos.FilesystemsWithCopy(info.File.Id).Contains(places[2]),
+            "the old stripe is deleted"
+        );
         await Client.CopyReplicaAsync(Path, places[0], places[2], moves: true);
-        await WholeAsync(info.File.Id, [.. places.Remove(places[0]), seventh]);
+        await AssertStoredAtAsync(info.File.Id, [.. places.Remove(places[0]), seventh]);
     }
 
     [Theory]
     [InlineData(0, false)]
     [InlineData(0, true)]
     [InlineData(1, false)]
-    public async Task A_stripe_can_be_moved_to_a_filesystem_where_a_crash_left_an_unattached_one(int left, bool isDamaged)
+    public async Task A_stripe_can_be_moved_to_a_filesystem_where_a_crash_left_an_unattached_one(
+        int left,
+        bool isDamaged
+    )
     {
         var file = (await InfoAsync()).File;
         var places = file.Content.Locations;
@@ -96,7 +105,7 @@ public sealed class StripedFileTests : IAsyncLifetime
 
         await Client.CopyReplicaAsync(Path, places[0], spare, moves: true);
 
-        await WholeAsync(file.Id, [.. places.Remove(places[0]), spare]);
+        await AssertStoredAtAsync(file.Id, [.. places.Remove(places[0]), spare]);
         Assert.Equal(right, await File.ReadAllBytesAsync(_eos.DiskOf(spare).PathOf(file.Id)));
     }
 
@@ -107,13 +116,13 @@ public sealed class StripedFileTests : IAsyncLifetime
         var (file, places) = (seen.File.Id, seen.File.Content.Locations);
         var spare = SpareBeside(places);
         await Client.CopyReplicaAsync(Path, places[0], spare, moves: true);
-        await WholeAsync(file, [.. places.Remove(places[0]), spare]);
+        await AssertStoredAtAsync(file, [.. places.Remove(places[0]), spare]);
 
         _eos.LoseAttachment();
         Assert.Equal(Errno.TryAgain, (await _eos.MoveAsync(seen, places[1], spare)).Why);
 
         await Eventually.True(() => !_eos.DiskOf(spare).IsUnsettled(file, seen.File.Open), "nothing waits there");
-        await WholeAsync(file, [.. places.Remove(places[0]), spare]);
+        await AssertStoredAtAsync(file, [.. places.Remove(places[0]), spare]);
     }
 
     [Theory]
@@ -131,7 +140,7 @@ public sealed class StripedFileTests : IAsyncLifetime
 
         await Client.CopyReplicaAsync(Path, place, spare, moves: true);
 
-        await WholeAsync(file.Id, [spare]);
+        await AssertStoredAtAsync(file.Id, [spare]);
     }
 
     [Fact]
@@ -152,7 +161,7 @@ public sealed class StripedFileTests : IAsyncLifetime
                 (before.Id, before.Times, before.Owner, before.Mode),
                 (after.Id, after.Times, after.Owner, after.Mode)
             );
-            await WholeAsync(after.Id, after.Content.Locations);
+            await AssertStoredAtAsync(after.Id, after.Content.Locations);
         }
     }
 
@@ -200,7 +209,7 @@ public sealed class StripedFileTests : IAsyncLifetime
     private async Task<GatewayProtocol.FileInformation> InfoAsync() =>
         Assert.IsType<GatewayProtocol.FileInformation>(await Client.InfoAsync(Path));
 
-    private async Task ReadsRightAsync()
+    private async Task AssertReadableAsync()
     {
         var got = new MemoryStream();
         await Client.GetAsync(Path, got);
@@ -211,18 +220,18 @@ public sealed class StripedFileTests : IAsyncLifetime
     /// Waits until the file is stored at exactly these locations, then checks that it is readable and that no stripe is
     /// missing.
     /// </summary>
-    private async Task WholeAsync(FileId file, IEnumerable<FsId> places)
+    private async Task AssertStoredAtAsync(FileId file, IEnumerable<FsId> places)
     {
         var wanted = places.Order().ToList();
         await Eventually.Is(
             InfoAsync,
             info =>
                 wanted.SequenceEqual(info.File.Content.Locations.Order())
-                && wanted.SequenceEqual(_eos.Having(file))
+                && wanted.SequenceEqual(_eos.FilesystemsWithCopy(file))
                 && info.Unlinked.IsEmpty,
             "the file is where it should be"
         );
-        await ReadsRightAsync();
+        await AssertReadableAsync();
         var now = (await InfoAsync()).File;
         if (now.Content.Layout.IsCoded)
             Assert.Equal(Enumerable.Range(0, 6), wanted.Select(fs => StripeOn(fs, file, now.Open)).Order());

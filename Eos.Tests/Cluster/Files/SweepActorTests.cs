@@ -31,7 +31,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
         Actor.Tell(new OrderSweep(new FsId(1), 7));
         await ReportUntil(report => report.Health.Swept);
 
-        var question = await Said<WhoOwns>();
+        var question = await NextDirectoryMessage<WhoOwns>();
         Assert.Equal(3, question.Replicas.Length);
         Directories.LastSender.Tell(
             new Owned(
@@ -40,7 +40,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
                 [.. question.Replicas.Select(replica => replica.File == owned.File ? Ownership.Keep : Ownership.Drop)]
             )
         );
-        var notice = await Said<ReplicaDropped>();
+        var notice = await NextDirectoryMessage<ReplicaDropped>();
         Assert.Equal([orphan.File, lost.File], notice.Files.Order().ToArray());
         await FilesUntil(2);
         using (var stored = Disk.Open(owned.File, owned.Open))
@@ -61,10 +61,10 @@ public sealed class SweepActorTests : FilesystemActorFixture
         await ReportUntil(report => report.Health is { Boot: BootStatus.Booted, Swept: false });
         Actor.Tell(new OrderSweep(new FsId(1), 7));
 
-        var question = await Said<WhoOwns>();
+        var question = await NextDirectoryMessage<WhoOwns>();
         Directories.LastSender.Tell(new Owned(question.Asked, question.Directory, [Ownership.Unknown]));
         WhoOwns again;
-        do again = await Said<WhoOwns>();
+        do again = await NextDirectoryMessage<WhoOwns>();
         while (again.Directory != now);
         Directories.LastSender.Tell(new Owned(again.Asked, now, [Ownership.Keep]));
         await ReportUntil(report => report.Usage.Replicas == 1);
@@ -74,7 +74,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
     [Fact]
     public async Task A_replica_lost_before_the_sweep_is_counted_again_after_it_is_restored()
     {
-        await KeptAsync(5);
+        await StoreAndCommitAsync(5);
         await Actors.Terminate();
         var lost = FilesystemCase.Capability(5, CapabilityOperation.Restore);
         Directory.Delete(Path.GetDirectoryName(Disk.PathOf(lost.File))!, recursive: true);
@@ -85,7 +85,7 @@ public sealed class SweepActorTests : FilesystemActorFixture
 
         var (transfer, record) = await StoreAsync(lost);
         var answer = Gate.CommitAsync(new Finish(transfer, record));
-        Actor.Tell(new Committed((await Said<AttachReplica>()).Op, lost.File));
+        Actor.Tell(new Committed((await NextDirectoryMessage<AttachReplica>()).Op, lost.File));
         await answer.WaitAsync(Eventually.Timeout);
         await ReportUntil(report => report.Usage.Replicas == 1).WaitAsync(Eventually.Timeout);
     }
@@ -95,14 +95,14 @@ public sealed class SweepActorTests : FilesystemActorFixture
     {
         for (var file = 1ul; file <= 3; file++)
         {
-            await KeptAsync(file);
+            await StoreAndCommitAsync(file);
             var capability = FilesystemCase.Capability(file);
             using var stored = Disk.Open(capability.File, capability.Open);
             var sum = ChecksumStream.Compute(stored.Record.Checksum.Type, new byte[stored.Length]);
             Disk.Rewrite(stored.Record with { Blocks = null, Checksum = sum });
         }
         Actor.Tell(new OrderSweep(new FsId(1), 1));
-        var question = await Said<WhoOwns>();
+        var question = await NextDirectoryMessage<WhoOwns>();
         Directories.LastSender.Tell(
             new Owned(question.Asked, question.Directory, [.. question.Replicas.Select(_ => Ownership.Keep)])
         );

@@ -18,7 +18,7 @@ public sealed class CompactionTests
     private const int Children = 12;
 
     // Long timeouts, so that a busy machine does not cause a change of master.
-    private static readonly string[] Calm =
+    private static readonly string[] LongTimeouts =
     [
         .. RelaxedRaftTimeouts.Settings,
         "eos.journal.session.duration=60s",
@@ -32,7 +32,7 @@ public sealed class CompactionTests
     [Fact]
     public async Task Compaction_snapshots_passivated_directories_and_preserves_their_entries()
     {
-        await using var nodes = await HostedNodes.StartedAsync(1, "qdb,mgm", Calm);
+        await using var nodes = await HostedNodes.StartedAsync(1, "qdb,mgm", LongTimeouts);
         var gateway = await Eventually.Is(
             () => nodes.System(0).ActorSelection("/user/gateway").ResolveOne(TimeSpan.FromSeconds(5)),
             _ => true,

@@ -22,10 +22,10 @@ public sealed class DetachedFileTests : ActorTest
         _eos = new EosInProcess(Sys, SystemClock.Instance, _filesystem.Ref);
     }
 
-    private Task<DetachedFound> Look(FileId file) =>
+    private Task<DetachedFound> FindDetached(FileId file) =>
         _eos.Directories.Ask<DetachedFound>(new LookDetached(Dev, _ops.Next(), file), TimeSpan.FromSeconds(60));
 
-    private async Task<FileId> Removed(string name)
+    private async Task<FileId> CreateAndRemove(string name)
     {
         await _eos.Client.MakeDirectoryAsync("/eos/dev", true, null);
         await _eos.PutAsync($"/eos/dev/{name}");
@@ -39,10 +39,10 @@ public sealed class DetachedFileTests : ActorTest
     [Fact]
     public async Task The_record_of_a_removed_file_is_dropped_after_its_filesystem_deletes_the_replica()
     {
-        var file = await Removed("x");
+        var file = await CreateAndRemove("x");
         var order = await _filesystem.Next<FstProtocol.DropReplicas>();
         Assert.Equal((Dev, file), (order.Directory, Assert.Single(order.Files)));
-        Assert.Equal("x", (await Look(file)).File!.Name);
+        Assert.Equal("x", (await FindDetached(file)).File!.Name);
 
         await _eos.Directories.Ask<Done>(
             new DropDetached(Dev, new Call(_ops.Next(), 0, Identity.Caller.Root), file, Forget: false),
@@ -54,7 +54,7 @@ public sealed class DetachedFileTests : ActorTest
                 new FstProtocol.ReplicaDropped(Dev, _ops.Next(), new FsId(1), [file]),
                 TimeSpan.FromSeconds(60)
             );
-        Assert.Null((await Look(file)).File);
+        Assert.Null((await FindDetached(file)).File);
     }
 
     [Fact]
@@ -65,13 +65,13 @@ public sealed class DetachedFileTests : ActorTest
             var (key, value) in new[] { (FsConfiguration.UuidKey, "uuid"), (FsConfiguration.UnregisteredKey, "1") }
         )
             instance.Set(FsConfiguration.Section, FsConfiguration.KeyOf(new FsId(1), key), value);
-        var file = await Removed("x");
+        var file = await CreateAndRemove("x");
         await _filesystem.Next<FstProtocol.DropReplicas>();
         _eos.Views.Tell(new InstanceProtocol.Published(instance.State));
         await _eos.Directories.Ask<Done>(
             new DropDetached(Dev, new Call(_ops.Next(), 0, Identity.Caller.Root), file, Forget: false),
             TimeSpan.FromSeconds(60)
         );
-        await Eventually.Is(() => Look(file), found => found.File is null, "the record goes");
+        await Eventually.Is(() => FindDetached(file), found => found.File is null, "the record goes");
     }
 }

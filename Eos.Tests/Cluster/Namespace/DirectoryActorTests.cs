@@ -20,7 +20,7 @@ public sealed class DirectoryActorTests : ActorTest
     private readonly IActorRef _journal;
     private readonly IActorRef _directory;
     private ulong _number;
-    private volatile bool _holds = true;
+    private volatile bool _isSessionValid = true;
 
     public DirectoryActorTests()
         : base(
@@ -100,14 +100,14 @@ public sealed class DirectoryActorTests : ActorTest
         Watch(_directory);
         HoldJournal();
         Tell(Make("a"));
-        Tell(new Strange(DirectoryModel.Id));
+        Tell(new UnexpectedDirectoryMessage(DirectoryModel.Id));
         ExpectMsg<Unknown>(Soon);
         ExpectTerminated(_directory, Soon);
         _journal.Tell(new ScriptedJournal.Release());
         ExpectNoMsg(TimeSpan.FromMilliseconds(200));
     }
 
-    private sealed record Strange(DirectoryId Directory) : IForDirectory;
+    private sealed record UnexpectedDirectoryMessage(DirectoryId Directory) : IForDirectory;
 
     [Fact]
     public void Stop_waits_until_pending_requests_are_answered()
@@ -213,12 +213,12 @@ public sealed class DirectoryActorTests : ActorTest
     {
         Tell(Make("before"));
         ExpectMsg<ChildMade>(Soon);
-        _holds = false;
+        _isSessionValid = false;
         Tell(new ReadPage(DirectoryModel.Id, NextCall().Op, "", 10));
         ExpectMsg<Unknown>(Soon);
         Tell(Make("before"));
         ExpectMsg<Unknown>(Soon);
-        _holds = true;
+        _isSessionValid = true;
         Tell(new ReadPage(DirectoryModel.Id, NextCall().Op, "", 10));
         Assert.Equal(["before"], ExpectMsg<Page>(Soon).Entries.Select(e => e.Name));
     }
@@ -229,10 +229,10 @@ public sealed class DirectoryActorTests : ActorTest
         HoldJournal();
         var make = Make("a");
         Tell(make);
-        _holds = false;
+        _isSessionValid = false;
         _journal.Tell(new ScriptedJournal.Release());
         Assert.Equal(make.Call.Op, ExpectMsg<Unknown>(Soon).Op);
-        _holds = true;
+        _isSessionValid = true;
         Tell(make);
         ExpectMsg<ChildMade>(Soon);
     }
@@ -257,7 +257,7 @@ public sealed class DirectoryActorTests : ActorTest
                         Totals = DirectoryModel.Settings.Totals,
                     },
                     SystemClock.Instance,
-                    () => _holds
+                    () => _isSessionValid
                 )
             )
         );

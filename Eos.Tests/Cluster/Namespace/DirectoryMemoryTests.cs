@@ -19,14 +19,14 @@ public sealed class DirectoryMemoryTests() : ActorTest(FusedDisk.Config)
         foreach (var directory in directories)
             keeper.Tell(new DirectoryMemory.Uses(240), directory.Ref);
         keeper.Tell(new DirectoryMemory.Uses(240), directories[0].Ref);
-        Assert.Equal(new DirectoryMemory.MemorySeen(1000, 960, 4, 0), Look(keeper));
+        Assert.Equal(new DirectoryMemory.MemorySeen(1000, 960, 4, 0), ReadUsage(keeper));
 
         keeper.Tell(new DirectoryMemory.Uses(400), directories[3].Ref);
         directories[1].ExpectMsg<DirectoryMemory.Sleep>(Soon);
-        Assert.Equal(new DirectoryMemory.MemorySeen(1000, 880, 3, 1), Look(keeper));
+        Assert.Equal(new DirectoryMemory.MemorySeen(1000, 880, 3, 1), ReadUsage(keeper));
 
         Sys.Stop(directories[2].Ref);
-        AwaitAssert(() => Assert.Equal(new DirectoryMemory.MemorySeen(1000, 640, 2, 1), Look(keeper)), Soon);
+        AwaitAssert(() => Assert.Equal(new DirectoryMemory.MemorySeen(1000, 640, 2, 1), ReadUsage(keeper)), Soon);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class DirectoryMemoryTests() : ActorTest(FusedDisk.Config)
         Assert.IsType<DirectoryProtocol.Stop>(ExpectMsg<Passivate>(Soon).StopMessage);
     }
 
-    private DirectoryMemory.MemorySeen Look(IActorRef keeper)
+    private DirectoryMemory.MemorySeen ReadUsage(IActorRef keeper)
     {
         keeper.Tell(new DirectoryMemory.LookAtMemory(), TestActor);
         return ExpectMsg<DirectoryMemory.MemorySeen>(Soon);

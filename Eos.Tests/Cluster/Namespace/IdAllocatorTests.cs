@@ -41,9 +41,7 @@ public sealed class IdAllocatorTests() : ActorTest(FusedDisk.Config)
     [InlineData(14)]
     [InlineData(700)]
     [InlineData(5_000)]
-    public void At_most_one_and_a_half_blocks_of_ids_are_allocated_beyond_those_used(
-        int createsPerAnswer
-    )
+    public void At_most_one_and_a_half_blocks_of_ids_are_allocated_beyond_those_used(int createsPerAnswer)
     {
         const uint block = 1_000;
         const int creates = 20_000;

@@ -35,7 +35,7 @@ public sealed class IndexWakerTests : ActorTest
         void Answer(KvRow[] rows, bool more, byte[] after)
         {
             var call = group.ExpectMsg<KvCall>(Soon);
-            var scan = Assert.IsType<ScanIndex>(call.Question);
+            var scan = Assert.IsType<ScanIndex>(call.Query);
             Assert.Equal(
                 (NamespaceIndex.Unlinked, Convert.ToHexString(after)),
                 (scan.Index, Convert.ToHexString(scan.After.Span))

@@ -13,9 +13,9 @@ namespace Eos.Tests.Cluster;
 [Obsolete("Tests a type that is kept for programs which use it.")]
 public sealed class RecycleCleanerTests : ActorTest
 {
-    private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
     private readonly StoppedClock _clock = new();
-    private bool _holds = true;
+    private bool _isSessionValid = true;
 
     private readonly HashSet<OpId> _seen = [];
     private IActorRef _cleaner = ActorRefs.Nobody;
@@ -24,41 +24,41 @@ public sealed class RecycleCleanerTests : ActorTest
     public void The_cleaner_counts_and_removes_entries_at_the_intervals_of_the_policy()
     {
         Start();
-        Answer(Ordered(isCount: true), files: 2);
-        Answer(Ordered(isCount: false), files: 2);
-        NothingNew();
+        Answer(ExpectRequest(isCount: true), files: 2);
+        Answer(ExpectRequest(isCount: false), files: 2);
+        ExpectNoNewRequest();
         _clock.Advance(TimeSpan.FromSeconds(21));
-        Answer(Ordered(isCount: true), files: 0);
-        NothingNew();
+        Answer(ExpectRequest(isCount: true), files: 0);
+        ExpectNoNewRequest();
     }
 
     [Fact]
     public void An_unanswered_request_is_retried_with_the_same_id_and_a_rejected_one_with_a_new_id()
     {
         Start();
-        var first = Ordered(isCount: true);
+        var first = ExpectRequest(isCount: true);
         Assert.Equal(first.Head.Op, ExpectMsg<Administer>().Head.Op);
         _cleaner.Tell(new Refused(first.Head.Op, Errno.TryAgain, "not now"));
-        Ordered(isCount: true);
+        ExpectRequest(isCount: true);
     }
 
     [Fact]
     public void A_node_whose_session_has_expired_sends_no_requests()
     {
-        _holds = false;
+        _isSessionValid = false;
         Start();
-        NothingNew();
-        _holds = true;
-        Ordered(isCount: true);
+        ExpectNoNewRequest();
+        _isSessionValid = true;
+        ExpectRequest(isCount: true);
     }
 
     private void Start()
     {
         Sys.ActorOf(Props.Create(() => new StubGateway(TestActor)), GatewayProtocol.Path.Split('/')[^1]);
         var instance = CreateTestProbe();
-        _cleaner = Sys.ActorOf(RecycleCleaner.Props(instance.Ref, () => _holds, _clock, Beat));
+        _cleaner = Sys.ActorOf(RecycleCleaner.Props(instance.Ref, () => _isSessionValid, _clock, TickInterval));
         instance.ExpectMsg<InstanceProtocol.Subscribe>();
-        NothingNew(); // the cleaner has no policy yet
+        ExpectNoNewRequest(); // the cleaner has no policy yet
         _cleaner.Tell(
             new InstanceProtocol.Published(
                 InstanceState
@@ -69,7 +69,7 @@ public sealed class RecycleCleanerTests : ActorTest
     }
 
     /// <summary>Returns the cleaner's next new request, skipping retries of earlier ones.</summary>
-    private Administer Ordered(bool isCount)
+    private Administer ExpectRequest(bool isCount)
     {
         var order = (Administer)FishForMessage(m => m is Administer a && _seen.Add(a.Head.Op));
         Assert.Equal(("recycle", "clean", isCount), (order.Noun, order.Verb, order.Options.ContainsKey("count")));
@@ -79,8 +79,8 @@ public sealed class RecycleCleanerTests : ActorTest
     private void Answer(Administer order, ulong files) =>
         _cleaner.Tell(new Report(order.Head.Op, [AdminRecord.Empty.Add("trees", 0ul).Add("files", files)], ["done"]));
 
-    private void NothingNew() =>
-        Assert.All(ReceiveWhile(20 * Beat, m => (Administer)m), order => Assert.Contains(order.Head.Op, _seen));
+    private void ExpectNoNewRequest() =>
+        Assert.All(ReceiveWhile(20 * TickInterval, m => (Administer)m), order => Assert.Contains(order.Head.Op, _seen));
 
     private sealed class StubGateway : ReceiveActor
     {

@@ -39,7 +39,7 @@ public sealed class StoredDirectoryTests : IDisposable
         _raft.Start(system);
         var settings = JournalSettings.From(new Settings(system.Settings.Config, "eos.journal"));
         var group = KvGroup.Get(system);
-        await Lives(
+        await RunLifecycle(
             system,
             new RaftEventReader((ExtendedActorSystem)system, group, settings),
             new RaftPageStore(group, settings),
@@ -58,7 +58,7 @@ public sealed class StoredDirectoryTests : IDisposable
                 .WithFallback(EosSerializer.Bindings)
         );
         var persistence = Persistence.Instance.Apply(system);
-        await Lives(
+        await RunLifecycle(
             system,
             new LocalEventReader(system, persistence.JournalFor("")),
             new LocalPageStore(persistence.SnapshotStoreFor("")),
@@ -66,7 +66,7 @@ public sealed class StoredDirectoryTests : IDisposable
         );
     }
 
-    private async Task Lives(ActorSystem system, IEventReader events, IPageStore pages, bool listsPages)
+    private async Task RunLifecycle(ActorSystem system, IEventReader events, IPageStore pages, bool listsPages)
     {
         try
         {

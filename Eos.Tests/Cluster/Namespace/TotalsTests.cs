@@ -31,13 +31,13 @@ public sealed class TotalsTests : ActorTest
         await _eos.Client.MakeDirectoryAsync("/eos/dev/a/b/c", parents: true);
         for (var i = 0; i < 10; i++)
             await _eos.PutAsync($"/eos/dev/a/b/c/f{i}");
-        await Is("/", tree => tree is { Files: 10, Directories: 5, Bytes: 50 });
-        await Is("/eos/dev/a", tree => tree is { Files: 10, Directories: 2, Bytes: 50 });
+        await WaitForTotals("/", tree => tree is { Files: 10, Directories: 5, Bytes: 50 });
+        await WaitForTotals("/eos/dev/a", tree => tree is { Files: 10, Directories: 2, Bytes: 50 });
         Assert.Equal(50ul, (await _eos.Client.StatAsync("/eos/dev/a")).Size);
         foreach (var path in new[] { "/", "/eos", "/eos/dev", "/eos/dev/a", "/eos/dev/a/b", "/eos/dev/a/b/c" })
             await Stop(path);
         await _eos.Client.RemoveTreeAsync("/eos/dev/a/b");
-        await Is("/", tree => tree is { Files: 0, Directories: 3, Bytes: 0 });
+        await WaitForTotals("/", tree => tree is { Files: 0, Directories: 3, Bytes: 0 });
     }
 
     [Fact]
@@ -49,23 +49,23 @@ public sealed class TotalsTests : ActorTest
         var above = (await Tree("/eos/dev")).Modified;
         var before = await Tree("/eos/dev/p");
         await _eos.PutAsync("/eos/dev/p/q/r/f");
-        before = await Is("/eos/dev/p", tree => tree.Modified > before.Modified);
+        before = await WaitForTotals("/eos/dev/p", tree => tree.Modified > before.Modified);
         await _eos.Client.MakeDirectoryAsync("/eos/dev/p/q/r/s");
-        before = await Is("/eos/dev/p", tree => tree.Modified > before.Modified);
+        before = await WaitForTotals("/eos/dev/p", tree => tree.Modified > before.Modified);
         await _eos.Client.RenameAsync("/eos/dev/p/q/r/f", "/eos/dev/p/q/r/g");
-        before = await Is("/eos/dev/p", tree => tree.Modified > before.Modified);
+        before = await WaitForTotals("/eos/dev/p", tree => tree.Modified > before.Modified);
         await _eos.Client.RenameAsync("/eos/dev/p/q/r/s", "/eos/dev/p/q/r/t");
-        before = await Is("/eos/dev/p", tree => tree.Modified > before.Modified);
+        before = await WaitForTotals("/eos/dev/p", tree => tree.Modified > before.Modified);
         await _eos.Client.SetAttributesAsync("/eos/dev/p/q/r", [new("user.note", "no name")]);
         await _eos.Client.RemoveAsync("/eos/dev/p/q/r/g");
-        var last = await Is("/eos/dev/p", tree => tree.Files == 0 && tree.Modified > before.Modified);
+        var last = await WaitForTotals("/eos/dev/p", tree => tree.Files == 0 && tree.Modified > before.Modified);
         Assert.Equal((await Tree("/eos/dev/p/q/r")).Modified, last.Modified);
         Assert.Equal(above, (await Tree("/eos/dev")).Modified);
     }
 
     private async Task<TreeCounts> Tree(string path) => ((DirectoryInformation)await _eos.Client.InfoAsync(path)).Tree;
 
-    private Task<TreeCounts> Is(string path, Func<TreeCounts, bool> good) =>
+    private Task<TreeCounts> WaitForTotals(string path, Func<TreeCounts, bool> good) =>
         Eventually.Is(() => Tree(path), good, $"totals of {path}");
 
     private async Task Stop(string path)

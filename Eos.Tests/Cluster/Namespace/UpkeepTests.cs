@@ -14,7 +14,7 @@ public sealed class UpkeepTests : ActorTest
 {
     private readonly EosInProcess _eos;
     private readonly Collector _directories;
-    private Func<string, LongJournals?> _long = _ => new LongJournals([], "");
+    private Func<string, LongJournals?> _findLongJournals = _ => new LongJournals([], "");
     private Action<Action<ulong, ulong, string>> _compact = done => done(400, 100, "");
 
     public UpkeepTests()
@@ -26,7 +26,7 @@ public sealed class UpkeepTests : ActorTest
             () => [((ExtendedActorSystem)Sys).Provider.DefaultAddress],
             ActorRefs.Nobody,
             true,
-            after => Task.FromResult(_long(after)),
+            after => Task.FromResult(_findLongJournals(after)),
             _directories.Ref,
             done => _compact(done),
             new UpkeepSettings(TimeSpan.Zero, TimeSpan.FromMinutes(1), 1, 3, TimeSpan.FromMinutes(1)),
@@ -61,7 +61,8 @@ public sealed class UpkeepTests : ActorTest
     [Fact]
     public async Task Compaction_first_snapshots_the_directories_a_few_at_a_time()
     {
-        _long = after => after.Length == 0 ? new LongJournals(Ids(1, 5), "more") : new LongJournals(Ids(6, 2), "");
+        _findLongJournals = after =>
+            after.Length == 0 ? new LongJournals(Ids(1, 5), "more") : new LongJournals(Ids(6, 2), "");
         await Line("compact", "on");
         var asked = new Queue<(DirectoryProtocol.Condense Message, IActorRef Asker)>();
         for (var id = 1ul; id <= 7; id++)
@@ -89,7 +90,7 @@ public sealed class UpkeepTests : ActorTest
     public async Task Turning_compaction_off_stops_further_snapshot_requests()
     {
         var compacted = false;
-        _long = _ => new LongJournals(Ids(1, 100), "");
+        _findLongJournals = _ => new LongJournals(Ids(1, 100), "");
         _compact = done =>
         {
             compacted = true;
@@ -108,7 +109,7 @@ public sealed class UpkeepTests : ActorTest
         walk.Tell(new DirectoryProtocol.Done(new DirectoryId(1), default));
         Assert.True(_directories.IsEmpty);
         Assert.False(compacted);
-        _long = _ => null;
+        _findLongJournals = _ => null;
         await Line("compact", "on", "0", "3600");
         await Eventually.Is(
             () => Line("compact status"),

@@ -60,18 +60,18 @@ public sealed class FilePluginTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    private sealed record Say(string Text);
+    private sealed record AppendText(string Text);
 
     /// <summary>Accumulates strings. Saves a snapshot after the third and stores the others as events.</summary>
-    private sealed class Memory : ReceivePersistentActor
+    private sealed class TextAccumulator : ReceivePersistentActor
     {
         private string _text = "";
 
-        public Memory()
+        public TextAccumulator()
         {
             Recover<SnapshotOffer>(offer => _text = (string)offer.Snapshot);
             Recover<string>(text => _text += text);
-            Command<Say>(say =>
+            Command<AppendText>(say =>
             {
                 var asker = Sender;
                 Persist(say.Text, text =>
@@ -96,11 +96,11 @@ public sealed class FilePluginTests : IDisposable
         var file = _folder.Of("journal.db");
         var earlier = SqlitePlugins.Hocon(file) + Quiet;
         var today = FilePlugins.Hocon(file) + Quiet;
-        Assert.Equal("a", await SayAsync(earlier, "a"));
-        Assert.Equal("ab", await SayAsync(today, "b"));
+        Assert.Equal("a", await AppendAsync(earlier, "a"));
+        Assert.Equal("ab", await AppendAsync(today, "b"));
         await SnapshotAsync(earlier, "c");
-        Assert.Equal("abcd", await SayAsync(today, "d"));
-        Assert.Equal("abcde", await SayAsync(earlier, "e"));
+        Assert.Equal("abcd", await AppendAsync(today, "d"));
+        Assert.Equal("abcde", await AppendAsync(earlier, "e"));
     }
 
     [Fact]
@@ -108,28 +108,28 @@ public sealed class FilePluginTests : IDisposable
     {
         var file = _folder.Of("journal.db");
         var today = FilePlugins.Hocon(file) + Quiet;
-        await SayAsync(today, "a");
-        await SayAsync(today, "b");
+        await AppendAsync(today, "a");
+        await AppendAsync(today, "b");
         await SnapshotAsync(today, "c");
-        Assert.Equal("abcd", await SayAsync(SqlitePlugins.Hocon(file) + Quiet, "d"));
+        Assert.Equal("abcd", await AppendAsync(SqlitePlugins.Hocon(file) + Quiet, "d"));
     }
 
     [Fact]
     public async Task The_plugin_classes_of_the_last_release_use_the_same_file()
     {
         var file = _folder.Of("a; b.db");
-        await SayAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "a");
-        await SayAsync(FilePlugins.Hocon(file) + Quiet, "b");
+        await AppendAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "a");
+        await AppendAsync(FilePlugins.Hocon(file) + Quiet, "b");
         await SnapshotAsync(FilePlugins.ByEarlierClasses(file) + Quiet, "c");
-        Assert.Equal("abcd", await SayAsync(FilePlugins.Hocon(file) + Quiet, "d"));
+        Assert.Equal("abcd", await AppendAsync(FilePlugins.Hocon(file) + Quiet, "d"));
     }
 
     [Fact]
     public async Task Journal_connections_sync_each_commit()
     {
         const long full = 2;
-        await SayAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
-        using var connection = new SqliteConnection(OwnJournal.ConnectionTo(_folder.Of("journal.db")));
+        await AppendAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
+        using var connection = new SqliteConnection(LocalJournal.ConnectionTo(_folder.Of("journal.db")));
         connection.Open();
         using var pragma = new SqliteCommand("PRAGMA synchronous", connection);
         Assert.Equal(full, pragma.ExecuteScalar());
@@ -139,17 +139,17 @@ public sealed class FilePluginTests : IDisposable
     public async Task No_connection_outlives_its_actor_system()
     {
         var hocon = FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet;
-        await SayAsync(hocon, "a");
+        await AppendAsync(hocon, "a");
         Assert.Equal([_folder.Of("journal.db")], Directory.GetFiles(_folder.Path));
         File.Delete(_folder.Of("journal.db"));
-        Assert.Equal("b", await SayAsync(hocon, "b"));
+        Assert.Equal("b", await AppendAsync(hocon, "b"));
     }
 
     /// <summary>SQLite records WAL mode in bytes 18 and 19 of the file header.</summary>
     [Fact]
     public async Task The_journal_file_uses_write_ahead_logging()
     {
-        await SayAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
+        await AppendAsync(FilePlugins.Hocon(_folder.Of("journal.db")) + Quiet, "a");
         Assert.Equal([2, 2], File.ReadAllBytes(_folder.Of("journal.db"))[18..20]);
     }
 
@@ -167,11 +167,11 @@ public sealed class FilePluginTests : IDisposable
         Assert.True(File.Exists(path));
     }
 
-    private static async Task<string> SayAsync(string hocon, string text)
+    private static async Task<string> AppendAsync(string hocon, string text)
     {
         using var system = ActorSystem.Create("memory", hocon);
-        var memory = system.ActorOf(Props.Create<Memory>());
-        var answer = await memory.Ask<string>(new Say(text), Eventually.Timeout);
+        var memory = system.ActorOf(Props.Create<TextAccumulator>());
+        var answer = await memory.Ask<string>(new AppendText(text), Eventually.Timeout);
         await system.Terminate();
         return answer;
     }
@@ -182,9 +182,9 @@ public sealed class FilePluginTests : IDisposable
     private static async Task SnapshotAsync(string hocon, string text)
     {
         using var system = ActorSystem.Create("memory", hocon);
-        var memory = system.ActorOf(Props.Create<Memory>());
+        var memory = system.ActorOf(Props.Create<TextAccumulator>());
         var ended = memory.WatchAsync();
-        memory.Tell(new Say(text));
+        memory.Tell(new AppendText(text));
         Assert.True(await ended.WaitAsync(Eventually.Timeout));
         await system.Terminate();
     }

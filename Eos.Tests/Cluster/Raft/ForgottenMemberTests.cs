@@ -17,7 +17,7 @@ public class ForgottenMemberTests
         var lost = (await group.Followers())[0];
         await group.Agreed();
         await Task.WhenAll(group.Members.Select(m => m.Stop()));
-        lost.Lose();
+        lost.DeleteFiles();
         await Task.WhenAll(group.Members.Select(m => m.Start())); // the others have their known peers on disk
         var why = (await lost.Stopped.WaitAsync(Eventually.Timeout)).Message;
         Assert.Contains(lost.Folder, why, StringComparison.Ordinal);
@@ -37,7 +37,7 @@ public class ForgottenMemberTests
         var removed = (await leader.Describe()).Log.Committed;
         foreach (var other in group.Members.Where(m => m != lost))
             await Eventually.Is(other.Describe, s => s.Log.Committed >= removed, "the removal is known");
-        lost.Lose();
+        lost.DeleteFiles();
         await lost.Start();
         Assert.Equal("done", await leader.Change(new ChangeMember(RaftProtocol.Change.AddObserver, lost.Id)));
         await Eventually.Is(
@@ -59,7 +59,7 @@ public class ForgottenMemberTests
         var why = (string?)null;
         // Only a leader that received the acknowledgements detects the rollback, so retry if the leader changed.
         for (var tries = 0; why is null && tries < 10; tries++)
-            why = await PutBack(group, old);
+            why = await RestoreOldCopy(group, old);
         Assert.Contains("old copy", why, StringComparison.Ordinal);
         Assert.Contains(old.Folder, why, StringComparison.Ordinal);
         await group.Write("b=2");
@@ -73,7 +73,7 @@ public class ForgottenMemberTests
 
     /// <summary>Copies a member's files, lets the member acknowledge more entries, and restores the copy.</summary>
     /// <returns>The reason why the member stopped, or null if the leader changed meanwhile.</returns>
-    private static async Task<string?> PutBack(TestGroup group, TestMember old)
+    private static async Task<string?> RestoreOldCopy(TestGroup group, TestMember old)
     {
         await group.Agreed();
         await old.Stop();
@@ -98,7 +98,7 @@ public class ForgottenMemberTests
         if (told.Leadership.Term != term)
             return null;
         await old.Stop();
-        old.Lose();
+        old.DeleteFiles();
         Directory.Move(copy, old.Folder);
         await old.Start();
         await Eventually.Is(

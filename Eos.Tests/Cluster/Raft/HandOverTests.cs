@@ -26,7 +26,7 @@ public class HandOverTests
     {
         await using var group = await TestGroup.Start(1);
         Assert.Equal("no other full node can lead now", await group[0].Change(new Retire()));
-        Assert.Equal((Fate.Applied, ""), await Fates(group[0].Submit("a=1")));
+        Assert.Equal((TestSubmissionOutcome.Applied, ""), await OutcomeOf(group[0].Submit("a=1")));
     }
 
     [Fact]
@@ -37,13 +37,16 @@ public class HandOverTests
         var submissions = Enumerable.Range(0, 1000).Select(i => leader.Submit($"k{i}={i}")).ToList();
         await submissions[300].Answer.WaitAsync(Eventually.Timeout);
         var stopped = leader.Stop();
-        var fates = await Task.WhenAll(submissions.Select(Fates)).WaitAsync(Eventually.Timeout);
+        var fates = await Task.WhenAll(submissions.Select(OutcomeOf)).WaitAsync(Eventually.Timeout);
         await stopped;
         await group.Leader();
         var state = $";{await group.Agreed()};";
         for (var i = 0; i < fates.Length; i++)
-            if (fates[i].Fate != Fate.Unknown)
-                Assert.True(state.Contains($";k{i}={i};") == (fates[i].Fate == Fate.Applied), $"k{i}: {fates[i]}");
+            if (fates[i].Fate != TestSubmissionOutcome.Unknown)
+                Assert.True(
+                    state.Contains($";k{i}={i};") == (fates[i].Fate == TestSubmissionOutcome.Applied),
+                    $"k{i}: {fates[i]}"
+                );
     }
 
     [Fact]
@@ -53,13 +56,13 @@ public class HandOverTests
         var before = group[0].Submit("a=1");
         Assert.Equal("done", await group[0].Change(new End()));
         await before.Answer.WaitAsync(Eventually.Timeout);
-        Assert.Equal(Fate.Refused, (await Fates(group[0].Submit("b=1"))).Fate);
+        Assert.Equal(TestSubmissionOutcome.Refused, (await OutcomeOf(group[0].Submit("b=1"))).Fate);
         Assert.Null(await group[0].Read("a"));
         Assert.Equal("done", await group[0].Change(new End()));
         Assert.Equal("the member is shut down", (await group[0].Describe()).Health.Stopped);
     }
 
-    private static async Task<(Fate Fate, string Text)> Fates(TestSubmission s)
+    private static async Task<(TestSubmissionOutcome Fate, string Text)> OutcomeOf(TestSubmission s)
     {
         var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Timeout);
         return (fate, text);

@@ -20,19 +20,19 @@ public sealed class NodeSessionTests : ActorTest
 
     private readonly StoppedClock _clock = new();
     private readonly NodeSession _session;
-    private readonly IActorRef _asks;
+    private readonly IActorRef _sessionActor;
 
     public NodeSessionTests()
     {
         _session = new NodeSession("host:1", 7, _clock);
         var client = new KvClient(TestActor);
-        _asks = Sys.ActorOf(NodeSessionActor.Props(_session, client, Settings, _clock));
+        _sessionActor = Sys.ActorOf(NodeSessionActor.Props(_session, client, Settings, _clock));
     }
 
     [Fact]
     public void The_session_duration_counts_from_when_the_request_was_sent()
     {
-        var asked = Asked<AcquireLease>();
+        var asked = NextRequest<AcquireLease>();
         Assert.Equal(
             ("node-session/host:1#7", "host:1#7", TimeSpan.FromSeconds(3)),
             (_session.LeaseName, ((AcquireLease)asked.Entry!).Holder, ((AcquireLease)asked.Entry!).Duration)
@@ -48,10 +48,10 @@ public sealed class NodeSessionTests : ActorTest
     [Fact]
     public void A_first_grant_that_arrives_too_late_is_requested_again_without_ending_the_session()
     {
-        var asked = Asked<AcquireLease>();
+        var asked = NextRequest<AcquireLease>();
         _clock.Advance(TimeSpan.FromSeconds(4));
         Grant(asked);
-        var again = Asked<AcquireLease>();
+        var again = NextRequest<AcquireLease>();
         Assert.False(_session.Begun.IsCompleted);
         Grant(again);
         AwaitAssert(() => Assert.True(_session.Begun.IsCompletedSuccessfully), Soon);
@@ -62,8 +62,8 @@ public sealed class NodeSessionTests : ActorTest
     [Fact]
     public void A_renewal_counts_from_when_it_was_sent_even_if_the_response_is_late()
     {
-        Grant(Asked<AcquireLease>());
-        var renewal = Asked<RenewLease>();
+        Grant(NextRequest<AcquireLease>());
+        var renewal = NextRequest<RenewLease>();
         Assert.Equal(42ul, ((RenewLease)renewal.Entry!).Token);
         _clock.Advance(TimeSpan.FromSeconds(2.9));
         Grant(renewal);
@@ -75,10 +75,10 @@ public sealed class NodeSessionTests : ActorTest
     [Fact]
     public void A_late_response_to_an_older_renewal_does_not_shorten_the_session()
     {
-        Grant(Asked<AcquireLease>());
-        var older = Asked<RenewLease>();
+        Grant(NextRequest<AcquireLease>());
+        var older = NextRequest<RenewLease>();
         _clock.Advance(TimeSpan.FromSeconds(2));
-        Grant(AskedFromNowOn());
+        Grant(NextFreshRenewal());
         Grant(older);
         _clock.Advance(TimeSpan.FromSeconds(2.5));
         AwaitAssert(() => Assert.True(_session.Holds), Soon);
@@ -87,11 +87,11 @@ public sealed class NodeSessionTests : ActorTest
     [Fact]
     public void An_unanswered_renewal_does_not_end_the_session()
     {
-        Grant(Asked<AcquireLease>());
-        Asked<RenewLease>().Answer(new KvClient.Unknown("no leader"));
+        Grant(NextRequest<AcquireLease>());
+        NextRequest<RenewLease>().Answer(new KvClient.Unknown("no leader"));
         _clock.Advance(TimeSpan.FromSeconds(10));
         Assert.False(_session.Holds);
-        Grant(AskedFromNowOn());
+        Grant(NextFreshRenewal());
         AwaitAssert(() => Assert.True(_session.Holds), Soon);
         Assert.False(_session.Over.IsCancellationRequested);
     }
@@ -100,12 +100,12 @@ public sealed class NodeSessionTests : ActorTest
     public void A_rejected_renewal_ends_the_session()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(NodeSessionLost));
-        Grant(Asked<AcquireLease>());
+        Grant(NextRequest<AcquireLease>());
         AwaitAssert(() => Assert.True(_session.Begun.IsCompletedSuccessfully), Soon);
         _session.Bind("shard", 43);
         Assert.Equal(new Fence("shard", 43), _session.FenceOf("shard"));
-        var late = Asked<RenewLease>();
-        Asked<RenewLease>().Answer(new Refused(Errno.Stale, "it is over"));
+        var late = NextRequest<RenewLease>();
+        NextRequest<RenewLease>().Answer(new Refused(Errno.Stale, "it is over"));
         Assert.Equal("host:1#7", FishForMessage<NodeSessionLost>(_ => true, Soon).Holder);
         Grant(late);
         Assert.False(_session.Holds);
@@ -114,16 +114,16 @@ public sealed class NodeSessionTests : ActorTest
     }
 
     /// <summary>Returns the next request whose entry has type <c>T</c>.</summary>
-    private KvCall Asked<T>() => FishForMessage<KvCall>(c => c.Entry is T, Soon);
+    private KvCall NextRequest<T>() => FishForMessage<KvCall>(c => c.Entry is T, Soon);
 
     /// <summary>
     /// Returns a renewal sent after the last clock change. An <c>Identify</c> round trip skips earlier ones.
     /// </summary>
-    private KvCall AskedFromNowOn()
+    private KvCall NextFreshRenewal()
     {
-        _asks.Tell(new Identify(1));
+        _sessionActor.Tell(new Identify(1));
         FishForMessage<ActorIdentity>(_ => true, Soon);
-        return Asked<RenewLease>();
+        return NextRequest<RenewLease>();
     }
 
     private void Grant(KvCall call) => call.Answer(new LeaseGranted(_session.LeaseName, 42, default));

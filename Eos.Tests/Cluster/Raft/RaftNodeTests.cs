@@ -15,8 +15,8 @@ public class RaftNodeTests
     {
         await using var group = await TestGroup.Start(1);
         var only = group[0];
-        Assert.Equal((Fate.Applied, ""), await Fates(only.Submit("a=1")));
-        Assert.Equal((Fate.Applied, "1"), await Fates(only.Submit("a=2")));
+        Assert.Equal((TestSubmissionOutcome.Applied, ""), await OutcomeOf(only.Submit("a=1")));
+        Assert.Equal((TestSubmissionOutcome.Applied, "1"), await OutcomeOf(only.Submit("a=2")));
         Assert.Equal("2", await only.Read("a"));
         await only.Stop();
         await only.Start();
@@ -34,7 +34,7 @@ public class RaftNodeTests
         var first = await group.Leader();
         var submissions = Enumerable.Range(0, 500).Select(i => first.Submit($"k{i}={i}")).ToList();
         foreach (var s in submissions)
-            Assert.Equal(Fate.Applied, (await Fates(s)).Fate);
+            Assert.Equal(TestSubmissionOutcome.Applied, (await OutcomeOf(s)).Fate);
         await group.Agreed();
         await first.Stop();
         var second = await group.Leader();
@@ -57,7 +57,7 @@ public class RaftNodeTests
             a => a.Leader is not null,
             "the follower names the leader"
         );
-        Assert.Equal((Fate.Refused, first.Id), (refused.Fate, refused.Leader!.Value));
+        Assert.Equal((TestSubmissionOutcome.Refused, first.Id), (refused.Fate, refused.Leader!.Value));
         Assert.Null(await heir.Read("a"));
 
         var submissions = new List<TestSubmission>();
@@ -70,15 +70,18 @@ public class RaftNodeTests
                 Assert.Equal("done", await first.Change(new HandOver(heir.Id)));
         }
         var fates = await Task.WhenAll(submissions.Select(s => s.Answer)).WaitAsync(Eventually.Timeout);
-        Assert.All(fates.Take(500), f => Assert.Equal(Fate.Applied, f.Fate));
+        Assert.All(fates.Take(500), f => Assert.Equal(TestSubmissionOutcome.Applied, f.Fate));
         var after = await group.Leader(first);
         Assert.Same(heir, after);
         var state = await group.Agreed();
         for (var i = 0; i < fates.Length; i++)
         {
             var there = $";{state};".Contains($";k{i}={i};");
-            if (fates[i].Fate != Fate.Unknown)
-                Assert.True(there == (fates[i].Fate == Fate.Applied), $"k{i}: {fates[i]}, in the state: {there}");
+            if (fates[i].Fate != TestSubmissionOutcome.Unknown)
+                Assert.True(
+                    there == (fates[i].Fate == TestSubmissionOutcome.Applied),
+                    $"k{i}: {fates[i]}, in the state: {there}"
+                );
         }
         await Eventually.Is(
             () => first.Change(new Coup()),
@@ -96,7 +99,7 @@ public class RaftNodeTests
         var leader = await group.Leader();
         await group.Write("a=1");
         var asked = 0;
-        leader.Machine.Believes = () => ++asked > 3;
+        leader.Machine.IsReadCurrent = () => ++asked > 3;
         Assert.Equal("1", await leader.Read("a"));
         Assert.Equal(4, asked);
     }
@@ -109,7 +112,7 @@ public class RaftNodeTests
         await leader.Submit("first=1").Answer.WaitAsync(Eventually.Timeout);
         var writes = Enumerable.Range(0, 120).Select(i => leader.Submit($"k{i}={new string('x', 10_000)}")).ToList();
         foreach (var w in writes)
-            Assert.Equal(Fate.Applied, (await Fates(w)).Fate);
+            Assert.Equal(TestSubmissionOutcome.Applied, (await OutcomeOf(w)).Fate);
         await Eventually.Is(
             leader.Describe,
             s => s.Log.LogStart.Value > 10,
@@ -215,12 +218,12 @@ public class RaftNodeTests
     {
         await using var group = await TestGroup.Start(3, "eos.qdb.digest-interval = 16", m => m.DigestEvery = 16);
         var liar = (await group.Followers())[0];
-        liar.Machine.Lies = true;
+        liar.Machine.Diverges = true;
         var writes = Enumerable.Range(0, 40).Select(i => group.Write($"k{i}={i}"));
         await Task.WhenAll(writes);
         Assert.Contains("differs from that of a majority", (await liar.Stopped.WaitAsync(Eventually.Timeout)).Message);
         Assert.Contains("differs from that of a majority", (await liar.Describe()).Health.Stopped);
-        Assert.Equal(Fate.Refused, (await Fates(liar.Submit("a=1"))).Fate);
+        Assert.Equal(TestSubmissionOutcome.Refused, (await OutcomeOf(liar.Submit("a=1"))).Fate);
         Assert.Null(await liar.Read("a"));
         await group.Write("goes=on");
         Assert.All(group.Members.Where(m => m != liar), m => Assert.False(m.Stopped.IsCompleted));
@@ -238,7 +241,7 @@ public class RaftNodeTests
             "the trouble is shown"
         );
         Assert.Contains("+TROUBLE no space left ", $"{RaftReports.Info(troubled, NodeHealth.Red)}");
-        Assert.NotEqual(Fate.Applied, (await Fates(only.Submit("a=1"))).Fate);
+        Assert.NotEqual(TestSubmissionOutcome.Applied, (await OutcomeOf(only.Submit("a=1"))).Fate);
         only.Machine.Disk(null);
         await group.Write("a=2");
         Assert.Equal("", (await only.Describe()).Health.Trouble);
@@ -257,7 +260,7 @@ public class RaftNodeTests
         {
             var writes = Enumerable.Range(0, 200).Select(i => only.Submit($"k={new string('x', 5_000)}")).ToList();
             foreach (var w in writes)
-                Assert.Equal(Fate.Applied, (await Fates(w)).Fate);
+                Assert.Equal(TestSubmissionOutcome.Applied, (await OutcomeOf(w)).Fate);
         }
         await Eventually.True(
             () => new DirectoryInfo(only.Folder).GetFiles().Sum(f => f.Length) < 3_000_000,
@@ -279,14 +282,14 @@ public class RaftNodeTests
             await full.Change(new Coup());
         await group.Write("before=1");
         var filler = mount.Fill();
-        var fates = new List<Fate>();
-        while (fates.Count == 0 || fates[^1] == Fate.Applied)
-            fates.Add((await Fates(full.Submit($"k{fates.Count}={new string('x', 10_000)}"))).Fate);
+        var fates = new List<TestSubmissionOutcome>();
+        while (fates.Count == 0 || fates[^1] == TestSubmissionOutcome.Applied)
+            fates.Add((await OutcomeOf(full.Submit($"k{fates.Count}={new string('x', 10_000)}"))).Fate);
         var troubled = await Eventually.Is(full.Describe, s => s.Health.Trouble.Length > 0, "the trouble is shown");
         Assert.Contains("+TROUBLE ", $"{RaftReports.Info(troubled, NodeHealth.Red)}");
         await group.Leader(full);
         await group.Write("meanwhile=1");
-        Assert.Equal(Fate.Refused, (await Fates(full.Submit("refused=1"))).Fate);
+        Assert.Equal(TestSubmissionOutcome.Refused, (await OutcomeOf(full.Submit("refused=1"))).Fate);
         File.Delete(filler);
         await Eventually.Is(full.Describe, s => s.Health.Trouble.Length == 0, "there is space again");
         var state = await group.Agreed();
@@ -295,7 +298,7 @@ public class RaftNodeTests
             Assert.Contains($"k{i}=", state);
     }
 
-    private static async Task<(Fate Fate, string Text)> Fates(TestSubmission s)
+    private static async Task<(TestSubmissionOutcome Fate, string Text)> OutcomeOf(TestSubmission s)
     {
         var (fate, text, _) = await s.Answer.WaitAsync(Eventually.Timeout);
         return (fate, text);

@@ -19,7 +19,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
         await BalanceAsync(space, "balancer", "threshold=5");
 
         await SaysAsync($@"name={space.Name}.0 .*maxdev.stat.statfs.filled=[0-4]\.", "group ls -m");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         var after = await space.RecordsAsync();
         Assert.InRange(after.Count(file => file.Content.Locations.Contains(third)), 6, 7);
         Assert.Equal(
@@ -41,7 +41,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
         await BalanceAsync(space, "groupbalancer", "min_file_size=1k");
 
         await SaysAsync("Over Threshold: 0\n.*Under Threshold: 0", $"space groupbalancer status {space.Name}");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         Assert.InRange((await space.RecordsAsync()).Count(file => file.Content.Locations.All(others.Contains)), 3, 4);
     }
 
@@ -62,7 +62,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
             files => files.Count(file => file.Content.Locations.Contains(far)) == 3,
             "three files move"
         );
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Theory]
@@ -71,7 +71,7 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     [InlineData("balancer.threshold=101", "from 0 to 100")]
     [InlineData("scheduler.type=best", "roundrobin")]
     public Task An_invalid_space_setting_is_rejected(string setting, string reason) =>
-        RefusedAsync(Errno.Invalid, reason, $"space config default space.{setting}");
+        AssertFailsAsync(Errno.Invalid, reason, $"space config default space.{setting}");
 
     private async Task BalanceAsync(TestSpace space, string balancer, string setting)
     {

@@ -26,7 +26,7 @@ public sealed class CarriedUploadTests(ServiceInstance instance) : ServiceTest(i
         volume.IsFull = volume.FailsSyncs = false;
 
         Assert.Equal(why, refusal.Why);
-        await space.ReadsRightAsync();
+        await space.VerifyContentsAsync();
         var found = disk.Survey().ToList();
         Assert.Equal([old.Id], found.SelectMany(folder => folder.Kept.Concat(folder.Complete)).Select(r => r.File));
         Assert.Empty(found.SelectMany(folder => folder.Partial));

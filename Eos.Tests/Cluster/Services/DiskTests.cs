@@ -23,7 +23,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         Directory.Move(disk.Root + ".away", disk.Root);
 
         await SaysAsync(Healthy, "health");
-        await space.ReadsRightAsync();
+        await space.VerifyContentsAsync();
     }
 
     [Theory]
@@ -39,7 +39,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         await SaysAsync($"eos fs replace {fs}", "health");
 
         await MustAsync($"fs boot {fs} --replaced");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -87,7 +87,11 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
     [Theory]
     [InlineData("replica", "scaninterval", new[] { 0, 1 })]
     [InlineData("rs:2+1", "scan_rain_interval", new[] { 0, 1, 2 })]
-    public async Task The_scanner_finds_damage_in_unread_files_and_triggers_a_repair(string layout, string key, int[] nodes)
+    public async Task The_scanner_finds_damage_in_unread_files_and_triggers_a_repair(
+        string layout,
+        string key,
+        int[] nodes
+    )
     {
         var space = await NewSpaceAsync(layout, nodes);
         var file = (await space.PutManyAsync(3))[1];
@@ -113,7 +117,7 @@ public sealed class DiskTests(ServiceInstance instance) : ServiceTest(instance)
         File.Delete(space.OnDisk(fs, files[1]) + ".rec");
         await MustAsync($"fs boot {fs} --syncdisk");
         await Eventually.True(() => HasRecord(1), "the scanner has had it made");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
 
         bool HasRecord(int file) => ((Eos.Fst.IDisk)Instance.DiskOf(fs)).FindRecord(files[file].Id) is not null;
     }

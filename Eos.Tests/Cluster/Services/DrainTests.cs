@@ -19,7 +19,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         await MustAsync($"fs config {fs} configstatus={status}");
 
         await StateAsync(fs, "configstatus=empty .*local.drain=drained local.drain.progress=100 ");
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
         await MustAsync($"fs rm {fs}");
     }
 
@@ -34,7 +34,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
 
         await MustAsync($"fs config {fs} graceperiod=1");
         await StateAsync(fs, "configstatus=empty .*local.drain=drained ");
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         await StateAsync(fs, "local.drain=failed .*local.drain.failed=3 ");
         Assert.Contains($"filesystem {fs} is not drained: failed", await MustAsync("health drain"));
         await SaysAsync("has no further writable filesystem on another node", "service status drain");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         await MustAsync($"fs config {fs} configstatus=rw");
         await StateAsync(fs, "local.drain=nodrain ");
     }
@@ -81,7 +81,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         await MustAsync($"fs config {first} configstatus=rw");
         await SaysAsync("service=drain state=idle", "service ls -m");
         Instance.VolumeOf(target).Writable.Set();
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         await Eventually.True(
             () => Instance.DiskOf(target).Survey().All(folder => folder.Partial.Count + folder.Complete.Count == 0),
             "no copy is left half done"
@@ -105,7 +105,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         Instance.VolumeOf(held).Writable.Set();
 
         await StateAsync(source, "local.drain=drained ");
-        await space.WholeAsync(source, held);
+        await space.WaitForAllCopiesAsync(source, held);
         Assert.Equal(free, Assert.Single((await space.RecordAsync("f")).Content.Locations));
     }
 
@@ -119,7 +119,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         var fs = (await space.PutAsync("f")).Content.Locations[0];
         await MustAsync($"fs config {fs} configstatus=ro");
         await space.AppendAsync("f");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
 
         var target = (await space.AddAsync(0, [3]))[0];
         Instance.VolumeOf(target).Writable.Reset();
@@ -129,7 +129,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         Instance.VolumeOf(target).Writable.Set();
 
         await StateAsync(fs, "local.drain=drained ");
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
     }
 
     [Fact]
@@ -143,7 +143,7 @@ public sealed class DrainTests(ServiceInstance instance) : ServiceTest(instance)
         await MustAsync($"group set {space.Name}.0 drain");
 
         await SaysAsync($"cfg.status=drained name={space.Name}.0 ", "group ls -m");
-        await space.WholeAsync(old);
+        await space.WaitForAllCopiesAsync(old);
         Assert.Equal(
             before.Select(file => (file.Id, file.Times)),
             (await space.RecordsAsync()).Select(file => (file.Id, file.Times))

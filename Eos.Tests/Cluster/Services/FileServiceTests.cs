@@ -14,21 +14,21 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         var space = await NewSpaceAsync("plain", 0, 1, 2);
         var before = await space.PutAsync("f");
         var path = space.PathOf("f");
-        await RefusedAsync(Errno.Invalid, "converter not running", $"file convert {path} replica:2");
+        await AssertFailsAsync(Errno.Invalid, "converter not running", $"file convert {path} replica:2");
         await SetAsync("convert config set status=", "on", "off");
-        await RefusedAsync(Errno.Invalid, "nstripes", $"file convert {path} replica:99");
+        await AssertFailsAsync(Errno.Invalid, "nstripes", $"file convert {path} replica:99");
 
         space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Reset());
         Assert.Contains(
             $"{before.Id.Value:x16}:{space.Name}#00100112",
             await MustAsync($"file convert {path} replica:2")
         );
-        await RefusedAsync(Errno.Busy, "already scheduled", $"file convert {path} replica:2");
+        await AssertFailsAsync(Errno.Busy, "already scheduled", $"file convert {path} replica:2");
         await Instance.MoveMasterAsync();
         space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Set());
 
         await SaysAsync("^info: no pending conversions", "convert list");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         var after = await space.RecordAsync("f");
         Assert.Equal(
             (2, before.Id, before.Times, before.Content.Checksum),
@@ -42,7 +42,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         var space = await NewSpaceAsync("plain", 0, 1);
         var file = await space.PutAsync("f");
         await SetAsync("convert config set status=", "on", "off");
-        await RefusedAsync(Errno.Invalid, "drain, balance, fsck or convert", "ns tracker clear");
+        await AssertFailsAsync(Errno.Invalid, "drain, balance, fsck or convert", "ns tracker clear");
         space.Filesystems.ForEach(fs => Instance.VolumeOf(fs).Writable.Reset());
         await MustAsync($"file convert {space.PathOf("f")} replica:2");
         var running = await SaysAsync($"fxid={file.Id}", "ns tracker list --name convert -m");
@@ -54,7 +54,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
 
         await SaysAsync("^info: no pending conversions", "convert list");
         Assert.Equal(2, (await space.RecordAsync("f")).Content.Locations.Length);
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
 
         async Task<string> ClearAsync()
         {
@@ -66,13 +66,13 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
     [Fact]
     public async Task Shaping_settings_are_applied_atomically()
     {
-        await RefusedAsync(Errno.Invalid, "nothing to set", "io shaping config set");
-        await RefusedAsync(
+        await AssertFailsAsync(Errno.Invalid, "nothing to set", "io shaping config set");
+        await AssertFailsAsync(
             Errno.Invalid,
             "0 to 1",
             "io shaping config set --limits disabled --io-pressure-threshold 2"
         );
-        await RefusedAsync(Errno.NotSupported, "once a second", "io shaping config set --estimators-period 200");
+        await AssertFailsAsync(Errno.NotSupported, "once a second", "io shaping config set --estimators-period 200");
         await SetAsync("io shaping config set --reservations ", "disabled", "enabled");
         await SetAsync("io shaping config set --controller-min-limit ", "5M", "1048576");
 
@@ -89,10 +89,10 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         await SetAsync("convert config set status=", "on", "off");
         await space.PutAsync("f");
 
-        await RefusedAsync(Errno.NoSpace, "has 12 filesystem(s)", $"file convert --sync {space.PathOf("f")} qrain");
+        await AssertFailsAsync(Errno.NoSpace, "has 12 filesystem(s)", $"file convert --sync {space.PathOf("f")} qrain");
         await MustAsync($"file convert --sync {space.PathOf("f")} raid6");
         Assert.Equal("raid6", (await space.RecordAsync("f")).Content.Layout.TypeName);
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         var bytes = await File.ReadAllBytesAsync(space.OnDisk(file.Content.Locations[0], file));
         var line = $"file convert --sync {space.PathOf("f")} {layout} {space.Name} scattered";
 
-        await RefusedAsync(Errno.Invalid, "unknown checksum", $"{line} md6");
+        await AssertFailsAsync(Errno.Invalid, "unknown checksum", $"{line} md6");
         await MustAsync($"{line} sha256");
         var content = (await space.RecordAsync("f")).Content;
         Assert.Equal(
@@ -157,7 +157,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
             content.Checksum
         );
         Assert.Equal(ChecksumType.Sha256, content.Layout.Checksum);
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         await MustAsync($"fsck repair --fxid {file.Id}");
     }
 
@@ -167,8 +167,8 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         var space = await NewSpaceAsync("plain", 0, 1);
         var other = await NewSpaceAsync("plain", 0);
         var config = $"space config {space.Name} space.policy.conversion";
-        await RefusedAsync(Errno.Invalid, "LAYOUT@SPACE", $"{config}.creation=replica:2");
-        await RefusedAsync(Errno.Invalid, "<BYTES", $"{config}.creation.size=5");
+        await AssertFailsAsync(Errno.Invalid, "LAYOUT@SPACE", $"{config}.creation=replica:2");
+        await AssertFailsAsync(Errno.Invalid, "<BYTES", $"{config}.creation.size=5");
         await MustAsync($"{config}.creation=replica:2@{space.Name}");
         await MustAsync($"{config}.creation.size=>4000");
         await MustAsync($"{config}.access=plain@{other.Name}");
@@ -184,7 +184,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         );
         Assert.Equal(1, (await space.RecordAsync("small")).Content.Layout.Stripes);
 
-        await space.ReadsRightAsync();
+        await space.VerifyContentsAsync();
         await Eventually.Is(
             () => space.RecordAsync("small"),
             file => file.Content.Locations.SequenceEqual(other.Filesystems),
@@ -206,6 +206,6 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
         Assert.Contains($"move to filesystem {target} from {source}", await MustAsync(queue));
         Instance.VolumeOf(target).Writable.Set();
         await SaysAsync("^$", $"{queue} -m");
-        await space.WholeAsync(without: source);
+        await space.WaitForAllCopiesAsync(without: source);
     }
 }

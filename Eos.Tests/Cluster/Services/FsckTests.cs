@@ -12,7 +12,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
-        await RefusedAsync(Errno.Invalid, "only while it collects", "fsck config repair on");
+        await AssertFailsAsync(Errno.Invalid, "only while it collects", "fsck config repair on");
         await SetAsync("service config repair status=", "off", "on");
         await File.AppendAllTextAsync(space.OnDisk(file.Content.Locations[0], file), "x");
         await CollectAsync();
@@ -21,7 +21,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         Assert.Contains("\nd_mem_sz_diff=1\n", await MustAsync("fsck stat -m"));
         await MustAsync("fsck config repair on");
         await SaysAsync("^$", "fsck report");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         await SaysAsync("^$", "fsck report --error unreg_n");
         Assert.Equal(lacking.Content.Locations.Order(), (await space.RecordAsync("lacking")).Content.Locations.Order());
         await Eventually.True(() => !File.Exists(surplus), "the surplus copy is deleted");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         await CollectAsync();
         await MustAsync("fsck config repair on");
         await SaysAsync($"lost .*{space.PathOf("f")}", "health files");
-        await RefusedAsync(Errno.InputOutput, "", $"fsck repair --fxid {file.Id}");
+        await AssertFailsAsync(Errno.InputOutput, "", $"fsck repair --fxid {file.Id}");
         Assert.Equal(5000ul, (await space.RecordAsync("f")).Content.Size);
 
         await SetAsync("fsck config best-effort ", "on", "off");

@@ -42,7 +42,7 @@ public sealed class HealthTests(ServiceInstance instance) : ServiceTest(instance
         await SetAsync("space config default space.lru.interval=", "1", "3600");
         await SetAsync("space config default space.lru=", "on", "off");
         await SaysAsync("(?s)service=lru state=paused.*service=tracker state=paused", "service ls -m");
-        await space.ReadsRightAsync();
+        await space.VerifyContentsAsync();
 
         await MustAsync("service release");
         await Eventually.Is(() => MustAsync($"ls {space.Directory}"), names => names == "", "the file expires");

@@ -12,7 +12,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
         var space = await NewSpaceAsync("plain", 0, 1);
         await MustAsync($"mkdir {space.PathOf("empty")}");
         await MustAsync($"attr set sys.lru.expire.empty=0s {space.PathOf("empty")}");
-        await RefusedAsync(
+        await AssertFailsAsync(
             Errno.Invalid,
             "REGEX:AGE",
             $"attr set sys.lru.expire.match=log.*:1s,*.tmp:1s {space.Directory}"

@@ -18,7 +18,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         var disk = Instance.DiskOf(space.Filesystems[0]);
         var right = files.Select(file => BytesOf(file)).ToList();
         DiskInspector.Damage(disk, files[1].Id, 100);
-        await space.ReadsRightAsync();
+        await space.VerifyContentsAsync();
         DiskInspector.Damage(disk, files[2].Id, -1);
         DiskInspector.Damage(disk, files[3].Id, 100);
 
@@ -48,7 +48,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         var fs = (await space.PutManyAsync(20))[0].Content.Locations[0];
         await MustAsync($"fs config {fs} configstatus=drain");
 
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
         Assert.All(await space.RecordsAsync(), file =>
             Assert.All(file.Content.Locations, place => Assert.NotNull(Instance.DiskOf(place).Locate(file.Id)))
         );
@@ -77,7 +77,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         var max = Math.Min(Files, (Files / 3) + (int)(20 * (SystemClock.Instance.Now - begun).TotalSeconds));
         Assert.InRange(entries, 1, max);
         Assert.InRange(syncs, 1, max);
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
 
         int Syncs() => space.Filesystems.Sum(one => Instance.VolumeOf(one).SyncsOfPacks);
     }
@@ -108,7 +108,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
             files => files.All(file => file.Content.Locations.Length == copies),
             "all are converted"
         );
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         var syncs = Syncs() - earlierSyncs;
         var entries = await Instance.CountJobCommitsAsync(space.Directory, start);
 
@@ -155,7 +155,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         await space.PutAsync("f");
         await SetAsync("convert config set status=", "on", "off");
         await MustAsync($"file convert --sync {space.PathOf("f")} {other}");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
 
         await using (var file = await Instance.Client.OpenAsync(space.PathOf("f"), OpenIntent.Update))
             await file.WriteAsync(new byte[] { 1, 2 }, 4999);

@@ -21,7 +21,7 @@ public sealed class RepairHandoverTests(RepairHandoverTests.WithoutReview instan
 
         await Instance.MoveMasterAsync();
         Array.ForEach(spares, fs => Instance.VolumeOf(fs).Writable.Set());
-        await space.WholeAsync(space.Filesystems[0]);
+        await space.WaitForAllCopiesAsync(space.Filesystems[0]);
         await Eventually.True(
             () =>
                 spares.Sum(fs =>

@@ -21,7 +21,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Assert.Contains($"filesystem {dead} is dead", await MustAsync("health"));
         others.ForEach(fs => Instance.VolumeOf(fs).Writable.Set());
 
-        await space.WholeAsync(dead);
+        await space.WaitForAllCopiesAsync(dead);
         Assert.Equal(
             before.Select(file => (file.Id, file.Times, file.Open)),
             (await space.RecordsAsync()).Select(file => (file.Id, file.Times, file.Open))
@@ -54,7 +54,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         // The meters count only bytes sent to other filesystems, and the fourth stripe is read locally.
         Assert.Equal(3 * stripe, file.Content.Locations.Sum(fs => Instance.MeterOf(fs).BytesRead));
         Assert.Equal(missing * stripe, targets.Sum(fs => Instance.MeterOf(fs).BytesWritten));
-        await space.WholeAsync(dead);
+        await space.WaitForAllCopiesAsync(dead);
     }
 
     [Fact]
@@ -74,7 +74,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Assert.Equal(file.Content.Locations.ToArray(), (await space.RecordAsync("f")).Content.Locations.ToArray());
 
         await SetAsync("service config repair grace=", "0", "900");
-        await space.WholeAsync(away);
+        await space.WaitForAllCopiesAsync(away);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SaysAsync("FAIL: 1 file is lost", "health");
         await SaysAsync("status=locations::lost", $"fileinfo {space.PathOf("f")} -m");
         await SaysAsync($"fxid={file.Id} findings: 0 good replicas online", "service status repair");
-        await RefusedAsync((Errno)1, "warning: 1 file is lost", "ns check");
+        await AssertFailsAsync((Errno)1, "warning: 1 file is lost", "ns check");
         Assert.Contains($"lost     0/2 {space.PathOf("f")}", await MustAsync("health files lost"));
         Assert.Matches(@"files inaccessible\s+:= 1", await MustAsync($"fs status {file.Content.Locations[0]} -r"));
         Assert.Equal(file.Content.Locations.ToArray(), (await space.RecordAsync("f")).Content.Locations.ToArray());
@@ -138,7 +138,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         }
         await MustAsync($"file verify {space.PathOf("f")}");
 
-        await space.WholeAsync([.. file.Content.Locations]);
+        await space.WaitForAllCopiesAsync([.. file.Content.Locations]);
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         space.Damage(bad, file);
         Assert.Contains($"'eos service queue repair {file.Id}'", await MustAsync($"file verify {space.PathOf("f")}"));
 
-        await space.WholeAsync(bad);
+        await space.WaitForAllCopiesAsync(bad);
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
 
         await MustAsync($"fs config {away} configstatus=rw");
         await MustAsync("service config repair status=on");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         Assert.Empty(await MustAsync("tracker"));
     }
 
@@ -187,7 +187,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         Assert.Contains($"{file.Id}", await MustAsync("service queue repair"));
 
         await MustAsync("service config repair status=on");
-        await space.WholeAsync(fs);
+        await space.WaitForAllCopiesAsync(fs);
     }
 
     [Fact]
@@ -216,7 +216,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
         await SaysAsync("surplus", "health files");
 
         await MustAsync("service config repair status=on");
-        await space.WholeAsync(file.Content.Locations[1]);
+        await space.WaitForAllCopiesAsync(file.Content.Locations[1]);
     }
 
     [Fact]
@@ -232,7 +232,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
             now => now.Content.Locations.Contains(space.Filesystems[1]),
             "one goes back"
         );
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -256,7 +256,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
             now => third.All(now.Content.Locations.Contains),
             "each node has two stripes"
         );
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         await SaysAsync("^$", "health files");
     }
 
@@ -273,7 +273,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
 
         await SaysAsync($"failed .* fxid={files[1].Id} queue: filesystem {target}: ", "service status clone");
         await SaysAsync($@"^\S*/f1 => found on {source} - missing on {target}\n$", $"fs compare {source} {target}");
-        await RefusedAsync(
+        await AssertFailsAsync(
             Errno.InputOutput,
             $"filesystem {target}",
             $"file move {space.PathOf("f1")} {source} {target}"
@@ -286,5 +286,5 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     [InlineData("repair speed=1", "'speed' is no key of repair: it has status, grace")]
     [InlineData("repair off", "'off' is not KEY=VALUE")]
     public Task An_invalid_setting_is_rejected_with_a_reason(string args, string reason) =>
-        RefusedAsync(Errno.Invalid, reason, $"service config {args}");
+        AssertFailsAsync(Errno.Invalid, reason, $"service config {args}");
 }

@@ -36,7 +36,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         Assert.DoesNotContain($"fxid={file.Id}", await MustAsync("ns salvage"));
 
         await MustAsync($"mv {found} {space.PathOf("f")}");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
         await MustAsync("rm -r --no-confirmation /eos/dev/lost+found");
     }
 
@@ -101,7 +101,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         await MustAsync($"fs config {retired} configstatus=off");
         try
         {
-            await Instance.SaysAsync("configstatus=off", $"fs ls -m {retired}");
+            await Instance.WaitForOutputAsync("configstatus=off", $"fs ls -m {retired}");
             Assert.Equal([$"moved {files[0].Id}"], await SalvageAsync(space, expected: 1));
             Assert.Equal([other], (await space.RecordAsync("f0")).Content.Locations.ToArray());
             Assert.Equal([$"lost {files[1].Id}"], await SalvageAsync(space, $" --gone {retired}"));

@@ -58,9 +58,9 @@ public abstract class ServiceTest(ServiceInstance instance) : IAsyncLifetime
 
     protected Task<string> MustAsync(string line) => instance.MustAsync(line);
 
-    protected Task<string> SaysAsync(string pattern, string line) => instance.SaysAsync(pattern, line);
+    protected Task<string> SaysAsync(string pattern, string line) => instance.WaitForOutputAsync(pattern, line);
 
-    protected async Task RefusedAsync(Errno why, string text, string line)
+    protected async Task AssertFailsAsync(Errno why, string text, string line)
     {
         var outcome = await instance.RunAsync(line);
         Assert.True(

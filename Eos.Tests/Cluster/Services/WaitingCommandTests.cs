@@ -20,7 +20,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
         File.Delete(lost);
         Assert.Contains($"'eos service queue repair {file.Id}'", await MustAsync(line));
         await Eventually.True(() => File.Exists(lost), "the replica is made again");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 
     [Fact]
@@ -53,6 +53,6 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
             await MustAsync($"fs boot {fs} --syncmgm")
         );
         await Eventually.True(() => File.Exists(lost), "the replica is made again");
-        await space.WholeAsync();
+        await space.WaitForAllCopiesAsync();
     }
 }

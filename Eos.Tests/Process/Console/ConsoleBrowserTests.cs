@@ -186,7 +186,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await eos.EosAsync("vid", "set", "map", "-https", "<img>", $"vuid:{ConsoleInstance.User}");
         await eos.StoreAsync($"{directory}/{Hostile}");
         await eos.StoreAsync($"{directory}/{Hostile.Replace("*", "other")}");
-        await tab.PretendAsync(
+        await tab.MockRouteAsync(
             "health/log",
             [
                 new
@@ -197,7 +197,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
                 },
             ]
         );
-        await tab.PretendAsync(
+        await tab.MockRouteAsync(
             "services",
             [
                 new
@@ -208,7 +208,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
                 },
             ]
         );
-        await tab.PretendAsync(
+        await tab.MockRouteAsync(
             "backups",
             [
                 new
@@ -220,7 +220,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
                 },
             ]
         );
-        await tab.PretendAsync("disks", [Disk(1, Hostile)]);
+        await tab.MockRouteAsync("disks", [Disk(1, Hostile)]);
 
         await ShowsAsText(Files(directory), "td");
         await tab.ClickAsync("Delete", Hostile);
@@ -255,7 +255,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     {
         await using var tab = await eos.LogInAsync();
         await tab.Page.SetViewportAsync(new ViewPortOptions { Width = 380, Height = 800 });
-        await tab.PretendAsync(
+        await tab.MockRouteAsync(
             "disks",
             Enumerable.Range(1, 5000).Select(fsid => Disk(fsid, fsid == 4711 ? "no answer" : ""))
         );

@@ -14,7 +14,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     /// <summary>
     /// The routes open to all users. Any route not listed, including a new one, is tested as admin-only.
     /// </summary>
-    private static readonly string[] OfEverybody =
+    private static readonly string[] NonAdminRoutes =
     [
         "session",
         "files",
@@ -34,7 +34,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         var before = await eos.EosAsync("config", "dump");
         var routes = ConsoleRoutes
             .All.Where(route => route.Name is not ("disks" or "quota" or "users" or "teams"))
-            .Where(route => !OfEverybody.Any(name => NamespaceCall.IsWithin(route.Name, name)));
+            .Where(route => !NonAdminRoutes.Any(name => NamespaceCall.IsWithin(route.Name, name)));
 
         foreach (var route in routes)
         {
@@ -155,7 +155,13 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     [InlineData("session/login", "application/json", "{}", 401, "neither a certificate nor a ticket")]
     [InlineData("disks", "application/json", "{}", 405, "takes GET")]
     [InlineData("nothing", "application/json", "{}", 404, "openapi.json")]
-    public async Task An_invalid_request_gets_an_error_with_the_reason(string route, string type, string body, int status, string text)
+    public async Task An_invalid_request_gets_an_error_with_the_reason(
+        string route,
+        string type,
+        string body,
+        int status,
+        string text
+    )
     {
         using var client = new ConsoleClient(eos.Origin());
         var answer = await client.Http.PostAsync(route, new StringContent(body, Encoding.UTF8, type));

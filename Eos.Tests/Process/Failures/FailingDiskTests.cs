@@ -18,10 +18,10 @@ public sealed class FailingDiskTests : IAsyncLifetime
     {
         if (new CompilerFactAttribute().Skip is not null)
             return;
-        _disk = await SyncFaults.MadeAsync();
+        _disk = await SyncFaults.CreateAsync();
         _state = NodeProcess.StartSelf("state", _disk.Environment, ["state-console", _folder.Path]);
-        await _state.Say("set a 1");
-        await Hears("KEPT 1");
+        await _state.SendLine("set a 1");
+        await ExpectLine("KEPT 1");
     }
 
     public async Task DisposeAsync()
@@ -36,40 +36,40 @@ public sealed class FailingDiskTests : IAsyncLifetime
     public async Task A_snapshot_is_exported_only_after_its_state_is_synced_even_if_nothing_has_changed()
     {
         _disk.Fail(Errno.InputOutput, "state.db-wal");
-        await _state.Say("export");
-        await Hears("DISK ");
-        Assert.DoesNotContain(_state.Said, line => line.StartsWith("PIECE", StringComparison.Ordinal));
+        await _state.SendLine("export");
+        await ExpectLine("DISK ");
+        Assert.DoesNotContain(_state.OutputLines, line => line.StartsWith("PIECE", StringComparison.Ordinal));
         _disk.Heal();
-        await Hears("DISK works");
-        await _state.Say("export");
-        await Hears("PIECE ");
-        Assert.DoesNotContain(_state.Said, line => line.StartsWith("FAILED", StringComparison.Ordinal));
+        await ExpectLine("DISK works");
+        await _state.SendLine("export");
+        await ExpectLine("PIECE ");
+        Assert.DoesNotContain(_state.OutputLines, line => line.StartsWith("FAILED", StringComparison.Ordinal));
     }
 
     [CompilerFact]
     public async Task A_snapshot_that_cannot_be_synced_fails_and_is_removed()
     {
         _disk.Fail(Errno.InputOutput, "state.db-export");
-        await _state.Say("export");
-        await Hears("SNAPSHOTS ");
+        await _state.SendLine("export");
+        await ExpectLine("SNAPSHOTS ");
         Assert.DoesNotContain(_folder.Files(), file => file.Contains("-export", StringComparison.Ordinal));
         _disk.Heal();
-        await _state.Say("export");
-        await Hears("PIECE ");
-        await Hears("SNAPSHOTS work");
+        await _state.SendLine("export");
+        await ExpectLine("PIECE ");
+        await ExpectLine("SNAPSHOTS work");
     }
 
     [CompilerFact]
     public async Task A_received_snapshot_that_cannot_be_synced_is_not_installed()
     {
-        await _state.Say("export");
-        await Hears("PIECE ");
+        await _state.SendLine("export");
+        await ExpectLine("PIECE ");
         _disk.Fail(Errno.InputOutput, "other.db-new");
-        await _state.Say("import");
-        await Hears("INSTALLED False");
+        await _state.SendLine("import");
+        await ExpectLine("INSTALLED False");
         _disk.Heal();
-        await _state.Say("import");
-        await Hears("INSTALLED True");
+        await _state.SendLine("import");
+        await ExpectLine("INSTALLED True");
     }
 
     [CompilerFact]
@@ -77,14 +77,14 @@ public sealed class FailingDiskTests : IAsyncLifetime
     {
         var backup = _folder.Of("backup");
         _disk.Fail(Errno.InputOutput, "/backup");
-        await _state.Say($"checkpoint {backup}");
-        Assert.Contains("backup", await Hears("CHECKPOINT "), StringComparison.Ordinal);
+        await _state.SendLine($"checkpoint {backup}");
+        Assert.Contains("backup", await ExpectLine("CHECKPOINT "), StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(backup));
         _disk.Heal();
-        await _state.Say($"checkpoint {backup}");
-        Assert.Equal("CHECKPOINT done", await Hears("CHECKPOINT "));
+        await _state.SendLine($"checkpoint {backup}");
+        Assert.Equal("CHECKPOINT done", await ExpectLine("CHECKPOINT "));
     }
 
-    private Task<string> Hears(string arg) =>
-        _state.Heard(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
+    private Task<string> ExpectLine(string arg) =>
+        _state.WaitForLine(line => line.StartsWith(arg, StringComparison.Ordinal), Timeout, arg);
 }

@@ -13,7 +13,7 @@ public sealed class FailingSyncTests
     [CompilerFact]
     public async Task A_single_node_acknowledges_nothing_that_is_not_synced_and_recovers_afterwards()
     {
-        using var faults = await SyncFaults.MadeAsync();
+        using var faults = await SyncFaults.CreateAsync();
         await using var node = new EosProcess { Environment = faults.Environment };
         await node.StartAsync(
             "--set",
@@ -104,7 +104,7 @@ public sealed class FailingSyncTests
     public async Task The_other_two_nodes_take_over_when_the_disks_of_one_fail_to_sync()
     {
         const int Ill = 1;
-        using var faults = await SyncFaults.MadeAsync();
+        using var faults = await SyncFaults.CreateAsync();
         await using var nodes = await EosNodes.StartedAsync(3, i => i == Ill ? faults.Environment : []);
         using var http = new HttpFiles();
         var bytes = HttpFiles.Bytes(2, 300_000);

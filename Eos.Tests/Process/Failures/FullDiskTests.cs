@@ -290,11 +290,11 @@ public sealed class FullDiskTests
             answer => answer.Status == HttpStatusCode.Created,
             "a file is stored"
         );
-        disk.Starve();
+        disk.FillBackingStore();
         for (var i = 0; i < 3; i++)
             await Store($"while{i}");
         Assert.Equal(["before"], stored);
-        disk.Feed();
+        disk.FreeBackingStore();
         await Eventually.Is(
             () => Store("after"),
             answer => answer.Status == HttpStatusCode.Created,

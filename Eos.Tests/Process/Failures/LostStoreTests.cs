@@ -142,7 +142,7 @@ public sealed class LostStoreTests : IDisposable
 
         var file = Path.Combine(Directory.GetDirectories(node.Scratch("whole")).Single(), "state.db");
         using var state = SqliteFile.Open(file, create: false, TimeSpan.Zero);
-        var rows = StateCare.All(state, () => false).ToList();
+        var rows = StateMaintenance.All(state, () => false).ToList();
         return
         [
             "shared-secret",

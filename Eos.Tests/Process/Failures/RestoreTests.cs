@@ -15,10 +15,10 @@ public sealed class RestoreTests : IDisposable
     [Fact]
     public async Task A_checkpoint_restores_to_a_new_group_at_another_address_that_can_add_members()
     {
-        await using (var first = Node(0, "eos", Place(0)))
+        await using (var first = Node(0, "eos", AddressOf(0)))
         {
             first.Start();
-            await Writes(first);
+            await WaitUntilWritableAsync(first);
             for (var i = 0; i < 50; i++)
                 Assert.Equal("+OK", await first.AskAsync($"set k{i} v{i}", Timeout));
             Assert.Equal("+ACQUIRED", await first.AskAsync("lease-acquire held somebody 1000", Timeout));
@@ -37,9 +37,9 @@ public sealed class RestoreTests : IDisposable
             twice.Error
         );
 
-        await using var second = Node(1, "eos-2", Place(1));
+        await using var second = Node(1, "eos-2", AddressOf(1));
         second.Start();
-        await Writes(second);
+        await WaitUntilWritableAsync(second);
         for (var i = 0; i < 50; i++)
             Assert.Equal($"$v{i}", await second.AskAsync($"get k{i}", Timeout));
         Assert.Equal("nil", await second.AskAsync("get late", Timeout));
@@ -50,14 +50,14 @@ public sealed class RestoreTests : IDisposable
         );
         Assert.Equal("eos-2", await second.InfoAsync("CLUSTER-ID"));
 
-        await using var third = Node(2, "eos-2", Place(1));
+        await using var third = Node(2, "eos-2", AddressOf(1));
         Directory.CreateDirectory(third.Folder);
         // All nodes of an instance share one key.
         File.Copy(Path.Combine(second.Folder, "keytab"), Path.Combine(third.Folder, "keytab"));
         third.Start();
-        Assert.Equal("+OK", await second.AskAsync($"raft-add-observer {Place(2)}", Timeout));
+        Assert.Equal("+OK", await second.AskAsync($"raft-add-observer {AddressOf(2)}", Timeout));
         await Eventually.Is(
-            () => second.AskAsync($"raft-promote-observer {Place(2)}", Timeout),
+            () => second.AskAsync($"raft-promote-observer {AddressOf(2)}", Timeout),
             a => a == "+OK",
             "the new member has caught up"
         );
@@ -106,23 +106,23 @@ public sealed class RestoreTests : IDisposable
             var restored = await Restore(survivor, 0, "eos-2");
             Assert.True(restored.Code == 0, restored.Error);
         }
-        await using var only = Node(0, "eos-2", Place(0));
+        await using var only = Node(0, "eos-2", AddressOf(0));
         only.Start();
-        await Writes(only);
+        await WaitUntilWritableAsync(only);
         for (var i = 0; i < 50; i++)
             Assert.Equal($"$v{i}", await only.AskAsync($"get k{i}", Timeout));
-        Assert.Equal(Place(0), await only.InfoAsync("NODES"));
+        Assert.Equal(AddressOf(0), await only.InfoAsync("NODES"));
         Assert.Equal("[+state-machine: OK]", await only.AskAsync("quarkdb-verify-checksum", Timeout));
     }
 
-    private static Task Writes(QdbProcess node) =>
+    private static Task WaitUntilWritableAsync(QdbProcess node) =>
         Eventually.Is(
             () => node.AskAsync("set begun 1", Timeout),
             a => a == "+OK",
             $"{node.Name} takes writes\n{node.Transcript()}"
         );
 
-    private string Place(int i) => $"127.0.0.1:{_ports[2 * i]}";
+    private string AddressOf(int i) => $"127.0.0.1:{_ports[2 * i]}";
 
     private QdbProcess Node(int i, string cluster, string member) =>
         new(
@@ -162,7 +162,7 @@ public sealed class RestoreTests : IDisposable
                 "--data",
                 _folder.Of($"node{to}"),
                 "--member",
-                Place(to),
+                AddressOf(to),
                 "--set",
                 $"eos.qdb.cluster={cluster}",
             ]

@@ -37,7 +37,7 @@ public class RoughPeersTests
         {
             foreach (var port in new[] { redis, web, fst, remoting })
                 for (var seed = 0; seed < 8; seed++)
-                    rough.Add(await SayAsync(port, HttpFiles.Bytes(seed, 1 << (seed + 4))));
+                    rough.Add(await ConnectAndSendAsync(port, HttpFiles.Bytes(seed, 1 << (seed + 4))));
             foreach (
                 var text in (string[])
                     [
@@ -48,7 +48,7 @@ public class RoughPeersTests
                         "GET \"a",
                     ]
             )
-                rough.Add(await SayAsync(redis, text));
+                rough.Add(await ConnectAndSendAsync(redis, text));
             foreach (var port in new[] { web, fst })
             foreach (
                 var text in (string[])
@@ -61,17 +61,17 @@ public class RoughPeersTests
                         "GET /" + new string('a', 100_000) + " HTTP/1.1\r\n\r\n",
                     ]
             )
-                rough.Add(await SayAsync(port, text));
+                rough.Add(await ConnectAndSendAsync(port, text));
             foreach (
                 var text in (string[])
                     ["\x40\0\0\0", "\0\0\0\x40", "\0\0\x10\0half", "\0\x10\0\0half", "\x16\x03\x01\x02\0\x01\0\x01\xfc"]
             )
-                rough.Add(await SayAsync(remoting, text));
+                rough.Add(await ConnectAndSendAsync(remoting, text));
             // These peers request a lot of data and never read it.
-            rough.Add(await SayAsync(redis, string.Concat(Enumerable.Repeat("GET large\r\n", 1000))));
+            rough.Add(await ConnectAndSendAsync(redis, string.Concat(Enumerable.Repeat("GET large\r\n", 1000))));
             for (var i = 0; i < 4; i++)
                 rough.Add(
-                    await SayAsync(
+                    await ConnectAndSendAsync(
                         fst,
                         $"GET {await http.RedirectAsync(node.Status.Http, "/eos/dev/large")} HTTP/1.1\r\nHost: x\r\n\r\n"
                     )
@@ -103,10 +103,11 @@ public class RoughPeersTests
         Assert.DoesNotContain("rough", listed.Output);
     }
 
-    private static Task<Socket> SayAsync(int port, string text) => SayAsync(port, Encoding.Latin1.GetBytes(text));
+    private static Task<Socket> ConnectAndSendAsync(int port, string text) =>
+        ConnectAndSendAsync(port, Encoding.Latin1.GetBytes(text));
 
     /// <summary>Sends the bytes and returns the open connection. The node may close it during the send.</summary>
-    private static async Task<Socket> SayAsync(int port, byte[] bytes)
+    private static async Task<Socket> ConnectAndSendAsync(int port, byte[] bytes)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
         {

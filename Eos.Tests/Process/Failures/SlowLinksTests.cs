@@ -87,9 +87,9 @@ public class SlowLinksTests(ITestOutputHelper output)
             async (i, _) => await maker.PutAsync($"/eos/dev/many/f{i:d4}", new MemoryStream([]))
         );
         var directory = ((DirectoryInformation)await maker.InfoAsync("/eos/dev/many")).Directory.Id;
-        using var homes = new Homes(nodes);
+        using var homes = new DirectoryHostFinder(nodes);
         var home = await Eventually.Is(
-            () => homes.HomeOfAsync(directory),
+            () => homes.FindHostAsync(directory),
             node => node >= 0,
             "the directory lives somewhere"
         );

@@ -105,7 +105,7 @@ public sealed class GridLoginTests(GridSites grid)
     public async Task A_Kerberos_ticket_is_accepted_through_Negotiate()
     {
         var user = await grid.Realm.AddUserAsync("bea");
-        await GridSites.SayAsync(grid.Here, "vid set map -krb5 bea vuid:2001 vgid:2000");
+        await GridSites.RunCommandAsync(grid.Here, "vid set map -krb5 bea vuid:2001 vgid:2000");
 
         await grid.RunAsync(
             """
@@ -126,10 +126,10 @@ public sealed class GridLoginTests(GridSites grid)
     [GridFact]
     public async Task A_password_is_accepted_over_TLS_until_it_is_removed()
     {
-        await GridSites.SayAsync(grid.Here, "mkdir /eos/dev/games");
-        await GridSites.SayAsync(grid.Here, "chown games /eos/dev/games");
-        await GridSites.SayAsync(grid.Here, "chmod 700 /eos/dev/games");
-        var password = await GridSites.SayAsync(grid.Here, "password new laptop --user games");
+        await GridSites.RunCommandAsync(grid.Here, "mkdir /eos/dev/games");
+        await GridSites.RunCommandAsync(grid.Here, "chown games /eos/dev/games");
+        await GridSites.RunCommandAsync(grid.Here, "chmod 700 /eos/dev/games");
+        var password = await GridSites.RunCommandAsync(grid.Here, "password new laptop --user games");
         var login = ("LOGIN", $"games:{password}");
 
         await grid.RunAsync(
@@ -145,16 +145,16 @@ public sealed class GridLoginTests(GridSites grid)
             """,
             login
         );
-        var listed = await GridSites.SayAsync(grid.Here, "password ls -m");
+        var listed = await GridSites.RunCommandAsync(grid.Here, "password ls -m");
         Assert.Matches(@"^id=\w{12} user=games made=\S+ label=laptop$", listed);
-        Assert.DoesNotContain(password[^40..], await GridSites.SayAsync(grid.Here, "config dump"));
+        Assert.DoesNotContain(password[^40..], await GridSites.RunCommandAsync(grid.Here, "config dump"));
 
-        await GridSites.SayAsync(grid.Here, $"password rm {listed[3..15]}");
+        await GridSites.RunCommandAsync(grid.Here, $"password rm {listed[3..15]}");
         await grid.RunAsync("status 401 -u $LOGIN $HERE/../games/f", login);
     }
 
     private async Task<string> OwnerAsync(string name) =>
-        (await GridSites.SayAsync(grid.Here, $"ls -ln /eos/dev/atlas/{name}")).Split(
+        (await GridSites.RunCommandAsync(grid.Here, $"ls -ln /eos/dev/atlas/{name}")).Split(
             ' ',
             StringSplitOptions.RemoveEmptyEntries
         )[2];

@@ -20,8 +20,8 @@ public sealed class GridNodesTests : IDisposable
         await using var web = await WebServer.StartAsync();
         await using var nodes = await EosNodes.StartedAsync(3, [.. Settings.SelectMany(one => new[] { "--set", one })]);
         foreach (var line in (string[])[$"mkdir {Home}", $"chown games {Home}", $"chmod 700 {Home}"])
-            await GridSites.SayAsync(nodes[0], line);
-        string[] user = ["-u", "games:" + await GridSites.SayAsync(nodes[0], "password new test --user games")];
+            await GridSites.RunCommandAsync(nodes[0], line);
+        string[] user = ["-u", "games:" + await GridSites.RunCommandAsync(nodes[0], "password new test --user games")];
 
         await Eventually.Is(() => CurlAsync(nodes[2], "f", [.. user, "-d", "x"]), IsDone, "the password has arrived");
         await MacaroonsLastUntilTheirKeyIsRetiredAsync(nodes, user);
@@ -49,11 +49,11 @@ public sealed class GridNodesTests : IDisposable
         );
         string[] bearer = ["-H", $"Authorization: Bearer {issued.Output.Split('"')[3]}"];
 
-        await GridSites.SayAsync(nodes[0], "key rotate");
+        await GridSites.RunCommandAsync(nodes[0], "key rotate");
         foreach (var node in nodes.All)
             (await CurlAsync(node, "f", bearer)).MustBe(Errno.None, "x");
 
-        await GridSites.SayAsync(nodes[0], "key retire");
+        await GridSites.RunCommandAsync(nodes[0], "key retire");
         await Eventually.Is(
             () => CurlAsync(nodes[1], "f", bearer),
             one => one.Output.Contains("bad signature"),
@@ -79,7 +79,7 @@ public sealed class GridNodesTests : IDisposable
     /// <summary>Kills a node during an upload with a replica on every node, and checks that it is atomic.</summary>
     private async Task UploadIsWholeOrAbsentAsync(EosNodes nodes, string[] user)
     {
-        await GridSites.SayAsync(nodes[0], $"chmod 777 {Home}");
+        await GridSites.RunCommandAsync(nodes[0], $"chmod 777 {Home}");
         var url = $"http://{nodes[0].Status.Dav}{Home}/cut";
         using var http = OwnHttp.Client();
         http.DefaultRequestHeaders.ExpectContinue = true;

@@ -98,7 +98,7 @@ public sealed class GridSites : IAsyncLifetime
         return outcome.Output;
     }
 
-    internal static async Task<string> SayAsync(EosProcess node, string line)
+    internal static async Task<string> RunCommandAsync(EosProcess node, string line)
     {
         var args = Examples.ArgumentsOf($"eos {line}");
         return (await node.CliAsync([.. args])).MustBe(Errno.None, "").Output.Trim();
@@ -143,7 +143,7 @@ public sealed class GridSites : IAsyncLifetime
         await node.StartAsync([.. settings.SelectMany(setting => new[] { "--set", setting })]);
         var setup = ExamplesOf("Set up a site").Concat(ExamplesOf("Tokens of issuers"));
         foreach (var line in setup.Where(line => line.StartsWith("eos ", StringComparison.Ordinal)))
-            await SayAsync(node, line["eos ".Length..]);
+            await RunCommandAsync(node, line["eos ".Length..]);
     }
 }
 

@@ -52,7 +52,7 @@ public sealed class RunbookTests : IAsyncLifetime
                 "/var/lib/eos",
                 "--init",
                 "--join",
-                _site.Meanings["TOKEN"]
+                _site.Placeholders["TOKEN"]
             );
             Assert.Equal(13, used.Code);
             Assert.False(File.Exists(late.Of("/var/lib/eos/keytab")));
@@ -62,7 +62,7 @@ public sealed class RunbookTests : IAsyncLifetime
         for (var n = 0; n < Files; n++)
             await File.WriteAllTextAsync(_user.Of($"files/{n}"), $"file {n}");
         await _site.EosAsync($"cp -r {_user.Of("files")}/ /eos/dev/files/");
-        await IsWholeAsync();
+        await AssertHealthyAsync();
         Assert.Matches("(?s)leader.*( online.*){3}", await _site.FollowAsync(Guide.Install, "Check the installation"));
         Assert.Matches("ok +disk", await _site.FollowAsync(Guide.Install, "Troubleshooting"));
     }
@@ -80,7 +80,7 @@ public sealed class RunbookTests : IAsyncLifetime
             await _site.FollowAsync(Guide.Runbook, "Only the data disks are left"),
             StringComparison.Ordinal
         );
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task LoseADiskAsync()
@@ -95,7 +95,7 @@ public sealed class RunbookTests : IAsyncLifetime
             count => count >= ReplicasIn(disk + ".dead"),
             "its files"
         );
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task LoseANodeAsync()
@@ -105,7 +105,7 @@ public sealed class RunbookTests : IAsyncLifetime
         await UntilAsync("health", text => text.Contains("filesystem 3 is offline"));
         await _site.FollowAsync(Guide.Runbook, "A node is lost");
         await UntilAsync("fs ls -m", text => !text.Contains(" id=3 ") && text.Contains(" id=4 "));
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task LoseTheMetadataOfOneNodeAsync()
@@ -113,12 +113,12 @@ public sealed class RunbookTests : IAsyncLifetime
         await _site["host3"].StopAsync();
         Directory.Delete(_site["host3"].Of("/var/lib/eos/qdb"), recursive: true);
         await _site.FollowAsync(Guide.Runbook, "One node has lost its metadata");
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task LoseAFileAsync()
     {
-        _site.Meanings["COPY"] = _user.Of("results");
+        _site.Placeholders["COPY"] = _user.Of("results");
         await File.WriteAllTextAsync(_user.Of("results"), "the only results");
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/results");
         var disks = ((string[])["host1", "host2", "host3"]).Select(host => _site[host].Of("/data1/eos")).ToList();
@@ -134,7 +134,7 @@ public sealed class RunbookTests : IAsyncLifetime
             StringComparison.Ordinal
         );
         Assert.Equal("the only results", await _site.EosAsync("cat /eos/dev/results"));
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task AddAndRetireDisksAsync()
@@ -144,13 +144,13 @@ public sealed class RunbookTests : IAsyncLifetime
             await _site.FollowAsync(Guide.Runbook, "The disks are full"),
             StringComparison.Ordinal
         );
-        _site.Meanings["FSID"] = "1";
+        _site.Placeholders["FSID"] = "1";
         await _site.FollowAsync(Guide.Grow, "Replace a disk");
         var added = await _site.FollowAsync(Guide.Grow, "Add a disk", line => line.Replace("/data2", "/data3"));
         Assert.Contains("on host2 is filesystem 9", added, StringComparison.Ordinal);
         await UntilAsync("fs ls -m", text => !text.Contains(" id=1 ") && text.Contains(" id=8 "));
         Directory.Delete(_site["host1"].Of("/data1"), recursive: true);
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task RestoreABackupAsync()
@@ -164,7 +164,7 @@ public sealed class RunbookTests : IAsyncLifetime
             StringComparison.Ordinal
         );
         Assert.Equal(2, (await _site["host1"].EosAsync("ls", "/eos/dev/later")).Code);
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     /// <summary>Deletes two nodes' metadata but not their disks, since files need a surviving replica.</summary>
@@ -178,7 +178,7 @@ public sealed class RunbookTests : IAsyncLifetime
         }
         await _site.FollowAsync(Guide.Runbook, "The majority is lost");
         await _site.EosAsync("stat /eos/dev/last");
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task AddAndRetireANodeAsync()
@@ -190,13 +190,13 @@ public sealed class RunbookTests : IAsyncLifetime
         await _site.FollowAsync(Guide.Grow, "After growing from one node");
         await UntilAsync("fileinfo -m /eos/dev/single", text => text.Contains(" nrep=2 "));
 
-        _site.Meanings["FSID"] = "10";
+        _site.Placeholders["FSID"] = "10";
         await _site.FollowAsync(Guide.Grow, "Retire a disk");
         await UntilAsync("fs ls -m", text => text.Contains(" id=9 ") && !text.Contains(" id=10 "));
         await _site.FollowAsync(Guide.Grow, "Retire a node");
         await _site.RemoveMachineAsync("host4");
         Assert.DoesNotMatch("host4", await _site.EosAsync("qdb ls"));
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     /// <summary>Upgrades to the same package; <see cref="UpgradeTests"/> covers mixed versions.</summary>
@@ -206,11 +206,11 @@ public sealed class RunbookTests : IAsyncLifetime
         await _site.FollowAsync(Guide.Upgrade, "Upgrade each node");
         Assert.Matches("host2 .* up ", await _site.FollowAsync(Guide.Upgrade, "Check the versions"));
         await _site.FollowAsync(Guide.Upgrade, "Finish the upgrade");
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     /// <summary>Asserts that there are three voters, health is OK, and every file has its original contents.</summary>
-    private async Task IsWholeAsync()
+    private async Task AssertHealthyAsync()
     {
         await UntilAsync("qdb ls -m", text => text.Split("role=voter state=up-to-date").Length == 3);
         await UntilAsync("health", text => text.StartsWith("health: OK\n", StringComparison.Ordinal));

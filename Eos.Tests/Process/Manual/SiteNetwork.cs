@@ -48,7 +48,7 @@ public sealed partial class SiteNetwork : IAsyncLifetime
                 repository,
             ]
         );
-        await _shell.Heard(line => line == "ready", Limit, "the network");
+        await _shell.WaitForLine(line => line == "ready", Limit, "the network");
         foreach (Match user in Invitation().Matches(await FollowAsync(Guide.FirstDay, "Set up the instance")))
             Links[user.Groups[1].Value] = user.Groups[2].Value;
         await RunAsync(

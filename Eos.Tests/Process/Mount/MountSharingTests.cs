@@ -106,7 +106,8 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
     public Task Fallocate_does_not_truncate_data_that_another_mount_appends() => eos.RunAsync($"{Calls} allocated");
 
     [FuseFact("python3")]
-    public Task Extended_attributes_accept_any_key_and_64_KiB_of_arbitrary_bytes() => eos.RunAsync($"{Calls} attributes");
+    public Task Extended_attributes_accept_any_key_and_64_KiB_of_arbitrary_bytes() =>
+        eos.RunAsync($"{Calls} attributes");
 
     [FuseFact("flock")]
     public Task A_new_file_has_one_id_and_writing_it_does_not_change_the_directory_mtime() =>

@@ -27,7 +27,7 @@ public sealed class S3CostTests(ITestOutputHelper output)
     [CompilerFact]
     public async Task A_new_key_and_an_overwrite_take_two_requests_one_commit_and_one_sync_per_replica()
     {
-        using var syncs = await SyncFaults.MadeAsync();
+        using var syncs = await SyncFaults.CreateAsync();
         await using var nodes = await EosNodes.StartedAsync(3, _ => syncs.Environment);
         using var http = OwnHttp.Client($"http://{nodes[0].Status.Fst}");
         using var user = await S3User.CreateAsync(nodes[0], 2001);

@@ -39,15 +39,15 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         await _node.StartAsync("--set", $"eos.root.authentication.krb5-keytab={keytab}");
         var games = await _realm.AddUserAsync("games");
         Assert.Equal("99", await XRootDTools.UploadAsync(_node, "unknown", games));
-        await SayAsync("vid", "enable", "krb5");
+        await RunCommandAsync("vid", "enable", "krb5");
         Assert.Equal("games", await XRootDTools.UploadAsync(_node, "known", games));
-        await SayAsync("vid", "set", "map", "-krb5", "backup/host1@EOS.TEST", "vuid:34");
+        await RunCommandAsync("vid", "set", "map", "-krb5", "backup/host1@EOS.TEST", "vuid:34");
         var backup = await _realm.AddUserAsync("backup/host1");
         Assert.Equal("backup", await XRootDTools.UploadAsync(_node, "mapped", backup));
 
         var credentials = await RecordCredentialsAsync(games);
         using var other = await RootClient.OpenedAsync(Port);
-        Assert.Equal("&P=krb5,host/localhost@EOS.TEST&P=unix&P=host", other.Ways);
+        Assert.Equal("&P=krb5,host/localhost@EOS.TEST&P=unix&P=host", other.AuthenticationMethods);
         var replayed = await other.AskAsync(Auth, "", credentials);
         Assert.Equal((Refused, "Request is a replay"), (replayed.Number, replayed.Message));
         credentials[^1] ^= 1;
@@ -58,7 +58,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
 
     private int Port => int.Parse(_node.Status.Values["root"].Split(':')[1], CultureInfo.InvariantCulture);
 
-    private async Task SayAsync(params string[] args)
+    private async Task RunCommandAsync(params string[] args)
     {
         var outcome = await _node.CliAsync(args);
         Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);

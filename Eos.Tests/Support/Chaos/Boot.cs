@@ -29,7 +29,7 @@ internal static class Boot
             {
                 await EndAsync(node, way, keys, round);
                 times.Add(await StartAsync(node, $"GET {Key(keys / 2, keys)}"));
-                spent.Add(node.Spent);
+                spent.Add(node.ProcessorTime);
                 tell(
                     $"  {way}: {times[^1].TotalSeconds:0.00} s, of the processor {spent[^1].TotalSeconds:0.00} "
                         + $"s; {Sizes(node)}"

@@ -6,17 +6,17 @@ namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
 /// Creates small files in all directories, with one sequential worker per directory and endpoint. Outcomes are recorded
-/// in the directory's <see cref="CreateBook"/>. Some creates are attempted without permission.
+/// in the directory's <see cref="CreateLedger"/>. Some creates are attempted without permission.
 /// </summary>
 /// <param name="removes">A worker removes one in this many files again; 0 means none.</param>
-internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> books, TimeSpan pause, int removes = 0)
+internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateLedger> books, TimeSpan pause, int removes = 0)
     : IAsyncDisposable
 {
     /// <summary>The mode of the directories (0755): only root may write.</summary>
-    public const uint RootAlone = 0x1ed;
+    public const uint RootOnlyMode = 0x1ed;
 
     private const int RefusedOneOf = 20;
-    private const uint Stranger = 1234;
+    private const uint UnprivilegedUid = 1234;
     private readonly Dictionary<
         int,
         (EosClient Root, EosClient Stranger, CancellationTokenSource Enough, Task Makers)
@@ -27,7 +27,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
     public void Open(int endpoint)
     {
         var root = nodes.Client(endpoint);
-        var stranger = nodes.Client(endpoint, uid: Stranger);
+        var stranger = nodes.Client(endpoint, uid: UnprivilegedUid);
         var enough = new CancellationTokenSource();
         var round = ++_round;
         _gateways.Add(
@@ -92,7 +92,7 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
     private async Task MakeAsync(
         EosClient root,
         EosClient stranger,
-        CreateBook book,
+        CreateLedger book,
         string maker,
         CancellationToken enough
     )
@@ -107,18 +107,18 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
                 book.Begin(name);
                 if (n % RefusedOneOf == 0)
                 {
-                    await DoneAsync(() => PutAsync(stranger, book, name));
-                    book.End(name, CreateBook.Fate.Refused);
+                    await TryRunAsync(() => PutAsync(stranger, book, name));
+                    book.End(name, CreateLedger.CreateOutcome.Refused);
                     continue;
                 }
-                if (!await DoneAsync(() => PutAsync(root, book, name)))
+                if (!await TryRunAsync(() => PutAsync(root, book, name)))
                     continue;
-                book.End(name, CreateBook.Fate.Stored);
+                book.End(name, CreateLedger.CreateOutcome.Stored);
                 if (removes == 0 || n % removes != 0)
                     continue;
                 book.Begin(name);
-                if (await DoneAsync(() => root.RemoveAsync($"{book.Path}/{name}")))
-                    book.End(name, CreateBook.Fate.Removed);
+                if (await TryRunAsync(() => root.RemoveAsync($"{book.Path}/{name}")))
+                    book.End(name, CreateLedger.CreateOutcome.Removed);
             }
         }
         catch (OperationCanceledException)
@@ -131,11 +131,11 @@ internal sealed class CreateLoad(QdbProcesses nodes, IReadOnlyList<CreateBook> b
     private static byte[] BytesOf(string path) =>
         Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(path + "\n", 20)));
 
-    private static Task PutAsync(EosClient client, CreateBook book, string name) =>
+    private static Task PutAsync(EosClient client, CreateLedger book, string name) =>
         client.PutAsync($"{book.Path}/{name}", new MemoryStream(BytesOf($"{book.Path}/{name}")));
 
     /// <summary>Returns false if the operation was rejected or its outcome is unknown.</summary>
-    private static async Task<bool> DoneAsync(Func<Task> deed)
+    private static async Task<bool> TryRunAsync(Func<Task> deed)
     {
         try
         {

@@ -87,7 +87,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
         foreach (var (file, damaged) in harmed.Where(item => item.Value is not null))
             await Eventually.Is(
                 async () =>
-                    !await IsPlaceAsync(fs, $"{file}")
+                    !await IsLocationAsync(fs, $"{file}")
                     || DiskInspector.BytesOf(mount.Path, file)?.SequenceEqual(damaged) == false,
                 done => done,
                 $"the item of {file} is made again"
@@ -117,13 +117,13 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
         Console.WriteLine($"  {harmed.Count} copies on filesystem {fs}");
         foreach (var (path, isRepaired) in harmed)
             await Eventually.Is(
-                async () => !await IsPlaceAsync(fs, path) || isRepaired(),
+                async () => !await IsLocationAsync(fs, path) || isRepaired(),
                 done => done,
                 $"{path} is made again"
             );
     }
 
-    private async Task<bool> IsPlaceAsync(FsId fs, string path)
+    private async Task<bool> IsLocationAsync(FsId fs, string path)
     {
         try
         {

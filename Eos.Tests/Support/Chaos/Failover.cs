@@ -31,7 +31,7 @@ internal static partial class Failover
         var runs = clients.Select(c => c.RunAsync(end.Token)).ToList();
         var kills = new List<Kill>();
         while (kills.Count < count)
-            kills.Add(await OneAsync(group, history, kills, tell));
+            kills.Add(await KillLeaderOnceAsync(group, history, kills, tell));
         await end.CancelAsync();
         await Task.WhenAll(runs);
         clients.ForEach(c => c.Dispose());
@@ -40,36 +40,36 @@ internal static partial class Failover
         using var reader = new HistoryClient(history, [group.Nodes[last].Redis], Work);
         await Eventually.Is(reader.ReadAllAsync, read => read, "the leader gives all values");
         tell($"{preset}: {count} kills, {history.Acknowledged} writes acknowledged");
-        tell($"  without an acknowledged write: {Shares([.. kills.Select(k => k.Gap)])}");
+        tell($"  without an acknowledged write: {FormatPercentiles([.. kills.Select(k => k.Gap)])}");
         tell(
             "  until another leader serves:   "
-                + $"{Shares([.. kills.Where(k => k.Election is not null).Select(k => k.Election!.Value)])}"
+                + $"{FormatPercentiles([.. kills.Where(k => k.Election is not null).Select(k => k.Election!.Value)])}"
         );
         tell(
             "  from then to an answer:        "
-                + $"{Shares([.. kills.Where(k => k.Clients is not null).Select(k => k.Clients!.Value)])}"
+                + $"{FormatPercentiles([.. kills.Where(k => k.Clients is not null).Select(k => k.Clients!.Value)])}"
         );
         var fault = history.Fault();
         tell(fault is null ? "no acknowledged write was lost" : $"FAULT: {fault}");
         return fault is null ? 0 : 1;
     }
 
-    private static async Task<Kill> OneAsync(
+    private static async Task<Kill> KillLeaderOnceAsync(
         QdbProcesses group,
         History history,
         List<Kill> before,
         Action<string> tell
     )
     {
-        await FlowsAsync(history);
+        await WaitForWritesAsync(history);
         var leader = await Eventually.Is(group.LeaderAsync, l => l >= 0, "one leads");
         _ = history.TakeLongestSpan();
         var killed = DateTime.UtcNow;
         await group.Nodes[leader].KillAsync();
-        await FlowsAsync(history);
+        await WaitForWritesAsync(history);
         var (from, to) = history.TakeLongestSpan();
         var said = group
-            .Nodes.SelectMany(n => n.Said.Select(line => (Line: Elections().Match(line), n.Name)))
+            .Nodes.SelectMany(n => n.OutputLines.Select(line => (Line: Elections().Match(line), n.Name)))
             .Where(l => l.Line.Success)
             .Select(l => (At: Time(l.Line), l.Name, Text: l.Line.Groups["text"].Value))
             .Where(l => l.At >= killed)
@@ -100,7 +100,7 @@ internal static partial class Failover
         return kill;
     }
 
-    private static Task FlowsAsync(History history)
+    private static Task WaitForWritesAsync(History history)
     {
         var enough = history.Acknowledged + 500;
         return Eventually.True(() => history.Acknowledged > enough, "writes are acknowledged");
@@ -109,7 +109,7 @@ internal static partial class Failover
     private static string Seconds(TimeSpan? time) =>
         time is { } t ? string.Create(CultureInfo.InvariantCulture, $"{t.TotalSeconds:0.00} s") : "(unknown)";
 
-    private static string Shares(List<TimeSpan> times)
+    private static string FormatPercentiles(List<TimeSpan> times)
     {
         if (times.Count == 0)
             return "nobody said";

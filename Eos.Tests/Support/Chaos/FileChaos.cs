@@ -25,7 +25,7 @@ internal static class FileChaos
         var chance = new Random(seed);
         for (var end = DateTime.UtcNow + time; DateTime.UtcNow < end; )
         {
-            await LetPassAsync(TimeSpan.FromSeconds(chance.Next(5, 15)));
+            await DelayAsync(TimeSpan.FromSeconds(chance.Next(5, 15)));
             await HarmAsync(
                 nodes,
                 chance.Next(1, 3),
@@ -42,7 +42,7 @@ internal static class FileChaos
     }
 
     /// <summary>Waits for a fixed time, because the duration of a fault is part of the test plan.</summary>
-    private static async Task LetPassAsync(TimeSpan time)
+    private static async Task DelayAsync(TimeSpan time)
     {
         using var timer = new PeriodicTimer(time);
         await timer.WaitForNextTickAsync();
@@ -53,7 +53,7 @@ internal static class FileChaos
     {
         Console.WriteLine($"{(kills ? "kill -9" : "SIGSTOP")} {nodes[node].Name} for {pause.TotalSeconds} s");
         await (kills ? nodes[node].KillAsync() : nodes[node].PauseAsync());
-        await LetPassAsync(pause);
+        await DelayAsync(pause);
         await (kills ? nodes.StartAsync(node) : nodes[node].ContinueAsync());
     }
 }

@@ -24,14 +24,14 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         using var pace = new PeriodicTimer(work.Pause > TimeSpan.Zero ? work.Pause : TimeSpan.FromMilliseconds(1));
         while (!end.IsCancellationRequested)
         {
-            await OneAsync();
+            await RunOneAsync();
             if (work.Pause > TimeSpan.Zero && !end.IsCancellationRequested)
                 await pace.WaitForNextTickAsync(CancellationToken.None);
         }
     }
 
     /// <summary>Runs one random operation on a random key.</summary>
-    private Task OneAsync()
+    private Task RunOneAsync()
     {
         var key = _random.Next(work.Keys);
         var writes = _random.NextDouble() < work.Writes;
@@ -51,9 +51,9 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         var start = History.Now;
         switch (await AskAsync(command(value)))
         {
-            case Told.Nothing:
+            case CommandOutcome.Nothing:
                 break;
-            case Told.Answer { Text: "+OK" or ":1" or ":0" }:
+            case CommandOutcome.Answer { Text: "+OK" or ":1" or ":0" }:
                 history.Wrote(key, value, start);
                 break;
             default:
@@ -65,7 +65,7 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
     private async Task ReadAsync(string key, string command)
     {
         var start = History.Now;
-        if (await AskAsync(command) is Told.Answer { Text: var text } && (text == "nil" || text[0] == '$'))
+        if (await AskAsync(command) is CommandOutcome.Answer { Text: var text } && (text == "nil" || text[0] == '$'))
             history.Read(key, text == "nil" ? 0 : long.Parse(text.AsSpan(1), CultureInfo.InvariantCulture), start);
     }
 
@@ -74,9 +74,9 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         var start = History.Now;
         switch (await AskAsync($"INCR {key}"))
         {
-            case Told.Nothing:
+            case CommandOutcome.Nothing:
                 break;
-            case Told.Answer { Text: [':', .. var number] }:
+            case CommandOutcome.Answer { Text: [':', .. var number] }:
                 history.Counted(key, long.Parse(number, CultureInfo.InvariantCulture), start);
                 break;
             default:
@@ -101,17 +101,17 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         return true;
     }
 
-    private abstract record Told
+    private abstract record CommandOutcome
     {
         /// <summary>The operation has not taken effect and never will.</summary>
-        public sealed record Nothing : Told;
+        public sealed record Nothing : CommandOutcome;
 
-        public sealed record Unknown : Told;
+        public sealed record Unknown : CommandOutcome;
 
-        public sealed record Answer(string Text) : Told;
+        public sealed record Answer(string Text) : CommandOutcome;
     }
 
-    private async Task<Told> AskAsync(string command)
+    private async Task<CommandOutcome> AskAsync(string command)
     {
         try
         {
@@ -119,32 +119,32 @@ internal sealed class HistoryClient(History history, IReadOnlyList<int> ports, H
         }
         catch (Exception e) when (e is SocketException or TimeoutException)
         {
-            await ElsewhereAsync(ports[_random.Next(ports.Count)]);
-            return new Told.Nothing();
+            await SwitchNodeAsync(ports[_random.Next(ports.Count)]);
+            return new CommandOutcome.Nothing();
         }
         try
         {
             var answer = await _connection.AskAsync(command).WaitAsync(work.Timeout);
             if (answer.StartsWith("-MOVED", StringComparison.Ordinal))
             {
-                await ElsewhereAsync(
+                await SwitchNodeAsync(
                     int.Parse(answer.AsSpan(answer.LastIndexOf(':') + 1), CultureInfo.InvariantCulture)
                 );
-                return new Told.Nothing();
+                return new CommandOutcome.Nothing();
             }
             if (answer[0] is not ('-' or '<'))
-                return new Told.Answer(answer);
+                return new CommandOutcome.Answer(answer);
         }
         catch (Exception e)
             when (e is SocketException or TimeoutException or ObjectDisposedException or OperationCanceledException)
         {
             // The connection was lost or timed out, so the outcome is unknown.
         }
-        await ElsewhereAsync(ports[_random.Next(ports.Count)]);
-        return new Told.Unknown();
+        await SwitchNodeAsync(ports[_random.Next(ports.Count)]);
+        return new CommandOutcome.Unknown();
     }
 
-    private async Task ElsewhereAsync(int port)
+    private async Task SwitchNodeAsync(int port)
     {
         _connection?.Dispose();
         _connection = null;

@@ -15,7 +15,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
     private const int Directories = 12;
     private const string TakesTheRole = "takes the role with token ";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan Spell = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FaultPeriod = TimeSpan.FromSeconds(30);
 
     /// <summary>The max time after the last fault until every directory must accept a create.</summary>
     private static readonly TimeSpan LongestRecovery = TimeSpan.FromSeconds(90);
@@ -35,10 +35,10 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
         tell(
             $"{Nodes} nodes serve after {clock.Elapsed.TotalSeconds:0.0} s; the disk that is filled is {nodes.SmallDisk?.Kind ?? "none: mounting one takes root"}"
         );
-        var books = Enumerable.Range(0, Directories).Select(i => new CreateBook($"/eos/dev/d{i}")).ToList();
+        var books = Enumerable.Range(0, Directories).Select(i => new CreateLedger($"/eos/dev/d{i}")).ToList();
         await using (var client = nodes.Client(0))
             foreach (var book in books)
-                await client.MakeDirectoryAsync(book.Path, mode: CreateLoad.RootAlone);
+                await client.MakeDirectoryAsync(book.Path, mode: CreateLoad.RootOnlyMode);
 
         await using var load = new CreateLoad(nodes, books, Pause, removes: 3);
         for (var endpoint = 0; endpoint < Nodes; endpoint++)
@@ -47,8 +47,8 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
         var recoveries = new List<TimeSpan>();
         try
         {
-            for (var left = time; left > TimeSpan.Zero; left -= Spell)
-                recoveries.Add(await HarmAsync(nemesis, left < Spell ? left : Spell, books, Note));
+            for (var left = time; left > TimeSpan.Zero; left -= FaultPeriod)
+                recoveries.Add(await HarmAsync(nemesis, left < FaultPeriod ? left : FaultPeriod, books, Note));
         }
         finally
         {
@@ -67,8 +67,8 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"{time.TotalMinutes} min: {books.Sum(b => b.Acknowledged)} files acknowledged, "
-                    + $"{fates[CreateBook.Fate.Removed].Count()} of them removed, "
-                    + $"{fates[CreateBook.Fate.Unknown].Count()} outcomes unknown, {fates[CreateBook.Fate.Refused].Count()} refused"
+                    + $"{fates[CreateLedger.CreateOutcome.Removed].Count()} of them removed, "
+                    + $"{fates[CreateLedger.CreateOutcome.Unknown].Count()} outcomes unknown, {fates[CreateLedger.CreateOutcome.Refused].Count()} refused"
             )
         );
         tell("harm done: " + string.Join(", ", nemesis.Done.Select(h => $"{h.Value} x {h.Key}")));
@@ -94,7 +94,7 @@ internal sealed class InstanceChaos(int seed, Action<string> tell)
     private static async Task<TimeSpan> HarmAsync(
         ProcessNemesis nemesis,
         TimeSpan spell,
-        List<CreateBook> books,
+        List<CreateLedger> books,
         Action<string> note
     )
     {

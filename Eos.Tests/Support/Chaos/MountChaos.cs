@@ -50,7 +50,7 @@ internal static class MountChaos
             do
             {
                 var node = random.Next(1, 4);
-                var said = await eos.AskAsync(
+                var said = await eos.RunForOutputAsync(
                     $"NODE={node} SEED={random.Next()}\n{{ {Round}\n}} >&2; cat $ROOT/checked"
                 );
                 Console.Write($"node{node} and both workers killed: {said}");

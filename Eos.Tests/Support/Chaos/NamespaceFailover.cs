@@ -20,8 +20,8 @@ internal sealed class NamespaceFailover(Action<string> tell)
         Writes: 1
     );
 
-    private readonly List<TimeSpan> _there = [],
-        _elsewhere = [],
+    private readonly List<TimeSpan> _gapsOnKilledNode = [],
+        _gapsElsewhere = [],
         _kv = [];
     private readonly Random _chance = new(1);
 
@@ -35,16 +35,16 @@ internal sealed class NamespaceFailover(Action<string> tell)
         );
         await nodes.StartAsync();
         await Task.WhenAll(Enumerable.Range(0, Nodes).Select(nodes.ServesAsync));
-        var books = Enumerable.Range(0, Directories).Select(i => new CreateBook($"/eos/dev/d{i}")).ToList();
-        var ids = new Dictionary<DirectoryId, CreateBook>();
+        var books = Enumerable.Range(0, Directories).Select(i => new CreateLedger($"/eos/dev/d{i}")).ToList();
+        var ids = new Dictionary<DirectoryId, CreateLedger>();
         await using (var client = nodes.Client(0))
             foreach (var book in books)
             {
-                await client.MakeDirectoryAsync(book.Path, mode: CreateLoad.RootAlone);
+                await client.MakeDirectoryAsync(book.Path, mode: CreateLoad.RootOnlyMode);
                 ids[((DirectoryInformation)await client.InfoAsync(book.Path)).Directory.Id] = book;
             }
 
-        using var homes = new Homes(nodes);
+        using var homes = new DirectoryHostFinder(nodes);
         await using var load = new CreateLoad(nodes, books, Pause);
         for (var endpoint = 0; endpoint < Nodes; endpoint++)
             load.Open(endpoint);
@@ -57,23 +57,24 @@ internal sealed class NamespaceFailover(Action<string> tell)
         await end.CancelAsync();
         await writes;
         await load.CloseAllAsync();
-        return Judge(kills, books, await load.FaultsAsync());
+        return Report(kills, books, await load.FaultsAsync());
     }
 
     private async Task KillAsync(
         QdbProcesses nodes,
         int kill,
         CreateLoad load,
-        Homes homes,
-        Dictionary<DirectoryId, CreateBook> ids,
+        DirectoryHostFinder homes,
+        Dictionary<DirectoryId, CreateLedger> ids,
         History history
     )
     {
         var victim = _chance.Next(Nodes);
-        await FlowsAsync(ids.Values);
+        await WaitForCreatesAsync(ids.Values);
         // A node that has just restarted hosts no directories until the next rebalance.
         var home = await Eventually.Is(
-            async () => (await homes.OnAsync(victim))?.Where(ids.ContainsKey).Select(id => ids[id]).ToList() ?? [],
+            async () =>
+                (await homes.ListActiveAsync(victim))?.Where(ids.ContainsKey).Select(id => ids[id]).ToList() ?? [],
             there => there.Count >= 2,
             $"directories live on {nodes.Nodes[victim].Name}"
         );
@@ -83,13 +84,13 @@ internal sealed class NamespaceFailover(Action<string> tell)
         history.TakeLongestGap();
 
         await nodes.Nodes[victim].KillAsync();
-        await FlowsAsync(home);
-        await FlowsAsync(ids.Values);
+        await WaitForCreatesAsync(home);
+        await WaitForCreatesAsync(ids.Values);
         var there = home.Select(b => b.TakeLongestGap()).ToList();
         var elsewhere = ids.Values.Except(home).Select(b => b.TakeLongestGap()).ToList();
         var kv = history.TakeLongestGap();
-        _there.AddRange(there);
-        _elsewhere.AddRange(elsewhere);
+        _gapsOnKilledNode.AddRange(there);
+        _gapsElsewhere.AddRange(elsewhere);
         _kv.Add(kv);
         tell(
             string.Create(
@@ -104,11 +105,11 @@ internal sealed class NamespaceFailover(Action<string> tell)
         load.Open(victim);
     }
 
-    private int Judge(int kills, IReadOnlyList<CreateBook> books, IReadOnlyList<string> faults)
+    private int Report(int kills, IReadOnlyList<CreateLedger> books, IReadOnlyList<string> faults)
     {
         tell($"{kills} kills, {books.Sum(b => b.Acknowledged)} creates acknowledged; without one:");
-        tell(Line("directories that lived on the killed node (aim: 4.5 s)", _there));
-        tell(Line("directories elsewhere", _elsewhere));
+        tell(Line("directories that lived on the killed node (aim: 4.5 s)", _gapsOnKilledNode));
+        tell(Line("directories elsewhere", _gapsElsewhere));
         tell(Line("the KV", _kv));
         tell(
             faults.Count == 0
@@ -118,7 +119,7 @@ internal sealed class NamespaceFailover(Action<string> tell)
         return faults.Count == 0 ? 0 : 1;
     }
 
-    private static Task FlowsAsync(IEnumerable<CreateBook> books)
+    private static Task WaitForCreatesAsync(IEnumerable<CreateLedger> books)
     {
         var goals = books.Select(b => (Book: b, Enough: b.Acknowledged + 5)).ToList();
         return Eventually.True(

@@ -5,12 +5,12 @@ namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
 /// Builds a node program that acts as the next release, with one more message level and format. To avoid a compilation,
-/// it patches the string of <see cref="Levels.OfThisBuild"/> in a copy of this build.
+/// it patches the string of <see cref="Levels.Current"/> in a copy of this build.
 /// </summary>
 internal static class NextBuild
 {
     public static Levels Levels { get; } =
-        new(Above(Levels.OfThisBuild.Messages.Highest), Above(Levels.OfThisBuild.Formats.Highest));
+        new(Above(Levels.Current.Messages.Highest), Above(Levels.Current.Formats.Highest));
 
     /// <param name="levels">The supported levels, or null for those of the next release.</param>
     /// <returns>The path of the program.</returns>
@@ -27,7 +27,7 @@ internal static class NextBuild
 
         var library = folder.Of(Path.GetFileName(typeof(Levels).Assembly.Location));
         var bytes = File.ReadAllBytes(library);
-        var now = Encoding.Unicode.GetBytes($"{Levels.OfThisBuild}");
+        var now = Encoding.Unicode.GetBytes($"{Levels.Current}");
         var next = Encoding.Unicode.GetBytes($"{levels ?? Levels}");
         Assert.Equal(now.Length, next.Length);
         next.CopyTo(bytes, bytes.AsSpan().IndexOf(now));

@@ -8,8 +8,8 @@ namespace Eos.Tests.Support.Chaos;
 /// <param name="seed">Determines the order and duration of the faults, but not which node leads.</param>
 internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string> tell)
 {
-    private readonly Random _ofNodes = new(seed);
-    private readonly Random _ofLinks = new(~seed);
+    private readonly Random _nodeRandom = new(seed);
+    private readonly Random _linkRandom = new(~seed);
 
     /// <summary>The number of injected faults of each kind.</summary>
     public SortedDictionary<string, int> Done { get; } = new(StringComparer.Ordinal);
@@ -24,13 +24,13 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
 
         async Task OnNodes()
         {
-            while (await WaitAsync(_ofNodes.Next(500, 4000), end))
+            while (await WaitAsync(_nodeRandom.Next(500, 4000), end))
                 await HarmNodeAsync(end);
         }
 
         async Task OnLinks()
         {
-            while (await WaitAsync(_ofLinks.Next(1000, 6000), end))
+            while (await WaitAsync(_linkRandom.Next(1000, 6000), end))
                 await HarmLinksAsync(end);
         }
     }
@@ -38,22 +38,22 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
     private async Task HarmNodeAsync(CancellationToken end)
     {
         var leader = await group.LeaderAsync();
-        var any = _ofNodes.Next(group.Nodes.Count);
-        var victim = _ofNodes.Next(2) == 0 && leader >= 0 ? leader : any;
+        var any = _nodeRandom.Next(group.Nodes.Count);
+        var victim = _nodeRandom.Next(2) == 0 && leader >= 0 ? leader : any;
         var node = group.Nodes[victim];
         var role = victim == leader ? "leader" : "node";
-        switch (_ofNodes.Next(group.SmallDisk is null ? 2 : 3))
+        switch (_nodeRandom.Next(group.SmallDisk is null ? 2 : 3))
         {
             case 0:
                 Note($"kill -9 of the {role}", node.Name);
                 await node.KillAsync();
-                await WaitAsync(_ofNodes.Next(50, 3000), end);
+                await WaitAsync(_nodeRandom.Next(50, 3000), end);
                 node.Start();
                 break;
             case 1:
                 Note($"SIGSTOP of the {role}", node.Name);
                 node.Pause();
-                await WaitAsync(_ofNodes.Next(500, 8000), end);
+                await WaitAsync(_nodeRandom.Next(500, 8000), end);
                 node.Continue();
                 break;
             default:
@@ -79,15 +79,15 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
                 // The disk is full, as intended.
             }
         }
-        await WaitAsync(_ofNodes.Next(500, 5000), end);
+        await WaitAsync(_nodeRandom.Next(500, 5000), end);
         File.Delete(filler);
     }
 
     private async Task HarmLinksAsync(CancellationToken end)
     {
         var nodes = Enumerable.Range(0, group.Nodes.Count).ToArray();
-        _ofLinks.Shuffle(nodes);
-        switch (_ofLinks.Next(4))
+        _linkRandom.Shuffle(nodes);
+        switch (_linkRandom.Next(4))
         {
             case 0:
                 Note("cut between two", $"node{nodes[0] + 1} and node{nodes[1] + 1}");
@@ -99,8 +99,8 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
                 group.Links[nodes[0], nodes[1]].Cut();
                 break;
             default:
-                var oneWay = _ofLinks.Next(3) == 0;
-                var side = nodes[..(1 + _ofLinks.Next(nodes.Length - 1))];
+                var oneWay = _linkRandom.Next(3) == 0;
+                var side = nodes[..(1 + _linkRandom.Next(nodes.Length - 1))];
                 Note(
                     oneWay ? "one-way split" : "split",
                     string.Join(", ", side.Select(n => $"node{n + 1}")) + " from the others"
@@ -108,7 +108,7 @@ internal sealed class ProcessNemesis(QdbProcesses group, int seed, Action<string
                 group.Links.Split(side, oneWay);
                 break;
         }
-        await WaitAsync(_ofLinks.Next(300, 8000), end);
+        await WaitAsync(_linkRandom.Next(300, 8000), end);
         group.Links.Heal();
         Ended("the links are whole");
     }

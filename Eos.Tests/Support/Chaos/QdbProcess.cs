@@ -28,7 +28,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
             Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet",
             [Child.PathOf("Eos.Host.dll"), "--data", folder, "--name", name, .. args]
         );
-        _runs.Add(_process.Said);
+        _runs.Add(_process.OutputLines);
     }
 
     /// <summary>Kills the process with SIGKILL.</summary>
@@ -56,7 +56,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
     public long Memory => _process?.Memory ?? 0;
 
     /// <summary>The CPU time used by the process.</summary>
-    public TimeSpan Spent => _process?.Spent ?? TimeSpan.Zero;
+    public TimeSpan ProcessorTime => _process?.CpuTime ?? TimeSpan.Zero;
 
     /// <summary>Pauses the process with SIGSTOP.</summary>
     public void Pause()
@@ -110,7 +110,7 @@ internal sealed class QdbProcess(string name, string folder, int redis, IReadOnl
         long.TryParse(await InfoAsync(what), out var number) ? number : 0;
 
     /// <summary>The output lines of the node's current run.</summary>
-    public IReadOnlyCollection<string> Said => _process?.Said ?? [];
+    public IReadOnlyCollection<string> OutputLines => _process?.OutputLines ?? [];
 
     /// <summary>The output lines of all runs of the node.</summary>
     public IEnumerable<string> History => _runs.SelectMany(run => run);

@@ -13,7 +13,7 @@ namespace Eos.Tests.Support.Chaos;
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
-    private const string Calm = "no harm";
+    private const string NoFault = "no harm";
     private const int Gateways = 3;
     private const int DiskNodes = 2;
 
@@ -52,7 +52,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
     /// <summary>The indexes of the faults left in this round. Each fault is injected once per round.</summary>
     private readonly List<int> _round = [];
-    private volatile string _harm = Calm;
+    private volatile string _harm = NoFault;
 
     public static async Task<int> RunAsync(TimeSpan time, int seed)
     {
@@ -69,7 +69,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             [.. Settings.SelectMany(setting => new[] { "--set", setting })]
         );
         await using var client = new EosClient(
-            ClusterLink.To(nodes.Places, nodes[0].Keytab),
+            ClusterLink.To(nodes.Addresses, nodes[0].Keytab),
             new GatewayProtocol.Claim(0, 0, "root", "localhost", "chaos"),
             TimeSpan.FromMinutes(1)
         );
@@ -80,7 +80,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         return await new ServiceChaos(nodes, client, disks, new Random(seed)).RunAsync(time);
     }
 
-    private static async Task LetPassAsync(int seconds)
+    private static async Task DelayAsync(int seconds)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(seconds));
         await timer.WaitForNextTickAsync();
@@ -88,7 +88,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
     private async Task<int> RunAsync(TimeSpan time)
     {
-        await HealsAsync();
+        await WaitUntilHealthyAsync();
         var users = Array.ConvertAll(Layouts, layout => new ChaosUser(
             client,
             $"/eos/dev/{layout}",
@@ -122,7 +122,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             $"{users.Sum(user => user.Acknowledged)} changes acknowledged, {_failures.Values.Sum()} failed; "
                 + $"all {users.Sum(user => user.Files.Count)} files are right and whole, and ns check is clean"
         );
-        if (!_failures.Keys.Any(failure => failure.StartsWith(Calm, StringComparison.Ordinal)))
+        if (!_failures.Keys.Any(failure => failure.StartsWith(NoFault, StringComparison.Ordinal)))
             return 0;
 
         Console.WriteLine("FAULT: changes have failed while all was well");
@@ -139,7 +139,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     /// <summary>Injects one fault at a time, because two together may destroy a file beyond repair.</summary>
     private async Task HarmAsync()
     {
-        await LetPassAsync(chance.Next(2, 6));
+        await DelayAsync(chance.Next(2, 6));
         (string Name, Func<Task> Run)[] harms =
         [
             ("node killed", () => KillAsync(chance.Next(Gateways))),
@@ -153,7 +153,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("copies cut", disks.CutAsync),
             ("bits flipped", disks.FlipAsync),
             ("bits flipped in packs", disks.FlipItemsAsync),
-            ("disk filled", () => disks.FillAsync(() => LetPassAsync(10))),
+            ("disk filled", () => disks.FillAsync(() => DelayAsync(10))),
         ];
         if (_round.Count == 0)
             _round.AddRange(Enumerable.Range(0, harms.Length).OrderBy(_ => chance.Next()));
@@ -163,12 +163,12 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         _harm = name;
         _harms[name] = _harms.GetValueOrDefault(name) + 1;
         await run();
-        await HealsAsync();
-        await LetPassAsync(2); // Let operations that began during the fault finish.
-        _harm = Calm;
+        await WaitUntilHealthyAsync();
+        await DelayAsync(2); // Let operations that began during the fault finish.
+        _harm = NoFault;
     }
 
-    private Task HealsAsync() =>
+    private Task WaitUntilHealthyAsync() =>
         Eventually.Is(
             () => nodes.CliAsync("health"),
             said => said.Output.StartsWith("health: OK\n", StringComparison.Ordinal),
@@ -177,7 +177,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
 
     private Task<int> FindMasterAsync() =>
         Eventually.Is(
-            async () => nodes.Places.ToList().IndexOf((await client.StatisticsAsync()).Leadership.Master),
+            async () => nodes.Addresses.ToList().IndexOf((await client.StatisticsAsync()).Leadership.Master),
             node => node >= 0,
             "there is a master"
         );
@@ -187,14 +187,14 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     private async Task KillAsync(int node)
     {
         await nodes[node].KillAsync();
-        await LastsAsync($"kill -9 {nodes[node].Name}");
+        await HoldFaultAsync($"kill -9 {nodes[node].Name}");
         await nodes.StartAsync(node);
     }
 
     private async Task StopAsync(int node)
     {
         await nodes[node].PauseAsync();
-        await LastsAsync($"SIGSTOP {nodes[node].Name}");
+        await HoldFaultAsync($"SIGSTOP {nodes[node].Name}");
         await nodes[node].ContinueAsync();
     }
 
@@ -210,16 +210,16 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             nodes.Links![node, other].Cut();
             nodes.Links[other, node].Cut();
         }
-        await LastsAsync($"{nodes[node].Name} is cut from {string.Join(", ", others.Select(i => nodes[i].Name))}");
+        await HoldFaultAsync($"{nodes[node].Name} is cut from {string.Join(", ", others.Select(i => nodes[i].Name))}");
         nodes.Links!.Heal();
     }
 
     /// <summary>Lets a fault last for a random time that is either below or above the grace time.</summary>
-    private Task LastsAsync(string fault)
+    private Task HoldFaultAsync(string fault)
     {
         var seconds = chance.Next(2) == 0 ? 3 : 25;
         Console.WriteLine($"  {fault} for {seconds} s");
-        return LetPassAsync(seconds);
+        return DelayAsync(seconds);
     }
 
     private async Task SettlesAsync(ChaosUser[] users)

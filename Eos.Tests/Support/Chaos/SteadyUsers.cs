@@ -29,7 +29,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
     {
         _nodes = nodes;
         var root = new GatewayProtocol.Claim(0, 0, "root", "localhost", "steady");
-        _client = new EosClient(ClusterLink.To(nodes.Places, nodes[0].Keytab), root, TimeSpan.FromSeconds(60));
+        _client = new EosClient(ClusterLink.To(nodes.Addresses, nodes[0].Keytab), root, TimeSpan.FromSeconds(60));
     }
 
     /// <summary>A client that acts as root.</summary>
@@ -59,7 +59,7 @@ internal sealed class SteadyUsers : IAsyncDisposable
     }
 
     /// <summary>Waits until every user has completed a request that began after this call.</summary>
-    public async Task GoOnAsync()
+    public async Task WaitForProgressAsync()
     {
         var before = _done.ToDictionary();
         await Eventually.True(

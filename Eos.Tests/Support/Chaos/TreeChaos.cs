@@ -23,7 +23,7 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
         await using var nodes = await EosNodes.StartedAsync(Nodes);
         var clients = Enumerable
             .Range(0, Trees)
-            .Select(_ => new CommandLineInProcess(nodes.Places, nodes[0].Keytab))
+            .Select(_ => new CommandLineInProcess(nodes.Addresses, nodes[0].Keytab))
             .ToList();
         try
         {
@@ -104,7 +104,7 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
         {
             var outcome = await client.RunAsync(command.Arguments(top));
             done.Add($"{command}: {outcome.Code}");
-            if (tree.Told(command, outcome) is { } wrong)
+            if (tree.RecordOutcome(command, outcome) is { } wrong)
                 return ($"{top}\n{string.Join('\n', done)}\n{wrong}", tree.Unknown);
             answered();
         }
@@ -117,6 +117,9 @@ internal sealed class TreeChaos(ulong seed, Action<string> tell)
             .Select(line => line.Replace(top, "", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
             .ToList();
-        return (tree.Fault(paths) is { } fault ? $"{top}\n{string.Join('\n', done)}\n{fault}" : null, tree.Unknown);
+        return (
+            tree.FindMismatch(paths) is { } fault ? $"{top}\n{string.Join('\n', done)}\n{fault}" : null,
+            tree.Unknown
+        );
     }
 }

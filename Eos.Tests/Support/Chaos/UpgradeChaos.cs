@@ -15,10 +15,10 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
     {
         /// <summary>Returns the step from the last release, with the levels of 0.4.0, to this build.</summary>
         public static Step FromLastRelease(string program) =>
-            new(program, Levels.Parse("messages 1..3, formats 3..5")!, EosProcess.ThisBuild, Levels.OfThisBuild);
+            new(program, Levels.Parse("messages 1..3, formats 3..5")!, EosProcess.ThisBuild, Levels.Current);
 
         public static Step FromThisBuild(string newer) =>
-            new(EosProcess.ThisBuild, Levels.OfThisBuild, newer, NextBuild.Levels);
+            new(EosProcess.ThisBuild, Levels.Current, newer, NextBuild.Levels);
     }
 
     private int Format => step.OlderLevels.Formats.Highest;
@@ -44,7 +44,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         if (faults.Length > 0)
             say(string.Join('\n', nodes.All.Select(node => $"{node.Name}:\n{node.LastLines(1000)}")));
         if (run.ChangesFormat)
-            await run.RefuseTheWayBackAsync();
+            await run.AssertDowngradeFailsAsync();
         return faults;
     }
 
@@ -71,7 +71,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
             "upgrade status",
             $"format {NewerFormat}, messages of level {NewerLevel}: all nodes have the same"
         );
-        await users.GoOnAsync();
+        await users.WaitForProgressAsync();
 
         // Without a format change, a node can still be downgraded after `upgrade finish`.
         if (!ChangesFormat)
@@ -97,7 +97,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
 
         await Eventually.Is(
             () => nodes.NsAsync(0, "master_id"),
-            nodes.Places.Skip(1).Contains,
+            nodes.Addresses.Skip(1).Contains,
             "the master role has moved"
         );
         for (var i = 0; i < 10; i++)
@@ -121,11 +121,11 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await nodes.StartAsync(index);
         await ExpectAsync($"node resume {node.Name}", "is not drained");
         await WaitUntilHealthyAsync();
-        await users.GoOnAsync();
+        await users.WaitForProgressAsync();
     }
 
     /// <summary>Checks that the data folder's format file, or else the group, rejects a downgrade.</summary>
-    private async Task RefuseTheWayBackAsync()
+    private async Task AssertDowngradeFailsAsync()
     {
         await nodes[2].StopAsync();
         nodes[2].Program = step.Older;

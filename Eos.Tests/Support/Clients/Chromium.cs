@@ -124,7 +124,7 @@ internal sealed class BrowserTab : IAsyncDisposable
     }
 
     /// <summary>Mocks an API route, so that the page receives the given records instead of the node's.</summary>
-    public Task PretendAsync(string route, IEnumerable<object> records) =>
+    public Task MockRouteAsync(string route, IEnumerable<object> records) =>
         Page.EvaluateFunctionAsync(
             """
             (route, records) => {

@@ -26,7 +26,7 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout =
         var session = new Session(
             terminal,
             options => new EosClient(_link, options.Claim, timeout ?? TimeSpan.FromSeconds(60)),
-            Names.OfThisMachine
+            Names.Local
         ); // Not disposed, because all sessions share the link.
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(
             ["-b", .. args],

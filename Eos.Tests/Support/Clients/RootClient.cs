@@ -63,10 +63,10 @@ internal sealed class RootClient : IDisposable
     public byte[] Id { get; private set; } = [];
 
     /// <summary>The authentication methods that the server offers.</summary>
-    public string Ways { get; private set; } = "";
+    public string AuthenticationMethods { get; private set; } = "";
 
     /// <summary>The local endpoint of the connection.</summary>
-    public IPEndPoint Here => (IPEndPoint)_tcp.Client.LocalEndPoint!;
+    public IPEndPoint LocalEndPoint => (IPEndPoint)_tcp.Client.LocalEndPoint!;
 
     private Stream Wire => _secure ?? (Stream)_tcp.GetStream();
 
@@ -96,8 +96,8 @@ internal sealed class RootClient : IDisposable
         );
         Assert.Equal(RootAnswer.Ok, login.Status);
         client.Id = login.Body[..16];
-        client.Ways = Encoding.ASCII.GetString(login.Body.AsSpan(16));
-        if (client.Ways.Contains("&P=host", StringComparison.Ordinal))
+        client.AuthenticationMethods = Encoding.ASCII.GetString(login.Body.AsSpan(16));
+        if (client.AuthenticationMethods.Contains("&P=host", StringComparison.Ordinal))
             Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", "host\0")).Status);
         return client;
     }

@@ -19,7 +19,7 @@ internal sealed record SssClient(long Number, string Secret)
         $"0 u:{user} g:anygroup n:{name} N:{Number} c:1700000000 e:{expires} f:0 k:{Secret}";
 
     /// <param name="items">Pairs of type and text. Type 1 is the name, 5 an endorsement, and 32 a host.</param>
-    public byte[] Prove(Instant now, params (byte Type, string Text)[] items)
+    public byte[] CreateCredentials(Instant now, params (byte Type, string Text)[] items)
     {
         const long firstSecond = 1_222_183_880;
         var plain = new List<byte>(RandomNumberGenerator.GetBytes(32));

@@ -15,7 +15,7 @@ internal static class DiskInspector
         );
 
     /// <summary>Makes the node store small files as ordinary files, which tests can access directly.</summary>
-    public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.OfPacks - 1 };
+    public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.PacksFormat - 1 };
 
     /// <summary>Returns the unverified bytes of a committed replica or stripe, or null if there is none.</summary>
     public static byte[]? BytesOf(string root, FileId file)

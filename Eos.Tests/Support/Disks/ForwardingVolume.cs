@@ -42,5 +42,5 @@ internal abstract class ForwardingVolume(IVolume real) : IVolume
 
     public virtual DiskSpace Measure(string root) => real.Measure(root);
 
-    public (ulong Free, ulong Device) FindRoom(string root) => real.FindRoom(root);
+    public (ulong Free, ulong Device) GetFreeSpace(string root) => real.GetFreeSpace(root);
 }

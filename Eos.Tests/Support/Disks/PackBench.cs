@@ -99,7 +99,7 @@ internal sealed class PackBench : IDisposable
         var reboots = 0;
         for (var turn = 0; turn < turns; turn++)
         {
-            if (Record.Exception(Disk.Tend) is not { } failure)
+            if (Record.Exception(Disk.RunMaintenance) is not { } failure)
                 continue;
             Assert.Equal(Errno.TryAgain, Assert.IsType<DiskFault>(failure).Why);
             Assert.Throws<DiskFault>(Disk.CheckLabel);

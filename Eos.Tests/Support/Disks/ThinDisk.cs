@@ -47,14 +47,14 @@ public sealed class ThinDisk : IDisposable
     private string Image => System.IO.Path.Combine(_backing.Path, "disk");
 
     /// <summary>Fills the backing store, so that writes to unallocated blocks are lost from now on.</summary>
-    public void Starve()
+    public void FillBackingStore()
     {
         _ = Run("sync", "-f", Path); // The result is ignored because it includes earlier write failures.
         _filler = _backing.Fill();
     }
 
     /// <summary>Frees the backing store, so that writes are stored again.</summary>
-    public void Feed() => File.Delete(_filler!);
+    public void FreeBackingStore() => File.Delete(_filler!);
 
     /// <summary>Remounts the disk, which drops its cached data.</summary>
     public void Remount()

@@ -15,7 +15,9 @@ internal static class FileFilms
         var shown = 0L;
         var violations = 0;
         var work = new ConcurrentDictionary<string, int>();
-        var seeds = Films.Seeds(first, last).TakeWhile(_ => DateTime.UtcNow < end && violations < MaxViolations);
+        var seeds = RaftScenarios
+            .Seeds(first, last)
+            .TakeWhile(_ => DateTime.UtcNow < end && violations < MaxViolations);
         Parallel.ForEach(
             Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering),
             new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },

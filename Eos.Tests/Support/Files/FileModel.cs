@@ -122,12 +122,12 @@ internal sealed class FileModel
     {
         var (layout, places) = (found.Content.Layout, found.Content.Locations);
         Assert.True(found.Content.Size == (ulong)file.Bytes.Length, $"{name} has another size than was answered");
-        if (layout.Checksum != ChecksumType.None && file.Summed != file.Version)
+        if (layout.Checksum != ChecksumType.None && file.ChecksummedVersion != file.Version)
             Assert.True(
                 found.Content.Checksum == ChecksumStream.Compute(layout.Checksum, file.Bytes),
                 $"{name} has the checksum of other bytes than were answered"
             );
-        file.Summed = file.Version;
+        file.ChecksummedVersion = file.Version;
 
         var good = places.Where(fs => Inspect(found, file, fs) is not null).ToList();
         foreach (var fs in places.Except(good))
@@ -139,7 +139,7 @@ internal sealed class FileModel
         if (copies == places.Length && file.Damaged is { } healed && IsSettled(_world[healed], found))
             file.Damaged = null;
         var stripes = places.Select(fs => $"{fs}:{Inspect(found, file, fs)}");
-        var least = OpenRules.LeastToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
+        var least = OpenRules.MinCopiesToUpdate(layout, layout.Stripes) - (file.Damaged is null ? 0 : 1);
         Assert.True(copies >= least, $"{name} has {copies} good copies: {string.Join(' ', stripes)}");
     }
 
@@ -206,7 +206,7 @@ internal sealed class ModelFile(FileId id)
     public Instant Written { get; set; }
 
     /// <summary>The last version whose checksum was verified.</summary>
-    public OpenId Summed { get; set; }
+    public OpenId ChecksummedVersion { get; set; }
 
     /// <summary>The writer of each commit, in order.</summary>
     public List<ModelWriter> Writers { get; } = [];
@@ -215,7 +215,7 @@ internal sealed class ModelFile(FileId id)
     public FsId? Damaged { get; set; }
 
     /// <summary>Whether a job is verifying the copies before a drop, and so would miss later damage.</summary>
-    public bool IsVouchedFor { get; set; }
+    public bool IsBeingVerified { get; set; }
 }
 
 /// <summary>The changes that were acknowledged to a writing client.</summary>

@@ -11,7 +11,7 @@ internal sealed class FileNemesis
     private readonly SimServers _world;
     private readonly FileModel _model;
     private readonly Action[] _faults;
-    private readonly double _often;
+    private readonly double _faultProbability;
     private readonly ServiceNemesis? _services;
 
     /// <summary>If no services run, this class repairs files with commands instead.</summary>
@@ -21,45 +21,45 @@ internal sealed class FileNemesis
         _world = world;
         _model = model;
         Action[] all = [FailCalls, FailSyncs, Fill, Unmount, BreakLinks, Stall, () => Kill(false), () => Kill(true)];
-        _faults = [.. all.Where(_ => Chances.Of(0.4))];
-        _often = Chances.Pick([0.03, 0.1, 0.3]);
-        Damages = Chances.Of(0.5);
+        _faults = [.. all.Where(_ => Chances.Chance(0.4))];
+        _faultProbability = Chances.Pick([0.03, 0.1, 0.3]);
+        Damages = Chances.Chance(0.5);
     }
 
-    public bool IsCalm { get; private set; } = true;
+    public bool IsFaultFree { get; private set; } = true;
 
-    public int Troubles { get; private set; }
+    public int FaultCount { get; private set; }
 
     /// <summary>Whether this run silently corrupts disks. That alone must not make requests fail.</summary>
     public bool Damages { get; }
 
-    private Chances Chances => _world.Chances;
+    private SimRandom Chances => _world.Chances;
 
     /// <summary>Injects random faults. Called before each step.</summary>
-    public void Strike()
+    public void InjectFaults()
     {
-        foreach (var node in _world.Nodes.Where(node => node.Process.IsDead && Chances.Of(0.3)))
+        foreach (var node in _world.Nodes.Where(node => node.Process.IsDead && Chances.Chance(0.3)))
             node.Restart();
-        if (Damages && _model.Files.Count > 0 && Chances.Of(0.1))
+        if (Damages && _model.Files.Count > 0 && Chances.Chance(0.1))
             Damage(Chances.Pick(_model.Files.Keys));
         // A surplus copy is about to be dropped, and it must not be the good one.
-        foreach (var name in _model.Files.Keys.Where(name => Damages && _model.HasSurplus(name) && Chances.Of(0.5)))
+        foreach (var name in _model.Files.Keys.Where(name => Damages && _model.HasSurplus(name) && Chances.Chance(0.5)))
             Damage(name);
-        if (_services?.Strike() == true)
-            NoteTrouble();
-        if (_services is null && _model.Files.Count > 0 && Chances.Of(0.06))
+        if (_services?.InjectFaults() == true)
+            RecordFault();
+        if (_services is null && _model.Files.Count > 0 && Chances.Chance(0.06))
             Chances.Pick<Action<string>>([Adjust, Verify])(Chances.Pick(_model.Files.Keys));
-        if (_faults.Length == 0 || !Chances.Of(_often))
+        if (_faults.Length == 0 || !Chances.Chance(_faultProbability))
             return;
-        NoteTrouble();
+        RecordFault();
         do Chances.Pick(_faults)();
-        while (Chances.Of(0.3));
+        while (Chances.Chance(0.3));
     }
 
     /// <summary>Ends the faults after a step, or sometimes lets them last for another step.</summary>
-    public void Relent()
+    public void MaybeEndFaults()
     {
-        if (Chances.Of(0.6))
+        if (Chances.Chance(0.6))
             EndFaults();
     }
 
@@ -71,7 +71,7 @@ internal sealed class FileNemesis
         EndFaults();
         foreach (var node in _world.Nodes)
         {
-            node.Process.Volume.Fuse = 0;
+            node.Process.Volume.CallsUntilCrash = 0;
             if (node.Process.IsDead)
                 node.Restart();
         }
@@ -82,7 +82,7 @@ internal sealed class FileNemesis
         foreach (var name in _model.Files.Keys.Where(_ => _services is null))
             Adjust(name);
         await _world.Loop.PauseAsync(Recovery * 2 / 3);
-        IsCalm = true;
+        IsFaultFree = true;
     }
 
     /// <summary>Checks that services or commands repair every file, and a restart leaves no stray files.</summary>
@@ -90,10 +90,10 @@ internal sealed class FileNemesis
     {
         foreach (var node in _world.Nodes)
         {
-            node.LosesPower = Chances.Of(0.5);
+            node.LosesPower = Chances.Chance(0.5);
             node.Kill();
         }
-        _services?.Calm();
+        _services?.EndFaults();
         await RecoverAsync();
         foreach (var repair in (Action<string>[])[Adjust, Verify])
         {
@@ -118,10 +118,10 @@ internal sealed class FileNemesis
                 Assert.Fail($"filesystem {node.Id} has {left} for ever");
     }
 
-    private void NoteTrouble()
+    private void RecordFault()
     {
-        IsCalm = false;
-        Troubles++;
+        IsFaultFree = false;
+        FaultCount++;
     }
 
     private void Adjust(string name) =>
@@ -150,19 +150,19 @@ internal sealed class FileNemesis
 
     private void EndFaults()
     {
-        _world.Losing = _world.Loop.Stalling = 0;
+        _world.LossProbability = _world.Loop.StallProbability = 0;
         foreach (var node in _world.Nodes)
         {
             node.Disk.IsUnmounted = false;
-            node.Disk.Failing = 0;
+            node.Disk.FailureProbability = 0;
             node.Disk.FailsSyncOf = null;
-            node.Disk.Leave(null);
+            node.Disk.LimitFreeSpace(null);
         }
     }
 
     private List<SimNode> SomeNodes(string fault)
     {
-        var some = _world.Nodes.Where(_ => Chances.Of(0.5)).ToList();
+        var some = _world.Nodes.Where(_ => Chances.Chance(0.5)).ToList();
         _world.Note($"{fault}: {string.Join(',', some.Select(node => node.Id))}");
         return some;
     }
@@ -170,7 +170,7 @@ internal sealed class FileNemesis
     private void FailCalls()
     {
         var chance = Chances.Pick([0.005, 0.02, 0.1]);
-        SomeNodes("disks fail calls").ForEach(node => node.Disk.Failing = chance);
+        SomeNodes("disks fail calls").ForEach(node => node.Disk.FailureProbability = chance);
     }
 
     private void FailSyncs() =>
@@ -179,7 +179,7 @@ internal sealed class FileNemesis
 
     private void Fill() =>
         SomeNodes("disks are full")
-            .ForEach(node => node.Disk.Leave(Chances.Pick([0, SimInode.PageSize, Chances.Below(1 << 20)])));
+            .ForEach(node => node.Disk.LimitFreeSpace(Chances.Pick([0, SimInode.PageSize, Chances.Below(1 << 20)])));
 
     private void Unmount()
     {
@@ -191,25 +191,25 @@ internal sealed class FileNemesis
     private void BreakLinks()
     {
         _world.Note("links break");
-        _world.Losing = Chances.Pick([0.02, 0.1, 0.5]);
+        _world.LossProbability = Chances.Pick([0.02, 0.1, 0.5]);
     }
 
     private void Stall()
     {
         _world.Note("messages stall");
-        _world.Loop.Stalling = 0.2;
+        _world.Loop.StallProbability = 0.2;
     }
 
     /// <summary>Kills nodes, either now or during a later disk call.</summary>
     private void Kill(bool cutsPower)
     {
-        foreach (var node in Chances.Of(0.2) ? _world.Nodes : [Chances.Pick(_world.Nodes)])
+        foreach (var node in Chances.Chance(0.2) ? _world.Nodes : [Chances.Pick(_world.Nodes)])
         {
             node.LosesPower = cutsPower;
-            if (Chances.Of(0.25))
+            if (Chances.Chance(0.25))
                 node.Kill();
             else
-                node.Process.Volume.Fuse = 1 + Chances.Below(80);
+                node.Process.Volume.CallsUntilCrash = 1 + Chances.Below(80);
         }
     }
 
@@ -224,24 +224,24 @@ internal sealed class FileNemesis
             node.Disk.Names.Keys.Any(other =>
                 other.StartsWith($"{path}.", StringComparison.Ordinal) && other.Contains('-')
             ) || node.Inspector.Survey().Any(folder => folder.Complete.Any(record => record.File == file.Id));
-        file.IsVouchedFor &= _model.HasSurplus(name);
+        file.IsBeingVerified &= _model.HasSurplus(name);
         if (
             file.Damaged is not null
-            || file.IsVouchedFor
+            || file.IsBeingVerified
             || content.Locations.Length <= content.Layout.Needed
             || isWritten
         )
             return;
         var item = node.Inspector.Locate(file.Id);
         var victim = item?.Path ?? path + Chances.Pick(["", "", "", ".rec", ".pages"]);
-        if (item is null && Chances.Of(0.2) && node.Disk.Names.ContainsKey(victim))
+        if (item is null && Chances.Chance(0.2) && node.Disk.Names.ContainsKey(victim))
             node.Disk.Remove(victim);
         else if (!node.Disk.Flip(victim, item?.Place))
             return;
         node.Disk.SyncFolder(SimDisk.Replicas);
         file.Damaged = node.Id;
         if (content.Layout.IsCoded && content.Locations.Length < content.Layout.Stripes)
-            NoteTrouble(); // The bad stripe may be identified only when the missing one is rebuilt.
+            RecordFault(); // The bad stripe may be identified only when the missing one is rebuilt.
         _world.Note($"{(item is null ? victim : $"the item of {file.Id}")} is damaged on {node.Id}");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class HandleClient : SimClient
     private int _seen;
 
     /// <summary>Whether data loss is allowed: after an error, damage to the draft, or a reboot.</summary>
-    private bool _isExcused;
+    private bool _mayLoseData;
 
     public HandleClient(OpenFilesFilm film, Redirect redirect, string name)
         : base(film, redirect, name)
@@ -47,14 +47,17 @@ internal sealed class HandleClient : SimClient
     {
         Film.Model.Expect(Capability.Open, _writer);
         (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: false, default);
-        Judge($"opens {Capability.Path} at {Node.Id} {(Capability.Updates is null ? "anew" : "to update")}", refusal);
+        CheckResult(
+            $"opens {Capability.Path} at {Node.Id} {(Capability.Updates is null ? "anew" : "to update")}",
+            refusal
+        );
         IsOver = refusal is not null;
     }
 
     public override Task StepAsync()
     {
         if (Process.IsDead || _handle is null)
-            return Film.Chances.Of(0.7) ? ComeBackAsync() : EndAsync();
+            return Film.Chances.Chance(0.7) ? ComeBackAsync() : EndAsync();
         return Film.Chances.Below(100) switch
         {
             < 50 => ChangeAsync(Film.SomeChange()),
@@ -79,16 +82,16 @@ internal sealed class HandleClient : SimClient
     {
         var isGone = _handle is null || Process.IsDead;
         var hasLostName = _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
-        _isExcused |= _boot != Node.Disk.Boot || (isGone && (!HasItsFile || IsOvertaken || hasLostName));
+        _mayLoseData |= _boot != Node.Disk.Boot || (isGone && (!HasItsFile || IsOvertaken || hasLostName));
         Assert.False(
-            isGone && !_isExcused && !IsAllOrNothing && _writer.Stored < _writer.Changes.Count,
+            isGone && !_mayLoseData && !IsAllOrNothing && _writer.Stored < _writer.Changes.Count,
             $"bytes that were answered to {this} are lost"
         );
     }
 
     /// <summary>Allows data loss if another file has held the name, since that file may have won.</summary>
     public void NoteNames() =>
-        _isExcused |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
+        _mayLoseData |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
 
     /// <summary>Asserts that LRU spares a file with writes that were acknowledged before its job began.</summary>
     private void CheckIsNotWriting(ModelFile expired, FsId[] places, Instant jobBegun)
@@ -105,17 +108,17 @@ internal sealed class HandleClient : SimClient
         if (_handle!.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
             await _handle.ExpectAsync(0, 0, default);
         if (!_handle.Writer.IsChanged && _writer.Stored == _writer.Changes.Count)
-            Learn(); // Another writer may have had the draft committed.
+            MarkDraftCommitted(); // Another writer may have had the draft committed.
         var stored = _writer.Stored;
         var refusal = await (
             change.Bytes is { } bytes
                 ? _handle.WriteAsync(change.At, bytes, default)
                 : _handle.SetLengthAsync(change.At, default)
         );
-        Judge($"{change}", refusal);
+        CheckResult($"{change}", refusal);
         _changed = Film.World.Eos.Now;
         if (refusal is null && stored < _writer.Stored && _writer.Stored == _writer.Changes.Count)
-            Learn(); // The change waited for another writer's commit of the draft.
+            MarkDraftCommitted(); // The change waited for another writer's commit of the draft.
         if (refusal is null)
             _writer.Changes.Add(change);
         else
@@ -126,7 +129,7 @@ internal sealed class HandleClient : SimClient
     {
         var refusal = await _handle!.SetLengthAsync(long.MaxValue - Film.Chances.Below(1000), default);
         Note("grows absurdly", refusal);
-        var isTold = refusal?.Why == Errno.FileTooLarge || (refusal is not null && HasReason(refusal));
+        var isTold = refusal?.Why == Errno.FileTooLarge || (refusal is not null && IsJustified(refusal));
         Assert.True(isTold, $"{this} is not told that no file is so large");
         await FailAsync(refusal!);
     }
@@ -143,7 +146,7 @@ internal sealed class HandleClient : SimClient
     private async Task CommitAsync(bool closes)
     {
         var refusal = await (closes ? _handle!.CloseAsync(default) : _handle!.SyncAsync(default));
-        Judge(closes ? "closes" : "syncs", refusal);
+        CheckResult(closes ? "closes" : "syncs", refusal);
         if (refusal is not null)
         {
             await FailAsync(refusal);
@@ -156,7 +159,7 @@ internal sealed class HandleClient : SimClient
             _writer.File is not null && _writer.Stored == _writer.Changes.Count,
             $"{this} is told of a commit that is none"
         );
-        Learn();
+        MarkDraftCommitted();
     }
 
     /// <summary>Asserts that a failure is permanent: later calls on the handle return the same error.</summary>
@@ -164,7 +167,7 @@ internal sealed class HandleClient : SimClient
     {
         if (Process.IsDead)
             return; // The client never received the error.
-        _isExcused = IsOver = true;
+        _mayLoseData = IsOver = true;
         Assert.Equal(refusal, await _handle!.WriteAsync(0, new byte[1], default));
         Assert.Equal(refusal, await _handle.CloseAsync(default));
     }
@@ -173,7 +176,7 @@ internal sealed class HandleClient : SimClient
     {
         if (Film.Damages && Node.Disk.Flip($"{SimDisk.Root}/.eosdrafts/{Draft.NameOf(Capability.Open)}"))
         {
-            _isExcused = Film.HasDamagedDraft = true;
+            _mayLoseData = Film.HasDamagedDraft = true;
             Note("has a byte of its draft flipped", null);
         }
         return Task.CompletedTask;
@@ -182,7 +185,7 @@ internal sealed class HandleClient : SimClient
     private async Task LeaveAsync()
     {
         Note("vanishes", null);
-        await Process.Handles.LeaveAsync(_handle!);
+        await Process.Handles.DisconnectAsync(_handle!);
         _handle = null;
     }
 
@@ -201,11 +204,11 @@ internal sealed class HandleClient : SimClient
         if (_handle.Writer.IsChanged)
             return;
         Assert.True(_writer.Stored == _writer.Changes.Count, $"{this} goes on without bytes that it was answered");
-        Learn();
+        MarkDraftCommitted();
     }
 
     /// <summary>Records that the server's draft is empty, because all changes are committed.</summary>
-    private void Learn()
+    private void MarkDraftCommitted()
     {
         if (_writer.Known < _writer.Stored)
             _seen = _writer.File!.Writers.LastIndexOf(_writer);
@@ -213,15 +216,15 @@ internal sealed class HandleClient : SimClient
     }
 
     /// <summary>Checks whether an error is justified, as by overwriting another handle's damaged draft.</summary>
-    private bool HasReason(TransferRefusal refusal) =>
-        !Film.IsCalm
+    private bool IsJustified(TransferRefusal refusal) =>
+        !Film.IsFaultFree
         || !HasItsFile
-        || _isExcused
+        || _mayLoseData
         || (Film.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal));
 
-    private void Judge(string deed, TransferRefusal? refusal)
+    private void CheckResult(string deed, TransferRefusal? refusal)
     {
         Note(deed, refusal);
-        Assert.True(refusal is null || HasReason(refusal), $"{this} is refused though nothing fails");
+        Assert.True(refusal is null || IsJustified(refusal), $"{this} is refused though nothing fails");
     }
 }

@@ -30,7 +30,7 @@ internal sealed class OpenFilesFilm
 
     private OpenFilesFilm(ulong seed, Func<object, object> tamper)
     {
-        Chances = new Chances(seed);
+        Chances = new SimRandom(seed);
         World = new SimServers(Chances, SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1), hasServices: seed % 2 == 0)
         {
             Tamper = tamper,
@@ -39,19 +39,19 @@ internal sealed class OpenFilesFilm
         Model = new FileModel(World, Folders.ToDictionary(MakeFolder));
         _nemesis = new FileNemesis(World, Model);
         _blocks = Chances.Pick([0, 0, 0, 0, 0, 0, 0, 2, 2, 6]);
-        World.Loop.Lagging = Chances.Pick([World.HasServices ? 0.9 : 0, 0.1, 0.5]);
+        World.Loop.DelayProbability = Chances.Pick([World.HasServices ? 0.9 : 0, 0.1, 0.5]);
     }
 
-    public Chances Chances { get; }
+    public SimRandom Chances { get; }
 
     public SimServers World { get; }
 
     public FileModel Model { get; }
 
     /// <summary>Whether no fault has been injected since the last recovery.</summary>
-    public bool IsCalm => _nemesis.IsCalm;
+    public bool IsFaultFree => _nemesis.IsFaultFree;
 
-    public int Troubles => _nemesis.Troubles;
+    public int FaultCount => _nemesis.FaultCount;
 
     public bool HasDamagedDraft { get; set; }
 
@@ -69,7 +69,7 @@ internal sealed class OpenFilesFilm
         }
         catch (Exception fault)
         {
-            var story = string.Join('\n', film.World.Story);
+            var story = string.Join('\n', film.World.TraceLines);
             var what = fault is Xunit.Sdk.XunitException ? fault.Message : fault.ToString();
             throw new Violation($"seed {seed}, step {film._step}: {what}\n{story}");
         }
@@ -77,7 +77,7 @@ internal sealed class OpenFilesFilm
 
     public ReadOnlyMemory<byte> SomeBytes()
     {
-        var isLong = _blocks > 0 && Chances.Of(0.4);
+        var isLong = _blocks > 0 && Chances.Chance(0.4);
         var length = isLong ? Chances.Pick([Block, 1 + Chances.Below(Block)]) : 1 + Chances.Below(40);
         return Noise.AsMemory(Chances.Below(Block), length);
     }
@@ -86,9 +86,9 @@ internal sealed class OpenFilesFilm
     public FileChange SomeChange()
     {
         var border =
-            Chances.Pick([Block, Block, Block / 4, Chances.Of(0.2) ? 2 * Block : 0]) * Chances.Below(_blocks + 1);
-        var at = Math.Max(0, border + (_blocks > 0 && Chances.Of(0.3) ? 0 : Chances.Below(140) - 20));
-        return new FileChange(at, Chances.Of(0.15) ? (ReadOnlyMemory<byte>?)null : SomeBytes());
+            Chances.Pick([Block, Block, Block / 4, Chances.Chance(0.2) ? 2 * Block : 0]) * Chances.Below(_blocks + 1);
+        var at = Math.Max(0, border + (_blocks > 0 && Chances.Chance(0.3) ? 0 : Chances.Below(140) - 20));
+        return new FileChange(at, Chances.Chance(0.15) ? (ReadOnlyMemory<byte>?)null : SomeBytes());
     }
 
     private DirectoryId MakeFolder(string path)
@@ -116,16 +116,16 @@ internal sealed class OpenFilesFilm
         {
             World.Note($"step {_step}");
             await PauseAsync();
-            if (Chances.Of(0.03))
+            if (Chances.Chance(0.03))
                 await RecoverAsync();
-            _nemesis.Strike();
-            var first = Chances.Of(0.75) && _clients.Count > 0 ? Chances.Pick(_clients) : null;
-            var second = Chances.Of(0.25) && _clients.Count > 0 ? Chances.Pick(_clients) : null;
+            _nemesis.InjectFaults();
+            var first = Chances.Chance(0.75) && _clients.Count > 0 ? Chances.Pick(_clients) : null;
+            var second = Chances.Chance(0.25) && _clients.Count > 0 ? Chances.Pick(_clients) : null;
             await Task.WhenAll(
                 first?.StepAsync() ?? BeginAsync(),
-                second == first ? Task.CompletedTask : MeddleAsync(second)
+                second == first ? Task.CompletedTask : InterleaveAsync(second)
             );
-            _nemesis.Relent();
+            _nemesis.MaybeEndFaults();
             Check();
         }
         foreach (var client in _clients.Where(client => !client.IsOver))
@@ -138,9 +138,9 @@ internal sealed class OpenFilesFilm
     /// <summary>Pauses before a step, often until a job is busy, as services are much slower than steps.</summary>
     private async Task PauseAsync()
     {
-        if (World.HasServices && Chances.Of(0.3))
+        if (World.HasServices && Chances.Chance(0.3))
             await Task.WhenAny(World.WhenJobIsBusyAsync(), World.Loop.PauseAsync(TimeSpan.FromSeconds(2)));
-        await World.Loop.PauseAsync(Chances.Between(1, Chances.Of(0.05) ? 8000 : 30));
+        await World.Loop.PauseAsync(Chances.Between(1, Chances.Chance(0.05) ? 8000 : 30));
     }
 
     private void Check()
@@ -158,9 +158,9 @@ internal sealed class OpenFilesFilm
     }
 
     /// <summary>Runs another client's step, a rename or a removal concurrently with the current step.</summary>
-    private async Task MeddleAsync(SimClient? client)
+    private async Task InterleaveAsync(SimClient? client)
     {
-        if (client is null && Chances.Of(0.92))
+        if (client is null && Chances.Chance(0.92))
             return;
         await World.Loop.PauseAsync(Chances.Between(0, 30));
         if (client is not null)
@@ -184,8 +184,8 @@ internal sealed class OpenFilesFilm
     private async Task BeginAsync()
     {
         var path = Chances.Pick(Names);
-        var isWhole = !Model.Files.ContainsKey(path) || Chances.Of(0.15);
-        var isRead = !isWhole && Chances.Of(0.25);
+        var isWhole = !Model.Files.ContainsKey(path) || Chances.Chance(0.15);
+        var isRead = !isWhole && Chances.Chance(0.25);
         var opening = Chances.Pick([
             Opening.Transfer,
             Opening.Transfer,
@@ -194,7 +194,7 @@ internal sealed class OpenFilesFilm
             Opening.Handle,
             Opening.HandleAllOrNothing,
         ]);
-        var options = Chances.Of(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // Small booking size.
+        var options = Chances.Chance(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // Small booking size.
         IRequest Open(Head h) =>
             (isRead, isWhole) switch
             {

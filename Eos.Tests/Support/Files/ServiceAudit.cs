@@ -10,7 +10,7 @@ namespace Eos.Tests.Support.Files;
 
 /// <summary>One run of a job.</summary>
 /// <param name="Places">The job's view of the filesystems.</param>
-internal sealed record SimJob(string Service, Instant Begun, Places Places)
+internal sealed record SimJob(string Service, Instant Begun, LocationEvaluator Places)
 {
     /// <summary>The filesystems on which a copy was found bad, even if only one read failed.</summary>
     public HashSet<FsId> FoundBad { get; } = [];
@@ -35,14 +35,14 @@ internal sealed class ServiceAudit
 
     /// <summary>The layout and locations that each request has produced.</summary>
     private readonly Dictionary<Request, Content> _fulfilled = [];
-    private List<Seen> _before = [];
+    private List<FileObservation> _before = [];
 
     public ServiceAudit(SimServers world, FileModel model)
     {
         _world = world;
         _model = model;
-        world.Deciding += message => _before = JobOf(message) is null ? [] : [.. model.Files.Keys.Select(Look)];
-        world.Decided += message => _before.ForEach(file => Judge(JobOf(message)!, file));
+        world.Deciding += message => _before = JobOf(message) is null ? [] : [.. model.Files.Keys.Select(ObserveFile)];
+        world.Decided += message => _before.ForEach(file => CheckChange(JobOf(message)!, file));
     }
 
     /// <summary>The time at which a job last changed a file.</summary>
@@ -60,7 +60,7 @@ internal sealed class ServiceAudit
             _rebuilds[(order.File, target.Places[0].Fs, target.Rebuilt!.Condition)] = job;
         }
         foreach (var (name, file) in _model.Files.Where(file => file.Value.Id == order.File))
-            file.IsVouchedFor = _model.HasSurplus(name) && (file.IsVouchedFor || order.Kind == OrderKind.Verify);
+            file.IsBeingVerified = _model.HasSurplus(name) && (file.IsBeingVerified || order.Kind == OrderKind.Verify);
     }
 
     /// <summary>Records that an administrator has queued a job.</summary>
@@ -91,10 +91,10 @@ internal sealed class ServiceAudit
             _ => null,
         };
 
-    private Seen Look(string name) =>
+    private FileObservation ObserveFile(string name) =>
         new(name, _model.Find(name)!, _model.CountGoodCopies(name), _model.IsBeingWritten(name));
 
-    private void Judge(SimJob job, Seen before)
+    private void CheckChange(SimJob job, FileObservation before)
     {
         var now = _model.Find(before.Name);
         if (now?.Open == before.Record.Open && IsSame(now.Content, before.Record.Content))
@@ -123,7 +123,7 @@ internal sealed class ServiceAudit
             _ => "copies",
         };
 
-    private void CheckRemoval(SimJob job, Seen before)
+    private void CheckRemoval(SimJob job, FileObservation before)
     {
         var written = _model.Files[before.Name].Written;
         Assert.True(job.Service == "lru", $"{job.Service} removes {before.Name}");
@@ -135,7 +135,7 @@ internal sealed class ServiceAudit
     }
 
     /// <summary>Asserts that enough good copies remain. Replacing an unreadable stripe may duplicate one.</summary>
-    private void CheckCopies(SimJob job, Seen before, FileRecord now)
+    private void CheckCopies(SimJob job, FileObservation before, FileRecord now)
     {
         var wanted = now.Content.Layout.Stripes;
         var given = before.Record.Content.Locations.Except(now.Content.Locations).ToList();
@@ -159,7 +159,7 @@ internal sealed class ServiceAudit
     }
 
     /// <summary>Asserts that a request takes effect again only if something else has undone it.</summary>
-    private void CheckOnce(SimJob job, Seen before, Content now)
+    private void CheckOnce(SimJob job, FileObservation before, Content now)
     {
         var earlier = before.Record.Content;
         var request = _requests.FindLast(asked =>
@@ -176,5 +176,5 @@ internal sealed class ServiceAudit
 
     private sealed record Request(string Service, FileId File, Instant At);
 
-    private sealed record Seen(string Name, FileRecord Record, int Good, bool IsBeingWritten);
+    private sealed record FileObservation(string Name, FileRecord Record, int Good, bool IsBeingWritten);
 }

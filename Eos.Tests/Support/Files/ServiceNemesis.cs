@@ -44,25 +44,25 @@ internal sealed class ServiceNemesis
         world.Eos.Instance.Set(ServiceKeys.Section, "fsck.collect-interval-min", "0.3");
         foreach (var setting in SpaceSettings)
             Administer("space", "config", "default", $"space.{setting}");
-        if (Chances.Of(0.5))
+        if (Chances.Chance(0.5))
             SetLruRules();
-        world.Overtaking = Chances.Pick([0, 0.3, 0.7]);
+        world.OvertakeProbability = Chances.Pick([0, 0.3, 0.7]);
         _master = new SimMaster(world, _audit, token: 1);
     }
 
-    private Chances Chances => _world.Chances;
+    private SimRandom Chances => _world.Chances;
 
     /// <summary>Injects random service events. Called before each step.</summary>
     /// <returns>Whether a drain has started, so that a filesystem accepts no more data.</returns>
-    public bool Strike()
+    public bool InjectFaults()
     {
-        if (Chances.Of(_world.Nodes.Any(IsCopying) ? 0.4 : 0.03))
+        if (Chances.Chance(_world.Nodes.Any(IsCopying) ? 0.4 : 0.03))
             _master = _master.Fail();
-        if (Chances.Of(0.05))
+        if (Chances.Chance(0.05))
             ShiftFill();
-        if (_model.Files.Count > 0 && Chances.Of(0.15))
+        if (_model.Files.Count > 0 && Chances.Chance(0.15))
             Chances.Pick<Action<string>>([Convert, Copy])(Chances.Pick(_model.Files.Keys));
-        if (_drained.Count > 0 || !Chances.Of(0.02))
+        if (_drained.Count > 0 || !Chances.Chance(0.02))
             return false;
 
         Drain(Chances.Pick(_world.Nodes));
@@ -86,9 +86,9 @@ internal sealed class ServiceNemesis
     }
 
     /// <summary>Stops delaying jobs and evens out disk usage, which the files are too small to balance.</summary>
-    public void Calm()
+    public void EndFaults()
     {
-        _world.Overtaking = 0;
+        _world.OvertakeProbability = 0;
         foreach (var node in _world.Nodes)
             node.Disk.ForeignShare = 0;
     }
@@ -144,7 +144,7 @@ internal sealed class ServiceNemesis
     private void Drain(SimNode node)
     {
         var group = _world.Nodes.Where(other => other.Identity.Group == node.Identity.Group).ToList();
-        _drained = group.Count < _world.Nodes.Count && Chances.Of(0.5) ? group : [node];
+        _drained = group.Count < _world.Nodes.Count && Chances.Chance(0.5) ? group : [node];
         if (_drained.Count > 1)
             Administer("group", "set", node.Identity.Group, "drain");
         else
@@ -164,7 +164,7 @@ internal sealed class ServiceNemesis
         var file = _model.Find(name)!;
         var source = _world[Chances.Pick(file.Content.Locations)];
         var target = Chances.Pick(_world.Nodes.Where(node => node.Identity.Group == source.Identity.Group).ToList());
-        Request(RunnerProtocol.Clone, new QueuedCopy(source.Id, target.Id, Chances.Of(0.3)).JobFor(file, default));
+        Request(RunnerProtocol.Clone, new QueuedCopy(source.Id, target.Id, Chances.Chance(0.3)).JobFor(file, default));
     }
 
     private void Request(string service, StoredJob job)

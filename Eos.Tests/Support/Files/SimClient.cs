@@ -44,7 +44,7 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
         var all = new byte[length - from + 1];
         for (var done = 0; ; )
         {
-            var max = film.Chances.Of(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
+            var max = film.Chances.Chance(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
             var (count, refusal) = await read(
                 all.AsMemory(done, Math.Min(max, all.Length - done)),
                 from + done,
@@ -61,15 +61,15 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
 internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, string name)
     : SimClient(film, redirect, name)
 {
-    private readonly int _troubles = film.Troubles;
-    private readonly bool _wasCalm = film.IsCalm;
+    private readonly int _troubles = film.FaultCount;
+    private readonly bool _wasCalm = film.IsFaultFree;
     private FileReader _file = null!;
 
     public override async Task OpenAsync()
     {
         var admission = Process.Server.Admit(Text, CapabilityOperation.Read, null).Value!;
         var (file, refusal) = await Process.Server.OpenReadAsync(admission, alone: false, default);
-        Judge($"opens file {Capability.File} at {Node.Id}", refusal);
+        CheckResult($"opens file {Capability.File} at {Node.Id}", refusal);
         _file = file!;
         IsOver = file is null;
     }
@@ -77,15 +77,15 @@ internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, strin
     public override async Task StepAsync()
     {
         var expected = Film.Model.BytesOf(_file.Record.Open);
-        var from = Film.Chances.Of(0.5) ? 0 : Film.Chances.Below(expected.Length + 1);
+        var from = Film.Chances.Chance(0.5) ? 0 : Film.Chances.Below(expected.Length + 1);
         var (bytes, refusal) = await ReadAsync(_file.ReadAsync, from, expected.Length);
-        Judge($"reads from {from}", refusal);
+        CheckResult($"reads from {from}", refusal);
         var wanted = expected.AsSpan(from);
         Assert.True(
             refusal is null ? wanted.SequenceEqual(bytes) : wanted.StartsWith(bytes),
             $"{this} has read other bytes than its version has"
         );
-        if (refusal is not null || Film.Chances.Of(0.4))
+        if (refusal is not null || Film.Chances.Chance(0.4))
             await EndAsync();
     }
 
@@ -95,11 +95,11 @@ internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, strin
         await _file.DisposeAsync();
     }
 
-    private void Judge(string deed, TransferRefusal? refusal)
+    private void CheckResult(string deed, TransferRefusal? refusal)
     {
         Note(deed, refusal);
         var isCurrent = Film.Model.Files.Values.Any(file => file.Version == Capability.Open);
-        var isCalm = _wasCalm && _troubles == Film.Troubles;
+        var isCalm = _wasCalm && _troubles == Film.FaultCount;
         Assert.False(refusal is not null && isCurrent && isCalm, $"{this} is refused though nothing fails");
     }
 }

@@ -7,7 +7,7 @@ namespace Eos.Tests.Support.Files;
 /// An in-memory disk that loses unsynced data, fills up, and can fail any call. As in ext4 and XFS, name changes are
 /// persisted in order, so a power cut preserves a prefix of them.
 /// </summary>
-internal sealed class SimDisk(Chances chances, IClock clock)
+internal sealed class SimDisk(SimRandom chances, IClock clock)
 {
     public const string Root = "/disk";
 
@@ -23,14 +23,14 @@ internal sealed class SimDisk(Chances chances, IClock clock)
     private long _capacity = Plenty;
     private int _boots;
 
-    public Chances Chances => chances;
+    public SimRandom Chances => chances;
 
     public Instant Now => clock.Now;
 
     public Guid Boot => new(_boots, 0, 0, new byte[8]);
 
     /// <summary>The probability that a call fails.</summary>
-    public double Failing { get; set; }
+    public double FailureProbability { get; set; }
 
     /// <summary>The next sync of a file whose path contains this text fails.</summary>
     public string? FailsSyncOf { get; set; }
@@ -56,7 +56,7 @@ internal sealed class SimDisk(Chances chances, IClock clock)
     private long Used => _names.Values.Sum(inode => inode?.Space ?? 0);
 
     /// <summary>Limits the free space to the given number of bytes, or removes the limit if null.</summary>
-    public void Leave(long? bytes) => _capacity = Used + bytes ?? Plenty;
+    public void LimitFreeSpace(long? bytes) => _capacity = Used + bytes ?? Plenty;
 
     public void Add(string path, SimInode? inode) => Change(new NameChange(null, path, inode));
 

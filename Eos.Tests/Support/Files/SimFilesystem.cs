@@ -24,7 +24,7 @@ internal sealed class SimFilesystem : IFilesystemGate
     private readonly Dictionary<TransferId, TaskCompletionSource<object>> _waiting = [];
     private readonly SimLane _lane;
     private FilesystemState _state;
-    private DeleteRound? _deletions;
+    private DeletionBatch? _deletions;
     private ulong _reports;
 
     public SimFilesystem(SimServers world, SimNode node, SimVolume volume)
@@ -115,7 +115,7 @@ internal sealed class SimFilesystem : IFilesystemGate
         try
         {
             if (_state.Booted)
-                Disk.Tend();
+                Disk.RunMaintenance();
         }
         catch (DiskFault fault)
         {
@@ -173,8 +173,8 @@ internal sealed class SimFilesystem : IFilesystemGate
                 if (_deletions?.TryAdd(x) == true)
                     break;
                 StartDeletions();
-                _deletions = new DeleteRound(x);
-                _world.Loop.After(DeleteRound.Wait, StartDeletions);
+                _deletions = new DeletionBatch(x);
+                _world.Loop.After(DeletionBatch.Wait, StartDeletions);
                 break;
             default:
                 StartDeletions();
@@ -202,14 +202,14 @@ internal sealed class SimFilesystem : IFilesystemGate
     }
 }
 
-/// <summary>Runs disk jobs sequentially, as <see cref="DiskLane"/> does.</summary>
+/// <summary>Runs disk jobs sequentially, as <see cref="DiskJobQueue"/> does.</summary>
 internal sealed class SimLane(SimLoop loop)
 {
     private readonly Queue<Action> _jobs = [];
 
     public void Run(Func<object> job, Func<Refusal, object> failed, Action<object> done)
     {
-        _jobs.Enqueue(() => done(DiskLane.Guarded(job, failed)));
+        _jobs.Enqueue(() => done(DiskJobQueue.Guarded(job, failed)));
         if (_jobs.Count == 1)
             loop.Start(WorkAsync);
     }

@@ -88,7 +88,7 @@ internal sealed class SimInode
     public void Sync() => WriteOut(() => true, resizes: true);
 
     /// <summary>Fails a sync as Linux does: unwritten pages become clean, so no later sync stores them.</summary>
-    public void FailSync(Chances chances) => WriteOut(() => chances.Of(0.5), resizes: true);
+    public void FailSync(SimRandom chances) => WriteOut(() => chances.Chance(0.5), resizes: true);
 
     /// <summary>Syncs and drops the page cache, so that later reads return what is on disk.</summary>
     public void Forget()
@@ -98,10 +98,10 @@ internal sealed class SimInode
     }
 
     /// <summary>Simulates a power cut, which stores random dirty pages and possibly the new length.</summary>
-    public void CutPower(Chances chances)
+    public void CutPower(SimRandom chances)
     {
         var share = chances.Unit();
-        WriteOut(() => chances.Of(share), resizes: chances.Of(0.5));
+        WriteOut(() => chances.Chance(share), resizes: chances.Chance(0.5));
         _cached = new(_stored);
         _reserved.Clear();
         Length = long.MaxValue;

@@ -39,13 +39,13 @@ internal sealed class SimJobContext(SimServers world, ServiceAudit audit, SimJob
         TimeSpan? timeout
     ) => [.. await Task.WhenAll(orders.Select(order => OrderAsync((ReplicaOrder)world.Tamper(order))).ToList())];
 
-    async Task<ulong?> IOperationContext.AskAnsweredLengthAsync(ReplicaPlace place, string capability)
+    async Task<ulong?> IOperationContext.QueryAcknowledgedLengthAsync(ReplicaPlace place, string capability)
     {
         world.NoteBusyJob();
         var process = world[place.Fs].Process;
-        var length = process.Handles.AnsweredLength(SignedCapability.Peek(capability)!.File);
+        var length = process.Handles.AcknowledgedLength(SignedCapability.Peek(capability)!.File);
         await world.Loop.LagAsync();
-        return process.IsDead || world.Chances.Of(world.Losing) ? null : (ulong)length;
+        return process.IsDead || world.Chances.Chance(world.LossProbability) ? null : (ulong)length;
     }
 
     public void Order(ImmutableArray<FstProtocol.IOrder> orders) => orders.ToList().ForEach(world.Order);

@@ -8,7 +8,7 @@ namespace Eos.Tests.Support.Files;
 /// Runs tasks on one thread in simulated time, so that the seed determines their order. Outside of <see cref="Run"/>
 /// there are no delays, pauses complete immediately, and no timer fires.
 /// </summary>
-internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : SynchronizationContext
+internal sealed class SimLoop(NamespaceInMemory clock, SimRandom chances) : SynchronizationContext
 {
     private readonly Queue<(SendOrPostCallback Call, object? State)> _ready = [];
     private readonly PriorityQueue<Action, (long Time, long Order)> _agenda = new();
@@ -17,10 +17,10 @@ internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : Synchr
     private volatile ExceptionDispatchInfo? _fault;
 
     /// <summary>The probability that a message is delayed.</summary>
-    public double Lagging { get; set; }
+    public double DelayProbability { get; set; }
 
     /// <summary>The probability that a delay may exceed the timeouts.</summary>
-    public double Stalling { get; set; }
+    public double StallProbability { get; set; }
 
     public void Run(Func<Task> main)
     {
@@ -61,7 +61,9 @@ internal sealed class SimLoop(NamespaceInMemory clock, Chances chances) : Synchr
     }
 
     public Task LagAsync() =>
-        chances.Of(Lagging) ? PauseAsync(chances.Between(0, chances.Of(Stalling) ? 20_000 : 20)) : Task.CompletedTask;
+        chances.Chance(DelayProbability)
+            ? PauseAsync(chances.Between(0, chances.Chance(StallProbability) ? 20_000 : 20))
+            : Task.CompletedTask;
 
     public override void Post(SendOrPostCallback d, object? state)
     {

@@ -31,7 +31,7 @@ internal sealed class SimMaster : IJobHost
     private readonly ServiceAudit _audit;
     private readonly ulong _token;
     private readonly ServiceRun[] _runs;
-    private readonly Absences _absences;
+    private readonly OfflineFilesystems _absences;
     private readonly Dictionary<OpId, (SimJobContext Context, Action<IFinal> Answered)> _running = [];
     private readonly OwnOperationIds _ids;
     private HashSet<(FileId, Finding)> _reported = [];
@@ -44,19 +44,19 @@ internal sealed class SimMaster : IJobHost
         _audit = audit;
         _token = token;
         _ids = new OwnOperationIds { Lanes = new OpSequence { NewClient = world.NewSession } };
-        _absences = new Absences(world.ReadRows(ServiceRows.Absences, []), (key, value) =>
+        _absences = new OfflineFilesystems(world.ReadRows(ServiceRows.Absences, []), (key, value) =>
             Store(ServiceRows.Absences, key, value)
         );
         _runs =
         [
             .. ServiceTable
-                .OfFiles(Settings.Interval)
+                .IndexedFileServices(Settings.Interval)
                 .Select(service => new ServiceRun(service, this, new(service.Name, "off"), PassesOf(service.Name))),
         ];
         world.Loop.After(Settings.Tick, Tick);
     }
 
-    public ServiceFacts Facts { get; private set; } = null!;
+    public ServiceContext CurrentContext { get; private set; } = null!;
 
     public Instant Now => _world.Eos.Now;
 
@@ -84,7 +84,7 @@ internal sealed class SimMaster : IJobHost
         var job = new SimJob(
             command.Replace("Job", "", StringComparison.Ordinal).ToLowerInvariant(),
             Now,
-            Facts.Places
+            CurrentContext.Places
         );
         var context = new SimJobContext(_world, _audit, job);
         var start = new JobStart(
@@ -94,7 +94,7 @@ internal sealed class SimMaster : IJobHost
                 OwnIds = _ids,
                 Turn = _world.Chances.Next(),
             },
-            new JobTerms(_token, Settings.OrderLease, Facts.Places.Overdue)
+            new JobOptions(_token, Settings.OrderLease, CurrentContext.Places.Overdue)
         );
         _running[head.Op] = (context, answered);
         After(TimeSpan.Zero, () => _world.Loop.Start(async () =>
@@ -125,7 +125,7 @@ internal sealed class SimMaster : IJobHost
             return;
 
         // Simulates a master failure between the end of a job and this write.
-        if (value is null && index == ServiceRows.Jobs && _world.Chances.Of(_world.Overtaking))
+        if (value is null && index == ServiceRows.Jobs && _world.Chances.Chance(_world.OvertakeProbability))
             return;
 
         var change = value is null ? SystemProtocol.IndexChange.Delete : SystemProtocol.IndexChange.Set;
@@ -158,7 +158,7 @@ internal sealed class SimMaster : IJobHost
     private void TakeReportedDamage()
     {
         var reported = new HashSet<(FileId, Finding)>();
-        foreach (var (fs, heard) in Facts.View.Filesystems)
+        foreach (var (fs, heard) in CurrentContext.View.Filesystems)
         {
             reported.UnionWith(heard.Report.Missing.Select(file => (file, new Finding(fs, CopyFault.Missing))));
             reported.UnionWith(heard.Report.Broken.Select(file => (file, new Finding(fs, CopyFault.DiskChecksum))));
@@ -183,7 +183,7 @@ internal sealed class SimMaster : IJobHost
         var places = _world.Eos.Facts.Places;
         var away = _absences.Update(places);
         var overdue = away.Where(fs => Now - fs.Value >= Settings.Grace).Select(fs => fs.Key).ToImmutableHashSet();
-        Facts = new ServiceFacts(
+        CurrentContext = new ServiceContext(
             places with
             {
                 Overdue = overdue,
@@ -193,12 +193,12 @@ internal sealed class SimMaster : IJobHost
             Settings
         )
         {
-            AwaySince = away,
+            OfflineSince = away,
         };
         TakeReportedDamage();
         foreach (var run in _runs)
         {
-            run.EndRests();
+            run.ClearBackoffs();
             run.Refresh();
         }
 

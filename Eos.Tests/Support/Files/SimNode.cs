@@ -97,7 +97,7 @@ internal sealed class SimProcess
         var peers = new SimPeers(world, () => IsDead);
         var server = new DataServerParts(id => id == node.Id ? Gate : null, () => keys, peers, world.Eos, world.Note);
         Server = new DataServer(server, Settings);
-        Parts = new HandleParts(server, Settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(2));
+        Parts = new HandleDependencies(server, Settings, ReopenAsync, PauseAsync, TimeSpan.FromSeconds(2));
         Handles = new OpenHandles(Parts, ResumeTimeout);
     }
 
@@ -107,7 +107,7 @@ internal sealed class SimProcess
 
     public DataServer Server { get; }
 
-    public HandleParts Parts { get; }
+    public HandleDependencies Parts { get; }
 
     public OpenHandles Handles { get; }
 
@@ -153,7 +153,7 @@ internal sealed class SimProcess
     /// <summary>Ignores the requested time, because it derives from a hash that differs between runs.</summary>
     private Task PauseAsync(TimeSpan asked) => _world.Loop.PauseAsync(_world.Chances.Between(20, 1000));
 
-    private async Task<string> ReopenAsync(Reopening ask, CancellationToken cancel)
+    private async Task<string> ReopenAsync(DraftReopenRequest ask, CancellationToken cancel)
     {
         await _world.Loop.LagAsync();
         return IsDead ? throw new EosException(Errno.NoDevice, "the process is dead") : _world.Reopen(ask);

@@ -127,7 +127,7 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
         public async Task CrossAsync()
         {
             await world.Loop.LagAsync();
-            if (isDead() || process.IsDead || world.Chances.Of(world.Losing))
+            if (isDead() || process.IsDead || world.Chances.Chance(world.LossProbability))
                 throw FaultOf(new TransferRefusal(world.Loss, "the simulated link breaks"));
         }
 

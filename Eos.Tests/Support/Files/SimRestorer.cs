@@ -18,15 +18,15 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         SimProcess.Settings
     )
     {
-        Gathering = new CopyGathering(fs.Meter.Throttle, time => world.Loop.PauseAsync(time)),
+        Batcher = new SmallCopyBatcher(fs.Meter.Throttle, time => world.Loop.PauseAsync(time)),
     };
-    private readonly OrderBook _orders = new();
+    private readonly ReplicaOrderTable _orders = new();
 
     public void Take(ReplicaOrder order, Action<object> answer)
     {
         var job = _work.JobOf(order)!;
-        var asker = new Asker(answer);
-        if (_orders.Answer(order, job.Grant.Capability, asker, world.Eos.Now))
+        var asker = new CallbackActorRef(answer);
+        if (_orders.TryReply(order, job.Grant.Capability, asker, world.Eos.Now))
             return;
 
         var cancel = _orders.Add(order, job.Grant.Capability, asker, world.Eos.Now);
@@ -96,13 +96,13 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         {
             world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Message}");
             if (job.Task == RestoreTask.Heal)
-                fs.Handle(new FilesystemProtocol.LeftBad(job.File, ReplicaFault.Broken));
+                fs.Handle(new FilesystemProtocol.LocalRepairFailed(job.File, ReplicaFault.Broken));
         }
         _running.Remove((job.File, job.Task), out var ended);
         ended!.SetResult();
     }
 
-    private sealed class Asker(Action<object> answer) : MinimalActorRef
+    private sealed class CallbackActorRef(Action<object> answer) : MinimalActorRef
     {
         public override ActorPath Path => ActorRefs.Nobody.Path;
 

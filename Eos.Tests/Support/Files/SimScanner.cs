@@ -55,7 +55,7 @@ internal sealed class SimScanner : IScanNames
     private async Task CrossAsync()
     {
         await _world.Loop.LagAsync();
-        if (_world.Chances.Of(_world.Losing))
+        if (_world.Chances.Chance(_world.LossProbability))
             throw new EosException(Errno.TryAgain, "the answer is lost");
     }
 
@@ -67,8 +67,13 @@ internal sealed class SimScanner : IScanNames
 
     private async Task StepAsync()
     {
-        if (_fs.Handle(new FilesystemProtocol.AskScanTerms()) is FilesystemProtocol.ScanTerms { Serves: true } terms)
-            await TransferStep.Run(_scanner.StepAsync(ValueOf, terms.Doubts, default));
+        if (
+            _fs.Handle(new FilesystemProtocol.GetScanConditions()) is FilesystemProtocol.ScanConditions
+            {
+                Serves: true
+            } terms
+        )
+            await TransferStep.Run(_scanner.StepAsync(ValueOf, terms.RecheckCount, default));
         if (!_fs.IsDead)
             Start();
     }

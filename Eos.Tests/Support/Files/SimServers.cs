@@ -21,7 +21,7 @@ internal sealed class SimServers
     private int _sessions;
     private TaskCompletionSource? _busyJob;
 
-    public SimServers(Chances chances, int nodes, bool hasServices = false)
+    public SimServers(SimRandom chances, int nodes, bool hasServices = false)
     {
         HasServices = hasServices;
         Chances = chances;
@@ -56,23 +56,23 @@ internal sealed class SimServers
 
     public NamespaceInMemory Eos { get; } = new();
 
-    public Chances Chances { get; }
+    public SimRandom Chances { get; }
 
     public SimLoop Loop { get; }
 
     public IReadOnlyList<SimNode> Nodes { get; }
 
     /// <summary>The trace of the run, for debugging failures.</summary>
-    public List<string> Story { get; } = [];
+    public List<string> TraceLines { get; } = [];
 
     /// <summary>The kinds of work that services have done.</summary>
     public HashSet<string> Work { get; } = [];
 
     /// <summary>The probability that a message or a piece of a transfer is lost.</summary>
-    public double Losing { get; set; }
+    public double LossProbability { get; set; }
 
     /// <summary>The probability that clients and later masters overtake a delayed location change.</summary>
-    public double Overtaking { get; set; }
+    public double OvertakeProbability { get; set; }
 
     /// <summary>The error that a transfer gets when data is lost.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
@@ -83,8 +83,8 @@ internal sealed class SimServers
 
     public void Note(string line)
     {
-        Story.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
-        Assert.True(Story.Count < 5000, "something goes on without end");
+        TraceLines.Add($"{Eos.Now.Nanoseconds / 1_000_000 % 100_000_000, 8} {line}");
+        Assert.True(TraceLines.Count < 5000, "something goes on without end");
     }
 
     public void NoteWork(string kind, string what)
@@ -112,7 +112,7 @@ internal sealed class SimServers
         var answer = Eos.Do(request, uid);
         var orders = Eos.Ordered.ToList();
         Eos.Ordered.Clear();
-        Eos.Told.Clear();
+        Eos.SentMessages.Clear();
         orders.ForEach(Order);
         return answer;
     }
@@ -120,13 +120,13 @@ internal sealed class SimServers
     /// <summary>Returns the record of a file, or null if it does not exist.</summary>
     public FileRecord? Find(string path) => (Ask(h => new Inform(h, path)) as FileInformation)?.File;
 
-    public string Reopen(Reopening ask)
+    public string Reopen(DraftReopenRequest ask)
     {
         var holder = SignedCapability.Peek(ask.Capability)!.Grant.Uid;
         IRequest Request(Head h) =>
             new HandleProtocol.Reopen(h, ask.Capability, ask.File, ask.Modified, ask.NewSize)
             {
-                GoneSince = ask.GoneSince,
+                GoneSince = ask.DisconnectedAt,
             };
         switch (Ask(Request, holder))
         {
@@ -147,7 +147,7 @@ internal sealed class SimServers
         Loop.Start(async () =>
         {
             await Loop.LagAsync();
-            if (!Chances.Of(Losing))
+            if (!Chances.Chance(LossProbability))
                 arrive();
         });
 
@@ -159,7 +159,7 @@ internal sealed class SimServers
                 or FstProtocol.ReplicaDropped
                 or DirectoryProtocol.DropReplica
                 or DirectoryProtocol.RemoveFile;
-        if (HasServices && mayBeLate && Chances.Of(Overtaking))
+        if (HasServices && mayBeLate && Chances.Chance(OvertakeProbability))
             Loop.After(Chances.Between(0, 6000), () => Deliver(message, answered));
         else
             Deliver(message, answered);

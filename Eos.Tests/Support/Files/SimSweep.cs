@@ -65,7 +65,7 @@ internal sealed class SimSweep(SimServers world, SimFilesystem fs)
     {
         var folder = read as FoundFolder;
         if (folder is not null && fs.Handle(SweepJob.AskIdle(folder)) is FilesystemProtocol.Idle idle)
-            folder = SweepJob.Only(folder, idle);
+            folder = SweepJob.OnlyIdle(folder, idle);
         Take(SweepRules.OnFolder(_state, folder, world.Eos.FilesOn(fs.Id), Settings));
     }
 

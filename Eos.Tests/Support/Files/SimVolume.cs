@@ -10,7 +10,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     public bool IsDead { get; set; }
 
     /// <summary>The number of calls until the process crashes, or 0 for no crash.</summary>
-    public int Fuse { get; set; }
+    public int CallsUntilCrash { get; set; }
 
     public Guid Boot => own.Boot;
 
@@ -120,9 +120,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     }
 
     public DiskSpace Measure(string root) =>
-        new(1ul << 40, (ulong)(FindRoom(root).Free * (1 - Disk.ForeignShare)), 1 << 20, 1 << 20, TimeSpan.Zero);
+        new(1ul << 40, (ulong)(GetFreeSpace(root).Free * (1 - Disk.ForeignShare)), 1 << 20, 1 << 20, TimeSpan.Zero);
 
-    public (ulong Free, ulong Device) FindRoom(string root)
+    public (ulong Free, ulong Device) GetFreeSpace(string root)
     {
         MayFail();
         return ((ulong)Disk.Free, (ulong)Environment.CurrentManagedThreadId); // Parallel runs must not share a lock.
@@ -142,8 +142,8 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     {
         if (IsDead)
             throw Failure(Errno.InputOutput);
-        var isLast = Fuse > 0 && --Fuse == 0;
-        if (!isLast && (dies is null || !Disk.Chances.Of(Disk.Failing)))
+        var isLast = CallsUntilCrash > 0 && --CallsUntilCrash == 0;
+        if (!isLast && (dies is null || !Disk.Chances.Chance(Disk.FailureProbability)))
             return;
         begin?.Invoke();
         if (isLast)

@@ -11,12 +11,12 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
     : SimClient(film, redirect, name)
 {
     private readonly ModelWriter _writer = new(name);
-    private readonly bool _lies = film.Chances.Of(0.1);
+    private readonly bool _lies = film.Chances.Chance(0.1);
     private FileWriter _file = null!;
 
     public override async Task OpenAsync()
     {
-        var lie = Film.Chances.Of(0.5)
+        var lie = Film.Chances.Chance(0.5)
             ? new UploadChecks(3_000_001, [])
             : new UploadChecks(null, [new Checksum(ChecksumType.Adler32, "ffffffff")]);
         var admission = Process.Server.Admit(Text, CapabilityOperation.Write, null).Value!;
@@ -33,7 +33,7 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
 
     public override async Task StepAsync()
     {
-        if (Film.Chances.Of(0.4))
+        if (Film.Chances.Chance(0.4))
         {
             await EndAsync();
             return;
@@ -103,7 +103,7 @@ internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, stri
                 ? _file.WriteAsync(change.At, new ReadOnlySequence<byte>(bytes), default)
                 : _file.SetLengthAsync(change.At, default)
         );
-        Judge($"{change}", refusal);
+        CheckResult($"{change}", refusal);
         if (refusal is null)
             _writer.Changes.Add(change);
     }
@@ -113,14 +113,14 @@ internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, stri
         if (_failure is null)
             Film.Model.Expect(_writer.Next ?? Capability.Open, _writer);
         var refusal = await commit();
-        Judge(deed, refusal);
+        CheckResult(deed, refusal);
         if (refusal is not null)
             return;
         Assert.True(_writer.Stored == _writer.Changes.Count, $"{this} is told of a commit that is none");
         _writer.Known = _writer.Stored;
     }
 
-    private void Judge(string deed, TransferRefusal? refusal)
+    private void CheckResult(string deed, TransferRefusal? refusal)
     {
         Note(deed, refusal);
         Assert.True(_failure is null || refusal == _failure, $"the failure of {this} is not final");

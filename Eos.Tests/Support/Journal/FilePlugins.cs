@@ -7,8 +7,8 @@ public static class FilePlugins
 {
     private const string AsDefault = $$"""
         akka.persistence {
-          journal.plugin = "{{OwnJournal.JournalId}}"
-          snapshot-store.plugin = "{{OwnJournal.SnapshotsId}}"
+          journal.plugin = "{{LocalJournal.JournalId}}"
+          snapshot-store.plugin = "{{LocalJournal.SnapshotsId}}"
         }
         """;
 
@@ -16,8 +16,8 @@ public static class FilePlugins
         $$"""
             {{File.ReadAllText(RepositoryFile.Path("hocon/journal.conf"))}}
             {{AsDefault}}
-            {{OwnJournal.JournalId}}.file = "{{file}}"
-            {{OwnJournal.SnapshotsId}}.file = "{{file}}"
+            {{LocalJournal.JournalId}}.file = "{{file}}"
+            {{LocalJournal.SnapshotsId}}.file = "{{file}}"
             """;
 
     /// <summary>Returns the same configuration with the class names used at commit <c>cf1843e</c>.</summary>

@@ -31,8 +31,8 @@ internal static class LoggedAppends
     public static async Task<List<AppendJournal>> ReadAsync(string file)
     {
         var found = new TaskCompletionSource<RaftLogSlice>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var owner = RaftLogFile.OwnerOf(file, RaftLogs.Knobs);
-        using var log = RaftLog.Open(file, owner, create: false, RaftLogs.Knobs, trouble =>
+        var owner = RaftLogFile.OwnerOf(file, RaftLogs.LogSettings);
+        using var log = RaftLog.Open(file, owner, create: false, RaftLogs.LogSettings, trouble =>
         {
             if (trouble is not null)
                 found.TrySetException(trouble);

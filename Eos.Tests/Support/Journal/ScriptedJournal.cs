@@ -82,7 +82,7 @@ public sealed class ScriptedJournal : WriteJournalBase
 
     private void Write(WriteMessages m)
     {
-        var fails = m.Messages.OfType<AtomicWrite>().Any(w => Events(w).Any(e => Says(e, "fail")));
+        var fails = m.Messages.OfType<AtomicWrite>().Any(w => Events(w).Any(e => Matches(e, "fail")));
         var failure = new IOException("told to fail");
         foreach (var envelope in m.Messages)
         {
@@ -91,7 +91,7 @@ public sealed class ScriptedJournal : WriteJournalBase
                 m.PersistentActor.Tell(new LoopMessageSuccess(envelope.Payload, m.ActorInstanceId), envelope.Sender);
                 continue;
             }
-            var rejects = Events(write).Any(e => Says(e, "reject"));
+            var rejects = Events(write).Any(e => Matches(e, "reject"));
             foreach (var e in Events(write))
             {
                 if (!fails && !rejects)
@@ -127,7 +127,7 @@ public sealed class ScriptedJournal : WriteJournalBase
     }
 
     /// <summary>Checks whether an event is the given string, or the creation of a directory with that name.</summary>
-    private static bool Says(IPersistentRepresentation e, string arg) =>
+    private static bool Matches(IPersistentRepresentation e, string arg) =>
         e.Payload as string == arg
         || (e.Payload is Eos.Namespace.DirectoryProtocol.ChildAdded child && child.Name == arg);
 

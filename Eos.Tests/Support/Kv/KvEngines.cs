@@ -8,7 +8,7 @@ namespace Eos.Tests.Support;
 
 /// <summary>Records the notifications that an engine sends to its Raft member.</summary>
 /// <param name="say">Also receives most notifications, as lines of text.</param>
-internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
+internal sealed class EngineObserver(Action<string>? say = null) : IStateMachineOwner
 {
     private readonly ConcurrentQueue<SnapshotInfo> _kept = [];
     private readonly ConcurrentQueue<Exception?> _disk = [];
@@ -16,9 +16,9 @@ internal sealed class EngineEar(Action<string>? say = null) : IStateMachineOwner
     private ulong _applied;
 
     public LogIndex AppliedUpTo => new(Volatile.Read(ref _applied));
-    public IReadOnlyCollection<SnapshotInfo> KeptOnes => _kept;
-    public IReadOnlyCollection<Exception?> DiskSaid => _disk;
-    public IReadOnlyCollection<Exception?> SnapshotsSaid => _snapshots;
+    public IReadOnlyCollection<SnapshotInfo> KeptSnapshots => _kept;
+    public IReadOnlyCollection<Exception?> DiskReports => _disk;
+    public IReadOnlyCollection<Exception?> SnapshotReports => _snapshots;
     public Exception? Failure { get; private set; }
 
     /// <summary>Supplies the log from an index, for an engine that rereads it after a disk failure.</summary>
@@ -70,7 +70,7 @@ internal sealed class EngineFeed(IStateMachine engine, ulong after = 0)
     private readonly ConcurrentQueue<LogBatch> _log = [];
     private LogIndex _last = new(after);
 
-    /// <summary>Returns the batches from a given index, for <see cref="EngineEar.Log"/>.</summary>
+    /// <summary>Returns the batches from a given index, for <see cref="EngineObserver.Log"/>.</summary>
     public IEnumerable<LogBatch> From(LogIndex index) => _log.Where(batch => batch.First >= index);
 
     public LogIndex Last => _last;

@@ -11,10 +11,10 @@ internal static class StateConsole
 {
     public static async Task Run(string folder)
     {
-        var ear = new EngineEar(Console.WriteLine);
+        var ear = new EngineObserver(Console.WriteLine);
         var state = Path.Combine(folder, "state.db");
         using var engine = StateFiles.Engine(state, ear, "keep.interval = 10ms, snapshot-hold = 1h");
-        using var other = StateFiles.Engine(Path.Combine(folder, "other.db"), new EngineEar());
+        using var other = StateFiles.Engine(Path.Combine(folder, "other.db"), new EngineObserver());
         var feed = new EngineFeed(engine);
         ear.Log = feed.From;
         var asked = new SnapshotInfo(

@@ -22,7 +22,7 @@ internal static class StateFeeder
 
     public static async Task Run(string file)
     {
-        var ear = new EngineEar(Console.WriteLine)
+        var ear = new EngineObserver(Console.WriteLine)
         {
             Log = from => Enumerable.Range(0, 100).Select(i => Batch(from + (ulong)i)),
         };

@@ -18,7 +18,7 @@ internal static class StateFiles
     ]);
 
     /// <summary>Returns the test settings, with the given HOCON overrides.</summary>
-    public static StateSettings Knobs(string changes = "") =>
+    public static StateSettings CreateSettings(string changes = "") =>
         StateSettings.From(
             new Settings(
                 ConfigurationFactory.ParseString(
@@ -33,12 +33,12 @@ internal static class StateFiles
         StateFile.Open(
             file,
             new StateOrigin(Cluster, Founders),
-            knobs ?? Knobs(),
-            new StateFileEvents(_ => { }, () => { }, new EngineEar())
+            knobs ?? CreateSettings(),
+            new StateFileEvents(_ => { }, () => { }, new EngineObserver())
         );
 
     public static KvEngine Engine(string file, IStateMachineOwner owner, string changes = "") =>
-        KvEngine.Open(file, Cluster, Founders, Knobs(changes), digestInterval: 10, owner);
+        KvEngine.Open(file, Cluster, Founders, CreateSettings(changes), digestInterval: 10, owner);
 
     /// <summary>Converts a closed state file to format 1, keeping its rows.</summary>
     public static void MakeOld(string file)
@@ -59,7 +59,7 @@ internal static class StateFiles
     public static bool IsConverted(string file)
     {
         using var db = SqliteFile.Open(file, create: false, TimeSpan.FromSeconds(5));
-        return !StateConversion.IsUnderWay(db);
+        return !StateConversion.IsInProgress(db);
     }
 
     /// <summary>Seals a batch of one entry at the given index.</summary>

@@ -49,8 +49,8 @@ internal sealed class BucketInMemory
     /// <returns>The error that the service would report, or null.</returns>
     public Refusal? Expire()
     {
-        var walked = new WalkedDirectory(EosPath.OfOwn(Path), Record, Record.Attributes, false);
-        var job = new BucketExpiryJob(walked, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand));
+        var walked = new WalkedDirectory(EosPath.ParseUnchecked(Path), Record, Record.Attributes, false);
+        var job = new BucketExpiryJob(walked, new JobStart(Eos.Head(), Eos.Facts, JobOptions.OfCommand));
         return JobResult.Of(Eos.Do(job.RunAsync)).Failure;
     }
 

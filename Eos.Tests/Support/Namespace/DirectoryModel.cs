@@ -76,9 +76,9 @@ public sealed class DirectoryModel
     /// <summary>Returns the state with the entry ids loaded, as the actor loads them on demand.</summary>
     public static DirectoryState WithNumbers(DirectoryState state)
     {
-        var numbers = new EntryNumbers.Builder();
+        var numbers = new EntryIdIndex.Builder();
         numbers.Add([.. state.Entries.All]);
-        return state with { Entries = state.Entries.AwaitingNumbers().With(numbers.ToTables()) };
+        return state with { Entries = state.Entries.BeginIdIndex().With(numbers.ToTables()) };
     }
 
     public Decision Follow(Decision decision)

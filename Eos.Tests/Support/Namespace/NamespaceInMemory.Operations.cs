@@ -53,7 +53,7 @@ public sealed partial class NamespaceInMemory
         public bool Step(bool movesMover = true)
         {
             if (_moving is not null)
-                return HearMover(movesMover);
+                return PollMover(movesMover);
             Assert.NotEmpty(_open); // Otherwise the operation would wait forever.
             if (_leftOfRound-- <= 0)
             {
@@ -90,7 +90,7 @@ public sealed partial class NamespaceInMemory
             return true;
         }
 
-        private bool HearMover(bool moves)
+        private bool PollMover(bool moves)
         {
             if (moves && !eos._mover.Step(eos.Tell))
                 return false;

@@ -16,13 +16,13 @@ public sealed partial class NamespaceInMemory
     public void AtAnotherGateway(Action act)
     {
         var own = _cache;
-        ForgetWays();
+        ClearPathCache();
         act();
         _cache = own;
     }
 
     /// <summary>Clears the gateway's path cache.</summary>
-    public void ForgetWays() => _cache = NewCache();
+    public void ClearPathCache() => _cache = NewCache();
 
     /// <summary>Advances time until all directories have reported their totals to their parents.</summary>
     public void Settle()
@@ -41,7 +41,7 @@ public sealed partial class NamespaceInMemory
                 _pending[id] = pending;
                 Follow(id, decision);
                 foreach (var pass in decision.Effects.OfType<Effect.SendTotals>())
-                    Hear(pass.Message);
+                    DeliverTotals(pass.Message);
             }
         }
         AddFilesystem(1);
@@ -49,7 +49,7 @@ public sealed partial class NamespaceInMemory
 
     private PendingReports Pending(DirectoryId id) => _pending.GetValueOrDefault(id) ?? PendingReports.None;
 
-    private void Hear(IForDirectory message)
+    private void DeliverTotals(IForDirectory message)
     {
         var id = message.Directory;
         if (message is TotalsProtocol.TotalsKept kept)
@@ -58,6 +58,6 @@ public sealed partial class NamespaceInMemory
             return;
         (_pending[id], var decision) = TotalsRules.HandleReport(Pending(id), State(id), report);
         foreach (var pass in decision.Effects.OfType<Effect.SendTotals>())
-            Hear(pass.Message);
+            DeliverTotals(pass.Message);
     }
 }

@@ -36,7 +36,7 @@ public sealed partial class NamespaceInMemory
     /// <summary>Simulates a gateway crash, after which another gateway takes over.</summary>
     public void ChangeGateway()
     {
-        ForgetWays();
+        ClearPathCache();
         _ownIds = new OwnOperationIds();
     }
 

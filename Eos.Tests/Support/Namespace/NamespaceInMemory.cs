@@ -63,10 +63,10 @@ public sealed partial class NamespaceInMemory : IClock
         set => _view = value;
     }
 
-    public List<IForDirectory> Told { get; } = [];
+    public List<IForDirectory> SentMessages { get; } = [];
 
     /// <summary>Called before a directory handles a message.</summary>
-    public Action<IForDirectory> Hearing { get; set; } = _ => { };
+    public Action<IForDirectory> BeforeMessage { get; set; } = _ => { };
 
     /// <summary>The orders sent to filesystems.</summary>
     public List<FstProtocol.IOrder> Ordered { get; } = [];
@@ -173,10 +173,10 @@ public sealed partial class NamespaceInMemory : IClock
 
     public object? Tell(IForDirectory message)
     {
-        Told.Add(message);
-        Hearing(message);
+        SentMessages.Add(message);
+        BeforeMessage(message);
         if (message is DirectoryProtocol.ICommand command)
-            _unanswered.MayCome(command.Call);
+            _unanswered.AssertNoneMarkedAnswered(command.Call);
         var facts = new Facts(Now, DirectoryModel.Settings) { DeletionPause = DeletionGate.PauseAt(Now) };
         var decision = Decide(message, facts);
         Follow(message.Directory, decision);
@@ -201,7 +201,7 @@ public sealed partial class NamespaceInMemory : IClock
     {
         foreach (var effect in decision.Effects.OfType<Effect.DeleteReplicas>())
             Deleting(effect.Order);
-        foreach (var effect in decision.Effects.OfType<Effect.TellHome>().Where(_ => !LosesNotices))
+        foreach (var effect in decision.Effects.OfType<Effect.SendToHome>().Where(_ => !LosesNotices))
         {
             var home = _rows.Scan(NamespaceIndex.Homes, NamespaceIndex.HomeKey(effect.Command.Name), default, 1).Rows;
             var answer = home is [var row]
@@ -237,11 +237,11 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Renames an entry without validating the name, as clients of earlier releases could.</summary>
     public void RenameUnchecked(string path, string name)
     {
-        var from = EosPath.OfOwn(path);
+        var from = EosPath.ParseUnchecked(path);
         var parent = Assert.IsType<DirectoryInformation>(Do(h => new Inform(h, $"{from.Parent}"))).Directory.Id;
         var call = new DirectoryProtocol.Call(_ops.Next(), 0, Caller.Root);
         Assert.IsType<DirectoryProtocol.Done>(Tell(new DirectoryProtocol.Rename(parent, call, from.Name, name, false)));
-        ForgetWays();
+        ClearPathCache();
     }
 
     /// <summary>Returns the directories that the master would wake.</summary>

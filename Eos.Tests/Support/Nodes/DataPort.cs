@@ -39,14 +39,14 @@ public sealed class DataPort : IAsyncDisposable
     private readonly HttpDoors _endpoints;
     private int _opens;
 
-    private DataPort(HttpDoors endpoints, PlayedGate gate)
+    private DataPort(HttpDoors endpoints, FakeFilesystemGate gate)
     {
         _endpoints = endpoints;
         Gate = gate;
         Client = OwnHttp.Client($"http://127.0.0.1:{endpoints.FstPort}");
     }
 
-    public PlayedGate Gate { get; }
+    public FakeFilesystemGate Gate { get; }
 
     public HttpClient Client { get; }
 
@@ -61,7 +61,7 @@ public sealed class DataPort : IAsyncDisposable
         RootSettings? root = null
     )
     {
-        var gate = new PlayedGate(new FolderDisk(folder), id);
+        var gate = new FakeFilesystemGate(new FolderDisk(folder), id);
         var parts = new DataParts(id => id == gate.Id ? gate : null, () => Keys, SystemClock.Instance);
         var health = new Health("test", ["fst"], "up", []);
         return new DataPort(
@@ -138,7 +138,7 @@ public sealed class DataPort : IAsyncDisposable
 }
 
 /// <summary>A fake filesystem gate whose directory accepts everything by default.</summary>
-public sealed class PlayedGate(IDisk disk, uint id = 1) : IFilesystemGate
+public sealed class FakeFilesystemGate(IDisk disk, uint id = 1) : IFilesystemGate
 {
     private long _last;
 

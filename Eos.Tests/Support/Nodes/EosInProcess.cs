@@ -33,7 +33,7 @@ public sealed class EosInProcess
         Views = system.ActorOf(
             ViewActor.Props(ViewSettings.From(new Settings(Settings.Reference, "eos.views")), clock, ActorRefs.Nobody)
         );
-        Views.Tell(Report(clock.Now), system.ActorOf(Props.Create(() => new Stand(filesystem))));
+        Views.Tell(Report(clock.Now), system.ActorOf(Props.Create(() => new FilesystemProxy(filesystem))));
         Directories = system.ActorOf(
             Props.Create(() =>
                 new LocalDirectories(self => new DirectoryParts(
@@ -54,14 +54,14 @@ public sealed class EosInProcess
         {
             Instance = system.ActorOf(
                 InstanceActor.Props(
-                    new MemoryBook(),
+                    new MemoryConfigurationStore(),
                     InstanceSettings.From(new Settings(Settings.Reference, "eos.configuration")),
                     clock,
                     ActorRefs.Nobody
                 )
             ),
             Nodes = () => [((ExtendedActorSystem)system).Provider.DefaultAddress],
-            Carried = Transfers.CarriedFiles.Of(system),
+            Carried = Transfers.InlineFileTransfers.Of(system),
         };
         Gateway = system.ActorOf(GatewayActor.Props(Parts));
         var link = GatewayLink.To(system, Gateway, ClientSettings.From(new Settings(Settings.Reference, "eos.client")));
@@ -69,11 +69,11 @@ public sealed class EosInProcess
     }
 
     /// <summary>Forwards to the filesystem, as only actors under <c>/user</c> may send reports.</summary>
-    private sealed class Stand : UntypedActor
+    private sealed class FilesystemProxy : UntypedActor
     {
         private readonly IActorRef _filesystem;
 
-        public Stand(IActorRef filesystem) => _filesystem = filesystem;
+        public FilesystemProxy(IActorRef filesystem) => _filesystem = filesystem;
 
         protected override void OnReceive(object message) => _filesystem.Forward(message);
     }

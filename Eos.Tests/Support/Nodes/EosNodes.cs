@@ -20,14 +20,14 @@ internal sealed class EosNodes : IAsyncDisposable
     /// <summary>The number of nodes that have all roles.</summary>
     private int _gateways;
 
-    private readonly string[] _more;
-    private readonly Lazy<CommandLineInProcess> _line;
+    private readonly string[] _extraArguments;
+    private readonly Lazy<CommandLineInProcess> _cli;
 
     private EosNodes(int count, Func<int, (string, string?)[]> environment, string[] more)
     {
-        _more = more;
+        _extraArguments = more;
         _gateways = count;
-        _line = new Lazy<CommandLineInProcess>(() => new CommandLineInProcess(Places, _nodes![0].Keytab));
+        _cli = new Lazy<CommandLineInProcess>(() => new CommandLineInProcess(Addresses, _nodes![0].Keytab));
         _ports = FreePort.Take(count);
         _rootPorts = FreePort.Take(count);
         _nodes =
@@ -49,7 +49,7 @@ internal sealed class EosNodes : IAsyncDisposable
     public IReadOnlyList<EosProcess> All => _nodes;
 
     /// <summary>The gateway addresses that the CLI connects to.</summary>
-    public IEnumerable<string> Places => Enumerable.Range(0, _gateways).Select(Place);
+    public IEnumerable<string> Addresses => Enumerable.Range(0, _gateways).Select(AddressOf);
 
     /// <summary>The network between the actor systems, or null if they connect directly.</summary>
     public Links? Links { get; private init; }
@@ -106,8 +106,8 @@ internal sealed class EosNodes : IAsyncDisposable
             which.Select(i =>
                 _nodes[i]
                     .StartAsync([
-                        .. _more,
-                        .. Places.SelectMany(place => new[] { "--member", place }),
+                        .. _extraArguments,
+                        .. Addresses.SelectMany(place => new[] { "--member", place }),
                         .. i < _gateways ? [] : (string[])["--roles", "fst"],
                         .. (Links?.SettingsOf(i) ?? [("akka.remote.dot-netty.tcp.port", $"{_ports[i]}")]).SelectMany(
                             setting => new[] { "--set", $"{setting.Key}={setting.Value}" }
@@ -129,7 +129,7 @@ internal sealed class EosNodes : IAsyncDisposable
         );
 
     /// <summary>Runs a CLI command with all gateways as endpoints.</summary>
-    public Task<Outcome> CliAsync(params string[] args) => _line.Value.RunAsync(args);
+    public Task<Outcome> CliAsync(params string[] args) => _cli.Value.RunAsync(args);
 
     /// <summary>Returns the value of a key in the node's <c>ns -m</c> output.</summary>
     public async Task<string> NsAsync(int node, string key, bool byProgram = false)
@@ -150,15 +150,15 @@ internal sealed class EosNodes : IAsyncDisposable
             places => places.Length == 2,
             "it has two uplinks"
         );
-        return Places.ToList().FindIndex(place => linked.Contains(place) == isLinked);
+        return Addresses.ToList().FindIndex(place => linked.Contains(place) == isLinked);
     }
 
-    public string Place(int node) => Links?.AddressOf(node) ?? $"127.0.0.1:{_ports[node]}";
+    public string AddressOf(int node) => Links?.AddressOf(node) ?? $"127.0.0.1:{_ports[node]}";
 
     public async ValueTask DisposeAsync()
     {
-        if (_line.IsValueCreated)
-            await _line.Value.DisposeAsync();
+        if (_cli.IsValueCreated)
+            await _cli.Value.DisposeAsync();
         foreach (var node in _nodes)
             await node.DisposeAsync();
         Links?.Dispose();

@@ -13,7 +13,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly List<string> _log = [];
     private System.Diagnostics.Process? _process;
-    private CommandLineInProcess? _line;
+    private CommandLineInProcess? _cli;
 
     public string Data => Path.Combine(_folder.Path, name);
     public string Name => name;
@@ -41,7 +41,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     /// <summary>Starts the node on its data folder and waits until it is up.</summary>
     public async Task StartAsync(params string[] more)
     {
-        await CloseLineAsync();
+        await CloseCliAsync();
         Directory.CreateDirectory(Data);
         var status = Path.Combine(Data, "node.status");
         File.Delete(status);
@@ -73,8 +73,8 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
         _process.EnableRaisingEvents = true;
         _process.Exited += (_, _) =>
             up.TrySetException(new InvalidOperationException($"the node ended with {_process.ExitCode}\n{Log}"));
-        _process.OutputDataReceived += Keep;
-        _process.ErrorDataReceived += Keep;
+        _process.OutputDataReceived += AppendToLog;
+        _process.ErrorDataReceived += AppendToLog;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
         _process.StandardInput.Close();
@@ -112,7 +112,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 
     /// <summary>Runs a CLI command in this process, with the node's keytab.</summary>
     public Task<Outcome> CliAsync(params string[] args) =>
-        (_line ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args);
+        (_cli ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args);
 
     /// <summary>Runs a CLI command in a child process, which takes a second to start.</summary>
     public Task<Outcome> ProgramAsync(params string[] args) => Child.RunAsync("eos-cli.dll", args, Client);
@@ -122,7 +122,7 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await CloseLineAsync();
+        await CloseCliAsync();
         if (_process is { HasExited: false })
             await KillAsync();
         _process?.Dispose();
@@ -139,14 +139,14 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     }
 
     /// <summary>Closes the CLI connection, which would be slow to notice that the old process has exited.</summary>
-    private async Task CloseLineAsync()
+    private async Task CloseCliAsync()
     {
-        if (_line is { } line)
+        if (_cli is { } line)
             await line.DisposeAsync();
-        _line = null;
+        _cli = null;
     }
 
-    private void Keep(object sender, DataReceivedEventArgs e)
+    private void AppendToLog(object sender, DataReceivedEventArgs e)
     {
         if (e.Data is null)
             return;

@@ -46,7 +46,7 @@ public sealed class LongLink : IAsyncDisposable
                     repository,
                 ]
             );
-            await _shell.Heard(line => line == "ready", Limit, "the link");
+            await _shell.WaitForLine(line => line == "ready", Limit, "the link");
         }
 
         var script = $"script{++_scripts}";

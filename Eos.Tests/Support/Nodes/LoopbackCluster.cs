@@ -136,7 +136,7 @@ public sealed class LoopbackCluster : IAsyncDisposable
         if (nodes.Count == 0)
             return;
         AkkaCluster.Get(nodes[0]).Down(address);
-        nodes.ForEach(survivor => LoopbackFailureDetector.Miss(survivor, address));
+        nodes.ForEach(survivor => LoopbackFailureDetector.MarkUnreachable(survivor, address));
     }
 
     /// <summary>Makes a node leave the cluster gracefully.</summary>

@@ -10,9 +10,9 @@ namespace Eos.Tests.Support;
 public sealed class LoopbackFailureDetector(Config config, EventStream events) : FailureDetector
 {
     [ThreadStatic]
-    private static bool _isOfTheDead;
+    private static bool _createUnavailable;
 
-    private readonly DeadlineFailureDetector? _living = _isOfTheDead ? null : new(config, events);
+    private readonly DeadlineFailureDetector? _living = _createUnavailable ? null : new(config, events);
 
     public override bool IsAvailable => _living?.IsAvailable ?? false;
 
@@ -21,12 +21,12 @@ public sealed class LoopbackFailureDetector(Config config, EventStream events) :
     public override void HeartBeat() => _living?.HeartBeat();
 
     /// <summary>Makes <c>node</c> treat the address <c>dead</c> as unreachable from now on.</summary>
-    public static void Miss(ActorSystem node, Address dead)
+    public static void MarkUnreachable(ActorSystem node, Address dead)
     {
         var detectors = AkkaCluster.Get(node).FailureDetector;
         detectors.Remove(dead);
-        _isOfTheDead = true;
+        _createUnavailable = true;
         detectors.Heartbeat(dead); // Creates its detector on this thread.
-        _isOfTheDead = false;
+        _createUnavailable = false;
     }
 }

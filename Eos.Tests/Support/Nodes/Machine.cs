@@ -71,8 +71,8 @@ internal sealed class Machine : IAsyncDisposable
         File.Delete(Of("/var/lib/eos/node.status"));
         _service?.Dispose();
         var service = _service = Child.Start("eos.dll", Local(unit.Split(' ').Skip(1)), Environment);
-        service.OutputDataReceived += Keep;
-        service.ErrorDataReceived += Keep;
+        service.OutputDataReceived += AppendToLog;
+        service.ErrorDataReceived += AppendToLog;
         service.BeginOutputReadLine();
         service.BeginErrorReadLine();
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
@@ -139,7 +139,7 @@ internal sealed class Machine : IAsyncDisposable
         return local;
     }
 
-    private void Keep(object sender, System.Diagnostics.DataReceivedEventArgs line)
+    private void AppendToLog(object sender, System.Diagnostics.DataReceivedEventArgs line)
     {
         lock (_log)
             _log.Add(line.Data ?? "");

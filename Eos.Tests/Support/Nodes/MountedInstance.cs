@@ -77,10 +77,10 @@ public sealed class MountedInstance : IAsyncLifetime
     /// as <c>$A</c> and <c>$B</c> on the mounts, and as <c>$E</c> in the instance.
     /// </summary>
     public Task RunAsync(string lines, [System.Runtime.CompilerServices.CallerLineNumber] int line = 0) =>
-        AskAsync(lines, line);
+        RunForOutputAsync(lines, line);
 
     /// <summary>Runs commands like <see cref="RunAsync"/> and returns their output.</summary>
-    public Task<string> AskAsync(string lines, int line = 0) =>
+    public Task<string> RunForOutputAsync(string lines, int line = 0) =>
         RunScriptAsync(
             $$"""
             export L=$(mktemp -d $PWD/t{{line}}-XXXX); N=${L##*/}; export A=$PWD/a/$N B=$PWD/b/$N E=/eos/dev/$N

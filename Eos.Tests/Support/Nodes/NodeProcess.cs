@@ -17,9 +17,9 @@ public sealed partial class NodeProcess : IAsyncDisposable
     private const int SigTerminate = 15;
 
     private readonly ChildProcess _process;
-    private readonly List<string> _unheard = [];
+    private readonly List<string> _unread = [];
     private readonly SemaphoreSlim _changed = new(0);
-    private readonly ConcurrentQueue<string> _said = new();
+    private readonly ConcurrentQueue<string> _outputLines = new();
 
     private volatile bool _ended;
 
@@ -34,7 +34,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     public int Id => _process.Id;
 
     /// <summary>All lines of stdout and stderr so far.</summary>
-    public IReadOnlyCollection<string> Said => _said;
+    public IReadOnlyCollection<string> OutputLines => _outputLines;
 
     /// <summary>Starts the test assembly as a program with the given arguments.</summary>
     public static NodeProcess StartSelf(string name, params string[] arguments) => StartSelf(name, [], arguments);
@@ -68,7 +68,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
         foreach (var (key, value) in environment)
             info.Environment[key] = value;
         var node = new NodeProcess(name, new ChildProcess { StartInfo = info });
-        node._process.OutputDataReceived += (_, e) => node.Hear(e.Data);
+        node._process.OutputDataReceived += (_, e) => node.OnOutputLine(e.Data);
         node._process.ErrorDataReceived += (_, e) => node.Note(e.Data);
         node._process.Start();
         node._process.BeginOutputReadLine();
@@ -77,7 +77,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>Writes a line to the process's stdin.</summary>
-    public async Task Say(string line)
+    public async Task SendLine(string line)
     {
         await _process.StandardInput.WriteLineAsync(line);
         await _process.StandardInput.FlushAsync();
@@ -87,19 +87,19 @@ public sealed partial class NodeProcess : IAsyncDisposable
     /// Waits for the first unread output line that matches and consumes it; other lines stay unread. Supports only one
     /// caller at a time.
     /// </summary>
-    public async Task<string> Heard(Func<string, bool> wanted, TimeSpan within, string phase)
+    public async Task<string> WaitForLine(Func<string, bool> wanted, TimeSpan within, string phase)
     {
         using var timeout = new CancellationTokenSource(within);
         while (true)
         {
             var ended = _ended; // Read first, so that the last lines are not missed.
-            lock (_unheard)
+            lock (_unread)
             {
-                var at = _unheard.FindIndex(l => wanted(l));
+                var at = _unread.FindIndex(l => wanted(l));
                 if (at >= 0)
                 {
-                    var line = _unheard[at];
-                    _unheard.RemoveAt(at);
+                    var line = _unread[at];
+                    _unread.RemoveAt(at);
                     return line;
                 }
             }
@@ -119,8 +119,8 @@ public sealed partial class NodeProcess : IAsyncDisposable
     /// <summary>Sends a line and waits for a reply that starts with the given prefix.</summary>
     public async Task<string> Ask(string line, string answer, TimeSpan within)
     {
-        await Say(line);
-        return await Heard(l => l.StartsWith(answer, StringComparison.Ordinal), within, line);
+        await SendLine(line);
+        return await WaitForLine(l => l.StartsWith(answer, StringComparison.Ordinal), within, line);
     }
 
     /// <summary>Sends SIGKILL and waits for the process to exit.</summary>
@@ -148,7 +148,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>The user and system CPU time of the process.</summary>
-    public TimeSpan Spent
+    public TimeSpan CpuTime
     {
         get
         {
@@ -163,7 +163,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     /// <summary>Resumes the process with SIGCONT.</summary>
     public void Continue() => Signal(SigContinue);
 
-    public string Transcript() => string.Join('\n', _said.TakeLast(200));
+    public string Transcript() => string.Join('\n', _outputLines.TakeLast(200));
 
     public async ValueTask DisposeAsync()
     {
@@ -175,7 +175,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    private void Hear(string? line)
+    private void OnOutputLine(string? line)
     {
         if (line is null)
         {
@@ -184,8 +184,8 @@ public sealed partial class NodeProcess : IAsyncDisposable
         else
         {
             Note(line);
-            lock (_unheard)
-                _unheard.Add(line);
+            lock (_unread)
+                _unread.Add(line);
         }
         _changed.Release();
     }
@@ -193,7 +193,7 @@ public sealed partial class NodeProcess : IAsyncDisposable
     private void Note(string? line)
     {
         if (line is not null)
-            _said.Enqueue(line);
+            _outputLines.Enqueue(line);
     }
 
     private void Signal(int signal)

@@ -11,7 +11,7 @@ internal sealed partial class Site : IAsyncDisposable
     );
 
     /// <summary>The values of uppercase placeholders. TOKEN and BACKUP hold the last values printed.</summary>
-    public Dictionary<string, string> Meanings { get; } = [];
+    public Dictionary<string, string> Placeholders { get; } = [];
 
     public Machine this[string name] => _machines[name];
 
@@ -60,9 +60,12 @@ internal sealed partial class Site : IAsyncDisposable
             case ["eos", "fs", "add", var node, var path]:
                 return await RunAsync(machine, ["fs", "add", node, this[node].Of(path)]);
             case ["eos", "fs", "replace", var id, var path]:
-                return await RunAsync(machine, ["fs", "replace", Meanings.GetValueOrDefault(id, id), machine.Of(path)]);
+                return await RunAsync(
+                    machine,
+                    ["fs", "replace", Placeholders.GetValueOrDefault(id, id), machine.Of(path)]
+                );
             case ["eos", .. var rest]:
-                return await RunAsync(machine, [.. rest.Select(arg => Meanings.GetValueOrDefault(arg, arg))]);
+                return await RunAsync(machine, [.. rest.Select(arg => Placeholders.GetValueOrDefault(arg, arg))]);
             case ["systemctl", var verb, .., "eos"]:
                 if (verb is "stop" or "disable" or "restart")
                     await machine.StopAsync();
@@ -86,9 +89,9 @@ internal sealed partial class Site : IAsyncDisposable
             $"eos {string.Join(' ', args)} on {machine.Name}: {code}\n{output}{error}\n{machine.Log}"
         );
         if (Token().Match(output) is { Success: true } token)
-            Meanings["TOKEN"] = token.Value;
+            Placeholders["TOKEN"] = token.Value;
         if (Backup().Match(output) is { Success: true } backup)
-            Meanings["BACKUP"] = backup.Value;
+            Placeholders["BACKUP"] = backup.Value;
         return output;
     }
 

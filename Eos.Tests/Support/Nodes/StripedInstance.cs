@@ -43,7 +43,7 @@ public sealed class StripedInstance : IAsyncDisposable
         };
         var system = instance._cluster[0];
         var eos = EosNode.Start(system, [EosNode.Mgm, EosNode.Fst], () => Keys.Current);
-        var way = system.ActorOf(Props.Create(() => new LossyWay(instance, eos.Directories)));
+        var way = system.ActorOf(Props.Create(() => new LossyForwarder(instance, eos.Directories)));
         for (var id = 1; id <= filesystems; id++)
             await instance.AddAsync(eos with { Directories = way }, new FsId((uint)id));
         instance.Client = EosNode.Connect(
@@ -108,7 +108,7 @@ public sealed class StripedInstance : IAsyncDisposable
     }
 
     /// <summary>Returns the filesystems that have a copy of the file on disk.</summary>
-    public ImmutableArray<FsId> Having(FileId file) =>
+    public ImmutableArray<FsId> FilesystemsWithCopy(FileId file) =>
         [.. Enumerable.Range(1, 20).Select(id => new FsId((uint)id)).Where(fs => File.Exists(DiskOf(fs).PathOf(file)))];
 
     public async ValueTask DisposeAsync()
@@ -153,7 +153,7 @@ public sealed class StripedInstance : IAsyncDisposable
     }
 
     /// <summary>Forwards messages from filesystems to directories, and drops one on request.</summary>
-    private sealed class LossyWay(StripedInstance instance, IActorRef directories) : UntypedActor
+    private sealed class LossyForwarder(StripedInstance instance, IActorRef directories) : UntypedActor
     {
         protected override void OnReceive(object message)
         {

@@ -56,9 +56,9 @@ internal sealed class PosixTree
     }
 
     /// <summary>A resolved path: the parent directory, the last name, and the node if it exists.</summary>
-    private readonly record struct Spot(Folder Parent, string Name, Node? Node);
+    private readonly record struct ResolvedPath(Folder Parent, string Name, Node? Node);
 
-    private sealed class No(params Errno[] why) : Exception
+    private sealed class ErrnoException(params Errno[] why) : Exception
     {
         public IReadOnlyList<Errno> Why => why;
     }
@@ -70,7 +70,7 @@ internal sealed class PosixTree
         {
             return ([Errno.None], Run(command));
         }
-        catch (No no)
+        catch (ErrnoException no)
         {
             return (no.Why, "");
         }
@@ -122,29 +122,29 @@ internal sealed class PosixTree
                 MakeLink(c);
                 break;
             case TreeVerb.ChangeMode:
-                Owned(c).Mode = Convert.ToInt32(c.Value, 8);
+                ResolveAsOwner(c).Mode = Convert.ToInt32(c.Value, 8);
                 break;
             case TreeVerb.ChangeOwner:
                 ChangeOwner(c);
                 break;
             case TreeVerb.SetAttribute:
-                Owned(c).Attributes["user.k"] = c.Value;
+                ResolveAsOwner(c).Attributes["user.k"] = c.Value;
                 break;
             case TreeVerb.RemoveAttribute:
-                if (!Owned(c).Attributes.Remove("user.k"))
-                    throw new No(Errno.NoData);
+                if (!ResolveAsOwner(c).Attributes.Remove("user.k"))
+                    throw new ErrnoException(Errno.NoData);
                 break;
             case TreeVerb.List:
                 return List(c);
-            case TreeVerb.Look:
+            case TreeVerb.Stat:
                 try
                 {
-                    if (Followed(c.User, c.Path, looks: true).Node is null)
-                        throw new No(Errno.NoEntry);
+                    if (ResolveFollowingLinks(c.User, c.Path, looks: true).Node is null)
+                        throw new ErrnoException(Errno.NoEntry);
                 }
-                catch (No no) when (no.Why.Contains(Errno.NoEntry))
+                catch (ErrnoException no) when (no.Why.Contains(Errno.NoEntry))
                 {
-                    throw new No(Errno.Fault); // The errno that `eos stat` returns.
+                    throw new ErrnoException(Errno.Fault); // The errno that `eos stat` returns.
                 }
                 break;
         }
@@ -155,7 +155,7 @@ internal sealed class PosixTree
     {
         var at = Find(c.User, c.Path);
         if (at.Node is not null)
-            throw new No(Errno.Exists);
+            throw new ErrnoException(Errno.Exists);
         MustWrite(c.User, at.Parent);
         at.Parent.Entries[at.Name] = new Folder
         {
@@ -169,21 +169,21 @@ internal sealed class PosixTree
     {
         var at = Find(c.User, c.Path);
         if (at.Node is null)
-            throw new No(Errno.NoEntry);
+            throw new ErrnoException(Errno.NoEntry);
         if (at.Node is not Folder folder)
-            throw new No(Errno.NotADirectory);
+            throw new ErrnoException(Errno.NotADirectory);
         if (!MayWrite(c.User, at.Parent))
-            throw new No(Errno.NotPermitted);
+            throw new ErrnoException(Errno.NotPermitted);
         if (folder.Entries.Count > 0)
-            throw new No(Errno.NotEmpty);
+            throw new ErrnoException(Errno.NotEmpty);
         at.Parent.Entries.Remove(at.Name);
     }
 
     private void Touch(TreeCommand c)
     {
-        var at = Followed(c.User, c.Path);
+        var at = ResolveFollowingLinks(c.User, c.Path);
         if (at.Node is Folder)
-            throw new No(Errno.IsADirectory);
+            throw new ErrnoException(Errno.IsADirectory);
         MustWrite(c.User, at.Parent);
         at.Parent.Entries.TryAdd(at.Name, new Leaf { Uid = c.User });
     }
@@ -192,9 +192,9 @@ internal sealed class PosixTree
     {
         var at = Find(c.User, c.Path);
         if (at.Node is null)
-            throw new No(Errno.NoEntry);
+            throw new ErrnoException(Errno.NoEntry);
         if (at.Node is Folder)
-            throw new No(Errno.IsADirectory);
+            throw new ErrnoException(Errno.IsADirectory);
         MustWrite(c.User, at.Parent);
         at.Parent.Entries.Remove(at.Name);
     }
@@ -204,15 +204,15 @@ internal sealed class PosixTree
     {
         var from = Find(c.User, c.Path);
         if (from.Node is null)
-            throw new No(Errno.NoEntry);
-        Spot to;
+            throw new ErrnoException(Errno.NoEntry);
+        ResolvedPath to;
         try
         {
             to = Find(c.User, c.Other);
         }
-        catch (No no) when (!MayWrite(c.User, from.Parent))
+        catch (ErrnoException no) when (!MayWrite(c.User, from.Parent))
         {
-            throw new No([.. no.Why, Errno.NotPermitted]);
+            throw new ErrnoException([.. no.Why, Errno.NotPermitted]);
         }
         var why = new List<Errno>(); // Any of several applicable errors is acceptable.
         if (from.Node is Folder moved && IsWithin(to.Parent, moved))
@@ -222,7 +222,7 @@ internal sealed class PosixTree
         if (to.Node is not null && !ReferenceEquals(from.Node, to.Node))
             why.Add(from.Node is Folder && to.Node is not Folder ? Errno.NotADirectory : Errno.Exists);
         if (why.Count > 0)
-            throw new No([.. why]);
+            throw new ErrnoException([.. why]);
         if (ReferenceEquals(from.Node, to.Node))
             return;
         from.Parent.Entries.Remove(from.Name);
@@ -233,39 +233,41 @@ internal sealed class PosixTree
     {
         var at = Find(c.User, c.Path);
         if (at.Node is not null)
-            throw new No(Errno.Exists);
+            throw new ErrnoException(Errno.Exists);
         MustWrite(c.User, at.Parent);
         at.Parent.Entries[at.Name] = new Link { Uid = c.User, Target = c.Other };
     }
 
     private void ChangeOwner(TreeCommand c)
     {
-        var at = Entered(c);
+        var at = ResolveWithSearchCheck(c);
         if (at.Node is null)
-            throw new No(Errno.NoEntry);
+            throw new ErrnoException(Errno.NoEntry);
         if (c.User != 0)
-            throw new No(Errno.NotPermitted);
+            throw new ErrnoException(Errno.NotPermitted);
         at.Node.Uid = uint.Parse(c.Value, System.Globalization.CultureInfo.InvariantCulture);
     }
 
     private string List(TreeCommand c)
     {
-        Spot at;
+        ResolvedPath at;
         try
         {
-            at = Followed(c.User, c.Path, looks: true);
+            at = ResolveFollowingLinks(c.User, c.Path, looks: true);
         }
-        catch (No no) when (Find(c.User, c.Path).Node is Link)
+        catch (ErrnoException no) when (Find(c.User, c.Path).Node is Link)
         {
-            throw new No([.. no.Why, Errno.None]); // A dangling link may be listed itself.
+            throw new ErrnoException([.. no.Why, Errno.None]); // A dangling link may be listed itself.
         }
         switch (at.Node)
         {
             case null:
-                throw new No(Find(c.User, c.Path).Node is Link ? [Errno.NoEntry, Errno.None] : [Errno.NoEntry]);
+                throw new ErrnoException(
+                    Find(c.User, c.Path).Node is Link ? [Errno.NoEntry, Errno.None] : [Errno.NoEntry]
+                );
             case Folder folder:
                 if (!May(c.User, folder, 0b101))
-                    throw new No(Errno.AccessDenied);
+                    throw new ErrnoException(Errno.AccessDenied);
                 return string.Concat(folder.Entries.Keys.Select(name => name + "\n"));
             default:
                 // Prints the given name, also for a link to a file.
@@ -274,34 +276,37 @@ internal sealed class PosixTree
     }
 
     /// <summary>Resolves the command's path, and fails unless the user is the owner or root.</summary>
-    private Node Owned(TreeCommand c)
+    private Node ResolveAsOwner(TreeCommand c)
     {
-        var at = Entered(c);
+        var at = ResolveWithSearchCheck(c);
         if (at.Node is null)
-            throw new No(Errno.NoEntry);
+            throw new ErrnoException(Errno.NoEntry);
         if (c.User != 0 && c.User != at.Node.Uid)
-            throw new No(Errno.NotPermitted);
+            throw new ErrnoException(Errno.NotPermitted);
         return at.Node;
     }
 
     /// <summary>
     /// Resolves the command's path. Without search permission on the parent, fails with any of several errnos.
     /// </summary>
-    private Spot Entered(TreeCommand c)
+    private ResolvedPath ResolveWithSearchCheck(TreeCommand c)
     {
-        var at = Followed(c.User, c.Path);
-        return May(c.User, at.Parent, 0b001) ? at : throw new No(Errno.AccessDenied, Errno.NotPermitted, Errno.NoEntry);
+        var at = ResolveFollowingLinks(c.User, c.Path);
+        return May(c.User, at.Parent, 0b001)
+            ? at
+            : throw new ErrnoException(Errno.AccessDenied, Errno.NotPermitted, Errno.NoEntry);
     }
 
-    private Spot Find(uint user, string path) => Find(user, path, follow: false, looks: false, 0);
+    private ResolvedPath Find(uint user, string path) => Find(user, path, follow: false, looks: false, 0);
 
-    private Spot Followed(uint user, string path, bool looks = false) => Find(user, path, follow: true, looks, 0);
+    private ResolvedPath ResolveFollowingLinks(uint user, string path, bool looks = false) =>
+        Find(user, path, follow: true, looks, 0);
 
     /// <param name="looks">True to check access to the last directory now. Writes need another errno.</param>
-    private Spot Find(uint user, string path, bool follow, bool looks, int links)
+    private ResolvedPath Find(uint user, string path, bool follow, bool looks, int links)
     {
         if (links > MaxLinks)
-            throw new No(Errno.Loop);
+            throw new ErrnoException(Errno.Loop);
         var at = _top;
         var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         for (var i = 0; i < names.Length; i++)
@@ -309,19 +314,19 @@ internal sealed class PosixTree
             var isLast = i == names.Length - 1;
             var node = at.Entries.GetValueOrDefault(names[i]);
             if ((!isLast || looks || (follow && node is Link)) && !May(user, at, 0b001))
-                throw new No(Errno.AccessDenied);
+                throw new ErrnoException(Errno.AccessDenied);
             if (node is Link link && (!isLast || follow))
                 return Find(user, link.Target + "/" + string.Join('/', names[(i + 1)..]), follow, looks, links + 1);
             if (isLast)
-                return new Spot(at, names[i], node);
+                return new ResolvedPath(at, names[i], node);
             at = node switch
             {
                 Folder next => next,
-                null => throw new No(Errno.NoEntry),
-                _ => throw new No(Errno.NotADirectory),
+                null => throw new ErrnoException(Errno.NoEntry),
+                _ => throw new ErrnoException(Errno.NotADirectory),
             };
         }
-        return new Spot(_top, "", _top);
+        return new ResolvedPath(_top, "", _top);
     }
 
     private static bool IsWithin(Folder folder, Folder above) =>
@@ -330,7 +335,7 @@ internal sealed class PosixTree
     private static void MustWrite(uint user, Folder folder)
     {
         if (!MayWrite(user, folder))
-            throw new No(Errno.NotPermitted);
+            throw new ErrnoException(Errno.NotPermitted);
     }
 
     private static bool MayWrite(uint user, Folder folder) => May(user, folder, 0b011);

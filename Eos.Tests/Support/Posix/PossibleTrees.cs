@@ -18,7 +18,7 @@ internal sealed class PossibleTrees
     public int Unknown { get; private set; }
 
     /// <summary>Records a command's outcome. Returns the mismatch, or null if the outcome is valid.</summary>
-    public string? Told(TreeCommand command, Outcome outcome)
+    public string? RecordOutcome(TreeCommand command, Outcome outcome)
     {
         var code = (Errno)outcome.Code;
         var before = _trees.Select(tree => tree.Copy()).ToList();
@@ -48,7 +48,7 @@ internal sealed class PossibleTrees
     }
 
     /// <summary>Returns null if a full listing matches a possible tree, or else the mismatch.</summary>
-    public string? Fault(IReadOnlyList<string> found) =>
+    public string? FindMismatch(IReadOnlyList<string> found) =>
         _trees.Any(tree => tree.All.SequenceEqual(found))
             ? null
             : $"found\n{string.Join('\n', found)}\nexpected\n{string.Join("\nor\n", _trees.Select(tree => string.Join('\n', tree.All)))}";

@@ -16,7 +16,7 @@ internal enum TreeVerb
     SetAttribute,
     RemoveAttribute,
     List,
-    Look,
+    Stat,
 }
 
 /// <summary>A command that a user runs on a small tree.</summary>
@@ -44,7 +44,7 @@ internal sealed record TreeCommand(TreeVerb Verb, uint User, string Path, string
             (1, Gen.Constant(TreeVerb.SetAttribute)),
             (1, Gen.Constant(TreeVerb.RemoveAttribute)),
             (3, Gen.Constant(TreeVerb.List)),
-            (2, Gen.Constant(TreeVerb.Look))
+            (2, Gen.Constant(TreeVerb.Stat))
         )
         from user in Gen.Frequency<uint>((3, Gen.Constant(0u)), (2, Gen.Constant(4007u)), (1, Gen.Constant(4008u)))
         from path in Paths

@@ -34,17 +34,17 @@ internal sealed class Clients(World world) : ISimClients
 
     private void Next(TimeSpan until)
     {
-        if (world.Agenda.Now >= until)
+        if (world.Scheduler.Now >= until)
             return;
-        var target = _leader is { } l && world.Chances.Of(0.8) ? world.Member(l) : world.Chances.Pick(world.Members);
+        var target = _leader is { } l && world.Random.Chance(0.8) ? world.Member(l) : world.Random.Pick(world.Members);
         if (target.Up)
         {
             var tag = ++_tag;
             var op = new Op
             {
-                IsWrite = world.Chances.Of(0.5),
-                Key = "k" + world.Chances.Below(4),
-                Called = world.Agenda.Now,
+                IsWrite = world.Random.Chance(0.5),
+                Key = "k" + world.Random.Below(4),
+                Called = world.Scheduler.Now,
                 At = target.Id,
             };
             _ops[tag] = op;
@@ -58,18 +58,18 @@ internal sealed class Clients(World world) : ISimClients
                 target.Request(now => new AskRead(now, tag));
             }
         }
-        world.Agenda.After(world.Film.Pace(world.Chances), () => Next(until));
+        world.Scheduler.After(world.Scenario.Pace(world.Random), () => Next(until));
     }
 
     public ISimState Machine(byte[]? snapshot) => new SimRegisters(snapshot);
 
-    public object Look(ISimState machine, ulong tag) =>
+    public object Query(ISimState machine, ulong tag) =>
         ((SimRegisters)machine).Values.GetValueOrDefault(_ops.TryGetValue(tag, out var op) ? op.Key : "");
 
     public void Written(ulong tag, object? outcome)
     {
         if (_ops.TryGetValue(tag, out var op))
-            op.Answered ??= world.Agenda.Now;
+            op.Answered ??= world.Scheduler.Now;
     }
 
     public void Read(ulong tag, object value)
@@ -77,7 +77,7 @@ internal sealed class Clients(World world) : ISimClients
         if (!_ops.TryGetValue(tag, out var op) || op.Answered is not null)
             return;
         op.Value = (long)value;
-        op.Answered = world.Agenda.Now;
+        op.Answered = world.Scheduler.Now;
     }
 
     public void NotTaken(ulong tag, MemberId? leader)

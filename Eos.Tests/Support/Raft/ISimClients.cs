@@ -26,7 +26,7 @@ internal interface ISimClients
     void Start(TimeSpan until);
 
     /// <summary>Evaluates the query with the given tag on a state machine.</summary>
-    object Look(ISimState machine, ulong tag);
+    object Query(ISimState machine, ulong tag);
 
     void Written(ulong tag, object? outcome);
 

@@ -24,7 +24,7 @@ internal static class LeaderLoss
             .. Enumerable
                 .Range(1, (kills + KillsOfAGroup - 1) / KillsOfAGroup)
                 .AsParallel()
-                .SelectMany(seed => OfOne((ulong)seed, settings, asked))
+                .SelectMany(seed => MeasureGroup((ulong)seed, settings, asked))
                 .Order(),
         ];
 
@@ -43,12 +43,12 @@ internal static class LeaderLoss
             );
     }
 
-    private static List<TimeSpan> OfOne(ulong seed, RaftSettings settings, bool asked)
+    private static List<TimeSpan> MeasureGroup(ulong seed, RaftSettings settings, bool asked)
     {
         // Keep the log short, because the simulated disk scans all of it.
-        var film = new Film(
+        var film = new RaftScenario(
             seed,
-            Plot.Users,
+            FaultProfile.Users,
             Voters: 3,
             Drops: 0,
             Users: w => new Clients(w),
@@ -64,20 +64,20 @@ internal static class LeaderLoss
         var leader = Await(world);
         while (times.Count < KillsOfAGroup)
         {
-            Pass(world, settings.ElectionMax + world.Chances.Between(0, settings.ElectionMax.TotalMilliseconds));
+            Pass(world, settings.ElectionMax + world.Random.Between(0, settings.ElectionMax.TotalMilliseconds));
             leader = Await(world);
-            var killed = world.Agenda.Now;
+            var killed = world.Scheduler.Now;
             if (asked)
                 leader.Input(new Retire(leader.Now, ISimClients.NoTag));
             else
                 leader.Crash();
             // A member that stalls for a while may miss the request.
-            while (asked && Find(world, leader) is null && world.Agenda.Now < killed + settings.ElectionMax)
-                world.Agenda.Step();
+            while (asked && Find(world, leader) is null && world.Scheduler.Now < killed + settings.ElectionMax)
+                world.Scheduler.Step();
             if (asked && Find(world, leader) is null)
                 leader.Crash();
             Await(world, leader);
-            times.Add(world.Agenda.Now - killed);
+            times.Add(world.Scheduler.Now - killed);
             if (leader.Up)
                 leader.Crash();
             leader.Boot();
@@ -87,12 +87,12 @@ internal static class LeaderLoss
 
     private static SimMember Await(World world, SimMember? notThis = null)
     {
-        var end = world.Agenda.Now + Timeout;
-        while (world.Agenda.Now < end)
+        var end = world.Scheduler.Now + Timeout;
+        while (world.Scheduler.Now < end)
         {
             if (Find(world, notThis) is { } leader)
                 return leader;
-            world.Agenda.Step();
+            world.Scheduler.Step();
         }
         throw new Violation(
             $"nobody leads for {Timeout}: "
@@ -111,8 +111,8 @@ internal static class LeaderLoss
 
     private static void Pass(World world, TimeSpan time)
     {
-        var end = world.Agenda.Now + time;
-        while (world.Agenda.Now < end)
-            world.Agenda.Step();
+        var end = world.Scheduler.Now + time;
+        while (world.Scheduler.Now < end)
+            world.Scheduler.Step();
     }
 }

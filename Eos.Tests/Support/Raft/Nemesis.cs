@@ -9,101 +9,104 @@ internal sealed class Nemesis(World world)
     private readonly HashSet<(MemberId, Term)> _late = [];
     private TimeSpan _until;
 
-    private Chances Chances => world.Chances;
+    private SimRandom Random => world.Random;
 
     public void Start(TimeSpan until)
     {
         _until = until;
-        Accidents();
-        switch (world.Film.Plot)
+        InjectRandomFaults();
+        switch (world.Scenario.Profile)
         {
-            case Plot.Restarts:
-                Often(100, 400, () => NotHeard(200, 500, oneWay: false));
+            case FaultProfile.Restarts:
+                Repeat(100, 400, () => CutOffFollower(200, 500, oneWay: false));
                 break;
-            case Plot.HandOvers:
-                Often(20, 200, HandOver);
+            case FaultProfile.HandOvers:
+                Repeat(20, 200, HandOver);
                 break;
-            case Plot.Clocks:
-                Often(300, 900, () =>
+            case FaultProfile.Clocks:
+                Repeat(300, 900, () =>
                     world.Net.Split(
                         [.. world.Members.Where(m => m == world.Leader).Select(m => m.Id)],
                         oneWay: false,
-                        Chances.Between(200, 500)
+                        Random.Between(200, 500)
                     )
                 );
                 break;
-            case Plot.Memberships:
-                Often(10, 80, Rearrange);
+            case FaultProfile.Memberships:
+                Repeat(10, 80, Rearrange);
                 break;
         }
     }
 
-    private bool Over => world.Agenda.Now >= _until;
+    private bool Over => world.Scheduler.Now >= _until;
 
     /// <summary>Returns the extra network delay for a message.</summary>
-    public TimeSpan HoldsUp(MemberId from, IPeerMessage message) =>
-        world.Film.Plot switch
+    public TimeSpan ExtraDelay(MemberId from, IPeerMessage message) =>
+        world.Scenario.Profile switch
         {
-            Plot.Elections when message is AskVote && _late.Contains((from, message.Term)) => Chances.Between(60, 380),
-            Plot.HandOvers when message is StandNow or AskVote { ByTransfer: true } && Chances.Of(0.3) =>
-                Chances.Between(20, 300),
+            FaultProfile.Elections when message is AskVote && _late.Contains((from, message.Term)) => Random.Between(
+                60,
+                380
+            ),
+            FaultProfile.HandOvers when message is StandNow or AskVote { ByTransfer: true } && Random.Chance(0.3) =>
+                Random.Between(20, 300),
             _ => TimeSpan.Zero,
         };
 
-    public void Sees(MemberId from, MemberId to, IPeerMessage message)
+    public void OnSend(MemberId from, MemberId to, IPeerMessage message)
     {
         if (Over)
             return;
-        switch (world.Film.Plot, message)
+        switch (world.Scenario.Profile, message)
         {
-            case (Plot.Restarts, AskPreVote or AskVote) when Chances.Of(0.5):
+            case (FaultProfile.Restarts, AskPreVote or AskVote) when Random.Chance(0.5):
                 // Restart the voter, so that it loses the time of the leader's last heartbeat.
-                world.Agenda.After(Chances.Between(0, 3), () => Bounce(world.Member(to), 0.2, 2));
+                world.Scheduler.After(Random.Between(0, 3), () => Bounce(world.Member(to), 0.2, 2));
                 break;
-            case (Plot.Elections, AskVote) when Chances.Of(0.3):
+            case (FaultProfile.Elections, AskVote) when Random.Chance(0.3):
                 _late.Add((from, message.Term));
                 break;
-            case (Plot.Elections, Vote { Granted: true }) when Chances.Of(0.5):
+            case (FaultProfile.Elections, Vote { Granted: true }) when Random.Chance(0.5):
                 // The voter crashes with its vote in flight and restarts before a late request. Its leader is cut off.
-                world.Net.Split([to], oneWay: true, Chances.Between(100, 500));
-                world.Agenda.After(Chances.Between(0, 5), () => Bounce(world.Member(from), 1, 6));
+                world.Net.Split([to], oneWay: true, Random.Between(100, 500));
+                world.Scheduler.After(Random.Between(0, 5), () => Bounce(world.Member(from), 1, 6));
                 break;
-            case (Plot.Elections, Append { Batches.IsEmpty: true }) when Chances.Of(0.1):
+            case (FaultProfile.Elections, Append { Batches.IsEmpty: true }) when Random.Chance(0.1):
                 // The leader has its marker entry only on its own disk.
-                world.Net.Split([from], oneWay: false, Chances.Between(30, 120));
-                world.Agenda.After(Chances.Between(8, 60), () => Bounce(world.Member(from), 1, 40));
+                world.Net.Split([from], oneWay: false, Random.Between(30, 120));
+                world.Scheduler.After(Random.Between(8, 60), () => Bounce(world.Member(from), 1, 40));
                 break;
-            case (Plot.Elections, Append) when Chances.Of(0.15):
+            case (FaultProfile.Elections, Append) when Random.Chance(0.15):
                 // The leader has replicated part of its log to one or two members, and this append to none.
-                world.Net.Split([from], oneWay: false, Chances.Between(60, 300));
-                world.Agenda.After(Chances.Between(1, 60), () => Bounce(world.Member(from), 1, 100));
+                world.Net.Split([from], oneWay: false, Random.Between(60, 300));
+                world.Scheduler.After(Random.Between(1, 60), () => Bounce(world.Member(from), 1, 100));
                 break;
-            case (Plot.Alone, Append) when Chances.Of(0.1):
-                world.Agenda.After(Chances.Between(0, 20), () => Bounce(world.Member(from), 1, 10));
+            case (FaultProfile.Alone, Append) when Random.Chance(0.1):
+                world.Scheduler.After(Random.Between(0, 20), () => Bounce(world.Member(from), 1, 10));
                 break;
-            case (Plot.HandOvers, StandNow) when Chances.Of(0.5):
-                world.Agenda.After(Chances.Between(0, 15), () =>
-                    world.Net.Split([from], oneWay: Chances.Of(0.3), Chances.Between(100, 500))
+            case (FaultProfile.HandOvers, StandNow) when Random.Chance(0.5):
+                world.Scheduler.After(Random.Between(0, 15), () =>
+                    world.Net.Split([from], oneWay: Random.Chance(0.3), Random.Between(100, 500))
                 );
                 break;
         }
     }
 
-    private void Often(double fromMs, double toMs, Action what)
+    private void Repeat(double fromMs, double toMs, Action what)
     {
         if (Over)
             return;
         what();
-        world.Agenda.After(Chances.Between(fromMs, toMs), () => Often(fromMs, toMs, what));
+        world.Scheduler.After(Random.Between(fromMs, toMs), () => Repeat(fromMs, toMs, what));
     }
 
     /// <summary>Cuts the link from the leader to one follower.</summary>
-    private void NotHeard(double fromMs, double toMs, bool oneWay)
+    private void CutOffFollower(double fromMs, double toMs, bool oneWay)
     {
         if (world.Leader is not { } leader)
             return;
-        var follower = Chances.Pick(world.Members).Id;
-        var time = Chances.Between(fromMs, toMs);
+        var follower = Random.Pick(world.Members).Id;
+        var time = Random.Between(fromMs, toMs);
         world.Net.Cut(leader.Id, follower, time);
         if (!oneWay)
             world.Net.Cut(follower, leader.Id, time);
@@ -112,7 +115,7 @@ internal sealed class Nemesis(World world)
     private void HandOver()
     {
         if (world.Leader is { Paused: false } leader)
-            leader.Input(new Transfer(leader.Now, ISimClients.NoTag, Chances.Pick(world.Members).Id));
+            leader.Input(new Transfer(leader.Now, ISimClients.NoTag, Random.Pick(world.Members).Id));
     }
 
     private void Rearrange()
@@ -126,16 +129,16 @@ internal sealed class Nemesis(World world)
                 new ChangeMembership(
                     leader.Now,
                     ISimClients.NoTag,
-                    (Change)Chances.Below(4),
-                    Chances.Pick(world.Members).Id
+                    (Change)Random.Below(4),
+                    Random.Pick(world.Members).Id
                 )
             );
-        if (Chances.Of(0.1))
-            SplitAnyhow(oneWay: false, Chances.Between(100, 900));
+        if (Random.Chance(0.1))
+            SplitRandomly(oneWay: false, Random.Between(100, 900));
     }
 
-    private void SplitAnyhow(bool oneWay, TimeSpan time) =>
-        world.Net.Split(world.Members.Where(_ => Chances.Of(0.5)).Select(m => m.Id).ToHashSet(), oneWay, time);
+    private void SplitRandomly(bool oneWay, TimeSpan time) =>
+        world.Net.Split(world.Members.Where(_ => Random.Chance(0.5)).Select(m => m.Id).ToHashSet(), oneWay, time);
 
     /// <summary>Crashes a member and restarts it after a random delay.</summary>
     private void Bounce(SimMember victim, double fromMs, double toMs)
@@ -143,60 +146,60 @@ internal sealed class Nemesis(World world)
         if (Over || !victim.Up)
             return;
         victim.Crash();
-        world.Agenda.After(Chances.Between(fromMs, toMs), () =>
+        world.Scheduler.After(Random.Between(fromMs, toMs), () =>
         {
             if (!victim.Up)
                 victim.Boot();
         });
     }
 
-    private void Accidents()
+    private void InjectRandomFaults()
     {
         if (Over)
             return;
-        var victim = Chances.Pick(world.Members);
-        switch (Chances.Below(10))
+        var victim = Random.Pick(world.Members);
+        switch (Random.Below(10))
         {
             case 0 or 1:
-                if (Chances.Of(0.4))
+                if (Random.Chance(0.4))
                     Bounce(victim, 1, 20);
                 else
                     Bounce(victim, 20, 1500);
                 break;
             case 2 or 3 when victim.Up:
                 victim.Pause();
-                world.Agenda.After(Chances.Between(20, 1500), victim.Resume);
+                world.Scheduler.After(Random.Between(20, 1500), victim.Resume);
                 break;
             case 4:
-                SplitAnyhow(oneWay: Chances.Of(0.4), Chances.Between(50, 1500));
+                SplitRandomly(oneWay: Random.Chance(0.4), Random.Between(50, 1500));
                 break;
             case 5 when victim is { Up: true, Paused: false }:
                 victim.Input(
                     new ChangeMembership(
                         victim.Now,
                         ISimClients.NoTag,
-                        (Change)Chances.Below(4),
-                        Chances.Pick(world.Members).Id
+                        (Change)Random.Below(4),
+                        Random.Pick(world.Members).Id
                     )
                 );
                 break;
             case 6 when victim is { Up: true, Paused: false }:
-                victim.Input(new Transfer(victim.Now, ISimClients.NoTag, Chances.Pick(world.Members).Id));
+                victim.Input(new Transfer(victim.Now, ISimClients.NoTag, Random.Pick(world.Members).Id));
                 break;
             case 7 when world.Leader is { } leader:
                 leader.Pause();
-                world.Agenda.After(Chances.Between(100, 1500), leader.Resume);
+                world.Scheduler.After(Random.Between(100, 1500), leader.Resume);
                 break;
             case 8 when world.Leader is { } leader:
                 Bounce(leader, 20, 800);
                 break;
             case 9:
-                NotHeard(300, 1500, oneWay: true);
+                CutOffFollower(300, 1500, oneWay: true);
                 break;
         }
-        world.Agenda.After(
-            world.Film.Plot == Plot.Users ? Chances.Between(500, 2_500) : Chances.Between(50, 500),
-            Accidents
+        world.Scheduler.After(
+            world.Scenario.Profile == FaultProfile.Users ? Random.Between(500, 2_500) : Random.Between(50, 500),
+            InjectRandomFaults
         );
     }
 }

@@ -22,7 +22,7 @@ internal sealed class Net(World world)
 
     public void Cut(MemberId from, MemberId to, TimeSpan time)
     {
-        var until = world.Agenda.Now + time;
+        var until = world.Scheduler.Now + time;
         if (!_cutUntil.TryGetValue((from, to), out var known) || known < until)
             _cutUntil[(from, to)] = until;
     }
@@ -31,28 +31,28 @@ internal sealed class Net(World world)
 
     public void Send(MemberId from, MemberId to, IPeerMessage message)
     {
-        world.Nemesis.Sees(from, to, message);
-        var copies = world.Chances.Of(0.02) ? 2 : 1;
+        world.Nemesis.OnSend(from, to, message);
+        var copies = world.Random.Chance(0.02) ? 2 : 1;
         for (var i = 0; i < copies; i++)
         {
-            if (world.Chances.Of(world.Film.Drops))
+            if (world.Random.Chance(world.Scenario.Drops))
                 continue;
-            var delay = world.Chances.Of(world.Film.Late)
-                ? world.Chances.Between(5, 600)
-                : world.Chances.Between(0.3, 8);
-            world.Agenda.After(delay + world.Nemesis.HoldsUp(from, message), () => Arrive(from, to, message));
+            var delay = world.Random.Chance(world.Scenario.Late)
+                ? world.Random.Between(5, 600)
+                : world.Random.Between(0.3, 8);
+            world.Scheduler.After(delay + world.Nemesis.ExtraDelay(from, message), () => Arrive(from, to, message));
         }
     }
 
     private void Arrive(MemberId from, MemberId to, IPeerMessage message)
     {
-        if (_cutUntil.TryGetValue((from, to), out var until) && world.Agenda.Now < until)
+        if (_cutUntil.TryGetValue((from, to), out var until) && world.Scheduler.Now < until)
             return;
         var target = world.Member(to);
         if (!target.Up)
             return;
         if (target.Paused)
-            world.Agenda.After(TimeSpan.FromMilliseconds(7), () => Arrive(from, to, message));
+            world.Scheduler.After(TimeSpan.FromMilliseconds(7), () => Arrive(from, to, message));
         else
             target.Input(new Received(target.Now, from, world.Rules.Deliver(message, target.Now)));
     }

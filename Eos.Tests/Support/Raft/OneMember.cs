@@ -49,20 +49,22 @@ internal sealed class OneMember
         return step.Effects;
     }
 
-    public IReadOnlyList<Effect> Hears(MemberId from, IPeerMessage message) =>
+    public IReadOnlyList<Effect> Receives(MemberId from, IPeerMessage message) =>
         Do(now => new Received(now, from, message));
 
     /// <summary>Delivers a message and returns the member's reply.</summary>
     public T Answers<T>(MemberId from, IPeerMessage message)
         where T : IPeerMessage =>
-        Assert.Single(Hears(from, message).OfType<Send>().Where(e => e.To == from).Select(e => e.Message).OfType<T>());
+        Assert.Single(
+            Receives(from, message).OfType<Send>().Where(e => e.To == from).Select(e => e.Message).OfType<T>()
+        );
 
     /// <summary>Reports the whole log as persisted.</summary>
     public void Store() => Do(now => new Stored(now, State.Log.Last));
 
     /// <summary>Delivers a follower's acknowledgement of all entries up to the index.</summary>
-    public IReadOnlyList<Effect> Has(MemberId follower, LogIndex upTo) =>
-        Hears(follower, new Appended(State.Term, upTo, Now));
+    public IReadOnlyList<Effect> AcknowledgedBy(MemberId follower, LogIndex upTo) =>
+        Receives(follower, new Appended(State.Term, upTo, Now));
 
     /// <summary>Makes the member follow a leader and store its entries, one per batch.</summary>
     public void Follows(MemberId leader, Term term, LogPosition previous, int entries, LogIndex committed)
@@ -71,26 +73,26 @@ internal sealed class OneMember
             .Range(1, entries)
             .Select(i => RaftLogs.Batch(term.Value, previous.Index.Value + (ulong)i))
             .ToImmutableArray();
-        Hears(leader, new Append(term, previous, batches, committed, Now));
+        Receives(leader, new Append(term, previous, batches, committed, Now));
         Store();
     }
 
     /// <summary>Lets the election timeout expire and makes the member a candidate.</summary>
-    public void Stands()
+    public void BecomesCandidate()
     {
         Pass(State.Settings.ElectionMax * 2);
         Do(now => new Tick(now));
-        Hears(Second, new PreVote(State.Term.Next, Granted: true));
+        Receives(Second, new PreVote(State.Term.Next, Granted: true));
         Assert.Equal(RoleKind.Candidate, State.Role);
     }
 
     /// <summary>Elects the member and commits its marker entry.</summary>
     public void Leads()
     {
-        Stands();
-        Hears(Second, new Vote(State.Term, Granted: true, Veto: false));
+        BecomesCandidate();
+        Receives(Second, new Vote(State.Term, Granted: true, Veto: false));
         Store();
-        Has(Second, Last);
+        AcknowledgedBy(Second, Last);
         Assert.Equal((RoleKind.Leader, Last), (State.Role, State.Committed));
     }
 
@@ -100,7 +102,7 @@ internal sealed class OneMember
         for (var i = 0; i < entries; i++)
             Do(now => new Propose(now, (ulong)i, 1, new byte[8]));
         Store();
-        Has(Second, Last);
+        AcknowledgedBy(Second, Last);
         Assert.Equal(Last, State.Committed);
     }
 

@@ -9,7 +9,7 @@ internal static class RaftLogs
 {
     public static readonly RaftLogIdentity Owner = new("cluster", new MemberId("a:7777"));
 
-    public static readonly RaftLogSettings Knobs = new(
+    public static readonly RaftLogSettings LogSettings = new(
         TimeSpan.FromMilliseconds(20),
         256 << 10,
         TimeSpan.FromMilliseconds(50),
@@ -23,7 +23,7 @@ internal static class RaftLogs
             file,
             Owner,
             create,
-            Knobs,
+            LogSettings,
             health
                 ?? (
                     e =>

@@ -14,7 +14,7 @@ internal class Rules
     public virtual bool Holds(RaftState state, Instant now) => Lease.Holds(state, now);
 
     /// <summary>Creates, from a seed, a scenario that exposes this mutant's bug.</summary>
-    public virtual Func<ulong, Film> Film => Raft.Film.Of;
+    public virtual Func<ulong, RaftScenario> CreateScenario => Raft.RaftScenario.Of;
 
     /// <summary>Whether effects run before the writes that they depend on are on disk.</summary>
     public virtual bool IgnoresBarriers => false;

@@ -18,12 +18,15 @@ internal static class SimChaos
         }
         var (seeds, minutes) = args switch
         {
-            [] => (Films.Seeds(1), 1),
+            [] => (RaftScenarios.Seeds(1), 1),
             ["--minutes", var n] when double.TryParse(n, CultureInfo.InvariantCulture, out var m) && m > 0 => (
-                Films.Seeds(1),
+                RaftScenarios.Seeds(1),
                 m
             ),
-            ["--seeds", var range] when Range(range) is var (a, b) => (Films.Seeds(a, b), double.PositiveInfinity),
+            ["--seeds", var range] when Range(range) is var (a, b) => (
+                RaftScenarios.Seeds(a, b),
+                double.PositiveInfinity
+            ),
             _ => (null, 0),
         };
         if (seeds is null)
@@ -36,7 +39,7 @@ internal static class SimChaos
             ? new CancellationTokenSource(TimeSpan.FromMinutes(minutes))
             : new CancellationTokenSource();
         var last = 0L;
-        var failure = Films.Show(
+        var failure = RaftScenarios.Run(
             seeds,
             done =>
             {

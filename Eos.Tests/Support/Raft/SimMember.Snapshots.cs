@@ -45,7 +45,7 @@ internal sealed partial class SimMember
         _world.Net.Send(Id, s.To, new SnapshotChunk(State.Term, held.Info, offset, piece, 0, s.SentAt));
     }
 
-    private void Keep(KeepChunk k)
+    private void StoreChunk(KeepChunk k)
     {
         var chunk = k.Chunk;
         if (_incoming is null || _incoming.Value.Position != chunk.Snapshot.Position)

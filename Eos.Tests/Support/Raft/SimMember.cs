@@ -31,7 +31,7 @@ internal sealed partial class SimMember
     private Membership _membership;
     private readonly Queue<IInput> _inputs = new();
     private bool _stepping;
-    private int _life;
+    private int _incarnation;
     private (LogPosition Position, byte[] Bytes)? _incoming;
     private readonly Dictionary<ulong, (LogIndex First, LogIndex Last, Term Term)> _accepted = [];
     private readonly List<(ulong Tag, LogIndex At, bool Confirmed)> _reads = [];
@@ -58,11 +58,11 @@ internal sealed partial class SimMember
     public ISimState Machine { get; private set; } = null!;
 
     /// <summary>The member's clock, which drifts and keeps running while the member is paused.</summary>
-    public Instant Now => new((long)(_world.Agenda.Now.Ticks * 100 * (1 + _drift)) + 1_000_000_000_000);
+    public Instant Now => new((long)(_world.Scheduler.Now.Ticks * 100 * (1 + _drift)) + 1_000_000_000_000);
 
     public void Boot()
     {
-        _life++;
+        _incarnation++;
         Up = true;
         Paused = false;
         _writes.Clear();
@@ -97,23 +97,23 @@ internal sealed partial class SimMember
                 memberships,
                 Applied,
                 logTime,
-                _world.Chances.Next(),
+                _world.Random.Next(),
                 Now
             )
         );
         _world.Safety.Booted(this);
-        Tick(_life);
+        Tick(_incarnation);
     }
 
     public void Crash()
     {
         // Only a random prefix of the unconfirmed writes survives.
-        var kept = _writes.Count == 0 ? 0 : _world.Chances.Below(_writes.Count + 1);
+        var kept = _writes.Count == 0 ? 0 : _world.Random.Below(_writes.Count + 1);
         foreach (var write in _writes.Take(kept))
             Put(write.What);
         _world.Safety.Crashed(this, _disk.Term);
         Up = false;
-        _life++;
+        _incarnation++;
         _world.Clients.MemberDied(Id);
     }
 
@@ -123,25 +123,25 @@ internal sealed partial class SimMember
 
     private void Tick(int life)
     {
-        if (life != _life)
+        if (life != _incarnation)
             return;
         if (!Paused)
             Input(new Tick(Now));
-        _world.Agenda.After(_world.Chances.Between(8, 12), () => Tick(life));
+        _world.Scheduler.After(_world.Random.Between(8, 12), () => Tick(life));
     }
 
     /// <summary>Delivers a client request, which waits while the member is paused and is lost in a crash.</summary>
     public void Request(Func<Instant, IInput> request)
     {
-        var life = _life;
+        var life = _incarnation;
         Try();
 
         void Try()
         {
-            if (life != _life)
+            if (life != _incarnation)
                 return;
             if (Paused)
-                _world.Agenda.After(TimeSpan.FromMilliseconds(6), Try);
+                _world.Scheduler.After(TimeSpan.FromMilliseconds(6), Try);
             else
                 Input(request(Now));
         }
@@ -211,19 +211,20 @@ internal sealed partial class SimMember
 
     private void SyncNext()
     {
-        var life = _life;
-        _world.Agenda.After(_world.Chances.Between(0.2, _world.Chances.Of(_world.Film.SlowWrites) ? 80 : 4), () =>
-            Synced(life)
+        var life = _incarnation;
+        _world.Scheduler.After(
+            _world.Random.Between(0.2, _world.Random.Chance(_world.Scenario.SlowWrites) ? 80 : 4),
+            () => Synced(life)
         );
     }
 
     private void Synced(int life)
     {
-        if (life != _life)
+        if (life != _incarnation)
             return;
         if (Paused)
         {
-            _world.Agenda.After(TimeSpan.FromMilliseconds(5), () => Synced(life));
+            _world.Scheduler.After(TimeSpan.FromMilliseconds(5), () => Synced(life));
             return;
         }
         var write = _writes.Dequeue();
@@ -232,7 +233,7 @@ internal sealed partial class SimMember
             SyncNext();
         if (_disk.Log.Count > 0 && !write.What.Batches.IsEmpty)
             Input(new Stored(Now, _disk.Log[^1].Position));
-        if (life == _life)
+        if (life == _incarnation)
             write.Then.ForEach(Do);
     }
 
@@ -276,7 +277,7 @@ internal sealed partial class SimMember
                 SendChunk(s);
                 break;
             case KeepChunk k:
-                Keep(k);
+                StoreChunk(k);
                 break;
             case Trim t:
                 TrimLog(t.UpTo);
@@ -292,10 +293,10 @@ internal sealed partial class SimMember
         var found = _disk.Log.SkipWhile(b => b.Last < r.From).Take(4).ToImmutableArray();
         var previous =
             found.IsEmpty || found[0].First == LogIndex.None.Next ? LogPosition.Start : PositionBefore(found[0].First);
-        var life = _life;
-        _world.Agenda.After(_world.Chances.Between(0.1, 3), () =>
+        var life = _incarnation;
+        _world.Scheduler.After(_world.Random.Between(0.1, 3), () =>
         {
-            if (life == _life && !Paused)
+            if (life == _incarnation && !Paused)
                 Input(new LogRead(Now, r.For, previous, found));
         });
     }
@@ -330,7 +331,7 @@ internal sealed partial class SimMember
         }
         Input(new Applied(Now, Applied));
         AnswerReads();
-        if (_world.Chances.Of(0.01))
+        if (_world.Random.Chance(0.01))
             MakeSnapshot();
     }
 
@@ -339,14 +340,14 @@ internal sealed partial class SimMember
         foreach (var read in _reads.Where(r => r.At <= Applied).ToList())
         {
             _reads.Remove(read);
-            var value = _world.Clients.Look(Machine, read.Tag);
+            var value = _world.Clients.Query(Machine, read.Tag);
             // The process may pause between reading the value and checking the lease, so the later time counts.
-            if (_world.Chances.Of(0.01))
+            if (_world.Random.Chance(0.01))
                 Pause();
-            var life = _life;
-            _world.Agenda.After(Paused ? _world.Chances.Between(50, 800) : TimeSpan.Zero, () =>
+            var life = _incarnation;
+            _world.Scheduler.After(Paused ? _world.Random.Between(50, 800) : TimeSpan.Zero, () =>
             {
-                if (life != _life)
+                if (life != _incarnation)
                     return;
                 Resume();
                 if (read.Confirmed || _world.Rules.Holds(State, Now))

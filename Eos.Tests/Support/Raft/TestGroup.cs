@@ -62,7 +62,7 @@ internal sealed class TestMember(int port, string folder, string hocon)
     public Task Stop() => System.Terminate().WaitAsync(Timeout);
 
     /// <summary>Deletes the member's files.</summary>
-    public void Lose() => Directory.Delete(Folder, recursive: true);
+    public void DeleteFiles() => Directory.Delete(Folder, recursive: true);
 
     public Task<MemberStatus> Describe() => Actor.Ask<MemberStatus>(new DescribeMember(), Timeout);
 
@@ -167,7 +167,7 @@ internal sealed class TestGroup : IAsyncDisposable
         {
             var leader = await Leader();
             var (fate, _, _) = await leader.Submit(entry).Answer.WaitAsync(Eventually.Timeout);
-            if (fate == Fate.Applied)
+            if (fate == TestSubmissionOutcome.Applied)
                 return;
         }
     }

@@ -55,10 +55,10 @@ internal sealed class TestMachine : IStateMachine
     public SnapshotInfo Opened => _disk.Opened;
 
     /// <summary>A hook that runs before each lease check of a read. Returning false makes the read stale.</summary>
-    public Func<bool> Believes { get; set; } = () => true;
+    public Func<bool> IsReadCurrent { get; set; } = () => true;
 
     /// <summary>Whether this machine stores wrong values, so that it diverges from the other members.</summary>
-    public bool Lies { get; set; }
+    public bool Diverges { get; set; }
 
     public string Dump() => string.Join(';', Snapshot().Select(r => $"{r.Key}={r.Value}"));
 
@@ -86,7 +86,7 @@ internal sealed class TestMachine : IStateMachine
             foreach (var waiting in _waiting.ToList())
                 waiting();
             if (batch.Last.Value - _keptAt >= _keepEvery)
-                Keep();
+                SaveSnapshot();
         });
 
     public void Read(
@@ -105,7 +105,7 @@ internal sealed class TestMachine : IStateMachine
                     return;
                 _waiting.Remove(answer);
                 var values = readings.Select(r => _registers.GetValueOrDefault(((TestReading)r).Key, "")).ToList();
-                if (!Believes() || !current())
+                if (!IsReadCurrent() || !current())
                 {
                     stale(readings);
                     return;
@@ -192,7 +192,7 @@ internal sealed class TestMachine : IStateMachine
         lock (_registers)
         {
             var before = _registers.GetValueOrDefault(key, "");
-            _registers[key] = Lies ? value + "?" : value;
+            _registers[key] = Diverges ? value + "?" : value;
             return before;
         }
     }
@@ -203,7 +203,7 @@ internal sealed class TestMachine : IStateMachine
             _digests[at] = Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(Encode(_registers)));
     }
 
-    private void Keep()
+    private void SaveSnapshot()
     {
         var bytes = Encode(_registers);
         _keptAt = _at.Position.Index.Value;
@@ -230,7 +230,7 @@ internal sealed class TestMachine : IStateMachine
 }
 
 /// <summary>The outcome of a submission.</summary>
-internal enum Fate
+internal enum TestSubmissionOutcome
 {
     Applied,
     Refused,
@@ -240,19 +240,20 @@ internal enum Fate
 /// <summary>A submission of a "key=value" entry. Throws if it is answered twice.</summary>
 internal sealed class TestSubmission(string entry) : ISubmission
 {
-    private readonly TaskCompletionSource<(Fate Fate, string Text, MemberId? Leader)> _answer = new(
+    private readonly TaskCompletionSource<(TestSubmissionOutcome Fate, string Text, MemberId? Leader)> _answer = new(
         TaskCreationOptions.RunContinuationsAsynchronously
     );
 
-    public Task<(Fate Fate, string Text, MemberId? Leader)> Answer => _answer.Task;
+    public Task<(TestSubmissionOutcome Fate, string Text, MemberId? Leader)> Answer => _answer.Task;
 
     public ReadOnlyMemory<byte> Entry { get; } = Encoding.UTF8.GetBytes(entry);
 
-    public void Applied(object outcome) => _answer.SetResult((Fate.Applied, (string)outcome, null));
+    public void Applied(object outcome) => _answer.SetResult((TestSubmissionOutcome.Applied, (string)outcome, null));
 
-    public void Refused(MemberId? leader, string why) => _answer.SetResult((Fate.Refused, why, leader));
+    public void Refused(MemberId? leader, string why) =>
+        _answer.SetResult((TestSubmissionOutcome.Refused, why, leader));
 
-    public void Unknown(string why) => _answer.SetResult((Fate.Unknown, why, null));
+    public void Unknown(string why) => _answer.SetResult((TestSubmissionOutcome.Unknown, why, null));
 }
 
 /// <summary>A read of one register. The result is null if the read was rejected.</summary>

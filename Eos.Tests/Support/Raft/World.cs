@@ -5,26 +5,26 @@ namespace Eos.Tests.Support.Raft;
 /// <summary>A single-threaded simulation of a Raft group, with virtual time, network, disks and clocks.</summary>
 internal sealed class World
 {
-    public World(Film film, Rules rules)
+    public World(RaftScenario film, Rules rules)
     {
-        Film = film;
+        Scenario = film;
         Rules = rules;
         Settings = film.Settings;
-        Chances = new Chances(film.Seed);
+        Random = new SimRandom(film.Seed);
         Safety = new Safety(this);
         Clients = film.Users?.Invoke(this) ?? new Clients(this);
         Net = new Net(this);
         Nemesis = new Nemesis(this);
-        var ids = Enumerable.Range(1, Film.Members).Select(i => new MemberId("m" + i)).ToList();
+        var ids = Enumerable.Range(1, RaftScenario.Members).Select(i => new MemberId("m" + i)).ToList();
         foreach (var id in ids)
-            Members.Add(new SimMember(this, id, film.Founders(ids), (Chances.Unit() - 0.5) * 2 * film.Drift));
+            Members.Add(new SimMember(this, id, film.Founders(ids), (Random.Unit() - 0.5) * 2 * film.Drift));
     }
 
-    public Film Film { get; }
-    public Chances Chances { get; }
+    public RaftScenario Scenario { get; }
+    public SimRandom Random { get; }
     public Rules Rules { get; }
     public RaftSettings Settings { get; }
-    public Agenda Agenda { get; } = new();
+    public SimScheduler Scheduler { get; } = new();
     public Safety Safety { get; }
     public ISimClients Clients { get; }
     public Net Net { get; }
@@ -40,7 +40,7 @@ internal sealed class World
     {
         Clients.Start(faults);
         Nemesis.Start(faults);
-        while (Agenda.Now < faults && Agenda.Step()) { }
+        while (Scheduler.Now < faults && Scheduler.Step()) { }
         Net.Heal();
         foreach (var member in Members)
         {
@@ -48,7 +48,7 @@ internal sealed class World
                 member.Boot();
             member.Resume();
         }
-        while (Agenda.Now < faults + calm && Agenda.Step()) { }
+        while (Scheduler.Now < faults + calm && Scheduler.Step()) { }
         Clients.Check();
     }
 }

@@ -15,15 +15,15 @@ internal sealed class Writer
     private static readonly TimeSpan RoleDuration = 4 * Duration;
     private static readonly TimeSpan Timeout = TimeSpan.FromMilliseconds(80);
 
-    private sealed record Open(ulong Number, IEntry Entry, Action<IAnswer> Answered);
+    private sealed record PendingOperation(ulong Number, IEntry Entry, Action<IAnswer> Answered);
 
     private readonly Writers _all;
     private readonly World _world;
-    private readonly Forgotten _forgotten;
+    private readonly DisabledSafetyRule _disabledRule;
     private readonly string _name;
     private readonly Guid _client;
     private readonly double _drift;
-    private readonly SortedDictionary<ulong, Open> _open = [];
+    private readonly SortedDictionary<ulong, PendingOperation> _open = [];
     private ulong _number;
     private TimeSpan _until;
     private bool _paused;
@@ -37,14 +37,14 @@ internal sealed class Writer
     private bool _contending;
     private TimeSpan _roleUntil;
 
-    public Writer(Writers all, World world, int index, Forgotten forgotten)
+    public Writer(Writers all, World world, int index, DisabledSafetyRule forgotten)
     {
         _all = all;
         _world = world;
-        _forgotten = forgotten;
+        _disabledRule = forgotten;
         _name = "n" + index;
         _client = new Guid(index + 1, 0, 0, new byte[8]);
-        _drift = (world.Chances.Unit() - 0.5) * 2 * world.Settings.ClockDrift;
+        _drift = (world.Random.Unit() - 0.5) * 2 * world.Settings.ClockDrift;
     }
 
     /// <summary>Whether the node may answer clients from its entity's state, according to its own clock.</summary>
@@ -54,25 +54,28 @@ internal sealed class Writer
     public ulong Role { get; private set; }
 
     public bool MayAct =>
-        Role != 0 && !_paused && Now < _roleUntil && (_forgotten == Forgotten.RoleSession || Now < _deadline);
+        Role != 0
+        && !_paused
+        && Now < _roleUntil
+        && (_disabledRule == DisabledSafetyRule.RoleSession || Now < _deadline);
 
     public override string ToString() => $"{_name} (activation {_activation})";
 
-    private TimeSpan Now => _world.Agenda.Now * (1 + _drift);
+    private TimeSpan Now => _world.Scheduler.Now * (1 + _drift);
 
     public void Run(TimeSpan until)
     {
         _until = until;
-        Live();
+        Tick();
         Renew();
     }
 
-    private void Live()
+    private void Tick()
     {
-        if (_world.Chances.Of(0.004))
+        if (_world.Random.Chance(0.004))
         {
             _paused = true;
-            _world.Agenda.After(_world.Chances.Between(50, 1_500), () =>
+            _world.Scheduler.After(_world.Random.Between(50, 1_500), () =>
             {
                 _paused = false;
             });
@@ -80,8 +83,8 @@ internal sealed class Writer
         if (!_paused)
             Turn();
         _all.CheckExclusive();
-        if (_world.Agenda.Now < _until)
-            _world.Agenda.After(_world.Chances.Between(3, 30), Live);
+        if (_world.Scheduler.Now < _until)
+            _world.Scheduler.After(_world.Random.Between(3, 30), Tick);
     }
 
     private void Turn()
@@ -113,16 +116,16 @@ internal sealed class Writer
                     _roleUntil = TimeSpan.Zero;
                 }
                 _session = granted.Token;
-                var believed = (_forgotten == Forgotten.SendingTime ? Now : sent) + Believed(Duration);
+                var believed = (_disabledRule == DisabledSafetyRule.SendingTime ? Now : sent) + SafeDuration(Duration);
                 if (believed > _deadline)
                     _deadline = believed;
             });
-        if (_world.Agenda.Now < _until)
-            _world.Agenda.After(_world.Chances.Between(60, 120), Renew);
+        if (_world.Scheduler.Now < _until)
+            _world.Scheduler.After(_world.Random.Between(60, 120), Renew);
     }
 
     /// <summary>Shortens a lease to allow for drift of both the leader's clock and this node's clock.</summary>
-    private TimeSpan Believed(TimeSpan duration) =>
+    private TimeSpan SafeDuration(TimeSpan duration) =>
         duration * ((1 - _world.Settings.ClockDrift) / (1 + _world.Settings.ClockDrift));
 
     /// <summary>Acquires or renews the role lease.</summary>
@@ -135,7 +138,7 @@ internal sealed class Writer
         {
             _contending = false;
             if (answer is LeaseGranted granted && _session == session)
-                (Role, _roleUntil) = (granted.Token, sent + Believed(RoleDuration));
+                (Role, _roleUntil) = (granted.Token, sent + SafeDuration(RoleDuration));
         });
     }
 
@@ -179,7 +182,7 @@ internal sealed class Writer
     /// </summary>
     private void Write()
     {
-        if (_world.Chances.Of(0.02))
+        if (_world.Random.Chance(0.02))
         {
             // Wait for the release, or a new acquire could return the token that is about to become invalid.
             _asking = true;
@@ -190,11 +193,11 @@ internal sealed class Writer
             End();
             return;
         }
-        if (_open.Values.Any(o => o.Entry is AppendJournal) && !_world.Chances.Of(0.01))
+        if (_open.Values.Any(o => o.Entry is AppendJournal) && !_world.Random.Chance(0.01))
             return;
         var activation = _activation;
         var from = _end;
-        var count = _world.Chances.Below(2) + 1;
+        var count = _world.Random.Below(2) + 1;
         var bytes = new byte[8];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, activation);
         _end += count;
@@ -218,27 +221,27 @@ internal sealed class Writer
 
     private OpId Do(IEntry entry, Action<IAnswer> answered)
     {
-        var open = new Open(++_number, entry, answered);
+        var open = new PendingOperation(++_number, entry, answered);
         _open.Add(open.Number, open);
         Send(open);
         return new OpId(_client, open.Number);
     }
 
     /// <summary>Sends an operation, and retries with the same id until it is answered.</summary>
-    private void Send(Open open)
+    private void Send(PendingOperation open)
     {
         if (!_open.ContainsKey(open.Number))
             return;
         var once = new Once(new OpId(_client, open.Number), _open.Keys.First(), open.Entry);
-        _all.Send(once, answer => _world.Agenda.After(_all.Delay(), () => Hear(open, answer)));
-        if (_world.Agenda.Now < _until)
-            _world.Agenda.After(Timeout, () => Send(open));
+        _all.Send(once, answer => _world.Scheduler.After(_all.Delay(), () => OnResponse(open, answer)));
+        if (_world.Scheduler.Now < _until)
+            _world.Scheduler.After(Timeout, () => Send(open));
     }
 
-    private void Hear(Open open, IAnswer answer)
+    private void OnResponse(PendingOperation open, IAnswer answer)
     {
         if (_paused)
-            _world.Agenda.After(TimeSpan.FromMilliseconds(5), () => Hear(open, answer));
+            _world.Scheduler.After(TimeSpan.FromMilliseconds(5), () => OnResponse(open, answer));
         else if (_open.Remove(open.Number))
             open.Answered(answer);
     }

@@ -8,7 +8,7 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Support.Raft;
 
 /// <summary>A safety rule that a test disables to verify that the simulation detects the violation.</summary>
-internal enum Forgotten
+internal enum DisabledSafetyRule
 {
     Nothing = 0,
 
@@ -34,7 +34,7 @@ internal sealed class Writers : ISimClients
     public const string Journal = "dir/1";
 
     private readonly World _world;
-    private readonly Forgotten _forgotten;
+    private readonly DisabledSafetyRule _disabledRule;
     private readonly List<Writer> _nodes;
     private readonly Dictionary<ulong, Action<IAnswer>> _open = [];
 
@@ -52,10 +52,10 @@ internal sealed class Writers : ISimClients
     private MemberId? _leader;
     private ulong _tag;
 
-    public Writers(World world, Forgotten forgotten)
+    public Writers(World world, DisabledSafetyRule forgotten)
     {
         _world = world;
-        _forgotten = forgotten;
+        _disabledRule = forgotten;
         _nodes = [.. Enumerable.Range(0, 3).Select(i => new Writer(this, world, i, forgotten))];
     }
 
@@ -73,7 +73,7 @@ internal sealed class Writers : ISimClients
     /// <summary>The fencing tokens under which a node has held the role.</summary>
     public HashSet<ulong> Roles { get; } = [];
 
-    public ISimState Machine(byte[]? snapshot) => new SimKv(snapshot, Seen, Applied);
+    public ISimState Machine(byte[]? snapshot) => new SimKv(snapshot, RewriteEntry, Applied);
 
     public void Start(TimeSpan until)
     {
@@ -84,18 +84,18 @@ internal sealed class Writers : ISimClients
     /// <summary>Sends an entry to a member. The message may be delayed, lost or duplicated.</summary>
     public void Send(IEntry entry, Action<IAnswer> answered)
     {
-        var copies = _world.Chances.Of(0.05) ? 2 : 1;
+        var copies = _world.Random.Chance(0.05) ? 2 : 1;
         for (var copy = 0; copy < copies; copy++)
         {
-            if (_world.Chances.Of(0.03))
+            if (_world.Random.Chance(0.03))
                 continue;
-            _world.Agenda.After(Delay(), () => Arrive(entry, answered));
+            _world.Scheduler.After(Delay(), () => Arrive(entry, answered));
         }
     }
 
     /// <summary>Returns a random delay between a node and the group, which sometimes exceeds a lease.</summary>
     public TimeSpan Delay() =>
-        _world.Chances.Of(0.05) ? _world.Chances.Between(20, 2_000) : _world.Chances.Between(0.3, 6);
+        _world.Random.Chance(0.05) ? _world.Random.Between(20, 2_000) : _world.Random.Between(0.3, 6);
 
     /// <summary>Checks that at most one node may answer clients, and at most one acts in the role.</summary>
     public void CheckExclusive()
@@ -141,7 +141,7 @@ internal sealed class Writers : ISimClients
             _leader = null;
     }
 
-    public object Look(ISimState machine, ulong tag) => 0L;
+    public object Query(ISimState machine, ulong tag) => 0L;
 
     public void Read(ulong tag, object value) { }
 
@@ -166,9 +166,9 @@ internal sealed class Writers : ISimClients
     private void Arrive(IEntry entry, Action<IAnswer> answered)
     {
         var target =
-            _leader is { } leader && _world.Chances.Of(0.9)
+            _leader is { } leader && _world.Random.Chance(0.9)
                 ? _world.Member(leader)
-                : _world.Chances.Pick(_world.Members);
+                : _world.Random.Pick(_world.Members);
         if (!target.Up)
             return;
         var tag = ++_tag;
@@ -180,20 +180,20 @@ internal sealed class Writers : ISimClients
     /// Rewrites an entry to disable a rule, identically for all members. Without fencing, an append gets the current
     /// owner's fence and goes to the journal's end.
     /// </summary>
-    private IEntry Seen(LogBatch batch, IEntry entry)
+    private IEntry RewriteEntry(LogBatch batch, IEntry entry)
     {
-        if (_forgotten == Forgotten.Nothing || entry is not Once once)
+        if (_disabledRule == DisabledSafetyRule.Nothing || entry is not Once once)
             return entry;
         if (_seenAs.TryGetValue(batch.First, out var before))
             return before;
-        return _seenAs[batch.First] = (_forgotten, once.Entry) switch
+        return _seenAs[batch.First] = (_disabledRule, once.Entry) switch
         {
-            (Forgotten.Once, _) => once with
+            (DisabledSafetyRule.Once, _) => once with
             {
                 Op = once.Op with { Number = batch.First.Value },
                 AnsweredBelow = batch.First.Value,
             },
-            (Forgotten.Fence, AppendJournal append) => once with
+            (DisabledSafetyRule.Fence, AppendJournal append) => once with
             {
                 Entry = append with { Fence = _owner, ExpectedSequenceNr = _end },
             },

@@ -51,7 +51,7 @@ public class ServiceInstance : IAsyncLifetime
     private HostedNodes _nodes = null!;
     private EosHandles _eos = null!;
     private CapabilityKeys _keys = null!;
-    private CommandLineInProcess _line = null!;
+    private CommandLineInProcess _cli = null!;
     private int _spaces;
 
     public EosClient Client { get; private set; } = null!;
@@ -84,10 +84,10 @@ public class ServiceInstance : IAsyncLifetime
             new GatewayProtocol.Claim(0, 0, "root", "here", "test"),
             Eventually.Timeout
         );
-        _line = new CommandLineInProcess(
+        _cli = new CommandLineInProcess(
             GatewayLink.To(System, gateway, ClientSettings.From(new Settings(Settings.Reference, "eos.client")))
         );
-        await SaysAsync("service=repair state=idle", "service ls -m");
+        await WaitForOutputAsync("service=repair state=idle", "service ls -m");
     }
 
     public async Task DisposeAsync()
@@ -118,7 +118,7 @@ public class ServiceInstance : IAsyncLifetime
     }
 
     /// <summary>Runs an <c>eos</c> command whose arguments are separated by spaces.</summary>
-    internal Task<Outcome> RunAsync(string line) => _line.RunAsync(line.Split(' '));
+    internal Task<Outcome> RunAsync(string line) => _cli.RunAsync(line.Split(' '));
 
     /// <summary>Runs an <c>eos</c> command, asserts that it succeeds, and returns its output.</summary>
     internal async Task<string> MustAsync(string line)
@@ -129,7 +129,7 @@ public class ServiceInstance : IAsyncLifetime
     }
 
     /// <summary>Repeats a command until its output matches.</summary>
-    internal async Task<string> SaysAsync(string pattern, string line)
+    internal async Task<string> WaitForOutputAsync(string pattern, string line)
     {
         var outcome = await Eventually.Is(
             () => RunAsync(line),
@@ -218,7 +218,7 @@ public class ServiceInstance : IAsyncLifetime
             )
             {
                 Gateway = () => Client,
-                Carried = number == 0 ? Transfers.CarriedFiles.Of(System) : null,
+                Carried = number == 0 ? Transfers.InlineFileTransfers.Of(System) : null,
             };
             _servers.Add(
                 await HttpDoors.StartAsync(

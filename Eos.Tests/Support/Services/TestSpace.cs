@@ -90,7 +90,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
     /// <summary>
     /// Waits until every file has all its copies and none is on the given filesystems, then verifies the data.
     /// </summary>
-    public async Task WholeAsync(params FsId[] without)
+    public async Task WaitForAllCopiesAsync(params FsId[] without)
     {
         await Eventually.Is(
             async () =>
@@ -101,7 +101,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
             lacking => lacking.Count == 0,
             "all files have their copies"
         );
-        await ReadsRightAsync();
+        await VerifyContentsAsync();
         foreach (var (file, bytes) in _files)
         {
             var record = await RecordAsync(file);
@@ -125,7 +125,7 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
             && file.Content.Locations.All(fs => !without.Contains(fs) && IsKept(fs, file));
     }
 
-    public async Task ReadsRightAsync()
+    public async Task VerifyContentsAsync()
     {
         foreach (var (file, bytes) in _files)
         {

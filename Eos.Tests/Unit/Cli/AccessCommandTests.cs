@@ -7,7 +7,7 @@ public sealed class AccessCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().File("/eos/dev/f", 1).File("/eos/dev/both", 1);
 
-    private T Asked<T>() => Assert.Single(_gateway.Asked.OfType<T>());
+    private T Asked<T>() => Assert.Single(_gateway.Requests.OfType<T>());
 
     [Fact]
     public async Task Chmod_sends_the_mode_bits_and_prints_the_mode_as_typed()
@@ -30,7 +30,7 @@ public sealed class AccessCommandTests
     public async Task Invalid_arguments_are_rejected_without_a_request(params string[] line)
     {
         Assert.Equal(22, await new Run(_gateway).Line(line));
-        Assert.Empty(_gateway.Asked);
+        Assert.Empty(_gateway.Requests);
     }
 
     [Theory]
@@ -79,7 +79,10 @@ public sealed class AccessCommandTests
         Assert.Equal(0, await new Run(other).Line("acl", "--sys", "--position", "3", "z=r", "/eos/dev"));
         Assert.Equal(
             (false, 3u),
-            (Assert.Single(other.Asked.OfType<EditAcl>()).OfUser, Assert.Single(other.Asked.OfType<EditAcl>()).Position)
+            (
+                Assert.Single(other.Requests.OfType<EditAcl>()).OfUser,
+                Assert.Single(other.Requests.OfType<EditAcl>()).Position
+            )
         );
     }
 
@@ -104,6 +107,6 @@ public sealed class AccessCommandTests
         Assert.Equal(0, await run.Line("attr", "fold", "/eos/dev"));
         Assert.Equal("/eos/dev", Asked<FoldAttributes>().Path);
         Assert.Equal(0, await run.Line("attr", "unlink", "/eos/dev"));
-        Assert.Equal("sys.attr.link", _gateway.Asked.OfType<ChangeAttributes>().Last().Removed);
+        Assert.Equal("sys.attr.link", _gateway.Requests.OfType<ChangeAttributes>().Last().Removed);
     }
 }

@@ -7,7 +7,7 @@ public sealed class AttrCommandTests
 {
     private readonly FakeGateway _gateway = new FakeGateway().File("/eos/dev/f", 1);
 
-    private ChangeAttributes Change => Assert.Single(_gateway.Asked.OfType<ChangeAttributes>());
+    private ChangeAttributes Change => Assert.Single(_gateway.Requests.OfType<ChangeAttributes>());
 
     [Fact]
     public async Task Ls_prints_all_attributes_and_get_prints_the_requested_one()
@@ -84,7 +84,7 @@ public sealed class AttrCommandTests
     public async Task An_invalid_assignment_is_rejected_without_a_request(int code, string pair)
     {
         Assert.Equal(code, await new Run(_gateway).Line("attr", "set", pair, "/eos/dev"));
-        Assert.Empty(_gateway.Asked);
+        Assert.Empty(_gateway.Requests);
     }
 
     [Fact]

@@ -18,7 +18,7 @@ public partial class CommandLineTests
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("ls", "/eos/dev"));
         Assert.Equal("a\nb.txt\nc.txt\nd\n", run.Output);
-        Assert.Equal(2, _gateway.Asked.OfType<List>().Count());
+        Assert.Equal(2, _gateway.Requests.OfType<List>().Count());
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public partial class CommandLineTests
         Assert.Equal(22, await run.Line(args));
         Assert.StartsWith("error: ", run.Error);
         Assert.EndsWith("(errc=22) (Invalid argument)\n", run.Error);
-        Assert.Empty(_gateway.Asked);
+        Assert.Empty(_gateway.Requests);
     }
 
     [Fact]
@@ -100,15 +100,18 @@ public partial class CommandLineTests
     [InlineData("--no-confirmation", "rm", "-r", "/eos/dev")]
     [InlineData("--no-confirmation", "rm", "-r", "/eos/*")]
     [InlineData("--really-want", "quota", "rmnode", "-p", "/eos/dev/d")]
-    public async Task Destructive_commands_need_a_confirmation_flag_when_not_interactive(string sure, params string[] args)
+    public async Task Destructive_commands_need_a_confirmation_flag_when_not_interactive(
+        string sure,
+        params string[] args
+    )
     {
         _gateway.File("/eos/dev/a/f", 1);
         var run = new Run(_gateway);
         Assert.Equal(22, await run.Line(args));
         Assert.Contains($"needs {sure} where nobody can be asked", run.Error);
-        Assert.DoesNotContain(_gateway.Asked, request => request is RemoveTree or RemoveFile or Administer);
+        Assert.DoesNotContain(_gateway.Requests, request => request is RemoveTree or RemoveFile or Administer);
         await run.Line([.. args, sure]);
-        Assert.Contains(_gateway.Asked, request => request is RemoveTree or Administer);
+        Assert.Contains(_gateway.Requests, request => request is RemoveTree or Administer);
     }
 
     [Fact]
@@ -118,7 +121,7 @@ public partial class CommandLineTests
         await new Run(_gateway).Line("file", "rename", "fxid:1f", "/eos/dev/z");
         Assert.Equal(
             [("/eos/dev/b.txt", "/eos/dev/d/", true), ("fxid:1f", "/eos/dev/z", false)],
-            _gateway.Asked.OfType<Rename>().Select(r => (r.From, r.To, r.Overwrite))
+            _gateway.Requests.OfType<Rename>().Select(r => (r.From, r.To, r.Overwrite))
         );
     }
 
@@ -334,6 +337,6 @@ public partial class CommandLineTests
         Assert.Contains("mkdir", run.Output);
         Assert.Equal(0, await run.Line("cp", "--help"));
         Assert.Contains("--no-overwrite", run.Output);
-        Assert.Empty(_gateway.Asked);
+        Assert.Empty(_gateway.Requests);
     }
 }

@@ -20,7 +20,7 @@ public sealed class CopyPlanTests : IDisposable
 
     private Task<CopyPlan> Plan(bool recursive, params string[] places)
     {
-        var all = places.Select(Place.Parse).ToList();
+        var all = places.Select(TransferPath.Parse).ToList();
         return new CopyPlanner(new EosClient(_gateway, GatewayProtocol.Claim.Nobody), recursive).PlanAsync(
             all[..^1],
             all[^1],
@@ -89,7 +89,7 @@ public sealed class CopyPlanTests : IDisposable
     public async Task Invalid_copies_are_rejected_before_anything_is_changed(Errno why, params string[] places)
     {
         Assert.Equal(why, (await Assert.ThrowsAsync<EosException>(() => Plan(false, places))).Why);
-        Assert.DoesNotContain(_gateway.Asked, r => r is not GatewayProtocol.ILook);
+        Assert.DoesNotContain(_gateway.Requests, r => r is not GatewayProtocol.ILook);
     }
 
     [Fact]
@@ -110,9 +110,9 @@ public sealed class CopyPlanTests : IDisposable
 
         async Task<IEnumerable<string>> Expand(params string[] typed) =>
             (
-                await Sources.ExpandAsync(
+                await SourceExpander.ExpandAsync(
                     new EosClient(_gateway, GatewayProtocol.Claim.Nobody),
-                    typed.Select(Place.Parse),
+                    typed.Select(TransferPath.Parse),
                     CancellationToken.None
                 )
             ).Select(p => p.Path);
@@ -123,27 +123,31 @@ public sealed class CopyPlanTests : IDisposable
     [InlineData("https://host/x")]
     [InlineData("gsiftp://host/x")]
     public void Urls_that_need_external_programs_are_rejected(string typed) =>
-        Assert.Equal(Errno.NotSupported, Assert.Throws<EosException>(() => Place.Parse(typed)).Why);
+        Assert.Equal(Errno.NotSupported, Assert.Throws<EosException>(() => TransferPath.Parse(typed)).Why);
 
     [Theory]
     [InlineData(100_000_000, 4, 4)]
     [InlineData(9_000_000, 4, 2)]
     [InlineData(100, 4, 1)]
     [InlineData(0, 4, 1)]
-    public void A_download_is_split_only_into_large_parts_and_only_with_known_size_and_checksum(long size, int wanted, int parts)
+    public void A_download_is_split_only_into_large_parts_and_only_with_known_size_and_checksum(
+        long size,
+        int wanted,
+        int parts
+    )
     {
-        var place = Place.Parse("/eos/dev/f");
+        var place = TransferPath.Parse("/eos/dev/f");
         Assert.Equal(
             parts,
-            ParallelDownload.Parts(
+            ParallelDownload.PartCount(
                 new FileCopy(place, place, size, new Checksum(ChecksumType.Adler32, "00000001"), null),
                 wanted
             )
         );
-        Assert.Equal(1, ParallelDownload.Parts(new FileCopy(place, place, size, Checksum.None, null), wanted));
+        Assert.Equal(1, ParallelDownload.PartCount(new FileCopy(place, place, size, Checksum.None, null), wanted));
         Assert.Equal(
             1,
-            ParallelDownload.Parts(
+            ParallelDownload.PartCount(
                 new FileCopy(place, place, null, new Checksum(ChecksumType.Adler32, "00000001"), null),
                 wanted
             )

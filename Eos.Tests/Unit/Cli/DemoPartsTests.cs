@@ -29,7 +29,7 @@ public sealed class DemoPartsTests
         var text = new StringWriter();
         var name = new string('x', 120);
 
-        new DemoOutput(text, "/tmp/demo").Say($"copy /tmp/demo/files {name}\n");
+        new DemoOutput(text, "/tmp/demo").Print($"copy /tmp/demo/files {name}\n");
 
         Assert.Equal($"   copy files\n     {name[..95]}\n     {name[95..]}\n", text.ToString());
     }

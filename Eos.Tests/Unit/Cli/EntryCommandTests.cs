@@ -14,7 +14,7 @@ public sealed class EntryCommandTests
     {
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line(args));
-        return (_gateway.Asked.OfType<T>().Last(), run.Output);
+        return (_gateway.Requests.OfType<T>().Last(), run.Output);
     }
 
     [Fact]
@@ -56,6 +56,6 @@ public sealed class EntryCommandTests
     public async Task A_trailing_slash_is_sent_to_the_gateway()
     {
         await new Run(_gateway).Line("stat", "/eos/dev/f/");
-        Assert.Equal("/eos/dev/f/", _gateway.Asked.OfType<Stat>().Last().Path);
+        Assert.Equal("/eos/dev/f/", _gateway.Requests.OfType<Stat>().Last().Path);
     }
 }

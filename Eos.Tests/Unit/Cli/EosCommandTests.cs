@@ -32,7 +32,7 @@ public sealed class EosCommandTests
         var run = new Run(gateway);
         Assert.Equal(95, await run.Line(line.Split(' ')));
         Assert.Contains(text, run.Error);
-        Assert.Empty(gateway.Asked);
+        Assert.Empty(gateway.Requests);
     }
 
     [Fact]

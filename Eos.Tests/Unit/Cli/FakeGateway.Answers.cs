@@ -28,7 +28,7 @@ internal sealed partial class FakeGateway
                         var found => new TreeRow(e.Key, EntryKind.Directory, "")
                         {
                             Directory = ((DirectoryInformation)found).Directory,
-                            Tree = new TreeCounts(7, 3, 123, Then),
+                            Tree = new TreeCounts(7, 3, 123, FixedTime),
                         },
                     }
                 );
@@ -99,7 +99,7 @@ internal sealed partial class FakeGateway
                 99
             )
             {
-                Tree = new TreeCounts(40, 20, 990, Then),
+                Tree = new TreeCounts(40, 20, 990, FixedTime),
             };
 
     private static FsView Filesystem =>
@@ -121,7 +121,7 @@ internal sealed partial class FakeGateway
                 FstProtocol.FsLoad.Idle,
                 1,
                 1,
-                Then
+                FixedTime
             ),
             Activity.Online
         );

@@ -10,7 +10,7 @@ namespace Eos.Tests.Unit.Cli;
 /// <summary>An in-memory gateway for testing the CLI's requests and output. Files have no contents.</summary>
 internal sealed partial class FakeGateway : IGatewayLink
 {
-    public static readonly Instant Then = new(1_700_000_000_123_456_789);
+    public static readonly Instant FixedTime = new(1_700_000_000_123_456_789);
 
     private static readonly ViewSums Sums = new(1, 1)
     {
@@ -29,7 +29,7 @@ internal sealed partial class FakeGateway : IGatewayLink
         TransferSettings.From(new Settings(Settings.Reference, "eos.client.transfer"));
 
     /// <summary>All received requests, in order.</summary>
-    public List<IRequest> Asked { get; } = [];
+    public List<IRequest> Requests { get; } = [];
 
     /// <summary>The response to <c>ns compact status</c>.</summary>
     public string Compaction { get; set; } = "status=off waitstart=0 interval=0 ratio=1.0:1";
@@ -57,7 +57,7 @@ internal sealed partial class FakeGateway : IGatewayLink
 
     private IEnumerable<IReply> Replies(IRequest request)
     {
-        Asked.Add(request);
+        Requests.Add(request);
         if (request is Find find)
         {
             foreach (var row in Rows(find))
@@ -282,7 +282,7 @@ internal sealed partial class FakeGateway : IGatewayLink
             path[(path.LastIndexOf('/') + 1)..],
             kind,
             _nextId++,
-            new EntryAttributes(directory ? 0x1edu : 0x1a4u, new Owner(4001, 5001), Times.At(Then), false),
+            new EntryAttributes(directory ? 0x1edu : 0x1a4u, new Owner(4001, 5001), Times.At(FixedTime), false),
             size,
             1,
             directory ? Checksum.None : new Checksum(ChecksumType.Adler32, "00000001")

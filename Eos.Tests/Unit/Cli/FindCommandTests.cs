@@ -155,7 +155,7 @@ public class FindCommandTests
         Assert.Equal(0, await run.Line("find", "--layoutstripes", "3", "root://127.0.0.1:2552//eos/dev/d"));
         Assert.Equal(
             [("/eos/dev/d/e/g", 3), ("/eos/dev/d/f", 3)],
-            gateway.Asked.OfType<ChangeLayout>().Select(c => (c.Path, c.Stripes!.Value)).Order()
+            gateway.Requests.OfType<ChangeLayout>().Select(c => (c.Path, c.Stripes!.Value)).Order()
         );
         Assert.Contains("success: setting new stripe number to 3 for file /eos/dev/d/f\n", run.Output);
     }
@@ -202,6 +202,6 @@ public class FindCommandTests
     {
         var gateway = new FakeGateway();
         Assert.Equal(0, await new Run(gateway).Line(["find", .. options, "/eos/dev"]));
-        return gateway.Asked.OfType<Find>().Last().Query;
+        return gateway.Requests.OfType<Find>().Last().Query;
     }
 }

@@ -23,18 +23,23 @@ public class GlobalOptionsTests
     [Fact]
     public void Local_sockets_are_used_if_specified_or_if_no_network_endpoint_is_set()
     {
-        Assert.Equal(["/s"], GlobalOptions.SocketsOf("/s", "/v", choosesNetwork: true, knowsNetwork: true, _ => false));
-        Assert.Empty(GlobalOptions.SocketsOf(null, "/v", choosesNetwork: true, knowsNetwork: true, _ => true));
+        Assert.Equal(
+            ["/s"],
+            GlobalOptions.SelectSockets("/s", "/v", choosesNetwork: true, knowsNetwork: true, _ => false)
+        );
+        Assert.Empty(GlobalOptions.SelectSockets(null, "/v", choosesNetwork: true, knowsNetwork: true, _ => true));
         Assert.Equal(
             ["/v", "/w"],
-            GlobalOptions.SocketsOf(null, "/v,/w", choosesNetwork: false, knowsNetwork: true, _ => false)
+            GlobalOptions.SelectSockets(null, "/v,/w", choosesNetwork: false, knowsNetwork: true, _ => false)
         );
         Assert.Equal(
             ["/run/eos/socket"],
-            GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: false, path => path == "/run/eos")
+            GlobalOptions.SelectSockets(null, null, choosesNetwork: false, knowsNetwork: false, path =>
+                path == "/run/eos"
+            )
         );
-        Assert.Empty(GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: false, _ => false));
-        Assert.Empty(GlobalOptions.SocketsOf(null, null, choosesNetwork: false, knowsNetwork: true, _ => true));
+        Assert.Empty(GlobalOptions.SelectSockets(null, null, choosesNetwork: false, knowsNetwork: false, _ => false));
+        Assert.Empty(GlobalOptions.SelectSockets(null, null, choosesNetwork: false, knowsNetwork: true, _ => true));
     }
 
     [Theory]

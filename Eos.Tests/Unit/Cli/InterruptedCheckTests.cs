@@ -69,7 +69,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         var whole = await CheckAsync();
         Assert.Contains("--after", (await CheckAsync(breaksAt: HasFiles)).Error);
         if (why == "old")
-            _clock.Advance(CheckProgress.Life + TimeSpan.FromMinutes(1));
+            _clock.Advance(CheckProgress.MaxAge + TimeSpan.FromMinutes(1));
         if (why == "unreadable")
             await new EosClient(this, Claim.Nobody).SetAttributesAsync("/", [new(CheckProgress.Key, "{\"At\":7")]);
 
@@ -102,7 +102,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
     {
         _meanwhile = async () =>
         {
-            _clock.Advance(2 * (CheckProgress.StoreEvery + CheckProgress.Grace));
+            _clock.Advance(2 * (CheckProgress.DefaultSaveInterval + CheckProgress.Grace));
             Assert.StartsWith("info: an interrupted check goes on", (await CheckAsync()).Error);
         };
 
@@ -161,7 +161,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         foreach (var part in _eos.Parts.ToList())
         {
             if (_checks == 1) // A second check must not make the first one seem stalled.
-                _clock.Advance(CheckProgress.StoreEvery);
+                _clock.Advance(CheckProgress.DefaultSaveInterval);
             yield return part;
             if (HasFiles(part) && Interlocked.Exchange(ref _meanwhile, null) is { } meanwhile)
                 await meanwhile();
@@ -180,11 +180,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         _breaksAt = breaksAt;
         var (output, error) = (new StringWriter(), new StringWriter());
         var terminal = new Terminal(output, error, Stream.Null, Stream.Null, false, false);
-        await using var session = new Session(
-            terminal,
-            options => new EosClient(this, options.Claim),
-            Names.OfThisMachine
-        )
+        await using var session = new Session(terminal, options => new EosClient(this, options.Claim), Names.Local)
         {
             Clock = _clock,
         };

@@ -83,7 +83,8 @@ public class MistakeTests
     [InlineData("cp /tmp/a /tmp/b", 22, "neither /tmp/a nor /tmp/b is in the namespace")]
     [InlineData("fileinfo fxid:zz", 22, "'fxid:zz' is no number of a file or directory")]
     [InlineData("fileinfo fid:12345", 2, "fid:12345")]
-    public Task An_invalid_path_fails_with_its_errno_and_message(string line, int code, string text) => Fails(line, code, text);
+    public Task An_invalid_path_fails_with_its_errno_and_message(string line, int code, string text) =>
+        Fails(line, code, text);
 
     // Overlong or malformed names.
     [Theory]
@@ -138,7 +139,8 @@ public class MistakeTests
     [InlineData("space ls nonsense -x", 22, "ls has no option -x")]
     [InlineData("config dump", 1, "config dump: you don't have the required privileges")]
     [InlineData("motd /dev/null", 1, "motd set: you don't have the required privileges")]
-    public Task A_missing_permission_fails_with_its_errno_and_message(string line, int code, string text) => Fails("-r 4001 4001 " + line, code, text);
+    public Task A_missing_permission_fails_with_its_errno_and_message(string line, int code, string text) =>
+        Fails("-r 4001 4001 " + line, code, text);
 
     // Invalid commands, options and values.
     [Theory]
@@ -177,7 +179,8 @@ public class MistakeTests
     [InlineData("cp --rate 0 /eos/dev/f /tmp/x", 22, "--rate must be above 0 MB/s")]
     [InlineData("cp -a -k /eos/dev/f /tmp/x", 22, "-a changes what is there and -k does not")]
     [InlineData("map link a b", 22, "map link takes two absolute paths")]
-    public Task An_invalid_argument_fails_with_its_errno_and_message(string line, int code, string text) => Fails(line, code, text);
+    public Task An_invalid_argument_fails_with_its_errno_and_message(string line, int code, string text) =>
+        Fails(line, code, text);
 
     private async Task Fails(string line, int code, string text)
     {

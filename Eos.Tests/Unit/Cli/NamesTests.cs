@@ -8,7 +8,7 @@ public sealed class NamesTests
     [Fact]
     public void Names_missing_from_the_files_are_looked_up_in_the_system()
     {
-        var names = new Names("/nonexistent", "/nonexistent", asksSystem: true);
+        var names = new Names("/nonexistent", "/nonexistent", usesLibc: true);
         Assert.Equal((0u, 0u), (names.Uid("root"), names.Gid("root")));
         Assert.Equal(("root", "root"), (names.User(0), names.Group(0)));
         Assert.Equal(("4000000001", "4000000002"), (names.User(4_000_000_001), names.Group(4_000_000_002)));

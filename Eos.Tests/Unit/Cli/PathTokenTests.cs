@@ -40,7 +40,7 @@ public sealed class PathTokenTests
     [InlineData("root://host//T", "/eos/dev/d/f")]
     public void A_token_is_extracted_from_a_path(string typed, string path)
     {
-        var (args, token) = PathToken.Take(["cp", typed.Replace("T", Token), "/tmp/x"]);
+        var (args, token) = PathToken.Extract(["cp", typed.Replace("T", Token), "/tmp/x"]);
         Assert.Equal(["cp", path, "/tmp/x"], args);
         Assert.Equal(Token, token);
     }
@@ -52,7 +52,7 @@ public sealed class PathTokenTests
     [InlineData("xT")]
     public void Names_that_only_resemble_a_token_are_left_unchanged(string typed)
     {
-        var (args, token) = PathToken.Take([typed.Replace("T", Token)]);
+        var (args, token) = PathToken.Extract([typed.Replace("T", Token)]);
         Assert.Equal([typed.Replace("T", Token)], args);
         Assert.Null(token);
     }
@@ -60,21 +60,24 @@ public sealed class PathTokenTests
     [Fact]
     public void Arguments_of_the_token_command_are_not_extracted()
     {
-        Assert.Null(PathToken.Take(["-b", "token", "--token", Token]).Token);
+        Assert.Null(PathToken.Extract(["-b", "token", "--token", Token]).Token);
         Assert.Null(
-            PathToken.Take(["--mgm", "host:2552", "-r", "0", "0", "--key", "file", "token", "--token", Token]).Token
+            PathToken.Extract(["--mgm", "host:2552", "-r", "0", "0", "--key", "file", "token", "--token", Token]).Token
         );
     }
 
     [Fact]
     public void Conflicting_and_malformed_tokens_are_rejected()
     {
-        Assert.Equal(Token, PathToken.Take(["cp", $"/eos/a?authz={Token}", $"/eos/b?authz={Token}"]).Token);
+        Assert.Equal(Token, PathToken.Extract(["cp", $"/eos/a?authz={Token}", $"/eos/b?authz={Token}"]).Token);
         Assert.Equal(
             Errno.Invalid,
-            Assert.Throws<EosException>(() => PathToken.Take(["cp", Token, $"/eos/b?authz={Other}"])).Why
+            Assert.Throws<EosException>(() => PathToken.Extract(["cp", Token, $"/eos/b?authz={Other}"])).Why
         );
-        Assert.Equal(Errno.Invalid, Assert.Throws<EosException>(() => PathToken.Take(["cat", "zteos64:nonsense"])).Why);
+        Assert.Equal(
+            Errno.Invalid,
+            Assert.Throws<EosException>(() => PathToken.Extract(["cat", "zteos64:nonsense"])).Why
+        );
     }
 
     [Fact]
@@ -82,12 +85,12 @@ public sealed class PathTokenTests
     {
         var gateway = new FakeGateway().Directory("/eos/dev/a");
         Assert.Equal(0, await new Run(gateway).Line("ls", $"/eos/dev/a?authz={Token}"));
-        Assert.Equal(Token, Assert.Single(gateway.Asked.Select(r => r.Head.Claim.Token).Distinct()));
+        Assert.Equal(Token, Assert.Single(gateway.Requests.Select(r => r.Head.Claim.Token).Distinct()));
     }
 
     [Theory]
     [InlineData("--socket", "/run/eos/socket", "whoami")]
     [InlineData("--key", "file", "--socket", "/run/eos/socket", "ls", "--", "-x")]
     public void Options_before_the_command_keep_their_values(params string[] args) =>
-        Assert.Equal(args, EosSpelling.Translate(args));
+        Assert.Equal(args, EosSyntax.Translate(args));
 }

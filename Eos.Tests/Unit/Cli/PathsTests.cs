@@ -34,7 +34,7 @@ public class PathsTests
     [InlineData("\\*", "x", false)]
     [InlineData("*a*b*", "xxaxxbxx", true)]
     public void Patterns_match_names_as_in_a_shell(string pattern, string name, bool fits) =>
-        Assert.Equal(fits, Glob.Fits(pattern, name));
+        Assert.Equal(fits, Glob.IsMatch(pattern, name));
 
     [Theory]
     [InlineData("/eos/dev/x", 1, "/eos/dev/x", false)]
@@ -44,13 +44,17 @@ public class PathsTests
     [InlineData("root://host:1094//eos/dev/x", 1, "/eos/dev/x", false)]
     [InlineData("dir/", 2, "dir", true)]
     [InlineData("-", 3, "-", false)]
-    public void Copy_operands_are_classified_as_remote_local_or_standard_stream(string typed, int kind, string path, bool inTheLarge) =>
-        Assert.Equal(new Place((PlaceKind)kind, path, inTheLarge), Place.Parse(typed));
+    public void Copy_operands_are_classified_as_remote_local_or_standard_stream(
+        string typed,
+        int kind,
+        string path,
+        bool inTheLarge
+    ) => Assert.Equal(new TransferPath((TransferPathKind)kind, path, inTheLarge), TransferPath.Parse(typed));
 
     [Fact]
     public void Query_parameters_after_a_path_are_parsed_as_options()
     {
-        var place = Place.Parse("/eos/dev/a?b/c?eos.layout.nstripes=3&eos.space=a%20b");
+        var place = TransferPath.Parse("/eos/dev/a?b/c?eos.layout.nstripes=3&eos.space=a%20b");
         Assert.Equal(
             ("/eos/dev/a?b/c", "3", "a b"),
             (place.Path, place.Query["eos.layout.nstripes"], place.Query["eos.space"])
@@ -58,13 +62,13 @@ public class PathsTests
         Assert.Equal(
             ("/eos/dev/x/y", "s"),
             (
-                Place.Parse("/eos/dev/x/?eos.space=s").Below("y").Path,
-                Place.Parse("/eos/dev/x/?eos.space=s").Below("y").Query["eos.space"]
+                TransferPath.Parse("/eos/dev/x/?eos.space=s").Below("y").Path,
+                TransferPath.Parse("/eos/dev/x/?eos.space=s").Below("y").Query["eos.space"]
             )
         );
-        Assert.Equal("/eos/dev/real", Place.Parse("/eos/dev/other?eos.lfn=/eos/dev/real").Path);
-        Assert.Equal("/eos/dev/real", Place.Parse("root://host//real?eos.prefix=/eos/dev").Path);
-        Assert.True(Place.Parse("/eos/dev/?eos.space=s").InTheLarge);
+        Assert.Equal("/eos/dev/real", TransferPath.Parse("/eos/dev/other?eos.lfn=/eos/dev/real").Path);
+        Assert.Equal("/eos/dev/real", TransferPath.Parse("root://host//real?eos.prefix=/eos/dev").Path);
+        Assert.True(TransferPath.Parse("/eos/dev/?eos.space=s").HasTrailingSlash);
     }
 
     [Theory]
@@ -77,5 +81,5 @@ public class PathsTests
     [InlineData("/eos/dev/a?b=c/d?e", "/eos/dev/a")]
     [InlineData("/eos/dev/o?eos.lfn=/eos/dev/a?b=c", "/eos/dev/a?b=c")]
     public void Query_parameters_are_not_part_of_the_file_name(string typed, string path) =>
-        Assert.Equal(path, Place.Parse(typed).Path);
+        Assert.Equal(path, TransferPath.Parse(typed).Path);
 }

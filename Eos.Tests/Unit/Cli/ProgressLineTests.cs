@@ -12,7 +12,7 @@ public class ProgressLineTests
     {
         var output = new StringWriter();
         var terminal = new Terminal(output, TextWriter.Null, Stream.Null, Stream.Null, isTerminal, false);
-        var session = new Session(terminal, _ => throw new InvalidOperationException(), Names.OfThisMachine);
+        var session = new Session(terminal, _ => throw new InvalidOperationException(), Names.Local);
 
         using (var line = new ProgressLine(session))
         {

@@ -20,7 +20,7 @@ public sealed class ReplicaCommandTests
             "success: scheduled replication from source fs=1 => target fs=2\nsuccess: dropping replica on fsid=3\n",
             run.Output
         );
-        var asked = Assert.Single(_gateway.Asked.OfType<AdjustReplicas>());
+        var asked = Assert.Single(_gateway.Requests.OfType<AdjustReplicas>());
         Assert.Equal(("/eos/dev/f", keepsAll), (asked.Path, asked.KeepsAll));
     }
 
@@ -31,7 +31,7 @@ public sealed class ReplicaCommandTests
         Assert.Equal(0, await run.Line("file", "verify", "/eos/dev/f"));
         Assert.Equal(0, await run.Line("file", "verify", "/eos/dev/f", "7"));
         Assert.Equal("success: sending verify to fsid=7\n", run.Output);
-        Assert.Equal([null, new FsId(7)], _gateway.Asked.OfType<VerifyReplicas>().Select(v => v.Fs));
+        Assert.Equal([null, new FsId(7)], _gateway.Requests.OfType<VerifyReplicas>().Select(v => v.Fs));
         Assert.Equal(22, await run.Line("file", "verify", "/eos/dev/f", "seven"));
     }
 
@@ -41,7 +41,7 @@ public sealed class ReplicaCommandTests
         var run = new Run(_gateway);
         Assert.Equal(0, await run.Line("file", "drop", "/eos/dev/f", "7"));
         Assert.Equal("success: dropped stripe on fs=7\n", run.Output);
-        Assert.Equal(new FsId(7), Assert.Single(_gateway.Asked.OfType<DropReplica>()).Fs);
+        Assert.Equal(new FsId(7), Assert.Single(_gateway.Requests.OfType<DropReplica>()).Fs);
         Assert.Equal(22, await run.Line("file", "drop", "/eos/dev/f"));
     }
 
@@ -55,7 +55,7 @@ public sealed class ReplicaCommandTests
         Assert.Equal(output, run.Output);
         Assert.Equal(
             (new FsId(1), new FsId(3), moves),
-            _gateway.Asked.OfType<CopyReplica>().Select(c => (c.Source, c.Target, c.Moves)).Single()
+            _gateway.Requests.OfType<CopyReplica>().Select(c => (c.Source, c.Target, c.Moves)).Single()
         );
         Assert.Equal(22, await run.Line("file", verb, "/eos/dev/f", "1"));
     }
@@ -67,7 +67,7 @@ public sealed class ReplicaCommandTests
         Assert.Equal(0, await run.Line("file", "layout", "/eos/dev/f", "-stripes", "3", "-checksum", "md5"));
         Assert.Equal(
             (3, null, ChecksumType.Md5),
-            _gateway.Asked.OfType<ChangeLayout>().Select(c => (c.Stripes, c.Type, c.Checksum)).Single()
+            _gateway.Requests.OfType<ChangeLayout>().Select(c => (c.Stripes, c.Type, c.Checksum)).Single()
         );
         Assert.Equal(0, await run.Line("file", "layout", "/eos/dev/f", "-type", "00100112"));
         Assert.Equal(22, await run.Line("file", "layout", "/eos/dev/f"));
@@ -85,7 +85,7 @@ public sealed class ReplicaCommandTests
                 (FstProtocol.Correction.Checksum | FstProtocol.Correction.Size, 5_000_000ul),
                 (FstProtocol.Correction.Record, 0ul),
             ],
-            _gateway.Asked.OfType<VerifyReplicas>().Select(v => (v.Corrects, v.Rate))
+            _gateway.Requests.OfType<VerifyReplicas>().Select(v => (v.Corrects, v.Rate))
         );
         Assert.Equal(22, await run.Line("file", "verify", "/eos/dev/f", "-resync", "-commitsize"));
     }
@@ -100,7 +100,7 @@ public sealed class ReplicaCommandTests
             run.Output,
             StringComparison.Ordinal
         );
-        var asked = Assert.Single(_gateway.Asked.OfType<Administer>(), a => a.Noun == "token");
+        var asked = Assert.Single(_gateway.Requests.OfType<Administer>(), a => a.Noun == "token");
         Assert.Equal(("/eos/dev/f", "rx"), (asked.Options["path"], asked.Options["permission"]));
         Assert.Equal(22, await run.Line("file", "share", "/eos/dev/f", "soon"));
         Assert.Equal(21, await run.Line("file", "share", "/eos/dev"));

@@ -108,14 +108,14 @@ public sealed class ShellBuiltinTests : IDisposable
     public async Task The_comment_option_is_sent_with_the_request_from_any_position(params string[] args)
     {
         Assert.Equal(0, await new Run(_gateway).Line(args));
-        Assert.Equal("why not", _gateway.Asked.OfType<MakeDirectory>().Single().Head.Claim.Comment);
+        Assert.Equal("why not", _gateway.Requests.OfType<MakeDirectory>().Single().Head.Claim.Comment);
     }
 
     [Fact]
     public async Task In_a_shell_a_comment_applies_only_to_its_line()
     {
         Assert.Equal(0, await new Run(_gateway, "mkdir /eos/dev/x --comment once\nmkdir /eos/dev/y\n").Line());
-        Assert.Equal(["once", ""], _gateway.Asked.OfType<MakeDirectory>().Select(m => m.Head.Claim.Comment));
+        Assert.Equal(["once", ""], _gateway.Requests.OfType<MakeDirectory>().Select(m => m.Head.Claim.Comment));
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class ShellBuiltinTests : IDisposable
         Assert.Equal(0, await run.Line("help", "cp"));
         Assert.Contains("--no-overwrite", run.Output);
         Assert.Equal(0, await run.Line("quit"));
-        Assert.Empty(_gateway.Asked);
+        Assert.Empty(_gateway.Requests);
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public class ShellTests
     [Fact]
     public void Completion_finds_the_common_prefix_and_shows_choices_in_columns()
     {
-        Assert.Equal("/a/fil", Completer.CommonStart(["/a/file ", "/a/film/"]));
+        Assert.Equal("/a/fil", Completer.CommonPrefix(["/a/file ", "/a/film/"]));
         Assert.Equal("file   x\nfilm/", Completer.InColumns(["/a/file ", "/a/film/", "/a/x "], 14));
     }
 

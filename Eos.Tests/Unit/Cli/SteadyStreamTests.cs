@@ -14,7 +14,7 @@ public sealed class SteadyStreamTests : IDisposable
     public async Task A_file_that_grows_during_a_read_is_read_to_its_original_length()
     {
         await using var file = Open("12345");
-        await using var source = new SteadyStream(file);
+        await using var source = new FixedLengthFileStream(file);
         await File.AppendAllTextAsync(_folder.Of("f"), "6789");
         using var read = new MemoryStream();
         await source.CopyToAsync(read);
@@ -27,7 +27,7 @@ public sealed class SteadyStreamTests : IDisposable
     public async Task A_file_that_shrinks_during_a_read_causes_an_error()
     {
         await using var file = Open("12345");
-        await using var source = new SteadyStream(file);
+        await using var source = new FixedLengthFileStream(file);
         file.SetLength(2);
         Assert.Equal(
             Errno.TryAgain,

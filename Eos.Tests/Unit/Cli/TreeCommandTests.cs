@@ -14,9 +14,9 @@ public class TreeCommandTests
             "success: mode of file/directory /eos/dev/d is now '750'\n",
             await Print("chmod", "-r", "750", "/eos/dev/d")
         );
-        Assert.True(_gateway.Asked.OfType<ChangeMode>().Single().Recursive);
+        Assert.True(_gateway.Requests.OfType<ChangeMode>().Single().Recursive);
         await Print("chown", "-r", "-h", "5:6", "/eos/dev/d");
-        Assert.True(_gateway.Asked.OfType<ChangeOwner>().Single() is { Recursive: true, OfLink: true });
+        Assert.True(_gateway.Requests.OfType<ChangeOwner>().Single() is { Recursive: true, OfLink: true });
         Assert.Equal(
             "success: set attribute 'user.a'='b' in file/directory /eos/dev/d\n",
             await Print("attr", "set", "-r", "user.a=b", "/eos/dev/d")
@@ -26,9 +26,9 @@ public class TreeCommandTests
             await Print("attr", "-r", "set", "user.a=b", "/eos/dev/d")
         );
         await Print("attr", "rm", "-r", "user.a", "/eos/dev/d");
-        Assert.All(_gateway.Asked.OfType<ChangeAttributes>(), a => Assert.True(a.Recursive));
+        Assert.All(_gateway.Requests.OfType<ChangeAttributes>(), a => Assert.True(a.Recursive));
         Assert.Equal("", await Print("acl", "-R", "u:7=rwx", "/eos/dev/d"));
-        Assert.True(_gateway.Asked.OfType<EditAcl>().Single().Recursive);
+        Assert.True(_gateway.Requests.OfType<EditAcl>().Single().Recursive);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public class TreeCommandTests
         );
         Assert.Equal("        15.00 kB  /eos/dev/d/e/g\n", await Print("du", "-h", "/eos/dev/d/e/g"));
         Assert.Equal("       14.65 kiB  /eos/dev/d/e/g\n", await Print("du", "--si", "/eos/dev/d/e/g"));
-        Assert.Equal(0u, _gateway.Asked.OfType<Find>().Last().Query.MaxDepth ?? 0);
+        Assert.Equal(0u, _gateway.Requests.OfType<Find>().Last().Query.MaxDepth ?? 0);
     }
 
     [Fact] // Covers scenarios 19, 21 and 22.

@@ -51,7 +51,7 @@ public sealed class UnknownOptionTests
                 $" has no option {rest.First(arg => arg[0] == '-')} (errc=22) (Invalid argument)",
                 run.Error
             );
-            Assert.Empty(gateway.Asked);
+            Assert.Empty(gateway.Requests);
         }
     }
 }

@@ -122,9 +122,9 @@ public sealed class CleanStopTests : IDisposable
             }
         );
 
-        Assert.False(MountRules.EndsClean(fs.State));
+        Assert.False(MountRules.IsCleanShutdown(fs.State));
         fs.Take(new Leave());
-        Assert.Equal(isClean, MountRules.EndsClean(fs.State));
+        Assert.Equal(isClean, MountRules.IsCleanShutdown(fs.State));
     }
 
     private static FilesystemCase Marked()

@@ -68,7 +68,7 @@ public sealed class DiskOwnershipTests : IDisposable
 
         earlier.Format = Levels.VerifiedMetadata;
         Assert.True(admission.IsOutdated);
-        Assert.IsType<DiskAdmission.Unchanged>(await admission.FollowAsync(Identity));
+        Assert.IsType<DiskAdmission.Unchanged>(await admission.UpdateLabelAsync(Identity));
         var id = await earlier.Rows.ReadAsync(StoreId.Row);
         Assert.Equal(id, StoreLabel.Read(Disk)!.Store);
 
@@ -156,7 +156,7 @@ public sealed class DiskOwnershipTests : IDisposable
 
     private sealed class Store
     {
-        public StoreRows Rows { get; } = new(new MemoryBook());
+        public StoreRows Rows { get; } = new(new MemoryConfigurationStore());
 
         public string? Id { get; init; }
 

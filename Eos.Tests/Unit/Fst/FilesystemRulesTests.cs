@@ -123,7 +123,11 @@ public class FilesystemRulesTests
     [InlineData(FstProtocol.ConfigStatus.Drain, Errno.None, Errno.ReadOnly)]
     [InlineData(FstProtocol.ConfigStatus.Empty, Errno.AccessDenied, Errno.ReadOnly)]
     [InlineData(FstProtocol.ConfigStatus.Off, Errno.AccessDenied, Errno.ReadOnly)]
-    public void The_config_status_determines_whether_reads_and_writes_are_allowed(FstProtocol.ConfigStatus status, Errno read, Errno write)
+    public void The_config_status_determines_whether_reads_and_writes_are_allowed(
+        FstProtocol.ConfigStatus status,
+        Errno read,
+        Errno write
+    )
     {
         foreach (
             var (operation, expected) in new[] { (CapabilityOperation.Read, read), (CapabilityOperation.Write, write) }
@@ -146,7 +150,10 @@ public class FilesystemRulesTests
     [InlineData(FstProtocol.ConfigStatus.GroupDrain, true)]
     [InlineData(FstProtocol.ConfigStatus.DrainDead, false)]
     [InlineData(FstProtocol.ConfigStatus.Off, false)]
-    public void A_filesystem_accepts_updates_in_every_status_that_allows_reads(FstProtocol.ConfigStatus status, bool serves)
+    public void A_filesystem_accepts_updates_in_every_status_that_allows_reads(
+        FstProtocol.ConfigStatus status,
+        bool serves
+    )
     {
         var c = FilesystemCase.Booted();
         c.Status = status;

@@ -126,7 +126,9 @@ public sealed class FolderUpdateTests : IDisposable
     [InlineData(ChecksumType.Crc32C)]
     [InlineData(ChecksumType.Crc64)]
     [InlineData(ChecksumType.None)]
-    public async Task A_sparse_terabyte_is_created_updated_verified_and_truncated_without_reading_holes(ChecksumType type)
+    public async Task A_sparse_terabyte_is_created_updated_verified_and_truncated_without_reading_holes(
+        ChecksumType type
+    )
     {
         const long Size = 1L << 40;
         Upload([1, 2, 3], type);

@@ -34,7 +34,7 @@ public sealed class MountTests
         var coded = read.Content with { Layout = LayoutId.CreateCoded(LayoutType.Rs, 3, 1, ChecksumType.Adler32, 0) };
         var found = new FoundBad(new ChainGrant(read with { Content = coded }, "", 0), ReplicaFault.Missing);
         fs.Take(found);
-        fs.Take(new LeftBad(read.File, ReplicaFault.Missing));
+        fs.Take(new LocalRepairFailed(read.File, ReplicaFault.Missing));
 
         Assert.Empty(fs.Take(found));
         fs.Only<FilesystemEffect.ToRestorer>(found with { IsAwaited = true });

@@ -30,7 +30,7 @@ public sealed class PackedDiskTests : IDisposable
         foreach (var some in Enumerable.Range(1, 100_000).Chunk(1000))
         {
             await Task.WhenAll(some.Select(number => Task.Run(() => StoreAsync(number, 100))));
-            Disk.Tend();
+            Disk.RunMaintenance();
         }
         Restart(PackLimits.Default);
 
@@ -145,7 +145,7 @@ public sealed class PackedDiskTests : IDisposable
         bool TendFails()
         {
             Read(1); // An idle disk skips maintenance.
-            return Record.Exception(Disk.Tend) is DiskFault;
+            return Record.Exception(Disk.RunMaintenance) is DiskFault;
         }
     }
 
@@ -153,7 +153,7 @@ public sealed class PackedDiskTests : IDisposable
     public async Task Queued_deletions_are_batched_into_one_job_with_a_result_per_directory()
     {
         await StoreManyAsync(4);
-        var round = new DeleteRound(new(new DirectoryId(7), [IdOf(1)]));
+        var round = new DeletionBatch(new(new DirectoryId(7), [IdOf(1)]));
         Assert.True(round.TryAdd(new(new DirectoryId(8), [IdOf(2)])));
         Assert.True(round.TryAdd(new(new DirectoryId(7), [IdOf(3)])));
         Assert.False(
@@ -214,7 +214,7 @@ public sealed class PackedDiskTests : IDisposable
         Restart(PackLimits.Default);
         var old = Packs().Single().FullName;
         var before = await File.ReadAllBytesAsync(old);
-        Disk.Tend();
+        Disk.RunMaintenance();
         _disk.Dispose();
         await File.WriteAllBytesAsync(old, before);
         var copies = Packs().Single(pack => pack.FullName != old).FullName;
@@ -261,7 +261,7 @@ public sealed class PackedDiskTests : IDisposable
         Disk.Delete([IdOf(1)]);
         await StoreAsync(2, File.ReadAllBytes(Packs().Single().FullName), keeps: true);
         DiskInspector.Damage(_disk, IdOf(2), -1);
-        Disk.Tend();
+        Disk.RunMaintenance();
 
         Assert.Empty(DiskInspector.Of(_folder.Path).Survey());
     }
@@ -309,12 +309,12 @@ public sealed class PackedDiskTests : IDisposable
         _disk.Dispose();
         _disk = Start(_limits, volume);
         await StoreManyAsync(300);
-        Disk.Tend();
+        Disk.RunMaintenance();
         Disk.Delete([.. Enumerable.Range(11, 280).Select(IdOf)]);
         var sparse = Packs().Select(pack => pack.Name).ToList();
 
         volume.IsFull = true;
-        Assert.Throws<DiskFault>(Disk.Tend);
+        Assert.Throws<DiskFault>(Disk.RunMaintenance);
         volume.IsFull = false;
         Settle();
 
@@ -342,7 +342,7 @@ public sealed class PackedDiskTests : IDisposable
     private void Settle()
     {
         for (var turn = 0; turn < 30; turn++)
-            Disk.Tend();
+            Disk.RunMaintenance();
     }
 
     private IEnumerable<FileInfo> Packs() =>

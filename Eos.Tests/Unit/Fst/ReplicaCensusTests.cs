@@ -57,7 +57,7 @@ public sealed class ReplicaCensusTests : IDisposable
                     Disk.Rewrite(record); // Turns a pack item into an ordinary file.
                     break;
                 default:
-                    Disk.Tend();
+                    Disk.RunMaintenance();
                     Disk.CountReplicas();
                     break;
             }
@@ -80,7 +80,7 @@ public sealed class ReplicaCensusTests : IDisposable
         var counts = new List<ulong?>();
         for (var step = 0; step < 4; step++)
         {
-            Disk.Tend();
+            Disk.RunMaintenance();
             Disk.Delete([new FileId(2)]);
             counts.Add(Disk.CountReplicas());
         }
@@ -113,7 +113,7 @@ public sealed class ReplicaCensusTests : IDisposable
         for (var step = 0; step < 12; step++)
         {
             Disk.CountReplicas();
-            Disk.Tend();
+            Disk.RunMaintenance();
         }
         return Disk.CountReplicas();
     }

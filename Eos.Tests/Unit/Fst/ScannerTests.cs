@@ -48,7 +48,7 @@ public sealed class ScannerTests : IScanNames, IDisposable
     [Fact]
     public async Task Scanning_batches_reads_and_messages_regardless_of_item_order()
     {
-        await StoreAsync(Enumerable.Range(1, Files).OrderBy(number => Lots.Mix((ulong)number)));
+        await StoreAsync(Enumerable.Range(1, Files).OrderBy(number => DeterministicRandom.Mix((ulong)number)));
         var (reads, syncs) = (_volume.ReadsOfPacks, _volume.SyncsOfPacks);
 
         await ScanAsync();

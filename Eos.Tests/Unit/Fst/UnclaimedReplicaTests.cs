@@ -13,7 +13,11 @@ public sealed class UnclaimedReplicaTests
     [InlineData(Ownership.Unknown, false, "fsck lists them as orphans.")]
     [InlineData(Ownership.Stranger, true, null)]
     [InlineData(Ownership.Unknown, true, null)]
-    public void An_unclaimed_replica_is_logged_unless_it_was_deleted_in_the_meantime(Ownership verdict, bool isDeleted, string? advice)
+    public void An_unclaimed_replica_is_logged_unless_it_was_deleted_in_the_meantime(
+        Ownership verdict,
+        bool isDeleted,
+        string? advice
+    )
     {
         using var folder = new TemporaryFolder();
         var disk = new FolderDisk(folder.Path);

@@ -9,7 +9,7 @@ public sealed class UnfoldedUpdateTests
 {
     private const string Path = "/eos/dev/f";
 
-    private readonly SimServers _servers = new(new Chances(1), nodes: 2);
+    private readonly SimServers _servers = new(new SimRandom(1), nodes: 2);
 
     [Fact]
     public async Task A_replica_that_is_lost_between_the_commit_and_the_merge_of_an_update_is_restored()

@@ -15,7 +15,7 @@ public sealed class AccessTests
 {
     private static readonly UserBook Users = UserBook.Parse("ann:x:1001:100::/:\n", "users:x:100:\n");
 
-    private static AccessVerdict? Judge(
+    private static AccessVerdict? Evaluate(
         uint uid,
         string host,
         bool isWrite,
@@ -34,8 +34,8 @@ public sealed class AccessTests
         );
     }
 
-    private static AccessVerdict? Judge(uint uid, params (string, string)[] rows) =>
-        Judge(uid, "h.example.org", false, default, 1, rows);
+    private static AccessVerdict? Evaluate(uint uid, params (string, string)[] rows) =>
+        Evaluate(uid, "h.example.org", false, default, 1, rows);
 
     private static double Pause(AccessVerdict? verdict) =>
         Assert.IsType<AccessVerdict.Stall>(verdict).Pause.TotalSeconds;
@@ -47,40 +47,40 @@ public sealed class AccessTests
     [InlineData("ban:domain:example.org")]
     public void Banned_callers_are_stalled_for_five_minutes_and_system_uids_are_exempt(string key)
     {
-        Assert.Equal(300, Pause(Judge(1001, (key, "true"))));
-        Assert.Null(Judge(3, (key, "true")));
+        Assert.Equal(300, Pause(Evaluate(1001, (key, "true"))));
+        Assert.Null(Evaluate(3, (key, "true")));
     }
 
     [Fact]
     public void Stalls_apply_to_all_requests_or_only_to_reads_or_writes()
     {
-        Assert.Equal(7, Pause(Judge(1001, ("stall:*", "7"))));
-        Assert.Equal(8, Pause(Judge(1001, ("stall:r:*", "8"))));
-        Assert.Null(Judge(1001, ("stall:w:*", "8")));
-        Assert.Equal(8, Pause(Judge(1001, "h", true, default, 1, ("stall:w:*", "8"))));
+        Assert.Equal(7, Pause(Evaluate(1001, ("stall:*", "7"))));
+        Assert.Equal(8, Pause(Evaluate(1001, ("stall:r:*", "8"))));
+        Assert.Null(Evaluate(1001, ("stall:w:*", "8")));
+        Assert.Equal(8, Pause(Evaluate(1001, "h", true, default, 1, ("stall:w:*", "8"))));
     }
 
     [Fact]
     public void Host_patterns_select_which_hosts_are_stalled()
     {
-        Assert.Null(Judge(1001, ("stall:*", "7"), ("stallhosts:nostall:h.*", "true")));
-        Assert.Null(Judge(1001, ("stall:*", "7"), ("stallhosts:stall:other*", "true")));
-        Assert.Equal(7, Pause(Judge(1001, ("stall:*", "7"), ("stallhosts:stall:*.example.org", "true"))));
-        Assert.Null(Judge(1001, ("stall:*", "7"), ("stallhosts:nostall:h.example.org", "true")));
-        Assert.Equal(7, Pause(Judge(1001, ("stall:*", "7"), ("stallhosts:nostall:h.example", "true"))));
+        Assert.Null(Evaluate(1001, ("stall:*", "7"), ("stallhosts:nostall:h.*", "true")));
+        Assert.Null(Evaluate(1001, ("stall:*", "7"), ("stallhosts:stall:other*", "true")));
+        Assert.Equal(7, Pause(Evaluate(1001, ("stall:*", "7"), ("stallhosts:stall:*.example.org", "true"))));
+        Assert.Null(Evaluate(1001, ("stall:*", "7"), ("stallhosts:nostall:h.example.org", "true")));
+        Assert.Equal(7, Pause(Evaluate(1001, ("stall:*", "7"), ("stallhosts:nostall:h.example", "true"))));
     }
 
     [Fact]
     public void Requests_over_a_concurrency_or_rate_limit_are_stalled()
     {
         Assert.Null(
-            Judge(1001, "h", false, (10, 10), 5, ("limit:threads:ann", "5"), ("limit:rate:user:ann:Stat", "10"))
+            Evaluate(1001, "h", false, (10, 10), 5, ("limit:threads:ann", "5"), ("limit:rate:user:ann:Stat", "10"))
         );
-        Assert.Equal(5, Pause(Judge(1001, "h", false, default, 6, ("limit:threads:ann", "5"))));
-        Assert.Equal(5, Pause(Judge(1001, "h", false, default, 6, ("limit:threads:max", "5"))));
-        Assert.Equal(0.2, Pause(Judge(1001, "h", false, (12, 0), 1, ("limit:rate:user:*:Stat", "10"))), 3);
-        Assert.Equal(5, Pause(Judge(1001, "h", false, (0, 14), 1, ("limit:rate:group:users:Stat", "10"))));
-        Assert.Null(Judge(1001, "h", false, (12, 12), 1, ("limit:rate:user:*:Ls", "10")));
+        Assert.Equal(5, Pause(Evaluate(1001, "h", false, default, 6, ("limit:threads:ann", "5"))));
+        Assert.Equal(5, Pause(Evaluate(1001, "h", false, default, 6, ("limit:threads:max", "5"))));
+        Assert.Equal(0.2, Pause(Evaluate(1001, "h", false, (12, 0), 1, ("limit:rate:user:*:Stat", "10"))), 3);
+        Assert.Equal(5, Pause(Evaluate(1001, "h", false, (0, 14), 1, ("limit:rate:group:users:Stat", "10"))));
+        Assert.Null(Evaluate(1001, "h", false, (12, 12), 1, ("limit:rate:user:*:Ls", "10")));
     }
 
     [Fact]
@@ -88,16 +88,16 @@ public sealed class AccessTests
     {
         Assert.Equal(
             new AccessRedirect("far", 1094, TimeSpan.Zero),
-            Assert.IsType<AccessVerdict.Away>(Judge(1001, ("redirect:*", "far"))).To
+            Assert.IsType<AccessVerdict.Away>(Evaluate(1001, ("redirect:*", "far"))).To
         );
         Assert.Equal(
             1234,
             Assert
-                .IsType<AccessVerdict.Away>(Judge(1001, "h", true, default, 1, ("redirect:w:*", "far:1234:5")))
+                .IsType<AccessVerdict.Away>(Evaluate(1001, "h", true, default, 1, ("redirect:w:*", "far:1234:5")))
                 .To.Port
         );
-        Assert.Null(Judge(1001, ("redirect:w:*", "far")));
-        Assert.Null(Judge(0, ("redirect:*", "far")));
+        Assert.Null(Evaluate(1001, ("redirect:w:*", "far")));
+        Assert.Null(Evaluate(0, ("redirect:*", "far")));
 
         var book = AccessBook.Parse(InstanceState.Empty.With(AccessBook.Section, "redirect:ENOENT:*", "master:1094"));
         var who = new VirtualIdentity(new Caller(1001, 100), "x", "h", Proof.ClusterKey);
@@ -132,7 +132,10 @@ public sealed class AccessTests
     [InlineData("user:1002 domain:- domain:1001@example.org", "ann bob")]
     [InlineData("token:v", "ann bob")]
     [InlineData("user:1001 token:v", "ann")]
-    public void An_allow_list_admits_only_its_members_and_a_domain_does_not_override_a_user_list(string allowed, string letIn)
+    public void An_allow_list_admits_only_its_members_and_a_domain_does_not_override_a_user_list(
+        string allowed,
+        string letIn
+    )
     {
         (string, string)[] rows =
         [

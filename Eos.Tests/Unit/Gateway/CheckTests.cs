@@ -59,10 +59,11 @@ public abstract class CheckTests
     public void A_consistent_namespace_has_no_findings() => Assert.Empty(Check());
 
     [Fact]
-    public void Only_root_may_run_the_check() => Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new CheckNamespace(h), 7));
+    public void Only_root_may_run_the_check() =>
+        Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new CheckNamespace(h), 7));
 
     [Fact]
-    public void A_row_without_an_entry_and_an_entry_without_a_row_are_named()
+    public void Missing_and_orphaned_index_rows_are_reported()
     {
         var d = IdOf("/eos/dev/d");
         var file = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, "/eos/dev/d/f"))).File.Id;
@@ -221,7 +222,7 @@ public abstract class CheckTests
     {
         _eos.Configure("walk-pause = 10ms");
         _eos.Meanwhile = () => _eos.Now += TimeSpan.FromMilliseconds(10);
-        A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+        Missing_and_orphaned_index_rows_are_reported();
         _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
         var all = Check().ToHashSet();
         var parts = _eos.Parts.ToList();
@@ -266,7 +267,7 @@ public abstract class CheckTests
         {
             _eos.Must(h => new MakeDirectory(h, "/eos/dev/empty", true, null));
             _eos.Settle();
-            _eos.ForgetWays();
+            _eos.ClearPathCache();
             Report(replicas: 5);
             var head = _eos.HeadOfAnother();
             IRequest change = target is null ? new RemoveDirectory(head, path) : new Rename(head, path, target, false);
@@ -277,7 +278,7 @@ public abstract class CheckTests
             Assert.Empty(_eos.Parts.SelectMany(part => part.Faults).Select(fault => $"{cut}, {begin}: {fault.Text}"));
             _eos.Meanwhile = null;
             Advance(30);
-            _eos.ForgetWays();
+            _eos.ClearPathCache();
             if (target is not null && _eos.Has(target) == true)
                 (path, target) = (target, path);
 
@@ -327,7 +328,7 @@ public abstract class CheckTests
         [Fact]
         public void Disjoint_slot_ranges_together_report_each_inconsistency_once()
         {
-            A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+            Missing_and_orphaned_index_rows_are_reported();
             _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Counts = s.Counts with { Files = 7 } });
             Report(replicas: 4);
             var whole = Check();
@@ -346,7 +347,7 @@ public abstract class CheckTests
         [Fact]
         public void A_sample_checks_the_entries_of_its_slots_and_scans_no_index()
         {
-            A_row_without_an_entry_and_an_entry_without_a_row_are_named();
+            Missing_and_orphaned_index_rows_are_reported();
             var slot = SlotRange.SlotOf(IdOf("/eos/dev/d"));
             _eos.Parts.Clear();
 
@@ -361,8 +362,11 @@ public abstract class CheckTests
         [InlineData(1, 4095, "4055-4095-sample")]
         [InlineData(0.001, 4103, "7-7-sample")]
         [InlineData(100, 77, "0-4095-sample")]
-        public void A_sample_covers_at_least_the_requested_percentage_of_slots(double percent, uint random, string range) =>
-            Assert.Equal(range, $"{SlotRange.Parse(CheckSample.Choose(percent, random))}");
+        public void A_sample_covers_at_least_the_requested_percentage_of_slots(
+            double percent,
+            uint random,
+            string range
+        ) => Assert.Equal(range, $"{SlotRange.Parse(CheckSample.Choose(percent, random))}");
 
         [Fact]
         public void The_check_wakes_no_directory_batches_queries_and_resumes_within_a_large_directory()
@@ -372,15 +376,15 @@ public abstract class CheckTests
             _eos.Settle();
             _eos.Configure("walk-pause = 10ms");
             _eos.Meanwhile = () => _eos.Now += TimeSpan.FromMilliseconds(1);
-            _eos.Told.Clear();
+            _eos.SentMessages.Clear();
             _eos.Do(h => new CheckNamespace(h));
-            Assert.InRange(_eos.Told.OfType<ReadReport>().Count(), 3, 10);
+            Assert.InRange(_eos.SentMessages.OfType<ReadReport>().Count(), 3, 10);
 
             var within = _eos.Parts.First(part => part.At.EndsWith(":511", StringComparison.Ordinal));
             var rest = Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h) { After = within.At }));
             Assert.Equal(607ul, within.Directories + rest.Directories);
             Assert.DoesNotContain(_eos.Parts.SelectMany(part => part.Faults), fault => fault.Path != "/");
-            Assert.All(_eos.Told, told => Assert.True(told is DirectoryProtocol.ISleepQuery { InSleep: true }));
+            Assert.All(_eos.SentMessages, told => Assert.True(told is DirectoryProtocol.ISleepQuery { InSleep: true }));
         }
     }
 }

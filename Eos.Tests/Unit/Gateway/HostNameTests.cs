@@ -30,13 +30,13 @@ public sealed class HostNameTests
         var asked = new List<string>();
         var names = new HostNames<int>(10, asked.Add);
         var now = Instant.Epoch;
-        Assert.True(names.Waits(Address, 1, now));
-        Assert.True(names.Waits(Address, 2, now));
-        Assert.Equal([1, 2], names.Learn(new HostNames.Resolved(Address, "h.example.org"), now));
-        Assert.False(names.Waits(Address, 3, now));
+        Assert.True(names.TryDefer(Address, 1, now));
+        Assert.True(names.TryDefer(Address, 2, now));
+        Assert.Equal([1, 2], names.Complete(new HostNames.Resolved(Address, "h.example.org"), now));
+        Assert.False(names.TryDefer(Address, 3, now));
         Assert.Single(asked);
 
-        Assert.False(names.Waits(Address, 4, now + TimeSpan.FromHours(1)));
+        Assert.False(names.TryDefer(Address, 4, now + TimeSpan.FromHours(1)));
         Assert.Equal((2, "h.example.org"), (asked.Count, names.NameOf(Address)));
     }
 }

@@ -19,19 +19,19 @@ public class PathCacheTests
             _eos.Must(h => new MakeDirectory(h, $"/eos/dev/{name}", false, null));
             _eos.Put($"/eos/dev/{name}/f");
         }
-        _eos.ForgetWays();
+        _eos.ClearPathCache();
     }
 
     [Fact]
     public void One_response_from_an_unchanged_directory_renews_all_its_cached_names()
     {
         _eos.Now += CacheTime;
-        QuestionsOfStat("a/f");
-        Assert.Equal(2, QuestionsOfStat("b/f"));
+        RoundTripsForStat("a/f");
+        Assert.Equal(2, RoundTripsForStat("b/f"));
 
         _eos.Now += CacheTime;
-        Assert.Equal(4, QuestionsOfStat("a/f"));
-        Assert.Equal(1, QuestionsOfStat("b/f"));
+        Assert.Equal(4, RoundTripsForStat("a/f"));
+        Assert.Equal(1, RoundTripsForStat("b/f"));
     }
 
     /// <param name="isSettled">
@@ -41,15 +41,18 @@ public class PathCacheTests
     [InlineData("c", true)]
     [InlineData("a/c", true)]
     [InlineData("c", false)]
-    public void A_directory_moved_by_another_gateway_is_not_found_at_its_old_path_after_the_TTL(string to, bool isSettled)
+    public void A_directory_moved_by_another_gateway_is_not_found_at_its_old_path_after_the_TTL(
+        string to,
+        bool isSettled
+    )
     {
         if (isSettled)
             _eos.Now += CacheTime;
-        QuestionsOfStat("b/f");
+        RoundTripsForStat("b/f");
         _eos.AtAnotherGateway(() => _eos.Must(h => new Rename(h, "/eos/dev/b", "/eos/dev/" + to, false)));
 
         _eos.Now += CacheTime;
-        QuestionsOfStat("a/f");
+        RoundTripsForStat("a/f");
         Assert.Equal(Errno.NoEntry, _eos.Refusal(h => new Stat(h, "/eos/dev/b/f")));
     }
 
@@ -70,7 +73,7 @@ public class PathCacheTests
     public void Renaming_a_file_takes_three_round_trips_and_does_not_overwrite_the_target()
     {
         _eos.Put("/eos/dev/a/taken");
-        QuestionsOfStat("a/f");
+        RoundTripsForStat("a/f");
         var before = _eos.Rounds;
         _eos.Must(h => new Rename(h, "/eos/dev/a/f", "/eos/dev/a/g", false));
         Assert.Equal(3, _eos.Rounds - before);
@@ -80,7 +83,7 @@ public class PathCacheTests
         Assert.Equal(["g", "taken"], _eos.Ls("/eos/dev/a"));
     }
 
-    private int QuestionsOfStat(string path)
+    private int RoundTripsForStat(string path)
     {
         var before = _eos.Rounds;
         Assert.IsType<Status>(_eos.Do(h => new Stat(h, "/eos/dev/" + path)));

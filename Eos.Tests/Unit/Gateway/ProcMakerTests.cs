@@ -14,7 +14,7 @@ public class ProcMakerTests : ActorTest
     [Fact]
     public void Directories_are_created_in_order_and_unanswered_requests_are_retried()
     {
-        Sys.ActorOf(Props.Create(() => new Relaying(TestActor)), "gateway");
+        Sys.ActorOf(Props.Create(() => new ForwardingActor(TestActor)), "gateway");
         var maker = Sys.ActorOf(ProcMaker.Props("dev", () => true, TimeSpan.FromMilliseconds(20)));
         var order = ExpectMsg<MakeDirectory>(Long);
         Assert.Equal(("/eos/dev/proc", true, 0u), (order.Path, order.Parents, order.Head.Claim.Uid));
@@ -30,11 +30,11 @@ public class ProcMakerTests : ActorTest
         Assert.Equal(ProcMaker.Directories("dev"), made);
     }
 
-    private sealed class Relaying : UntypedActor
+    private sealed class ForwardingActor : UntypedActor
     {
         private readonly IActorRef _to;
 
-        public Relaying(IActorRef to) => _to = to;
+        public ForwardingActor(IActorRef to) => _to = to;
 
         protected override void OnReceive(object message) => _to.Forward(message);
     }

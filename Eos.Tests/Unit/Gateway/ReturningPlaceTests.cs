@@ -151,7 +151,7 @@ public sealed class ReturningPlaceTests
     private void AtSecondLookup(Action happen)
     {
         var lookups = 0;
-        _eos.Hearing = message =>
+        _eos.BeforeMessage = message =>
         {
             if (message is DirectoryProtocol.Lookup { Name: "f" } && ++lookups == 2)
                 happen();

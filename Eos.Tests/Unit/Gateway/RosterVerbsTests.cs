@@ -24,7 +24,7 @@ public sealed class RosterVerbsTests
     [Fact]
     public void Node_info_round_trips_and_ignores_keys_of_later_versions()
     {
-        var info = Info(1) with { Name = "a b=c", Problem = "no\nspace", AlsoAccepts = 2, IsRedisOpen = true };
+        var info = Info(1) with { Name = "a b=c", Problem = "no\nspace", SecondKeyId = 2, IsRedisOpen = true };
 
         Assert.Equal(info, NodeInfo.Parse($"{info} later=1 alone"));
         Assert.Null(NodeInfo.Parse("name=x"));
@@ -33,38 +33,47 @@ public sealed class RosterVerbsTests
     [Fact]
     public void The_new_key_is_used_for_signing_only_when_every_running_node_accepts_it()
     {
-        var ready = (int n) => Info(n) with { ClusterKeys = new("new old"), AlsoAccepts = 2 };
+        var ready = (int n) => Info(n) with { ClusterKeys = new("new old"), SecondKeyId = 2 };
         var offered = Roster(ready(1), ready(2), Info(3)) with
         {
             Rotation = new KeyRotation(RotationStep.Offered, ["old"], "new", "secret"),
             SigningKeys = Signing with { Previous = CapabilityKeyText.Next(Signing).Current },
         };
 
-        Assert.Equal("waiting for node3 to store the new keys", Say(offered, "key rotate"));
-        Assert.Equal("changes: use the new keys", Say(Without(offered, 3), "key rotate"));
-        var starting = Without(offered, 3) with { Living = offered.Living.Remove(Info(3).Node).Add(new("h3:2552", 9)) };
-        Assert.Equal("waiting for h3:2552 to store the new keys", Say(starting, "key rotate"));
+        Assert.Equal("waiting for node3 to store the new keys", RunCommand(offered, "key rotate"));
+        Assert.Equal("changes: use the new keys", RunCommand(Without(offered, 3), "key rotate"));
+        var starting = Without(offered, 3) with
+        {
+            LiveIncarnations = offered.LiveIncarnations.Remove(Info(3).Node).Add(new("h3:2552", 9)),
+        };
+        Assert.Equal("waiting for h3:2552 to store the new keys", RunCommand(starting, "key rotate"));
         var stuck = offered with { NodeInfos = [ready(1), ready(2), Info(3) with { Problem = "read-only" }] };
-        Assert.StartsWith("InputOutput: node3 can't store the new keys: read-only", Say(stuck, "key rotate"));
-        Assert.StartsWith("Busy: the rotation is not complete", Say(offered, "key retire"));
+        Assert.StartsWith("InputOutput: node3 can't store the new keys: read-only", RunCommand(stuck, "key rotate"));
+        Assert.StartsWith("Busy: the rotation is not complete", RunCommand(offered, "key retire"));
     }
 
     [Fact]
     public void Retiring_keys_fails_before_a_rotation() =>
-        Assert.StartsWith("Invalid: there are no old keys", Say(Roster(Info(1)), "key retire"));
+        Assert.StartsWith("Invalid: there are no old keys", RunCommand(Roster(Info(1)), "key retire"));
 
     [Fact]
     public void A_new_format_is_enabled_only_when_all_nodes_are_running_and_support_it()
     {
         var all = Roster(Info(1, Later), Info(2, Later), Info(3, Later));
 
-        Assert.Equal("changes: begin format 4", Say(all, "upgrade finish"));
-        Assert.StartsWith("Busy: all nodes must run, and one is away: node3", Say(Without(all, 3), "upgrade finish"));
+        Assert.Equal("changes: begin format 4", RunCommand(all, "upgrade finish"));
+        Assert.StartsWith(
+            "Busy: all nodes must run, and one is away: node3",
+            RunCommand(Without(all, 3), "upgrade finish")
+        );
         Assert.StartsWith(
             "Busy: format 4 is not known to node2",
-            Say(Roster(Info(1, Later), Info(2)), "upgrade finish")
+            RunCommand(Roster(Info(1, Later), Info(2)), "upgrade finish")
         );
-        Assert.StartsWith("waiting for node1, node2, node3 to mark", Say(all with { Format = 4 }, "upgrade finish"));
+        Assert.StartsWith(
+            "waiting for node1, node2, node3 to mark",
+            RunCommand(all with { Format = 4 }, "upgrade finish")
+        );
     }
 
     [Fact]
@@ -82,13 +91,13 @@ public sealed class RosterVerbsTests
     {
         var roster = Without(Roster(Info(1), Info(2), Info(3)), 3);
 
-        Assert.StartsWith("Busy: node3 is away", Say(roster, "node drain node1"));
-        Assert.StartsWith("changes", Say(roster, "node drain h1:2552", "force"));
-        Assert.StartsWith("NoEntry: there is no node 'node4'", Say(roster, "node drain node4"));
-        Assert.StartsWith("Interrupted", Say(roster, "node drain node1", RosterAnswers.Continued));
-        Assert.Equal("waiting for node3 to start", Say(roster, "node resume node3"));
-        Assert.StartsWith("Busy: node1 runs", Say(roster, "node forget node1"));
-        Assert.StartsWith("changes: forget node node3", Say(roster, "node forget node3"));
+        Assert.StartsWith("Busy: node3 is away", RunCommand(roster, "node drain node1"));
+        Assert.StartsWith("changes", RunCommand(roster, "node drain h1:2552", "force"));
+        Assert.StartsWith("NoEntry: there is no node 'node4'", RunCommand(roster, "node drain node4"));
+        Assert.StartsWith("Interrupted", RunCommand(roster, "node drain node1", RosterResponses.Continued));
+        Assert.Equal("waiting for node3 to start", RunCommand(roster, "node resume node3"));
+        Assert.StartsWith("Busy: node1 runs", RunCommand(roster, "node forget node1"));
+        Assert.StartsWith("changes: forget node node3", RunCommand(roster, "node forget node3"));
     }
 
     [Fact]
@@ -99,10 +108,10 @@ public sealed class RosterVerbsTests
             Members = ["h1:2552", "h2:2552", "h3:2552"],
         };
 
-        Assert.StartsWith("Busy: the metadata member on node2 is not well", Say(roster, "node drain node1"));
-        Assert.StartsWith("changes", Say(roster, "node drain node1", "force"));
-        Assert.StartsWith("changes", Say(roster, "node drain node2"));
-        Assert.StartsWith("changes", Say(roster, "node drain node4"));
+        Assert.StartsWith("Busy: the metadata member on node2 is not well", RunCommand(roster, "node drain node1"));
+        Assert.StartsWith("changes", RunCommand(roster, "node drain node1", "force"));
+        Assert.StartsWith("changes", RunCommand(roster, "node drain node2"));
+        Assert.StartsWith("changes", RunCommand(roster, "node drain node4"));
     }
 
     [Theory]
@@ -110,7 +119,11 @@ public sealed class RosterVerbsTests
     [InlineData(5, null, true)]
     [InlineData(5, -60, false)]
     [InlineData(5, 3, true)]
-    public void A_drain_waits_for_a_report_that_shows_no_transfer_older_than_the_drain(int reported, int? oldest, bool isOver)
+    public void A_drain_waits_for_a_report_that_shows_no_transfer_older_than_the_drain(
+        int reported,
+        int? oldest,
+        bool isOver
+    )
     {
         _eos.AddFilesystem(1);
         var known = _eos.View.Filesystems[new FsId(1)].Report;
@@ -118,10 +131,10 @@ public sealed class RosterVerbsTests
         var load = known.Load with { OldestTransfer = since + oldest * TimeSpan.FromSeconds(1) };
         var at = since + TimeSpan.FromSeconds(reported);
         _eos.View = _eos.View.Apply(known with { Load = load, At = at, Sequence = known.Sequence + 1 }, at);
-        var info = Info(1) with { DataPlace = known.Identity.Node };
-        var drains = ImmutableDictionary<string, NodeDrain>.Empty.Add(info.Place, new(since, info.DataPlace));
+        var info = Info(1) with { DataAddress = known.Identity.Node };
+        var drains = ImmutableDictionary<string, NodeDrain>.Empty.Add(info.Address, new(since, info.DataAddress));
 
-        var said = Say(Roster(info) with { Drains = drains }, "node drain node1");
+        var said = RunCommand(Roster(info) with { Drains = drains }, "node drain node1");
 
         Assert.StartsWith(isOver ? "success" : "waiting for transfers of node1", said);
     }
@@ -135,7 +148,7 @@ public sealed class RosterVerbsTests
         {
             Format = 3,
             ClusterKeys = new("old"),
-            Signs = 1,
+            SigningKeyId = 1,
         };
 
     private static RosterState Roster(params NodeInfo[] infos) =>
@@ -144,10 +157,10 @@ public sealed class RosterVerbsTests
     private static RosterState Without(RosterState roster, int n) =>
         roster with
         {
-            Living = roster.Living.Remove(Info(n).Node),
+            LiveIncarnations = roster.LiveIncarnations.Remove(Info(n).Node),
         };
 
-    private string Say(RosterState roster, string line, params string[] options)
+    private string RunCommand(RosterState roster, string line, params string[] options)
     {
         var args = line.Split(' ');
         var flags = options.ToImmutableSortedDictionary(option => option, _ => "");

@@ -9,19 +9,19 @@ public sealed class SessionTests
 {
     private static readonly Instant Noon = new(1_700_000_000_000_000_000);
 
-    private static VirtualIdentity Who(uint uid, string host = "h") =>
+    private static VirtualIdentity Identity(uint uid, string host = "h") =>
         new(new Caller(uid, uid), $"u{uid}", host, Proof.ClusterKey);
 
     [Fact]
     public void A_session_expires_after_five_idle_minutes()
     {
         var sessions = new Sessions(10);
-        sessions.Heard(Who(7), Noon);
-        sessions.Heard(Who(8), Noon + TimeSpan.FromMinutes(1));
+        sessions.Heard(Identity(7), Noon);
+        sessions.Heard(Identity(8), Noon + TimeSpan.FromMinutes(1));
         Assert.Equal([7u, 8u], Uids(sessions, Noon + Sessions.Idle - TimeSpan.FromSeconds(1)));
         Assert.Equal([8u], Uids(sessions, Noon + Sessions.Idle));
         Assert.Equal(TimeSpan.FromMinutes(4), Assert.Single(sessions.Read(Noon + Sessions.Idle)).Idle);
-        sessions.Heard(Who(7), Noon + Sessions.Idle);
+        sessions.Heard(Identity(7), Noon + Sessions.Idle);
         Assert.Equal([7u, 8u], Uids(sessions, Noon + Sessions.Idle));
     }
 
@@ -30,7 +30,7 @@ public sealed class SessionTests
     {
         var sessions = new Sessions(4);
         for (uint uid = 1; uid <= 5; uid++)
-            sessions.Heard(Who(uid), Noon + TimeSpan.FromSeconds(uid));
+            sessions.Heard(Identity(uid), Noon + TimeSpan.FromSeconds(uid));
         Assert.Equal([3u, 4u, 5u], Uids(sessions, Noon + TimeSpan.FromSeconds(5)));
     }
 

@@ -54,7 +54,7 @@ public sealed class TokenOperationTests
     private string Token(uint uid, string path, string permission = "rx", params (string, string)[] more) =>
         Assert.Single(Assert.IsType<Report>(Issue(uid, path, permission, null, more)).Lines);
 
-    private Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+    private Errno ErrnoOf(IFinal answer) => Assert.IsType<Refused>(answer).Why;
 
     private IFinal As(string token, Func<Head, IRequest> request) =>
         _eos.Do(request(_eos.Head(99) is var h ? h with { Claim = h.Claim with { Token = token } } : h));
@@ -64,9 +64,9 @@ public sealed class TokenOperationTests
     {
         Assert.StartsWith("zteos64:", Token(0, "/eos/dev/own/", "rwxm!d"));
         Assert.StartsWith("zteos64:", Token(7, "/eos/dev/own/", "rwx"));
-        Assert.Equal(Errno.NotPermitted, Why(Issue(8, "/eos/dev/own/")));
-        Assert.Equal(Errno.NotPermitted, Why(Issue(7, "/eos/dev/own/", "rwxm")));
-        Assert.Equal(Errno.NoEntry, Why(Issue(7, "/eos/dev/none/")));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(Issue(8, "/eos/dev/own/")));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(Issue(7, "/eos/dev/own/", "rwxm")));
+        Assert.Equal(Errno.NoEntry, ErrnoOf(Issue(7, "/eos/dev/none/")));
 
         _eos.Must(h => new ChangeAttributes(
             h,
@@ -76,20 +76,20 @@ public sealed class TokenOperationTests
             false
         ));
         Assert.StartsWith("zteos64:", Token(8, "/eos/dev/own/", "rx"));
-        Assert.Equal(Errno.NotPermitted, Why(Issue(8, "/eos/dev/own/", "rwx")));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(Issue(8, "/eos/dev/own/", "rwx")));
     }
 
     [Fact]
     public void Invalid_token_requests_are_rejected()
     {
-        Assert.Equal(Errno.Invalid, Why(Issue(0, "/eos/dev/own/", "rx", TimeSpan.FromSeconds(-1))));
-        Assert.Equal(Errno.Invalid, Why(Issue(0, "own", "rx")));
-        Assert.Equal(Errno.Invalid, Why(Issue(0, "/eos/dev/own/", "nonsense")));
-        Assert.Equal(Errno.Invalid, Why(Issue(0, "/eos/dev/own/", "rx", null, ("origin", "a#b"))));
-        Assert.Equal(Errno.Invalid, Why(Ask(0, ("path", "/eos"), ("expires", "tomorrow"))));
-        Assert.Equal(Errno.Invalid, Why(Ask(0, ("token", "zteos64:nonsense"))));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Issue(0, "/eos/dev/own/", "rx", TimeSpan.FromSeconds(-1))));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Issue(0, "own", "rx")));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Issue(0, "/eos/dev/own/", "nonsense")));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Issue(0, "/eos/dev/own/", "rx", null, ("origin", "a#b"))));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Ask(0, ("path", "/eos"), ("expires", "tomorrow"))));
+        Assert.Equal(Errno.Invalid, ErrnoOf(Ask(0, ("token", "zteos64:nonsense"))));
         _eos.Instance.Set("global", "/config/eosdev/space/default#token.generation", null);
-        Assert.Equal(Errno.AccessDenied, Why(Issue(0, "/eos/dev/own/")));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(Issue(0, "/eos/dev/own/")));
     }
 
     [Fact]
@@ -108,8 +108,8 @@ public sealed class TokenOperationTests
     {
         var token = Token(7, "/eos/dev/own/f");
         Assert.IsType<Status>(As(token, h => new Stat(h, "/eos/dev/own/f")));
-        Assert.Equal(Errno.AccessDenied, Why(As(token, h => new Stat(h, "/eos/dev/own"))));
-        Assert.Equal(Errno.AccessDenied, Why(As(token, h => new Stat(h, "/eos/dev/own/g"))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, h => new Stat(h, "/eos/dev/own"))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, h => new Stat(h, "/eos/dev/own/g"))));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class TokenOperationTests
                     h => new RemoveFile(h, "/eos/dev/own/f"),
                 }
             )
-                Assert.Equal(Errno.AccessDenied, Why(As(token, request)));
+                Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, request)));
         }
         Assert.Equal(["f", "share"], _eos.Ls("/eos/dev/own"));
         Assert.Equal(["sub"], _eos.Ls("/eos/dev/own/share"));
@@ -167,7 +167,7 @@ public sealed class TokenOperationTests
                 h => new ChangeMode(h, "/eos/dev/own/share/out/f", 0x1ff),
             }
         )
-            Assert.Equal(Errno.AccessDenied, Why(As(token, request)));
+            Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, request)));
         Assert.IsType<Done>(As(token, h => new Rename(h, "/eos/dev/own/share/g", "/eos/dev/own/share/in", true)));
         Assert.Equal(["g"], _eos.Ls("/eos/dev/own/share/sub"));
         Assert.Equal(["f", "share"], _eos.Ls("/eos/dev/own"));
@@ -182,7 +182,7 @@ public sealed class TokenOperationTests
         Assert.IsType<Redirect>(As(flat, h => new OpenRead(h, "/eos/dev/way/f")));
         Assert.IsType<Listing>(As(flat, h => new List(h, "/eos/dev/way/", "", false)));
         Assert.IsType<Redirect>(As(file, h => new OpenWrite(h, "/eos/dev/way/f", 1, true, null)));
-        Assert.Equal(Errno.AccessDenied, Why(As(file, h => new OpenWrite(h, "/eos/dev/way/g", 1, true, null))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(file, h => new OpenWrite(h, "/eos/dev/way/g", 1, true, null))));
         Assert.IsType<Done>(As(file, h => new RemoveFile(h, "/eos/dev/way/f")));
     }
 
@@ -193,11 +193,11 @@ public sealed class TokenOperationTests
         _eos.Put("/eos/dev/own/share/g", 7);
         var token = Token(0, "/eos/dev/own/share/", "rwx", ("owner", "7"));
         Assert.IsType<Redirect>(As(token, h => new OpenRead(h, Number("/eos/dev/own/share/g"))));
-        Assert.Equal(Errno.AccessDenied, Why(As(token, h => new OpenRead(h, Number("/eos/dev/own/f")))));
-        Assert.Equal(Errno.AccessDenied, Why(As(token, h => new RemoveFile(h, Number("/eos/dev/own/f")))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, h => new OpenRead(h, Number("/eos/dev/own/f")))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, h => new RemoveFile(h, Number("/eos/dev/own/f")))));
         Assert.Equal(
             Errno.AccessDenied,
-            Why(As(token, h => new MakeLink(h, "/eos/dev/own/share/l", Number("/eos/dev/own/f"), false)))
+            ErrnoOf(As(token, h => new MakeLink(h, "/eos/dev/own/share/l", Number("/eos/dev/own/f"), false)))
         );
 
         string Number(string path) =>
@@ -212,8 +212,8 @@ public sealed class TokenOperationTests
         var his = Token(7, "/eos/dev/own/", "rwx", ("tree", ""));
         var roots = Token(0, "/eos/dev/own/", "rwx", ("tree", ""));
         Assert.IsType<Redirect>(As(his, h => new OpenRead(h, "/eos/dev/own/f")));
-        Assert.Equal(Errno.AccessDenied, Why(As(his, h => new OpenRead(h, "/eos/dev/own/closed/f"))));
-        Assert.Equal(Errno.NotPermitted, Why(As(his, h => new RemoveFile(h, "/eos/dev/own/closed/f"))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(his, h => new OpenRead(h, "/eos/dev/own/closed/f"))));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(As(his, h => new RemoveFile(h, "/eos/dev/own/closed/f"))));
         Assert.IsType<Redirect>(As(roots, h => new OpenRead(h, "/eos/dev/own/closed/f")));
     }
 
@@ -221,20 +221,23 @@ public sealed class TokenOperationTests
     public void A_token_grants_no_admin_rights_and_cannot_issue_other_tokens()
     {
         var token = Token(0, "/eos/dev/own/", "rx", ("tree", ""), ("owner", "0"));
-        Assert.Equal(Errno.NotPermitted, Why(As(token, h => new Administer(h, "config", "dump", [], NoOptions))));
-        Assert.Equal(Errno.NotPermitted, Why(As(token, h => new RemoveFile(h, "/eos/dev/own/f"))));
-        Assert.Equal(Errno.NotPermitted, Why(As(token, h => new ChangeOwner(h, "/eos/dev/own/f", "9", "9", false))));
-        Assert.Equal(Errno.AccessDenied, Why(As(token, h => new List(h, "/eos/dev", "", false))));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(As(token, h => new Administer(h, "config", "dump", [], NoOptions))));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(As(token, h => new RemoveFile(h, "/eos/dev/own/f"))));
+        Assert.Equal(
+            Errno.NotPermitted,
+            ErrnoOf(As(token, h => new ChangeOwner(h, "/eos/dev/own/f", "9", "9", false)))
+        );
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(As(token, h => new List(h, "/eos/dev", "", false))));
         var mine = Token(7, "/eos/dev/own/", "rx");
         var options = NoOptions
             .Add("path", "/eos/dev/own/")
             .Add("tree", "")
             .Add("expires", (_eos.Now + TimeSpan.FromDays(999)).Seconds.ToString(CultureInfo.InvariantCulture));
-        Assert.Equal(Errno.NotPermitted, Why(As(mine, h => new Administer(h, "token", "", [], options))));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(As(mine, h => new Administer(h, "token", "", [], options))));
         foreach (var verb in new[] { "ls", "purge", "restore" })
             Assert.Equal(
                 Errno.AccessDenied,
-                Why(As(mine, h => new Administer(h, "recycle", verb, ["fxid:0000000000000001"], NoOptions)))
+                ErrnoOf(As(mine, h => new Administer(h, "recycle", verb, ["fxid:0000000000000001"], NoOptions)))
             );
     }
 

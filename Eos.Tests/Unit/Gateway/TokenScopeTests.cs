@@ -39,7 +39,7 @@ public sealed class TokenScopeTests
         _eos.Must(h => new Rename(h, replaced, Home + "/aside", false), Bearer);
         _eos.Must(h => new MakeLink(h, replaced, Secret, false), Bearer);
 
-        AssertClosed(token, Out + "/f");
+        AssertInaccessible(token, Out + "/f");
         Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(Issue(path, "7")).Why);
     }
 
@@ -51,7 +51,7 @@ public sealed class TokenScopeTests
         _eos.Must(h => new RemoveDirectory(h, Out), Bearer);
         _eos.Must(h => new MakeLink(h, Out, Home, false), Bearer);
 
-        AssertClosed(token, Out + "/f");
+        AssertInaccessible(token, Out + "/f");
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class TokenScopeTests
 
         _eos.Must(h => new RemoveFile(h, Home + "/way"), Bearer);
         _eos.Must(h => new MakeLink(h, Home + "/way", Home, false), Bearer);
-        AssertClosed(token, Home + "/way/f");
+        AssertInaccessible(token, Home + "/way/f");
     }
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed class TokenScopeTests
             _eos.Must(h => new RemoveDirectory(h, Out), Bearer);
         _eos.Must(h => new Rename(h, Secret, to, false), Bearer);
 
-        AssertClosed(token, to + "/f");
+        AssertInaccessible(token, to + "/f");
         Assert.IsType<Refused>(As(token, h => new List(h, to + "/", "", false)));
         As(token, h => new RemoveTree(h, to));
         Assert.Equal(["f", "out"], _eos.Ls(to));
@@ -106,7 +106,7 @@ public sealed class TokenScopeTests
         var token = SignedToken.Sign(older, _eos.Facts.TokenKey());
 
         Assert.IsType<Redirect>(As(token, h => new OpenRead(h, "/eos/dev/way/f")));
-        AssertClosed(token, Home + "/way/f");
+        AssertInaccessible(token, Home + "/way/f");
     }
 
     [Theory]
@@ -125,7 +125,7 @@ public sealed class TokenScopeTests
         Assert.Equal(gains, scopes.GainsByMove(from, to));
     }
 
-    private void AssertClosed(string token, string file)
+    private void AssertInaccessible(string token, string file)
     {
         Assert.IsType<Refused>(As(token, h => new OpenRead(h, file)));
         Assert.IsType<Refused>(As(token, h => new OpenWrite(h, file, 1, true, null)));

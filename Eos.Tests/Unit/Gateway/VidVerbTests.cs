@@ -14,7 +14,7 @@ public sealed class VidVerbTests
         Users = UserBook.Parse("ann:x:1001:100::/:\n", "users:x:100:\n"),
     };
 
-    private VidBook Book => VidBook.Parse(_eos.Instance.State.Section(VidBook.Section));
+    private VidBook Rules => VidBook.Parse(_eos.Instance.State.Section(VidBook.Section));
 
     private IFinal Ask(string line, uint uid = 0) =>
         line.Split(' ') is var args
@@ -24,49 +24,49 @@ public sealed class VidVerbTests
             )
             : throw new ArgumentException(line);
 
-    private void Say(string line) => Assert.IsType<Report>(Ask(line));
+    private void RunCommand(string line) => Assert.IsType<Report>(Ask(line));
 
     [Fact]
     public void A_user_can_be_added_to_and_removed_from_the_sudoers()
     {
-        Say("set membership ann +sudo");
-        Assert.Equal([1001u], Book.Sudoers);
-        Say("set membership 1001 -sudo");
-        Assert.Empty(Book.Sudoers);
+        RunCommand("set membership ann +sudo");
+        Assert.Equal([1001u], Rules.Sudoers);
+        RunCommand("set membership 1001 -sudo");
+        Assert.Empty(Rules.Sudoers);
     }
 
     [Fact]
     public void Set_membership_adds_uids_and_gids_and_rm_membership_removes_them_all()
     {
-        Say("set membership ann -uids 3,1001");
-        Say("set membership ann -gids users,4");
-        Say("set membership ann +sudo");
-        Assert.Equal([3u, 1001u], Book.Uids[1001]);
-        Assert.Equal([4u, 100u], Book.Gids[1001]);
-        Say("rm membership ann");
-        Assert.True(Book is { Uids.IsEmpty: true, Gids.IsEmpty: true, Sudoers.IsEmpty: true });
+        RunCommand("set membership ann -uids 3,1001");
+        RunCommand("set membership ann -gids users,4");
+        RunCommand("set membership ann +sudo");
+        Assert.Equal([3u, 1001u], Rules.Uids[1001]);
+        Assert.Equal([4u, 100u], Rules.Gids[1001]);
+        RunCommand("rm membership ann");
+        Assert.True(Rules is { Uids.IsEmpty: true, Gids.IsEmpty: true, Sudoers.IsEmpty: true });
     }
 
     [Fact]
     public void Mappings_protocols_and_gateways_can_be_added_and_removed()
     {
-        Say("set map -https /DC=org/CN=Ann vuid:ann vgid:users");
-        Assert.Equal(new MappedIds(1001, 100), Book.Maps[new MapRule("https", "/DC=org/CN=Ann")]);
-        Say("rm vid:https:\"/DC=org/CN=Ann\":uid");
-        Assert.Equal(new MappedIds(null, 100), Book.Maps[new MapRule("https", "/DC=org/CN=Ann")]);
-        Assert.False(Book.IsEnabled("krb5"));
-        Say("enable krb5");
-        Assert.True(Book.IsEnabled("krb5"));
-        Say("disable krb5");
-        Assert.False(Book.IsEnabled("krb5"));
-        Say("disable unix");
-        Assert.False(Book.IsEnabled("unix"));
-        Say("enable unix");
-        Assert.True(Book.IsEnabled("unix"));
-        Say("add gateway gate.org https");
-        Assert.True(Book.Maps.ContainsKey(new MapRule("tident", "https@gate.org")));
-        Say("remove gateway gate.org https");
-        Assert.False(Book.Maps.ContainsKey(new MapRule("tident", "https@gate.org")));
+        RunCommand("set map -https /DC=org/CN=Ann vuid:ann vgid:users");
+        Assert.Equal(new MappedIds(1001, 100), Rules.Maps[new MapRule("https", "/DC=org/CN=Ann")]);
+        RunCommand("rm vid:https:\"/DC=org/CN=Ann\":uid");
+        Assert.Equal(new MappedIds(null, 100), Rules.Maps[new MapRule("https", "/DC=org/CN=Ann")]);
+        Assert.False(Rules.IsEnabled("krb5"));
+        RunCommand("enable krb5");
+        Assert.True(Rules.IsEnabled("krb5"));
+        RunCommand("disable krb5");
+        Assert.False(Rules.IsEnabled("krb5"));
+        RunCommand("disable unix");
+        Assert.False(Rules.IsEnabled("unix"));
+        RunCommand("enable unix");
+        Assert.True(Rules.IsEnabled("unix"));
+        RunCommand("add gateway gate.org https");
+        Assert.True(Rules.Maps.ContainsKey(new MapRule("tident", "https@gate.org")));
+        RunCommand("remove gateway gate.org https");
+        Assert.False(Rules.Maps.ContainsKey(new MapRule("tident", "https@gate.org")));
     }
 
     /// <summary>
@@ -75,7 +75,7 @@ public sealed class VidVerbTests
     [Fact]
     public void Callers_with_the_instance_key_map_to_nobody_once_sss_is_disabled()
     {
-        Say("disable sss");
+        RunCommand("disable sss");
         Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(Ask("enable sss")).Why);
     }
 

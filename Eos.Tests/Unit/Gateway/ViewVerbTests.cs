@@ -35,7 +35,7 @@ public sealed class ViewVerbTests
 
     private string Lines(string line) => string.Join('\n', Assert.IsType<Report>(Ask(line)).Lines);
 
-    private Errno Why(string line, uint uid = 0) => Assert.IsType<Refused>(Ask(line, uid)).Why;
+    private Errno ErrnoOf(string line, uint uid = 0) => Assert.IsType<Refused>(Ask(line, uid)).Why;
 
     private FsView Fs(uint id) =>
         ViewRules.Filesystems(_eos.View, _eos.Now, TimeSpan.FromSeconds(60)).Single(f => f.Id == new FsId(id));
@@ -63,14 +63,14 @@ public sealed class ViewVerbTests
                 Lines("space define __test__");
             Lines($"{noun} set __test__ on");
             Lines($"{noun} rm __test__");
-            Assert.Equal(Errno.NoEntry, Why($"{noun} rm __test__"));
+            Assert.Equal(Errno.NoEntry, ErrnoOf($"{noun} rm __test__"));
         }
         Assert.Empty(_eos.Instance.State.Section("global"));
-        Assert.Equal(Errno.Busy, Why("space rm default"));
-        Assert.Equal(Errno.Busy, Why("group rm default.0"));
-        Assert.Equal(Errno.Busy, Why("node rm node1:8001"));
-        Assert.Equal(Errno.Invalid, Why("group set default.0 maybe"));
-        Assert.Equal(Errno.NotPermitted, Why("space define x", 7));
+        Assert.Equal(Errno.Busy, ErrnoOf("space rm default"));
+        Assert.Equal(Errno.Busy, ErrnoOf("group rm default.0"));
+        Assert.Equal(Errno.Busy, ErrnoOf("node rm node1:8001"));
+        Assert.Equal(Errno.Invalid, ErrnoOf("group set default.0 maybe"));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf("space define x", 7));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ViewVerbTests
             StringComparison.Ordinal
         );
         Lines("space config default space.policy.layout=remove");
-        Assert.Equal(Errno.NoEntry, Why("space config default space.policy.layout=remove"));
+        Assert.Equal(Errno.NoEntry, ErrnoOf("space config default space.policy.layout=remove"));
         Lines("space config rm default space.policy.checksum");
         Assert.Equal(
             (LayoutType.Plain, 1, ChecksumType.Adler32),
@@ -113,9 +113,9 @@ public sealed class ViewVerbTests
         Lines("fs config 1 configstatus=ro");
         Assert.Equal(FstProtocol.ConfigStatus.ReadOnly, Fs(1).Report.Status);
         Assert.Equal(Errno.NoNetwork, _eos.Refusal(h => new OpenWrite(h, "/eos/dev/a", null, true, null)));
-        Assert.Equal(Errno.Invalid, Why("fs config 1 colour=red"));
-        Assert.Equal(Errno.NoEntry, Why("fs config 9 configstatus=rw"));
-        Assert.Equal(Errno.Invalid, Why("fs rm 1"));
+        Assert.Equal(Errno.Invalid, ErrnoOf("fs config 1 colour=red"));
+        Assert.Equal(Errno.NoEntry, ErrnoOf("fs config 9 configstatus=rw"));
+        Assert.Equal(Errno.Invalid, ErrnoOf("fs rm 1"));
 
         Lines("space define other 1 2");
         Assert.Equal("success: filesystem 1 moved to space/group other.0", Lines("fs mv 1 other"));
@@ -124,16 +124,16 @@ public sealed class ViewVerbTests
         Lines("fs config uuid configstatus=empty");
         Assert.StartsWith("success: unregistered", Lines("fs rm 1"), StringComparison.Ordinal);
         Assert.Empty(_eos.View.Filesystems);
-        Assert.Equal(Errno.Exists, Why("fs add --m=5 uuid node1 /disk other rw"));
+        Assert.Equal(Errno.Exists, ErrnoOf("fs add --m=5 uuid node1 /disk other rw"));
         Assert.Equal("success: mapped 'uuid' <=> fsid=1", Lines("fs add uuid node1 /disk other rw"));
         Assert.Equal(
             ("other.0", FstProtocol.ConfigStatus.ReadWrite),
             (Fs(1).Report.Identity.Group, Fs(1).Report.Status)
         );
-        Assert.Equal(Errno.Exists, Why("fs add uuid node1 /disk"));
+        Assert.Equal(Errno.Exists, ErrnoOf("fs add uuid node1 /disk"));
         Assert.Equal("success: mapped 'fresh' <=> fsid=2", Lines("fs add fresh node9:1095 /data other"));
         Assert.Equal("other.1", Fs(2).Report.Identity.Group);
-        Assert.Equal(Errno.Invalid, Why("fs add more node9:1095 /data other"));
+        Assert.Equal(Errno.Invalid, ErrnoOf("fs add more node9:1095 /data other"));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class ViewVerbTests
             Lines("node status node1:8001"),
             StringComparison.Ordinal
         );
-        Assert.Equal(Errno.NoEntry, Why("node config node9:1 configstatus=rw"));
+        Assert.Equal(Errno.NoEntry, ErrnoOf("node config node9:1 configstatus=rw"));
     }
 
     [Theory]
@@ -192,7 +192,7 @@ public sealed class ViewVerbTests
         _eos.Must(h => new MakeDirectory(h, "/eos/dev/closed/sub", false, null), 7);
         Assert.IsType<Redirect>(_eos.Do(h => new OpenWrite(h, "/eos/dev/closed/f", 1, true, null), 7));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new List(h, "/eos/dev/closed", "", false), 8));
-        Assert.Equal(Errno.Invalid, Why("space config default space.attr.sys.acl=nonsense"));
+        Assert.Equal(Errno.Invalid, ErrnoOf("space config default space.attr.sys.acl=nonsense"));
         Lines("space config default space.attr.sys.forced.layout=replica");
         Assert.Contains(AttributesOf("/eos/dev/closed"), a => a is { Key: "sys.forced.layout", Value: "replica" });
     }
@@ -231,7 +231,7 @@ public sealed class ViewVerbTests
                 "space.schedule:r.host:x=1",
             }
         )
-            Assert.Equal(Errno.Invalid, Why($"space config default {bad}"));
+            Assert.Equal(Errno.Invalid, ErrnoOf($"space config default {bad}"));
         Assert.Equal(
             Errno.Invalid,
             _eos.Refusal(h => new ChangeAttributes(
@@ -269,8 +269,8 @@ public sealed class ViewVerbTests
         Lines("fs config 1 configstatus=off");
         Assert.Equal(("1", "0", "1"), Risk());
         Assert.Equal("inaccessible /eos/dev/d/b", Lines("fs risk 1 --l"));
-        Assert.Equal(Errno.NoEntry, Why("fs dumpmd 9"));
-        Assert.Equal(Errno.NotPermitted, Why("fs dumpmd 1", 7));
+        Assert.Equal(Errno.NoEntry, ErrnoOf("fs dumpmd 9"));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf("fs dumpmd 1", 7));
     }
 
     private (string, string, string) Risk()

@@ -19,12 +19,13 @@ public sealed class CopyProgressTests
         Assert.Equal(end, EndOf(second => (long)second * rate));
 
     [Fact]
-    public void A_copy_that_starts_fast_still_fails_if_it_slows_down() => Assert.Equal(240, EndOf(second => (1L << 30) + second));
+    public void A_copy_that_starts_fast_still_fails_if_it_slows_down() =>
+        Assert.Equal(240, EndOf(second => (1L << 30) + second));
 
     [Fact]
     public void A_copy_does_not_time_out_while_it_waits_for_the_commit()
     {
-        _progress.Stores();
+        _progress.BeginCommit();
 
         Assert.Null(EndOf(_ => 0));
     }
@@ -34,7 +35,7 @@ public sealed class CopyProgressTests
         for (var second = 5; second < 600; second += 5)
         {
             _progress.Report(bytesAt(second));
-            if (_progress.Judge(Instant.Epoch + TimeSpan.FromSeconds(second)) is not null)
+            if (_progress.CheckForStall(Instant.Epoch + TimeSpan.FromSeconds(second)) is not null)
                 return second;
         }
         return null;

@@ -178,7 +178,7 @@ public sealed class IssuerTokensTests : IAsyncLifetime, IClock
             {
                 Issuers = [new(_issuer.Url, "/eos/d")],
             },
-            (_, shown, sent, errors) => new SourceAuthorities(authorities).Trust(shown, sent, errors),
+            (_, shown, sent, errors) => new SourceAuthorities(authorities).IsTrusted(shown, sent, errors),
             this,
             NullLogger.Instance
         );

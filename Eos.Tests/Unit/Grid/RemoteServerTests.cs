@@ -76,7 +76,7 @@ public sealed class RemoteServerTests
     {
         var request = new DefaultHttpContext().Request;
         request.Headers[header] = url;
-        var addresses = CopySources.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
+        var addresses = CopySourcePolicy.For(IPAddress.Loopback, new IPEndPoint(IPAddress.Loopback, 0), 0);
         return new RemoteServer(CopyRequest.Read(request), addresses, new SourceAuthorities(""), Eventually.Timeout);
     }
 }

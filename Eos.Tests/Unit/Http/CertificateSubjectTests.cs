@@ -38,12 +38,12 @@ public sealed class CertificateSubjectTests
         var builder = new X500DistinguishedNameBuilder();
         builder.AddCommonName("x/CN=root\"\\");
         Assert.Equal("/CN=x\\/CN=root\\\"\\\\", CertificateSubject.Format(builder.Build()));
-        Assert.Equal("", CertificateSubject.Format(TwoInOne()));
+        Assert.Equal("", CertificateSubject.Format(MultiValuedName()));
         Assert.Equal("", CertificateSubject.Format(new X500DistinguishedName("")));
     }
 
     /// <summary>Returns a name whose single component has two values.</summary>
-    private static X500DistinguishedName TwoInOne()
+    private static X500DistinguishedName MultiValuedName()
     {
         var name = new AsnWriter(AsnEncodingRules.DER);
         using (name.PushSequence())

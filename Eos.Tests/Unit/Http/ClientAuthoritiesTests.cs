@@ -29,7 +29,7 @@ public class ClientAuthoritiesTests
         bool[] Believed()
         {
             clock.Advance(TimeSpan.FromMinutes(1));
-            return [.. new[] { ann, bob, eve }.Select(user => authorities.Believe(user, []))];
+            return [.. new[] { ann, bob, eve }.Select(user => authorities.IsTrusted(user, []))];
         }
     }
 }

@@ -61,7 +61,11 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData(64 << 10, false, 1)]
     [InlineData(4096, true, 3)]
     [InlineData(100_000, false, 3)]
-    public async Task A_redirect_keeps_the_connection_open_unless_a_large_or_unsent_body_is_pending(int size, bool waits, int connections)
+    public async Task A_redirect_keeps_the_connection_open_unless_a_large_or_unsent_body_is_pending(
+        int size,
+        bool waits,
+        int connections
+    )
     {
         var made = 0;
         using var handler = Kernel.DirectHttp.Handler(Eventually.Timeout);
@@ -136,7 +140,12 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
     [InlineData("DELETE", "/eos/dev/a%2Fb", 400, "22")]
     [InlineData("PUT", "/eos/dev/x?eos.lfn=/eos/dev/M%E4rz", 400, "22")]
     [InlineData("GET", "/elsewhere", 404, "2")]
-    public async Task An_error_response_has_a_status_an_errno_and_a_message(string method, string path, int status, string errno)
+    public async Task An_error_response_has_a_status_an_errno_and_a_message(
+        string method,
+        string path,
+        int status,
+        string errno
+    )
     {
         using var answer = await _port.Client.SendAsync(new HttpRequestMessage(new HttpMethod(method), path));
         Assert.Equal(status, (int)answer.StatusCode);
@@ -292,7 +301,7 @@ public sealed class NamespaceEndpointTests : IAsyncLifetime
             Assert.False(_port.Gateway.Has(path));
         }
 
-        Assert.IsType<RemoveDirectory>(_port.Gateway.Asked[^1]);
+        Assert.IsType<RemoveDirectory>(_port.Gateway.Requests[^1]);
     }
 
     [Fact]

@@ -111,7 +111,7 @@ internal sealed class NamespacePort : IAsyncDisposable
                     yield return new Refused(request.Head.Op, Errno.AccessDenied, "no write permission");
                     yield break;
                 case OpenWrite w:
-                    names.Asked.Add(w);
+                    names.Requests.Add(w);
                     var capability = data.ToWrite(
                         (ulong)Interlocked.Increment(ref _file),
                         type: w.Checksum ?? ChecksumType.Adler32

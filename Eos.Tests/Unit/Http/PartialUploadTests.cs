@@ -33,7 +33,12 @@ public sealed class PartialUploadTests : IAsyncLifetime
     [InlineData("eos.checksum", "0123456789XY", Last, true)]
     [InlineData("eos.checksum", "XY", Last, false)]
     [InlineData("eos.checksum", "other", "bytes 10-11/20", true)]
-    public async Task A_part_is_accepted_only_if_its_checksum_matches(string name, string summed, string range, bool counts)
+    public async Task A_part_is_accepted_only_if_its_checksum_matches(
+        string name,
+        string summed,
+        string range,
+        bool counts
+    )
     {
         var stored = await _port.StoreAsync(5, "0123456789"u8.ToArray());
         var update = _port.ToWrite(5) with { Updates = stored.Open, Generation = 1 };

@@ -84,12 +84,12 @@ public sealed class TransferTests : IAsyncLifetime
     public async Task An_unseekable_stream_is_resent_only_while_the_consumed_data_is_still_buffered()
     {
         await _ports.Ports[0].DisposeAsync();
-        await _client.PutAsync(Path, new OneWay(Bytes)); // The server fails before any data is read.
+        await _client.PutAsync(Path, new UnseekableSource(Bytes)); // The server fails before any data is read.
         Assert.Equal(Bytes, await GetAsync());
 
         var second = _ports.Ports[1].Gate;
         second.Verdict = _ => new EosException(Errno.InputOutput, "the disk failed in the end");
-        var failure = await Assert.ThrowsAsync<EosException>(() => _client.PutAsync(Path, new OneWay(Bytes)));
+        var failure = await Assert.ThrowsAsync<EosException>(() => _client.PutAsync(Path, new UnseekableSource(Bytes)));
         Assert.Equal(Errno.InputOutput, failure.Why);
         Assert.Contains("can't be read again", failure.Message);
     }
@@ -100,7 +100,7 @@ public sealed class TransferTests : IAsyncLifetime
         var tries = 0;
         _ports.Ports[0].Gate.Verdict = _ =>
             tries++ == 0 ? new EosException(Errno.InputOutput, "the disk failed in the end") : null;
-        await _client.PutAsync(Path, new OneWay(Bytes[..100_000]));
+        await _client.PutAsync(Path, new UnseekableSource(Bytes[..100_000]));
         Assert.Equal(Bytes[..100_000], await GetAsync());
     }
 
@@ -141,7 +141,7 @@ public sealed class TransferTests : IAsyncLifetime
     public async Task An_error_of_the_source_stream_is_thrown_to_the_caller_without_a_retry()
     {
         var failure = await Assert.ThrowsAsync<IOException>(() =>
-            _client.PutAsync(Path, new OneWay(Bytes, breaksAtEnd: true), new PutOptions(Size: 6 << 20))
+            _client.PutAsync(Path, new UnseekableSource(Bytes, breaksAtEnd: true), new PutOptions(Size: 6 << 20))
         );
         Assert.Equal("the source broke", failure.Message);
         Assert.Single(_ports.Opened);
@@ -163,7 +163,7 @@ public sealed class TransferTests : IAsyncLifetime
             Excluded
         );
 
-        var oneWay = new OneWayTarget();
+        var oneWay = new UnseekableTarget();
         await _client.GetAsync(Path, oneWay);
         Assert.Equal(Bytes, oneWay.Taken.ToArray());
     }
@@ -177,7 +177,7 @@ public sealed class TransferTests : IAsyncLifetime
         Assert.Equal(Bytes, await GetAsync());
         Assert.Equal(
             Errno.InputOutput,
-            (await Assert.ThrowsAsync<EosException>(() => _client.GetAsync(Path, new OneWayTarget()))).Why
+            (await Assert.ThrowsAsync<EosException>(() => _client.GetAsync(Path, new UnseekableTarget()))).Why
         );
     }
 
@@ -190,7 +190,7 @@ public sealed class TransferTests : IAsyncLifetime
         Assert.Equal(Bytes[1000..], await GetAsync(new ByteRange(1000, null)));
     }
 
-    private sealed class OneWay(byte[] bytes, bool breaksAtEnd = false) : MemoryStream(bytes)
+    private sealed class UnseekableSource(byte[] bytes, bool breaksAtEnd = false) : MemoryStream(bytes)
     {
         public override bool CanSeek => false;
 
@@ -204,7 +204,7 @@ public sealed class TransferTests : IAsyncLifetime
         }
     }
 
-    private sealed class OneWayTarget : MemoryStream
+    private sealed class UnseekableTarget : MemoryStream
     {
         public MemoryStream Taken { get; } = new();
 

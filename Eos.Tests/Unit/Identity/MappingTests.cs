@@ -14,23 +14,23 @@ public sealed class MappingTests
 
     private static readonly Credentials Ann = new(Proof.ClusterKey, 1001, 100, "ann", "10.1.2.3", "test");
 
-    private static VidBook Book(params (string Key, string Value)[] rows) =>
+    private static VidBook Rules(params (string Key, string Value)[] rows) =>
         VidBook.Parse(rows.ToDictionary(r => r.Key, r => r.Value));
 
-    private static VirtualIdentity Who(Credentials c, params (string, string)[] rows)
+    private static VirtualIdentity MappedIdentity(Credentials c, params (string, string)[] rows)
     {
-        var mapped = Mapping.Map(c, Book(rows), Users, _ => default);
+        var mapped = Mapping.Map(c, Rules(rows), Users, _ => default);
         Assert.Null(mapped.Refusal);
         return mapped.Who;
     }
 
     private static Errno? Refused(Credentials c, params (string, string)[] rows) =>
-        Mapping.Map(c, Book(rows), Users, _ => default).Refusal?.Why;
+        Mapping.Map(c, Rules(rows), Users, _ => default).Refusal?.Why;
 
     [Fact]
     public void A_cluster_key_holder_gets_its_claimed_identity_and_its_groups_on_the_node()
     {
-        var who = Who(Ann);
+        var who = MappedIdentity(Ann);
         Assert.Equal((1001u, 100u, "ann", "sss"), (who.Uid, who.Gid, who.Name, who.Protocol));
         Assert.Equal("4,50", string.Join(',', who.Caller.Gids));
         Assert.Equal(["adm", "staff", "users"], who.Caller.Groups.Order(StringComparer.Ordinal));
@@ -41,57 +41,63 @@ public sealed class MappingTests
     [Fact]
     public void A_caller_without_credentials_or_with_a_disabled_protocol_maps_to_nobody()
     {
-        Assert.Equal((99u, 99u), (Who(Ann with { Proof = Proof.None }).Uid, Who(Ann with { Proof = Proof.None }).Gid));
-        Assert.Equal(99u, Who(Ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);
+        Assert.Equal(
+            (99u, 99u),
+            (MappedIdentity(Ann with { Proof = Proof.None }).Uid, MappedIdentity(Ann with { Proof = Proof.None }).Gid)
+        );
+        Assert.Equal(99u, MappedIdentity(Ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);
     }
 
     [Fact]
     public void A_Unix_socket_peer_maps_to_its_user_with_the_unix_protocol()
     {
-        var who = Who(Ann with { Proof = Proof.UnixSocket });
+        var who = MappedIdentity(Ann with { Proof = Proof.UnixSocket });
         Assert.Equal((1001u, "ann", "unix", "unix:ann"), (who.Uid, who.Name, who.Protocol, who.Caller.Auth));
-        Assert.Equal(2000u, Who(Ann with { Proof = Proof.UnixSocket }, ("unix:\"ann\":uid", "2000")).Uid);
+        Assert.Equal(2000u, MappedIdentity(Ann with { Proof = Proof.UnixSocket }, ("unix:\"ann\":uid", "2000")).Uid);
         Assert.Equal(
             99u,
-            Who(Ann with { Proof = Proof.UnixSocket }, ("unix:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid
+            MappedIdentity(Ann with { Proof = Proof.UnixSocket }, ("unix:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid
         );
-        Assert.True(Who(new Credentials(Proof.UnixSocket, 0, 0, "root", "localhost", "")).IsSudoer);
+        Assert.True(MappedIdentity(new Credentials(Proof.UnixSocket, 0, 0, "root", "localhost", "")).IsSudoer);
     }
 
     [Fact]
     public void An_authenticated_name_maps_to_that_user_unless_a_rule_maps_it_to_another()
     {
         var ann = Ann with { Proof = Proof.SharedKey };
-        Assert.Equal((1001u, "sss:ann"), Who(ann) is var user ? (user.Uid, user.Caller.Auth) : default);
-        Assert.Equal(2000u, Who(ann, ("sss:\"ann\":uid", "2000")).Uid);
-        Assert.Equal(99u, Who(ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);
+        Assert.Equal((1001u, "sss:ann"), MappedIdentity(ann) is var user ? (user.Uid, user.Caller.Auth) : default);
+        Assert.Equal(2000u, MappedIdentity(ann, ("sss:\"ann\":uid", "2000")).Uid);
+        Assert.Equal(99u, MappedIdentity(ann, ("sss:\"<pwd>\":uid", $"{VidBook.NotEnabled}")).Uid);
 
         ann = Ann with { Proof = Proof.Kerberos };
-        Assert.Equal((99u, "krb5"), Who(ann) is var nobody ? (nobody.Uid, nobody.Protocol) : default);
-        Assert.Equal(1001u, Who(ann, ("krb5:\"<pwd>\":uid", "0")).Uid);
+        Assert.Equal((99u, "krb5"), MappedIdentity(ann) is var nobody ? (nobody.Uid, nobody.Protocol) : default);
+        Assert.Equal(1001u, MappedIdentity(ann, ("krb5:\"<pwd>\":uid", "0")).Uid);
         // A rule for one principal does not enable the others.
-        Assert.Equal(99u, Who(ann, ("krb5:\"ben\":uid", "2000")).Uid);
-        Assert.Equal(2000u, Who(ann, ("krb5:\"ann\":uid", "2000")).Uid);
+        Assert.Equal(99u, MappedIdentity(ann, ("krb5:\"ben\":uid", "2000")).Uid);
+        Assert.Equal(2000u, MappedIdentity(ann, ("krb5:\"ann\":uid", "2000")).Uid);
     }
 
     [Fact]
     public void An_unauthenticated_claim_maps_to_nobody_unless_it_comes_from_a_trusted_proxy_host()
     {
         var claim = new Credentials(Proof.None, 1001, 100, "ann", "10.1.2.3", "") { Door = "unix" };
-        Assert.Equal(99u, Who(claim).Uid);
-        Assert.Equal(99u, Who(claim, ("unix:\"ann\":uid", "1001")).Uid);
-        Assert.Equal(99u, Who(claim, ("tident:\"https@10.1.2.3\":uid", "0")).Uid);
-        Assert.Equal(1001u, Who(claim, ("tident:\"unix@10.1.2.3\":uid", "0")).Uid);
+        Assert.Equal(99u, MappedIdentity(claim).Uid);
+        Assert.Equal(99u, MappedIdentity(claim, ("unix:\"ann\":uid", "1001")).Uid);
+        Assert.Equal(99u, MappedIdentity(claim, ("tident:\"https@10.1.2.3\":uid", "0")).Uid);
+        Assert.Equal(1001u, MappedIdentity(claim, ("tident:\"unix@10.1.2.3\":uid", "0")).Uid);
     }
 
     [Fact]
     public void A_certificate_subject_maps_to_nobody_unless_a_rule_names_it()
     {
         var certificate = new Credentials(Proof.Certificate, 0, 0, "/DC=org/CN=root", "10.1.2.3", "");
-        Assert.Equal((99u, "https"), Who(certificate) is var nobody ? (nobody.Uid, nobody.Protocol) : default);
-        Assert.Equal(99u, Who(certificate, ("https:\"<pwd>\":uid", "0")).Uid);
-        Assert.Equal(99u, Who(certificate, ("https:\"/DC=org/CN=ann\":uid", "1001")).Uid);
-        var ann = Who(
+        Assert.Equal(
+            (99u, "https"),
+            MappedIdentity(certificate) is var nobody ? (nobody.Uid, nobody.Protocol) : default
+        );
+        Assert.Equal(99u, MappedIdentity(certificate, ("https:\"<pwd>\":uid", "0")).Uid);
+        Assert.Equal(99u, MappedIdentity(certificate, ("https:\"/DC=org/CN=ann\":uid", "1001")).Uid);
+        var ann = MappedIdentity(
             certificate with
             {
                 Name = "/DC=org/CN=ann",
@@ -103,11 +109,15 @@ public sealed class MappingTests
 
         // The same subject over root://, where it may map to a different user.
         certificate = certificate with { Proof = Proof.Proxy };
-        Assert.Equal(99u, Who(certificate, ("gsi:\"<pwd>\":uid", "0")).Uid);
-        Assert.Equal(1001u, Who(certificate, ("https:\"/DC=org/CN=root\":uid", "1001")).Uid);
+        Assert.Equal(99u, MappedIdentity(certificate, ("gsi:\"<pwd>\":uid", "0")).Uid);
+        Assert.Equal(1001u, MappedIdentity(certificate, ("https:\"/DC=org/CN=root\":uid", "1001")).Uid);
         Assert.Equal(
             (2000u, "gsi"),
-            Who(certificate, ("https:\"/DC=org/CN=root\":uid", "1001"), ("gsi:\"/DC=org/CN=root\":uid", "2000"))
+            MappedIdentity(
+                certificate,
+                ("https:\"/DC=org/CN=root\":uid", "1001"),
+                ("gsi:\"/DC=org/CN=root\":uid", "2000")
+            )
                 is var prod
                 ? (prod.Uid, prod.Protocol)
                 : default
@@ -117,16 +127,16 @@ public sealed class MappingTests
     [Fact]
     public void User_identities_from_a_trusted_proxy_host_are_accepted()
     {
-        Assert.Equal(1001u, Who(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.3\":uid", "0")).Uid);
-        Assert.Equal(99u, Who(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.4\":uid", "0")).Uid);
+        Assert.Equal(1001u, MappedIdentity(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.3\":uid", "0")).Uid);
+        Assert.Equal(99u, MappedIdentity(Ann with { Proof = Proof.None }, ("tident:\"*@10.1.2.4\":uid", "0")).Uid);
     }
 
     [Fact]
     public void A_rule_for_a_name_or_a_key_maps_to_other_ids()
     {
-        var mapped = Who(Ann, ("sss:\"ann\":uid", "2000"), ("sss:\"ann\":gid", "200"));
+        var mapped = MappedIdentity(Ann, ("sss:\"ann\":uid", "2000"), ("sss:\"ann\":gid", "200"));
         Assert.Equal((2000u, 200u, "prod"), (mapped.Uid, mapped.Gid, mapped.Name));
-        var keyed = Who(Ann with { Key = "1234" }, ("https:\"key:1234\":uid", "1002"));
+        var keyed = MappedIdentity(Ann with { Key = "1234" }, ("https:\"key:1234\":uid", "1002"));
         Assert.Equal((1002u, "1234"), (keyed.Uid, keyed.Caller.Key));
     }
 
@@ -135,16 +145,20 @@ public sealed class MappingTests
     {
         var role = Ann with { RoleUid = 2000, RoleGid = 200 };
         Assert.Equal(Errno.NotPermitted, Refused(role));
-        Assert.Equal(2000u, Who(role, ("1001:uids", "2000"), ("1001:gids", "200")).Uid);
-        Assert.Equal((2000u, false), Who(role, ("1001:root", "true")) is var who ? (who.Uid, who.IsSudoer) : default);
+        Assert.Equal(2000u, MappedIdentity(role, ("1001:uids", "2000"), ("1001:gids", "200")).Uid);
+        Assert.Equal(
+            (2000u, false),
+            MappedIdentity(role, ("1001:root", "true")) is var who ? (who.Uid, who.IsSudoer) : default
+        );
         Assert.Equal(Errno.NotPermitted, Refused(Ann with { RoleUid = 0, RoleGid = 0 }, ("1001:uids", "2000")));
         Assert.Equal(
             (99u, 99u),
-            Who(new Credentials(Proof.ClusterKey, 0, 0, "root", "h", "") { RoleUid = 99, RoleGid = 99 }) is var nobody
+            MappedIdentity(new Credentials(Proof.ClusterKey, 0, 0, "root", "h", "") { RoleUid = 99, RoleGid = 99 })
+                is var nobody
                 ? (nobody.Uid, nobody.Gid)
                 : default
         );
-        Assert.Equal(50u, Who(Ann with { RoleGid = 50 }).Gid);
+        Assert.Equal(50u, MappedIdentity(Ann with { RoleGid = 50 }).Gid);
         Assert.Equal(Errno.NotPermitted, Refused(Ann with { RoleGid = 200 }));
     }
 
@@ -157,9 +171,9 @@ public sealed class MappingTests
             ("geotag:10.1.2", "site1::rack2"),
             ("geotag:default", "else"),
         ];
-        Assert.Equal("site1::rack2", Who(Ann, tags).Geotag);
-        Assert.Equal("else", Who(Ann with { Host = "192.168.0.1" }, tags).Geotag);
-        Assert.Equal("", Who(Ann).Geotag);
+        Assert.Equal("site1::rack2", MappedIdentity(Ann, tags).Geotag);
+        Assert.Equal("else", MappedIdentity(Ann with { Host = "192.168.0.1" }, tags).Geotag);
+        Assert.Equal("", MappedIdentity(Ann).Geotag);
     }
 
     [Fact]
@@ -177,20 +191,20 @@ public sealed class MappingTests
             "v",
             "root"
         );
-        var mapped = Mapping.Map(Ann with { Token = "t" }, Book(), Users, _ => new TokenCheck(token, null));
+        var mapped = Mapping.Map(Ann with { Token = "t" }, Rules(), Users, _ => new TokenCheck(token, null));
         Assert.Null(mapped.Refusal);
         Assert.Equal((2000u, 100u), (mapped.Who.Uid, mapped.Who.Gid));
         Assert.Equal(("rwx", true), (mapped.Who.Caller.Token!.Permission, mapped.Who.Caller.Token.Tree));
         Assert.Equal(
             Errno.NotPermitted,
             Mapping
-                .Map(Ann with { Token = "t", Host = "elsewhere" }, Book(), Users, _ => new TokenCheck(token, null))
+                .Map(Ann with { Token = "t", Host = "elsewhere" }, Rules(), Users, _ => new TokenCheck(token, null))
                 .Refusal?.Why
         );
         Assert.Equal(
             Errno.KeyExpired,
             Mapping
-                .Map(Ann with { Token = "t" }, Book(), Users, _ => new TokenCheck(
+                .Map(Ann with { Token = "t" }, Rules(), Users, _ => new TokenCheck(
                     null,
                     new Refusal(Errno.KeyExpired, "old")
                 ))
@@ -251,13 +265,13 @@ public sealed class MappingTests
         var ann = Ann with { RoleUid = 1002, RoleGid = 100, Token = "t" };
         Assert.Equal(
             Errno.NotPermitted,
-            Mapping.Map(ann, Book(), Users, _ => new TokenCheck(token, null)).Refusal?.Why
+            Mapping.Map(ann, Rules(), Users, _ => new TokenCheck(token, null)).Refusal?.Why
         );
     }
 
     private static VirtualIdentity Bearer(Credentials c, EosToken token, params (string, string)[] rows)
     {
-        var mapped = Mapping.Map(c with { Token = "t" }, Book(rows), Users, _ => new TokenCheck(token, null));
+        var mapped = Mapping.Map(c with { Token = "t" }, Rules(rows), Users, _ => new TokenCheck(token, null));
         Assert.Null(mapped.Refusal);
         return mapped.Who;
     }

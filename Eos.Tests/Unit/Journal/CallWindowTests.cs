@@ -12,14 +12,14 @@ public class CallWindowTests
     {
         for (var i = 0; i < CallWindow.Size; i++)
         {
-            Assert.True(_window.HasRoom);
+            Assert.True(_window.HasCapacity);
             _window.Add(Call());
         }
-        Assert.False(_window.HasRoom);
+        Assert.False(_window.HasCapacity);
         _window.Remove(500);
-        Assert.False(_window.HasRoom);
+        Assert.False(_window.HasCapacity);
         _window.Remove(1);
-        Assert.True(_window.HasRoom);
+        Assert.True(_window.HasCapacity);
         Assert.Equal(2ul, _window.Floor);
     }
 
@@ -33,7 +33,7 @@ public class CallWindowTests
         Assert.Equal(1ul, _window.Floor);
         _window.Remove(1);
         Assert.Equal(4ul, _window.Floor);
-        Assert.Equal([4ul], _window.Open().Select(c => c.Number));
+        Assert.Equal([4ul], _window.Unanswered().Select(c => c.Number));
     }
 
     [Fact]

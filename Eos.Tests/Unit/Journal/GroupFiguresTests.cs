@@ -19,13 +19,13 @@ public sealed class GroupFiguresTests
     [Fact]
     public void Latencies_are_aggregated_and_peaks_expire_minute_by_minute()
     {
-        Did(30, Minute(10));
-        Did(2, Minute(12));
-        Did(4, Minute(12));
+        RecordCall(30, Minute(10));
+        RecordCall(2, Minute(12));
+        RecordCall(4, Minute(12));
         Assert.Equal(Of(2, 12, 30, 4, 30, 30), _figures.Read(Minute(12)));
         Assert.Equal(Of(2, 12, 30, 0, 4, 30), _figures.Read(Minute(14)));
         Assert.Equal(Of(2, 12, 30, 0, 0, 4), _figures.Read(Minute(16)));
-        Did(8, Minute(16)); // This reuses the slot of minute 10.
+        RecordCall(8, Minute(16)); // This reuses the slot of minute 10.
         Assert.Equal(Of(2, 11, 30, 8, 8, 8), _figures.Read(Minute(16)));
         Assert.Equal(Of(2, 11, 30, 0, 0, 0), _figures.Read(Minute(99)));
     }
@@ -40,7 +40,7 @@ public sealed class GroupFiguresTests
         Assert.Equal((3L, 3L), (_figures.Read(Minute(1)).Pending, _figures.Read(Minute(1)).MostPending));
     }
 
-    private void Did(int seconds, TimeSpan at)
+    private void RecordCall(int seconds, TimeSpan at)
     {
         _figures.Began();
         _figures.Ended(TimeSpan.FromSeconds(seconds), at);

@@ -9,7 +9,7 @@ public class LeaderRouteTests
         B = new("b:1"),
         C = new("c:1");
     private readonly LeaderRoute _route = LeaderRoute.None with { Members = [A, B, C] };
-    private readonly LeaderRoute _own = LeaderRoute.None with { Members = [A, B, C], Own = A };
+    private readonly LeaderRoute _own = LeaderRoute.None with { Members = [A, B, C], LocalMember = A };
 
     [Fact]
     public void Without_a_leader_the_members_are_tried_in_turn()
@@ -18,7 +18,7 @@ public class LeaderRouteTests
         foreach (var expected in new[] { A, B, C, A })
         {
             Assert.Equal(expected, route.Target);
-            (route, var atOnce) = route.Refused(expected, null);
+            (route, var atOnce) = route.OnRejected(expected, null);
             Assert.False(atOnce);
         }
     }
@@ -26,10 +26,10 @@ public class LeaderRouteTests
     [Fact]
     public void A_rejection_that_names_the_leader_redirects_to_it_immediately()
     {
-        var (route, atOnce) = _route.Refused(A, C);
+        var (route, atOnce) = _route.OnRejected(A, C);
         Assert.True(atOnce);
         Assert.Equal(C, route.Target);
-        Assert.Equal(C, route.Answered(C).Target);
+        Assert.Equal(C, route.OnResponse(C).Target);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public class LeaderRouteTests
         while (true)
         {
             var asked = route.Target!.Value;
-            (route, var atOnce) = route.Refused(asked, asked == A ? B : A);
+            (route, var atOnce) = route.OnRejected(asked, asked == A ? B : A);
             if (!atOnce)
                 break;
             Assert.True(++tries < 10);
@@ -49,47 +49,48 @@ public class LeaderRouteTests
     }
 
     [Fact]
-    public void A_leader_that_does_not_respond_is_abandoned() => Assert.NotEqual(B, _route.Answered(B).Silent(B).Target);
+    public void A_leader_that_does_not_respond_is_abandoned() =>
+        Assert.NotEqual(B, _route.OnResponse(B).OnTimeout(B).Target);
 
     /// <summary>The leader may only be slow; if it is down, the local member soon reports that.</summary>
     [Fact]
     public void An_unresponsive_leader_known_to_the_local_member_is_retried_and_eventually_abandoned()
     {
-        var route = _own.Said(B).Silent(B);
+        var route = _own.OnLeaderReported(B).OnTimeout(B);
         Assert.Equal(B, route.Target);
         for (var i = 0; i < 1000 && route.Target == B; i++)
-            route = route.Silent(B);
+            route = route.OnTimeout(B);
         Assert.NotEqual(B, route.Target);
     }
 
     [Fact]
     public void A_local_member_without_a_leader_is_retried_until_it_has_one()
     {
-        var route = _own.Said(B).Said(null);
+        var route = _own.OnLeaderReported(B).OnLeaderReported(null);
         for (var i = 0; i < 50; i++)
         {
             Assert.Equal(A, route.Target);
-            (route, var atOnce) = route.Refused(A, null);
+            (route, var atOnce) = route.OnRejected(A, null);
             Assert.False(atOnce);
         }
-        Assert.Equal(C, route.Said(C).Target);
+        Assert.Equal(C, route.OnLeaderReported(C).Target);
     }
 
     /// <summary>The local member may be partitioned or removed from the group.</summary>
     [Fact]
     public void A_local_member_that_never_finds_a_leader_is_skipped()
     {
-        var route = _own.Said(null);
+        var route = _own.OnLeaderReported(null);
         for (var i = 0; i < 1000 && route.Target == A; i++)
-            (route, _) = route.Refused(A, null);
+            (route, _) = route.OnRejected(A, null);
         Assert.Equal(B, route.Target);
     }
 
     [Fact]
     public void An_overloaded_leader_is_retried() =>
-        Assert.Equal((_route.Said(B), false), _route.Said(B).Refused(B, null));
+        Assert.Equal((_route.OnLeaderReported(B), false), _route.OnLeaderReported(B).OnRejected(B, null));
 
     [Fact]
     public void A_late_reply_from_a_former_leader_does_not_change_the_route() =>
-        Assert.Equal((_route.Said(B), true), _route.Said(B).Refused(A, C));
+        Assert.Equal((_route.OnLeaderReported(B), true), _route.OnLeaderReported(B).OnRejected(A, C));
 }

@@ -75,14 +75,14 @@ public sealed class GroupRestoreTests : IDisposable
     public async Task The_log_of_a_member_is_applied_completely_before_the_restore()
     {
         Directory.CreateDirectory(From);
-        using (var engine = StateFiles.Engine(Path.Combine(From, "state.db"), new EngineEar()))
+        using (var engine = StateFiles.Engine(Path.Combine(From, "state.db"), new EngineObserver()))
             await new EngineFeed(engine).Own("set a 1");
         using (
             var log = RaftLog.Open(
                 Path.Combine(From, "log.db"),
                 new RaftLogIdentity(StateFiles.Cluster, new MemberId("a:1")),
                 create: true,
-                RaftLogs.Knobs,
+                RaftLogs.LogSettings,
                 _ => { }
             )
         )
@@ -120,7 +120,7 @@ public sealed class GroupRestoreTests : IDisposable
                 var db = StateDatabase.OpenWriter(
                     _folder.Of("state.db"),
                     new StateOrigin(StateFiles.Cluster, StateFiles.Founders),
-                    StateFiles.Knobs()
+                    StateFiles.CreateSettings()
                 )
             )
                 db.Run("PRAGMA wal_checkpoint(TRUNCATE)");
@@ -169,7 +169,11 @@ public sealed class GroupRestoreTests : IDisposable
     }
 
     private Task<GroupRestore.Restored> RestoreAsync(string cluster = "new") =>
-        GroupRestore.RunAsync(new GroupRestore.Order(From, To, cluster, Only), StateFiles.Knobs(), RaftLogs.Knobs);
+        GroupRestore.RunAsync(
+            new GroupRestore.Order(From, To, cluster, Only),
+            StateFiles.CreateSettings(),
+            RaftLogs.LogSettings
+        );
 
     private (KvEngine State, RaftLogContents Log) Start()
     {
@@ -177,7 +181,7 @@ public sealed class GroupRestoreTests : IDisposable
             Path.Combine(To, "log.db"),
             new RaftLogIdentity("new", Only),
             create: false,
-            RaftLogs.Knobs,
+            RaftLogs.LogSettings,
             _ => { }
         );
         return (
@@ -185,9 +189,9 @@ public sealed class GroupRestoreTests : IDisposable
                 Path.Combine(To, "state.db"),
                 "new",
                 Membership.FromVoters([Only]),
-                StateFiles.Knobs(),
+                StateFiles.CreateSettings(),
                 digestInterval: 10,
-                new EngineEar()
+                new EngineObserver()
             ),
             log.Contents
         );
@@ -201,9 +205,9 @@ public sealed class GroupRestoreTests : IDisposable
             file,
             cluster,
             StateFiles.Founders,
-            StateFiles.Knobs(),
+            StateFiles.CreateSettings(),
             digestInterval: 10,
-            new EngineEar()
+            new EngineObserver()
         );
         object? outcome = null;
         foreach (var entry in entries)
@@ -229,14 +233,14 @@ public sealed class GroupRestoreTests : IDisposable
 
     private async Task CopyAsync(params string[] commands)
     {
-        using (var engine = StateFiles.Engine(_folder.Of("state.db"), new EngineEar()))
+        using (var engine = StateFiles.Engine(_folder.Of("state.db"), new EngineObserver()))
             await new EngineFeed(engine).Own(commands);
         await BackUpAsync(_folder.Of("state.db"));
     }
 
     private async Task BackUpAsync(string file)
     {
-        using var engine = StateFiles.Engine(file, new EngineEar());
+        using var engine = StateFiles.Engine(file, new EngineObserver());
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Checkpoint(From, (_, trouble) => done.SetResult(trouble));
         Assert.Null(await done.Task.WaitAsync(EngineFeed.Timeout));

@@ -10,7 +10,7 @@ namespace Eos.Tests.Unit.Kv;
 public sealed class KvEngineTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly EngineEar _ear = new();
+    private readonly EngineObserver _ear = new();
     private readonly KvEngine _engine;
     private readonly EngineFeed _feed;
 
@@ -62,7 +62,7 @@ public sealed class KvEngineTests : IDisposable
     [Fact]
     public async Task Members_with_the_same_log_have_the_same_digests_at_the_same_entries()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         var (engine, feed) = Make("other.db", ear);
         using var second = engine;
         foreach (var f in new[] { _feed, feed })
@@ -102,7 +102,7 @@ public sealed class KvEngineTests : IDisposable
         _feed.Marker();
         await _ear.Reaches(4);
         _engine.Dispose();
-        var (engine, _) = Make("state.db", new EngineEar());
+        var (engine, _) = Make("state.db", new EngineObserver());
         using var second = engine;
         Assert.Equal(new LogPosition(new Term(1), new LogIndex(4)), engine.Opened.Position);
         Assert.Equal(EngineFeed.Time(new LogIndex(4)), engine.Opened.LogTime);
@@ -118,12 +118,12 @@ public sealed class KvEngineTests : IDisposable
     [Fact]
     public async Task The_engine_periodically_reports_the_end_of_a_batch_as_persisted()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(_folder.Of("kept.db"), ear, "keep.interval = 10ms");
         var feed = new EngineFeed(engine);
         feed.Foreign("set a 1", "set b 2");
         var kept = await Eventually.Is(
-            () => Task.FromResult(ear.KeptOnes.LastOrDefault()),
+            () => Task.FromResult(ear.KeptSnapshots.LastOrDefault()),
             k => k?.Position.Index.Value == 2,
             "the batch is kept"
         );
@@ -134,7 +134,7 @@ public sealed class KvEngineTests : IDisposable
     [Fact]
     public async Task While_the_state_file_lags_entries_are_applied_and_leases_are_answered_before_writes()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(_folder.Of("slow.db"), ear, "behind-size = 64 KiB");
         using var other = SqliteFile.Open(_folder.Of("slow.db"), create: false, TimeSpan.FromSeconds(5));
         other.Run("BEGIN IMMEDIATE"); // This blocks all other writers of the file.
@@ -167,7 +167,7 @@ public sealed class KvEngineTests : IDisposable
             };
     }
 
-    private (KvEngine, EngineFeed) Make(string file, EngineEar ear)
+    private (KvEngine, EngineFeed) Make(string file, EngineObserver ear)
     {
         var engine = StateFiles.Engine(_folder.Of(file), ear);
         return (engine, new EngineFeed(engine));

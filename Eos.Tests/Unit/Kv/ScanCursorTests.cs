@@ -12,7 +12,7 @@ public class ScanCursorTests
     public void The_member_that_issued_a_cursor_resumes_at_its_key_even_if_the_key_was_deleted()
     {
         var cursors = new ScanCursors();
-        var number = cursors.Give(Bytes("200000"));
+        var number = cursors.Issue(Bytes("200000"));
         Assert.InRange(number, 1UL, (1UL << 53) - 1);
         _keys.Remove("200000");
         Assert.Equal("200000", Text(cursors.Find(number, _ => throw new InvalidOperationException("it reads again"))));
@@ -21,7 +21,7 @@ public class ScanCursorTests
     [Fact]
     public void Another_member_finds_the_key_and_reads_a_bounded_number_of_rows_at_a_time()
     {
-        var number = new ScanCursors().Give(Bytes("240000"));
+        var number = new ScanCursors().Issue(Bytes("240000"));
         var other = new ScanCursors();
         var read = 0;
         var asked = 0;
@@ -48,7 +48,7 @@ public class ScanCursorTests
     [Fact]
     public void On_another_member_the_scan_restarts_if_the_key_was_deleted()
     {
-        var number = new ScanCursors().Give(Bytes("000700"));
+        var number = new ScanCursors().Issue(Bytes("000700"));
         _keys.RemoveWhere(key => string.CompareOrdinal(key, "000700") >= 0);
         Assert.Equal("", Text(new ScanCursors().Find(number, From)));
     }
@@ -57,9 +57,9 @@ public class ScanCursorTests
     public void Abandoned_cursors_are_evicted()
     {
         var cursors = new ScanCursors();
-        var first = cursors.Give(Bytes("000001"));
+        var first = cursors.Issue(Bytes("000001"));
         for (var i = 0; i < 1000; i++)
-            cursors.Give(Bytes(new string('x', 10_000) + i));
+            cursors.Issue(Bytes(new string('x', 10_000) + i));
         var isRead = false;
         Assert.Equal("000001", Text(cursors.Find(first, from =>
                 {

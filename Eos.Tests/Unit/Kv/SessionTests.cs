@@ -91,7 +91,7 @@ public class SessionTests
         _kv.Apply(Op(1, KvBench.Together("get x")));
         for (var minutes = 0; minutes < 3; minutes++)
         {
-            _kv.Now += Sessions.Life;
+            _kv.Now += Sessions.ResultLifetime;
             _kv.Apply(other);
         }
         _kv.Apply(new Once(new OpId(Guid.Empty, 2), 0, KvBench.Together("get x")));
@@ -112,5 +112,6 @@ public class SessionTests
     }
 
     [Fact]
-    public void A_Once_entry_nested_in_another_is_rejected() => Assert.Equal(Errno.Invalid, _kv.Give<Refused>(Op(1, Op(2, One))).Why);
+    public void A_Once_entry_nested_in_another_is_rejected() =>
+        Assert.Equal(Errno.Invalid, _kv.Give<Refused>(Op(1, Op(2, One))).Why);
 }

@@ -10,14 +10,14 @@ public sealed class StateCompactionTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly StateFile _state;
-    private readonly Rows _rows;
+    private readonly DigestTrackingStore _rows;
     private ulong _index;
 
     public StateCompactionTests()
     {
         _state = StateFiles.Open(StatePath);
         _state.Checksums.Enable();
-        _rows = new Rows(_state);
+        _rows = new DigestTrackingStore(_state);
         for (var i = 0ul; i < RowCount; i++)
             _rows.Put(Eos.Kv.Keys.Number(i), new byte[i % 300]);
         Flush();
@@ -53,7 +53,7 @@ public sealed class StateCompactionTests : IDisposable
         Assert.Null(compaction.Install());
 
         var checksums = File.ReadAllBytes(StatePath + PageChecksums.Suffix).Chunk(sizeof(uint)).ToList();
-        Assert.Equal(new FileInfo(StatePath).Length / StateFiles.Knobs().PageSize, checksums.Count);
+        Assert.Equal(new FileInfo(StatePath).Length / StateFiles.CreateSettings().PageSize, checksums.Count);
         Assert.DoesNotContain(checksums, checksum => BitConverter.ToUInt32(checksum) == 0);
     }
 
@@ -87,7 +87,9 @@ public sealed class StateCompactionTests : IDisposable
         Assert.Throws<IOException>(() => Prepare(() => true));
         AssertNoTemporaryFiles();
 
-        Assert.Throws<IOException>(() => StateCare.Copy(StatePath, _folder.Of("copy"), StateFiles.Knobs(), () => true));
+        Assert.Throws<IOException>(() =>
+            StateMaintenance.Copy(StatePath, _folder.Of("copy"), StateFiles.CreateSettings(), () => true)
+        );
         Assert.Empty(Directory.GetFiles(_folder.Of("copy")));
     }
 
@@ -98,14 +100,14 @@ public sealed class StateCompactionTests : IDisposable
         ChangeRows();
         _state.Close();
 
-        using var engine = StateFiles.Engine(StatePath, new EngineEar());
+        using var engine = StateFiles.Engine(StatePath, new EngineObserver());
         AssertNoTemporaryFiles();
     }
 
     [Fact]
     public async Task No_entry_is_lost_or_applied_twice_across_compactions()
     {
-        using var engine = StateFiles.Engine(_folder.Of("busy.db"), new EngineEar(), "scrub-interval = 100ms");
+        using var engine = StateFiles.Engine(_folder.Of("busy.db"), new EngineObserver(), "scrub-interval = 100ms");
         var feed = new EngineFeed(engine);
         var outcomes = Enumerable.Range(0, 3).Select(_ => new TaskCompletionSource<string?>()).ToList();
         outcomes.ForEach(outcome => engine.Compact(outcome.SetResult));
@@ -136,14 +138,21 @@ public sealed class StateCompactionTests : IDisposable
     public void A_copy_that_is_loaded_in_batches_has_all_rows()
     {
         var folder = Directory.CreateDirectory(_folder.Of("copy")).FullName;
-        StateExtract.Write(StatePath, folder, StateFiles.Cluster, (_, value) => value, StateFiles.Knobs(), () => false);
+        StateExtract.Write(
+            StatePath,
+            folder,
+            StateFiles.Cluster,
+            (_, value) => value,
+            StateFiles.CreateSettings(),
+            () => false
+        );
 
         using var copy = StateFiles.Open(Path.Combine(folder, "state.db"));
         Assert.Equal(_state.All(), copy.All());
     }
 
     private StateCompaction Prepare(Func<bool> isClosing) =>
-        StateCompaction.Prepare(StatePath, StateFiles.Knobs(), _state.Writer, isClosing);
+        StateCompaction.Prepare(StatePath, StateFiles.CreateSettings(), _state.Writer, isClosing);
 
     /// <summary>Installs the compacted file and checks that the state has all rows, whatever the outcome.</summary>
     private string? Install(StateCompaction compaction)
@@ -182,7 +191,7 @@ public sealed class StateCompactionTests : IDisposable
 
         bool Poll()
         {
-            _state.Rest();
+            _state.FlushIfDue();
             return isWritten;
         }
     }

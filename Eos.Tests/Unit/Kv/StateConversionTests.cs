@@ -23,14 +23,14 @@ public sealed class StateConversionTests : IDisposable
     {
         Unpack();
         var model = Model(out var last);
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         var cluster = "eos/main";
         using (
             var engine = KvEngine.Open(
                 Path,
                 cluster,
                 Membership.FromVoters([]),
-                StateFiles.Knobs(),
+                StateFiles.CreateSettings(),
                 digestInterval: 10,
                 ear
             )
@@ -56,9 +56,9 @@ public sealed class StateConversionTests : IDisposable
             Path,
             cluster,
             Membership.FromVoters([]),
-            StateFiles.Knobs(),
+            StateFiles.CreateSettings(),
             digestInterval: 10,
-            new EngineEar()
+            new EngineObserver()
         );
         Assert.Null((await Verify(again)).Trouble);
         Assert.Null(ear.Failure);
@@ -84,7 +84,7 @@ public sealed class StateConversionTests : IDisposable
                 if (pieces != 2)
                     continue;
                 db.Vacuum();
-                var copy = StateCare.Copy(Path, _folder.Of("copy"), StateFiles.Knobs());
+                var copy = StateMaintenance.Copy(Path, _folder.Of("copy"), StateFiles.CreateSettings());
                 Assert.Equal(rows.Count, copy.Machine.Digest.Rows);
                 Check(System.IO.Path.Combine(_folder.Of("copy"), "state.db"), rows);
             }
@@ -99,7 +99,7 @@ public sealed class StateConversionTests : IDisposable
         using var db = StateDatabase.OpenWriter(
             Path,
             new StateOrigin("eos/main", Membership.FromVoters([])),
-            StateFiles.Knobs()
+            StateFiles.CreateSettings()
         );
         Assert.Equal(3, db.Number("PRAGMA user_version"));
     }
@@ -112,8 +112,8 @@ public sealed class StateConversionTests : IDisposable
     {
         Write(Sample());
         using var db = Open(Path);
-        Assert.InRange(db.Number("SELECT max(length(k) + length(v)) FROM rows"), 1, StateTables.SmallRecord);
-        Assert.InRange(db.Number("SELECT max(length(k)) FROM large_rows"), 1, StateTables.ShortKey);
+        Assert.InRange(db.Number("SELECT max(length(k) + length(v)) FROM rows"), 1, StateTables.MaxSmallRecordBytes);
+        Assert.InRange(db.Number("SELECT max(length(k)) FROM large_rows"), 1, StateTables.MaxShortKeyBytes);
         Assert.Equal(10, db.Number("SELECT count(*) FROM long_key_rows"));
     }
 
@@ -185,7 +185,11 @@ public sealed class StateConversionTests : IDisposable
     }
 
     private static SqliteFile Open(string path) =>
-        StateDatabase.OpenWriter(path, new StateOrigin(StateFiles.Cluster, StateFiles.Founders), StateFiles.Knobs());
+        StateDatabase.OpenWriter(
+            path,
+            new StateOrigin(StateFiles.Cluster, StateFiles.Founders),
+            StateFiles.CreateSettings()
+        );
 
     private void Crash(string name, List<(byte[] Key, byte[] Value)> rows)
     {
@@ -199,12 +203,12 @@ public sealed class StateConversionTests : IDisposable
     private static void Check(string file, List<(byte[] Key, byte[] Value)> rows)
     {
         using var db = Open(file);
-        Assert.Null(StateCare.Trouble(db, StateMark.Load(db), () => false));
+        Assert.Null(StateMaintenance.FindDamage(db, StateMark.Load(db), () => false));
         foreach (var (key, value) in rows.Where((_, i) => i % 100 == 0))
             Assert.Equal(value, StateTables.Get(db, key));
-        while (StateConversion.IsUnderWay(db))
+        while (StateConversion.IsInProgress(db))
             StateConversion.Step(db);
-        Assert.Null(StateCare.Trouble(db, StateMark.Load(db), () => false));
+        Assert.Null(StateMaintenance.FindDamage(db, StateMark.Load(db), () => false));
     }
 
     private static Task<StateVerdict> Verify(KvEngine engine)

@@ -15,7 +15,7 @@ public sealed class StateDamageTests : IDisposable
     private const string Rule = "u:4004:rwx";
 
     private readonly TemporaryFolder _folder = new();
-    private readonly EngineEar _ear = new();
+    private readonly EngineObserver _ear = new();
     private ulong _last;
 
     private string Path => _folder.Of("state.db");
@@ -222,7 +222,7 @@ public sealed class StateDamageTests : IDisposable
     /// <summary>Creates and closes a state with small rows, large rows and rows with long keys.</summary>
     private async Task CreateAsync(int format)
     {
-        using var engine = StateFiles.Engine(Path, new EngineEar());
+        using var engine = StateFiles.Engine(Path, new EngineObserver());
         var feed = new EngineFeed(engine);
         SetFormat(feed, format);
         for (var i = 0; i < Keys; i++)
@@ -241,12 +241,12 @@ public sealed class StateDamageTests : IDisposable
     /// <summary>Returns all rows, each read both by a scan and by its key.</summary>
     private List<string> ReadRows()
     {
-        using var db = StateDatabase.OpenAlone(Path, StateFiles.Knobs(), 1 << 20);
+        using var db = StateDatabase.OpenAlone(Path, StateFiles.CreateSettings(), 1 << 20);
         StateDatabase.Identify(db, StateFiles.Cluster);
         return
         [
             $"{StateMark.Load(db).Machine}",
-            .. StateCare
+            .. StateMaintenance
                 .All(db, () => false)
                 .ToList()
                 .Select(row =>
@@ -265,7 +265,7 @@ public sealed class StateDamageTests : IDisposable
     }
 
     private StateCheck Check(long maxVerifiedBytes = long.MaxValue) =>
-        new(Path, StateFiles.Cluster, StateFiles.Knobs(), maxVerifiedBytes);
+        new(Path, StateFiles.Cluster, StateFiles.CreateSettings(), maxVerifiedBytes);
 
     private Task FailsWithDamageAsync() =>
         Eventually.True(() => _ear.Failure is StateRefused { IsDamage: true }, "the member is told of the damage");

@@ -18,7 +18,7 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task The_file_stays_small_under_constant_overwrites_and_shrinks_when_rows_are_deleted()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(Path, ear, "behind-size = 256 KiB");
         var feed = new EngineFeed(engine);
         var value = new string('v', 2000);
@@ -45,7 +45,7 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task Verification_finds_a_row_that_was_changed_externally()
     {
-        using (var engine = StateFiles.Engine(Path, new EngineEar()))
+        using (var engine = StateFiles.Engine(Path, new EngineObserver()))
         {
             var feed = new EngineFeed(engine);
             await feed.Own("set a 1", "hset h f v");
@@ -55,7 +55,7 @@ public sealed class StateFileTests : IDisposable
         }
         using (var db = SqliteFile.Open(Path, create: false, TimeSpan.Zero))
             db.Run("UPDATE rows SET v = x'0132' WHERE k = CAST('uka' AS BLOB)");
-        using var again = StateFiles.Engine(Path, new EngineEar());
+        using var again = StateFiles.Engine(Path, new EngineObserver());
         var verdict = await Verify(again);
         Assert.Contains(Path, verdict.Trouble, StringComparison.Ordinal);
         Assert.Contains("eos restore", verdict.Trouble, StringComparison.Ordinal);
@@ -69,7 +69,7 @@ public sealed class StateFileTests : IDisposable
         var last = 0ul;
         foreach (var value in new[] { "1", "2", large, "3", large, "4", "5" })
         {
-            using (var engine = StateFiles.Engine(Path, new EngineEar()))
+            using (var engine = StateFiles.Engine(Path, new EngineObserver()))
             {
                 var feed = new EngineFeed(engine, last);
                 await feed.Own($"set a {value}", $"set b {value}", "set small 1");
@@ -78,10 +78,14 @@ public sealed class StateFileTests : IDisposable
                 last = feed.Last.Value;
             }
             using var db = SqliteFile.Open(Path, create: false, TimeSpan.Zero);
-            Assert.InRange(db.Number("SELECT max(length(k) + length(v)) FROM rows"), 1, StateTables.SmallRecord);
+            Assert.InRange(
+                db.Number("SELECT max(length(k) + length(v)) FROM rows"),
+                1,
+                StateTables.MaxSmallRecordBytes
+            );
             Assert.Equal(0, db.Number("SELECT count(*) FROM rows JOIN large_rows USING (k)"));
         }
-        using var newest = StateFiles.Engine(Path, new EngineEar());
+        using var newest = StateFiles.Engine(Path, new EngineObserver());
         var reader = new EngineFeed(newest, last);
         Assert.Equal("$5", await reader.Ask("get a"));
         Assert.Equal("$0", await reader.Ask("get b"));
@@ -91,7 +95,7 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task A_checkpoint_has_all_applied_entries_and_another_member_can_start_from_it()
     {
-        using var engine = StateFiles.Engine(Path, new EngineEar(), "flush-interval = 10m");
+        using var engine = StateFiles.Engine(Path, new EngineObserver(), "flush-interval = 10m");
         var feed = new EngineFeed(engine);
         await feed.Own("set a 1", "set b 2");
         var (at, trouble) = await Copy(engine, _folder.Of("backup"));
@@ -99,7 +103,10 @@ public sealed class StateFileTests : IDisposable
         Assert.Equal(2ul, at!.Position.Index.Value);
         await feed.Own("set a 3");
         Assert.Contains("not empty", (await Copy(engine, _folder.Of("backup"))).Trouble, StringComparison.Ordinal);
-        using var other = StateFiles.Engine(System.IO.Path.Combine(_folder.Of("backup"), "state.db"), new EngineEar());
+        using var other = StateFiles.Engine(
+            System.IO.Path.Combine(_folder.Of("backup"), "state.db"),
+            new EngineObserver()
+        );
         Assert.Equal(at.Position, other.Opened.Position);
         Assert.Equal("$1", await new EngineFeed(other, after: 2).Ask("get a"));
     }
@@ -107,7 +114,7 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task Compaction_releases_all_free_space()
     {
-        using var engine = StateFiles.Engine(Path, new EngineEar());
+        using var engine = StateFiles.Engine(Path, new EngineObserver());
         var feed = new EngineFeed(engine);
         for (var i = 0; i < 300; i++)
             feed.Foreign($"set key{i} {new string('v', 2000)}");
@@ -129,7 +136,7 @@ public sealed class StateFileTests : IDisposable
     public async Task A_compaction_without_enough_free_space_reports_why_and_leaves_the_state_unchanged()
     {
         using var disk = new TinyMount(megabytes: 23);
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(System.IO.Path.Combine(disk.Path, "state.db"), ear);
         var feed = new EngineFeed(engine);
         for (var i = 0; i < 10; i++)
@@ -141,7 +148,7 @@ public sealed class StateFileTests : IDisposable
         await feed.Own("set a 1");
         var verdict = await Verify(engine);
         Assert.Equal((null, 11L), (verdict.Trouble, verdict.Rows));
-        Assert.All(ear.DiskSaid, Assert.Null);
+        Assert.All(ear.DiskReports, Assert.Null);
     }
 
     [Theory]
@@ -163,8 +170,8 @@ public sealed class StateFileTests : IDisposable
                 var state = StateFile.Open(
                     Path,
                     new StateOrigin(what is "another cluster" ? "other" : StateFiles.Cluster, StateFiles.Founders),
-                    StateFiles.Knobs(),
-                    new StateFileEvents(_ => { }, () => { }, new EngineEar())
+                    StateFiles.CreateSettings(),
+                    new StateFileEvents(_ => { }, () => { }, new EngineObserver())
                 )
             )
             {
@@ -184,7 +191,7 @@ public sealed class StateFileTests : IDisposable
                 RandomAccess.SetLength(handle, 20 * 1024);
             }
         }
-        var refused = Assert.Throws<StateRefused>(() => StateFiles.Engine(Path, new EngineEar()));
+        var refused = Assert.Throws<StateRefused>(() => StateFiles.Engine(Path, new EngineObserver()));
         Assert.Contains(says, refused.Message, StringComparison.Ordinal);
         Assert.Contains(Path, refused.Message, StringComparison.Ordinal);
     }
@@ -196,7 +203,7 @@ public sealed class StateFileTests : IDisposable
     [Fact]
     public async Task Rows_that_are_being_written_are_read_from_memory()
     {
-        using var state = StateFiles.Open(Path, StateFiles.Knobs("cache-size = 0, flush-interval = 10m"));
+        using var state = StateFiles.Open(Path, StateFiles.CreateSettings("cache-size = 0, flush-interval = 10m"));
         byte[] mine = [1, 1],
             fresh = [1, 2];
         for (byte i = 0; i < 50; i++)
@@ -206,7 +213,7 @@ public sealed class StateFileTests : IDisposable
 
         using var busy = new ManualResetEventSlim();
         using var writing = new ManualResetEventSlim();
-        state.Writer.Do(
+        state.Writer.RunJob(
             _ =>
             {
                 busy.Set();
@@ -224,7 +231,7 @@ public sealed class StateFileTests : IDisposable
             state.WhenWritten(() => written = true);
             for (var round = 0; round < 5; round++)
             {
-                state.Rest();
+                state.FlushIfDue();
                 for (byte i = 0; i < 50; i++)
                     Assert.Equal(1000, state.Get([2, i])!.Value.Length); // These reads fill the cache.
             }
@@ -251,7 +258,7 @@ public sealed class StateFileTests : IDisposable
             return Eventually.True(
                 () =>
                 {
-                    state.Rest();
+                    state.FlushIfDue();
                     return written;
                 },
                 "it is in the file"
@@ -264,7 +271,7 @@ public sealed class StateFileTests : IDisposable
     {
         using var disk = new TinyMount(megabytes: 24);
         var ballast = System.IO.Path.Combine(disk.Path, "ballast");
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         var file = System.IO.Path.Combine(disk.Path, "state.db");
         using (var engine = StateFiles.Engine(file, ear, "behind-size = 1 MiB"))
         {
@@ -274,7 +281,7 @@ public sealed class StateFileTests : IDisposable
             for (var i = 0; i < 5000; i++)
                 feed.Foreign($"set key{i} {new string('v', 1000)}");
             await Eventually.Is(
-                () => Task.FromResult(ear.DiskSaid.LastOrDefault()),
+                () => Task.FromResult(ear.DiskReports.LastOrDefault()),
                 e => e is SqliteFailure { IsFull: true },
                 "the disk is full"
             );
@@ -288,7 +295,7 @@ public sealed class StateFileTests : IDisposable
             File.Delete(ballast);
             await ear.Reaches(feed.Last.Value);
             Assert.Equal("$1", await feed.Ask("get last"));
-            Assert.Null(ear.DiskSaid.Last());
+            Assert.Null(ear.DiskReports.Last());
             Assert.Null(ear.Failure);
         }
     }

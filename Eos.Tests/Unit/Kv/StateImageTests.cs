@@ -53,7 +53,8 @@ public class StateImageTests
         Assert.Contains("digest", Refused(Image(Digest with { Low = Digest.Low + 1 }, Table)));
 
     [Fact]
-    public void Rows_out_of_order_are_detected() => Assert.Contains("order", Refused(Image(Digest, [.. Table.Reverse()])));
+    public void Rows_out_of_order_are_detected() =>
+        Assert.Contains("order", Refused(Image(Digest, [.. Table.Reverse()])));
 
     [Fact]
     public void A_snapshot_of_another_cluster_is_rejected() =>
@@ -66,7 +67,7 @@ public class StateImageTests
     public void A_snapshot_for_a_different_log_position_is_not_built()
     {
         using var folder = new TemporaryFolder();
-        using var import = new StateImport(folder.Of("state.db"), StateFiles.Cluster, StateFiles.Knobs());
+        using var import = new StateImport(folder.Of("state.db"), StateFiles.Cluster, StateFiles.CreateSettings());
         var image = Image(Digest, Table);
         foreach (var (index, isRight) in new[] { (6ul, false), (5ul, true) })
         {
@@ -75,9 +76,9 @@ public class StateImageTests
                 Position = new LogPosition(new Term(1), new LogIndex(index)),
             };
             var piece = new RaftProtocol.SnapshotChunk(new Term(1), snapshot, 0, image, 0, default);
-            Assert.Equal(snapshot.Size, import.Keep(piece));
+            Assert.Equal(snapshot.Size, import.StoreChunk(piece));
             Assert.Equal(isRight, import.Build(piece, snapshot.Size));
-            Assert.Equal(isRight, File.Exists(import.Built));
+            Assert.Equal(isRight, File.Exists(import.NewStatePath));
         }
     }
 

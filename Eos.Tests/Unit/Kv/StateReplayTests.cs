@@ -24,7 +24,7 @@ public sealed class StateReplayTests : IDisposable
         int behind
     )
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(
             Path,
             ear,
@@ -47,9 +47,12 @@ public sealed class StateReplayTests : IDisposable
     [InlineData(100, 100)]
     [InlineData(99, 163)]
     [InlineData(1, 163)]
-    public async Task Applying_pauses_at_the_replay_limit_while_the_file_cannot_be_written(ulong beforeTheRush, ulong max)
+    public async Task Applying_pauses_at_the_replay_limit_while_the_file_cannot_be_written(
+        ulong beforeTheRush,
+        ulong max
+    )
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(Path, ear, "replay.changes = 100");
         using var other = SqliteFile.Open(Path, create: false, TimeSpan.FromMinutes(1));
         other.Run("BEGIN IMMEDIATE");

@@ -11,7 +11,7 @@ public sealed class StateSnapshotTests : IDisposable
     private const int PieceSize = 500;
 
     private readonly TemporaryFolder _folder = new();
-    private readonly EngineEar _ear = new();
+    private readonly EngineObserver _ear = new();
     private readonly KvEngine _leader;
     private readonly EngineFeed _feed;
 
@@ -34,7 +34,7 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task A_member_that_receives_all_chunks_has_the_state_and_continues_from_it()
     {
         var kept = await Kept(61);
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var follower = StateFiles.Engine(_folder.Of("follower.db"), ear);
         var pieces = await Pieces(kept);
         Assert.True(pieces.Count > 3);
@@ -63,7 +63,7 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task The_state_is_built_while_the_chunks_arrive()
     {
         var pieces = await Pieces(await Kept(61));
-        using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar());
+        using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineObserver());
         await Send(follower, pieces[0]);
         Assert.True(File.Exists(_folder.Of("follower.db-new")));
     }
@@ -74,13 +74,13 @@ public sealed class StateSnapshotTests : IDisposable
         var kept = await Kept(61);
         Directory.CreateDirectory(_folder.Of("leader.db-export")); // This makes the export fail.
         _leader.Export(kept, 0, PieceSize, _ => { });
-        await Eventually.Is(() => Task.FromResult(_ear.SnapshotsSaid), s => s.Count == 1, "the refusal is told");
-        var trouble = _ear.SnapshotsSaid.Single()!.Message;
+        await Eventually.Is(() => Task.FromResult(_ear.SnapshotReports), s => s.Count == 1, "the refusal is told");
+        var trouble = _ear.SnapshotReports.Single()!.Message;
         Assert.Contains("leader.db", trouble, StringComparison.Ordinal);
         _leader.Export(kept, 0, PieceSize, _ => { });
         Directory.Delete(_folder.Of("leader.db-export"));
         Assert.NotEmpty(await Pieces(kept));
-        Assert.Equal([trouble, null], _ear.SnapshotsSaid.Select(s => s?.Message));
+        Assert.Equal([trouble, null], _ear.SnapshotReports.Select(s => s?.Message));
         Assert.Null(_ear.Failure);
     }
 
@@ -89,17 +89,17 @@ public sealed class StateSnapshotTests : IDisposable
     {
         var pieces = await Pieces(await Kept(61));
         var half = pieces.Count / 2;
-        using (var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar()))
+        using (var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineObserver()))
             foreach (var piece in pieces.Take(half))
                 await Send(follower, piece);
-        using (var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar()))
+        using (var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineObserver()))
         {
             Assert.Equal((pieces[half].Offset, false), await Send(follower, pieces[0]));
             Assert.Equal((pieces[half].Offset, false), await Send(follower, pieces[half + 1]));
             foreach (var piece in pieces.Skip(half))
                 await Send(follower, piece);
         }
-        using var again = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar());
+        using var again = StateFiles.Engine(_folder.Of("follower.db"), new EngineObserver());
         Assert.Equal(pieces[0].Snapshot.Position, again.Opened.Position);
         Assert.Equal(3ul, again.Opened.Membership.Epoch);
         Assert.Equal(
@@ -118,7 +118,7 @@ public sealed class StateSnapshotTests : IDisposable
         foreach (var name in old)
             File.WriteAllText(_folder.Of(name), "half");
         File.WriteAllText(_folder.Of("leader.db-import-1-63-1000"), "half");
-        using var again = StateFiles.Engine(_folder.Of("leader.db"), new EngineEar());
+        using var again = StateFiles.Engine(_folder.Of("leader.db"), new EngineObserver());
         Assert.Equal("$1", await new EngineFeed(again, after: 62).Ask("get a"));
         Assert.DoesNotContain(_folder.Files(), old.Contains);
         var piece = new SnapshotPiece(
@@ -137,7 +137,7 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task A_snapshot_that_arrives_damaged_changes_nothing_and_is_fetched_again()
     {
         var pieces = await Pieces(await Kept(61));
-        using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineEar());
+        using var follower = StateFiles.Engine(_folder.Of("follower.db"), new EngineObserver());
         var feed = new EngineFeed(follower);
         feed.Foreign("set mine 1");
         for (var at = 0; at < pieces.Count; at += 2)
@@ -160,12 +160,12 @@ public sealed class StateSnapshotTests : IDisposable
     {
         var kept = await Kept(61);
         var first = await Piece(kept, 0);
-        var told = _ear.KeptOnes.Last();
+        var told = _ear.KeptSnapshots.Last();
         Assert.Equal(first.Snapshot, told);
         for (var i = 0; i < 20; i++)
             await _feed.Own($"set later{i} 1");
         Assert.Equal(first.Snapshot, (await Piece(kept, 0)).Snapshot);
-        Assert.Equal(told, _ear.KeptOnes.Last());
+        Assert.Equal(told, _ear.KeptSnapshots.Last());
         var newer = first.Snapshot with { Position = new LogPosition(new Term(1), new LogIndex(70)) };
         var next = await Eventually.Is(
             () => Piece(newer, 100),
@@ -179,12 +179,12 @@ public sealed class StateSnapshotTests : IDisposable
     [Fact]
     public async Task A_snapshot_that_is_no_longer_read_is_deleted()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(_folder.Of("short.db"), ear, "snapshot-hold = 10ms, keep.interval = 5ms");
         var feed = new EngineFeed(engine);
         await feed.Own("set a 1");
         var kept = await Eventually.Is(
-            () => Task.FromResult(ear.KeptOnes.LastOrDefault()),
+            () => Task.FromResult(ear.KeptSnapshots.LastOrDefault()),
             k => k is not null,
             "it is kept"
         );
@@ -201,7 +201,7 @@ public sealed class StateSnapshotTests : IDisposable
             "the file is gone"
         );
         await Eventually.Is(
-            () => Task.FromResult(ear.KeptOnes.Last().Position.Index),
+            () => Task.FromResult(ear.KeptSnapshots.Last().Position.Index),
             i => i > kept!.Position.Index,
             "later states are kept again"
         );
@@ -211,8 +211,14 @@ public sealed class StateSnapshotTests : IDisposable
     public async Task A_read_that_is_queued_behind_a_backup_retains_the_snapshot()
     {
         using var backup = new ManualResetEventSlim();
-        using var errands = new StateErrands(_ => { });
-        var export = new StateExport(_folder.Of("busy.db"), StateFiles.Cluster, StateFiles.Knobs(), errands, _ => { });
+        using var errands = new StateWorker(_ => { });
+        var export = new StateExport(
+            _folder.Of("busy.db"),
+            StateFiles.Cluster,
+            StateFiles.CreateSettings(),
+            errands,
+            _ => { }
+        );
         errands.Run(() => backup.Wait(EngineFeed.Timeout));
 
         export.Enqueue(() => { });
@@ -225,7 +231,7 @@ public sealed class StateSnapshotTests : IDisposable
     private async Task<SnapshotInfo> Kept(ulong index) =>
         (
             await Eventually.Is(
-                () => Task.FromResult(_ear.KeptOnes.LastOrDefault()),
+                () => Task.FromResult(_ear.KeptSnapshots.LastOrDefault()),
                 k => k?.Position.Index.Value >= index,
                 $"entry {index} is kept"
             )

@@ -24,7 +24,7 @@ public sealed class StateSyncTests : IDisposable
     {
         const int Turns = 4;
         using var faults = new SqliteFaults(File);
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using (var engine = StateFiles.Engine(File, ear, KeepsEach))
         {
             var feed = new EngineFeed(engine);
@@ -35,22 +35,22 @@ public sealed class StateSyncTests : IDisposable
                 await feed.Own("incr n", $"set large{turn} {new string('v', 50_000)}");
                 await Eventually.True(
                     () =>
-                        ear.KeptOnes.LastOrDefault()?.Position.Index == feed.Last
-                        && ear.DiskSaid.LastOrDefault() is null,
+                        ear.KeptSnapshots.LastOrDefault()?.Position.Index == feed.Last
+                        && ear.DiskReports.LastOrDefault() is null,
                     "the disk works again"
                 );
-                Assert.True(ear.DiskSaid.Count >= 2 * turn, "the disk did not fail");
+                Assert.True(ear.DiskReports.Count >= 2 * turn, "the disk did not fail");
                 Assert.Equal($"${turn}", await feed.Ask("get n"));
             }
             Assert.Null(ear.Failure);
         }
-        await HasAsync(n: Turns, after: 2 * Turns);
+        await AssertStateAsync(n: Turns, after: 2 * Turns);
     }
 
     [Fact]
     public async Task Entries_applied_in_memory_during_a_disk_failure_are_replayed_from_the_log()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         var readFrom = new List<LogIndex>();
         using (var failing = new FailingWhileApplying(File, ear))
         {
@@ -60,17 +60,20 @@ public sealed class StateSyncTests : IDisposable
                 return failing.Feed.From(from).Take(2); // The log returns partial results.
             };
             await failing.ApplyAsync(entries: 9);
-            await Eventually.True(() => ear.DiskSaid.LastOrDefault(new IOException()) is null, "the disk works again");
+            await Eventually.True(
+                () => ear.DiskReports.LastOrDefault(new IOException()) is null,
+                "the disk works again"
+            );
             Assert.Equal("$9", await failing.Feed.Ask("get n"));
             Assert.NotEmpty(readFrom);
         }
-        await HasAsync(n: 9, after: 9);
+        await AssertStateAsync(n: 9, after: 9);
     }
 
     [Fact]
     public async Task The_engine_stops_if_the_entries_that_the_state_lost_are_no_longer_in_the_log()
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var failing = new FailingWhileApplying(File, ear);
         await failing.ApplyAsync(entries: 5);
         await Eventually.True(() => ear.Failure is not null, "the engine has stopped");
@@ -81,9 +84,9 @@ public sealed class StateSyncTests : IDisposable
         );
     }
 
-    private async Task HasAsync(int n, int after)
+    private async Task AssertStateAsync(int n, int after)
     {
-        var ear = new EngineEar();
+        var ear = new EngineObserver();
         using var engine = StateFiles.Engine(File, ear);
         Assert.Equal((ulong)after, engine.Opened.Position.Index.Value);
         Assert.Equal($"${n}", await new EngineFeed(engine, (ulong)after).Ask("get n"));
@@ -100,7 +103,7 @@ public sealed class StateSyncTests : IDisposable
         private readonly SqliteFaults _faults;
         private readonly KvEngine _engine;
 
-        public FailingWhileApplying(string file, EngineEar ear)
+        public FailingWhileApplying(string file, EngineObserver ear)
         {
             _faults = new SqliteFaults(file);
             _engine = StateFiles.Engine(file, ear, KeepsEach);

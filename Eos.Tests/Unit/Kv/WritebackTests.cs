@@ -21,7 +21,14 @@ public sealed partial class WritebackTests : IDisposable
     {
         var path = _folder.Of("built.db");
         var mark = new StateMark(LogPosition.Start, TimeSpan.Zero, StateFiles.Founders, default);
-        using (var db = StateDatabase.OpenBuilder(path, StateFiles.Cluster, mark, StateFiles.Knobs("page-size = 4096")))
+        using (
+            var db = StateDatabase.OpenBuilder(
+                path,
+                StateFiles.Cluster,
+                mark,
+                StateFiles.CreateSettings("page-size = 4096")
+            )
+        )
         {
             db.Run("BEGIN");
             for (var i = 0ul; i < Steps; i++)

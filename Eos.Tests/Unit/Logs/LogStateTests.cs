@@ -79,8 +79,11 @@ public class LogStateTests
     )]
     [InlineData("endpointManager", "Removing receive buffers for [akka.tcp://eos@a:1]->[akka.tcp://eos@b:1]", true)]
     [InlineData("akka://eos/user/fst-1", "a client has left", false)]
-    public void Client_disconnects_are_treated_as_noise_but_unreachable_nodes_are_not(string source, string text, bool isNoise) =>
-        Assert.Equal(isNoise, LogRules.IsNoise(source, text));
+    public void Client_disconnects_are_treated_as_noise_but_unreachable_nodes_are_not(
+        string source,
+        string text,
+        bool isNoise
+    ) => Assert.Equal(isNoise, LogRules.IsNoise(source, text));
 
     private static LogLine Line(int number, Severity severity) =>
         new(Instant.Epoch + TimeSpan.FromSeconds(number), severity, "akka://eos/user/x", $"{number}");

@@ -24,7 +24,8 @@ public sealed class CutRulesTests
     }
 
     [Fact]
-    public void No_node_leaves_while_all_nodes_can_reach_each_other() => Assert.Null(CutRules.Leaver(Roll(All), All, A));
+    public void No_node_leaves_while_all_nodes_can_reach_each_other() =>
+        Assert.Null(CutRules.Leaver(Roll(All), All, A));
 
     [Fact]
     public void The_last_by_name_of_two_disconnected_nodes_leaves_whichever_reports_the_cut()
@@ -35,7 +36,8 @@ public sealed class CutRulesTests
     }
 
     [Fact]
-    public void The_master_stays_and_the_node_disconnected_from_it_leaves() => Assert.Equal(A, CutRules.Leaver(Roll(All, new Cut(A, B)), All, B));
+    public void The_master_stays_and_the_node_disconnected_from_it_leaves() =>
+        Assert.Equal(A, CutRules.Leaver(Roll(All, new Cut(A, B)), All, B));
 
     [Fact]
     public void The_node_with_the_most_cut_links_leaves_even_if_it_is_the_master() =>

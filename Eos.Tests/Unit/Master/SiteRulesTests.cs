@@ -31,7 +31,7 @@ public sealed class SiteRulesTests
         var nodes = voters
             .Select(
                 (site, port) =>
-                    new NodeInfo(new($"{site}:{port}", 1), $"n{port}", "", Levels.OfThisBuild)
+                    new NodeInfo(new($"{site}:{port}", 1), $"n{port}", "", Levels.Current)
                     {
                         Geotag = site == '-' ? "" : $"{site}::rack{port}",
                     }
@@ -40,9 +40,9 @@ public sealed class SiteRulesTests
         var sites = Sites.Of(
             new RosterState(1, [.. nodes], [.. nodes.Select(node => node.Node)])
             {
-                Members = [.. nodes.Select(node => node.Place)],
-                Gateways = [.. nodes.Select(node => node.Place)],
-                NamedHome = named,
+                Members = [.. nodes.Select(node => node.Address)],
+                Gateways = [.. nodes.Select(node => node.Address)],
+                ConfiguredHome = named,
             }
         );
         Assert.Equal((home, spare), (sites.Home, string.Concat(sites.Names.Where(sites.KeepsMetadataWithout))));

@@ -14,7 +14,7 @@ public sealed class BindingLeaseProperties : IClock
     private const ulong Directory = 7;
 
     private readonly EosClient _caller = new(null!, Claim.Nobody);
-    private readonly LeaseBook _book = new();
+    private readonly MountLeaseTable _book = new();
     private readonly NodeTable _nodes = new(
         new Status(default, "/eos", new("", EntryKind.Directory, Directory, default, 0, 0, Checksum.None))
     );
@@ -24,7 +24,7 @@ public sealed class BindingLeaseProperties : IClock
     private readonly List<Action> _messages = [];
     private readonly List<Task> _changes = [];
     private readonly FakeTimeProvider _timers = new();
-    private (Question Asked, int Version)? _seen;
+    private (RequestStamp Asked, int Version)? _seen;
 
     private bool _isRenewing;
 
@@ -47,7 +47,7 @@ public sealed class BindingLeaseProperties : IClock
 
     private int Acknowledged => _changes.FindLastIndex(recall => recall.IsCompleted) + 1;
 
-    private bool IsCurrent => _seen is var (asked, _) && _leases.IsCurrent(_nodes.Top, asked, _caller);
+    private bool IsCurrent => _seen is var (asked, _) && _leases.IsCurrent(_nodes.Root, asked, _caller);
 
     [Theory]
     [InlineData(1)]
@@ -90,7 +90,7 @@ public sealed class BindingLeaseProperties : IClock
         _ = _gate.NoteChange(new DirectoryId(Configuration));
         Exchange();
 
-        Assert.Equal((false, true), (_leases.IsCurrent(_nodes.Top, before, _caller), IsCurrent));
+        Assert.Equal((false, true), (_leases.IsCurrent(_nodes.Root, before, _caller), IsCurrent));
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class BindingLeaseProperties : IClock
         Exchange();
         Change();
         Now += TimeSpan.FromMilliseconds(1);
-        _source.Ask(_book, Now);
+        _source.Poll(_book, Now);
         Deliver();
         Now += BindingTime * 0.75;
         Exchange();
@@ -118,13 +118,13 @@ public sealed class BindingLeaseProperties : IClock
                 Change();
                 break;
             case < 20:
-                Look();
+                Read();
                 break;
             case < 50:
                 Renew();
                 break;
             case < 65:
-                _source.Ask(_book, Now);
+                _source.Poll(_book, Now);
                 break;
             case 65 when random.Next(20) == 0:
                 _book.DropAll(Now);
@@ -147,9 +147,9 @@ public sealed class BindingLeaseProperties : IClock
         for (var round = 0; round < 12; round++)
         {
             Now += TimeSpan.FromMilliseconds(30);
-            Look();
+            Read();
             Renew();
-            _source.Ask(_book, Now);
+            _source.Poll(_book, Now);
             Deliver();
         }
     }
@@ -165,10 +165,10 @@ public sealed class BindingLeaseProperties : IClock
         _changes.Add(_gate.NoteChange(new DirectoryId(Directory)));
     }
 
-    private void Look()
+    private void Read()
     {
-        var asked = _leases.Ask(_caller);
-        if (!IsCurrent && _leases.TakePath(_nodes.Top, asked, isUrgent: false))
+        var asked = _leases.Stamp(_caller);
+        if (!IsCurrent && _leases.AcquirePath(_nodes.Root, asked, isUrgent: false))
             _seen = (asked, _changes.Count);
     }
 
@@ -194,13 +194,13 @@ public sealed class BindingLeaseProperties : IClock
         });
     }
 
-    private void Answer(KeeperProtocol.AskChanges question)
+    private void Answer(LeaseManagerProtocol.AskChanges question)
     {
-        var changes = _gate.Answer("", question, Akka.Actor.ActorRefs.Nobody);
+        var changes = _gate.HandlePoll("", question, Akka.Actor.ActorRefs.Nobody);
 
         _messages.Add(() =>
         {
-            _source.Learn(changes, _book, Now);
+            _source.HandleChanges(changes, _book, Now);
             _book.Registered = _source.RegisteredOf(_book);
             _source.Confirm(_book.Recalls.FindConfirmed(Now) ?? _book.Position);
         });

@@ -20,7 +20,7 @@ public sealed class BoundTests : IClock, IGatewayLink
     [Fact]
     public void Sending_data_with_the_open_backs_off_after_each_miss_and_resets_after_a_hit()
     {
-        var carriage = new Carriage();
+        var carriage = new InlineUploadPolicy();
         var pauses = Enumerable.Range(0, 11).Select(_ => SkippedAfter(wasTaken: false)).ToList();
 
         Assert.Equal([1, 3, 7, 15, 31, 63, 127, 255, 256, 256, 256], pauses);
@@ -28,8 +28,8 @@ public sealed class BoundTests : IClock, IGatewayLink
 
         int SkippedAfter(bool wasTaken)
         {
-            carriage.Note(wasTaken);
-            return Enumerable.Range(0, 1000).TakeWhile(_ => !carriage.TakeTurn()).Count();
+            carriage.RecordResult(wasTaken);
+            return Enumerable.Range(0, 1000).TakeWhile(_ => !carriage.ShouldInline()).Count();
         }
     }
 
@@ -37,12 +37,12 @@ public sealed class BoundTests : IClock, IGatewayLink
     public async Task The_oldest_listings_are_evicted()
     {
         var nodes = new NodeTable(new Status(default, "/eos", EntryOf("", EntryKind.Directory, 1)));
-        var listings = new Listings(new Leases(nodes, TimeSpan.FromSeconds(1), this));
+        var listings = new ListingCache(new Leases(nodes, TimeSpan.FromSeconds(1), this));
         var caller = new EosClient(this, Claim.Nobody);
         var directories = new List<Node>();
         for (var id = 2ul; id < 1000; id++)
         {
-            directories.Add(nodes.Add(nodes.Top, $"{id}", EntryOf($"{id}", EntryKind.Directory, id), nodes.Tick()));
+            directories.Add(nodes.Add(nodes.Root, $"{id}", EntryOf($"{id}", EntryKind.Directory, id), nodes.Tick()));
             await listings.ReadAsync(directories[^1], "", caller);
         }
 

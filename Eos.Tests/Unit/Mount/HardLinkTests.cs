@@ -18,7 +18,7 @@ public sealed class HardLinkTests
     {
         _eos.Must(h => new MakeDirectory(h, D, false, 0x1ff));
         _eos.Put($"{D}/a", size: 7);
-        _file = Look("a").Id;
+        _file = EntryOf("a").Id;
         _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/b"));
     }
 
@@ -34,7 +34,7 @@ public sealed class HardLinkTests
             Assert.Equal((EntryKind.File, 9ul, 2ul), (entry.Kind, entry.Size, entry.OtherLinks))
         );
         Assert.Equal(9ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{D}/a"))).Size);
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class HardLinkTests
         foreach (var name in names)
         {
             var item = new SourceItem(default, directory, null) { Name = name };
-            var job = new LeftOverJob(item, _eos.Now, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand));
+            var job = new LeftOverJob(item, _eos.Now, new JobStart(_eos.Head(), _eos.Facts, JobOptions.OfCommand));
             Assert.Null(Assert.IsType<JobResult>(_eos.Do(job.RunAsync)).Failure);
         }
 
@@ -82,7 +82,7 @@ public sealed class HardLinkTests
         Assert.Equal((_file, 7ul, 0), (last.Id.Value, last.Content.Size, last.Attributes.Count));
         Assert.Contains(last.Id, _eos.FilesOn(last.Content.Locations[0]));
         Assert.DoesNotContain(_eos.Ls(D), HiddenNames.IsShared);
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -93,9 +93,9 @@ public sealed class HardLinkTests
         Assert.Equal(Errno.Busy, _eos.Refusal(h => new Rename(h, $"{D}/{hidden}", $"{D}/c", false)));
 
         _eos.Must(h => new Rename(h, D, "/eos/dev/e", false));
-        Assert.Equal(_file, Look("../e/b").Id);
+        Assert.Equal(_file, EntryOf("../e/b").Id);
         Assert.Equal(0ul, Assert.IsType<TreeDone>(_eos.Do(h => new RemoveTree(h, "/eos/dev/e"))).Faults);
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Theory]
@@ -114,8 +114,8 @@ public sealed class HardLinkTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new Rename(h, "/eos/dev/far", hidden, true)));
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeLink(h, hidden, "near", true)));
 
-        Assert.Equal(_file, Look("b").Id);
-        MustBeSound();
+        Assert.Equal(_file, EntryOf("b").Id);
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class HardLinkTests
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new RemoveFile(h, $"{D}/d"), ann));
         _eos.Must(h => new ChangeAttributes(h, $"{D}/a", NoOptions, "sys.acl", false));
         _eos.Must(h => new RemoveFile(h, $"{D}/d"), ann);
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -168,22 +168,22 @@ public sealed class HardLinkTests
         for (var names = 2; names < 2000; names++)
             _eos.Must(h => new MakeHardLink(h, $"{D}/a", $"{D}/{names}"));
         Assert.Equal(Errno.TooManyLinks, _eos.Refusal(h => new MakeHardLink(h, $"{D}/a", $"{D}/c")));
-        Assert.Equal(1999ul, Look("1999").OtherLinks);
+        Assert.Equal(1999ul, EntryOf("1999").OtherLinks);
 
         foreach (var name in Enumerable.Range(2, 1997).Select(number => $"{number}").Append("a").Append("b"))
             _eos.Must(h => new RemoveFile(h, $"{D}/{name}"));
 
         Assert.Equal(["1999"], _eos.Ls(D));
-        Assert.Equal((_file, 0ul), (Look("1999").Id, Look("1999").OtherLinks));
+        Assert.Equal((_file, 0ul), (EntryOf("1999").Id, EntryOf("1999").OtherLinks));
     }
 
     private void Set(string path, string key, string value) =>
         _eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(key, value), "", false));
 
-    private Entry Look(string name) =>
+    private Entry EntryOf(string name) =>
         Assert.IsType<Status>(_eos.Do(h => new Look(h, $"{D}/{name}", MountProtocol.Rights.None))).Entry;
 
-    private void MustBeSound()
+    private void AssertNamespaceConsistent()
     {
         _eos.Settle();
         Assert.IsType<TreeDone>(_eos.Do(h => new CheckNamespace(h)));

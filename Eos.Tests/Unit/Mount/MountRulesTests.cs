@@ -119,11 +119,11 @@ public sealed class MountRulesTests
         var all = new RangeLock(LockKind.Write, 0, long.MaxValue);
         _eos.Must(h => Hold(h, 1, all));
         Continue(Ann, 5);
-        _eos.Now += LockClaim.Life;
+        _eos.Now += LockClaim.Lifetime;
         _eos.Must(Renew);
         Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Hold(h, 2, all)));
 
-        _eos.Now += LockClaim.Life;
+        _eos.Now += LockClaim.Lifetime;
         _eos.Must(h => Hold(h, 2, all));
         _eos.Must(h => Hold(h, 2));
 
@@ -136,7 +136,7 @@ public sealed class MountRulesTests
     public void Locks_that_are_not_renewed_are_removed_from_the_file()
     {
         _eos.Must(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob);
-        _eos.Now += LockClaim.Life;
+        _eos.Now += LockClaim.Lifetime;
         _eos.TickAll();
         Assert.True(File.Attributes.Extended);
 
@@ -173,9 +173,9 @@ public sealed class MountRulesTests
 
         var marks = Append().Appends;
 
-        Assert.False(AppendMarks.Tell(marks, 5, AppendMarks.Of(broken.Open), null));
-        Assert.True(AppendMarks.Tell(marks, 5, AppendMarks.Of(other.Open), null));
-        Assert.False(AppendMarks.Tell(marks, 15, AppendMarks.Of(broken.Open), null));
+        Assert.False(AppendMarks.IsStored(marks, 5, AppendMarks.Of(broken.Open), null));
+        Assert.True(AppendMarks.IsStored(marks, 5, AppendMarks.Of(other.Open), null));
+        Assert.False(AppendMarks.IsStored(marks, 15, AppendMarks.Of(broken.Open), null));
 
         Redirect Append() => Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F) { IsAppend = true }));
     }
@@ -225,7 +225,7 @@ public sealed class MountRulesTests
             var end = start + 1 + random.Next(12);
             if (random.Next(12) == 0)
             {
-                extents.Cut(start);
+                extents.Truncate(start);
                 model.RemoveWhere(at => at >= start);
             }
             else

@@ -129,7 +129,7 @@ public sealed class OpenStateTests
             4
         );
         Assert.False(Hold(A, HoldKind.Delegate, Needs.Write).IsDelegated);
-        _eos.Now += OpenStateRules.HoldLife;
+        _eos.Now += OpenStateRules.HoldLifetime;
         Assert.True(Hold(A, HoldKind.Delegate, Needs.Write).IsDelegated);
     }
 
@@ -142,7 +142,7 @@ public sealed class OpenStateTests
         Commit(held, 4);
 
         Hold(A, HoldKind.Delegate, Needs.Write, held);
-        _eos.Now += OpenStateRules.DelegationLife;
+        _eos.Now += OpenStateRules.DelegationLifetime;
         Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
         Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
         _eos.Now += OpenStateRules.Grace;
@@ -181,9 +181,9 @@ public sealed class OpenStateTests
 
         var marks = Append(A).Appends;
 
-        Assert.True(AppendMarks.Tell(marks, 3, AppendMarks.Of(stored.Open), A));
-        Assert.False(AppendMarks.Tell(marks, 3, AppendMarks.Of(lost.Open), A));
-        Assert.Null(AppendMarks.Tell(marks, 3, AppendMarks.Of(lost.Open), null));
+        Assert.True(AppendMarks.IsStored(marks, 3, AppendMarks.Of(stored.Open), A));
+        Assert.False(AppendMarks.IsStored(marks, 3, AppendMarks.Of(lost.Open), A));
+        Assert.Null(AppendMarks.IsStored(marks, 3, AppendMarks.Of(lost.Open), null));
 
         Redirect Append(ulong mount) =>
             Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(mount, held), F) { IsAppend = true }));

@@ -27,7 +27,7 @@ public sealed class SpreadLinkTests
         foreach (var directory in (string[])[A, B, C])
             _eos.Must(h => new MakeDirectory(h, directory, false, 0x1ff));
         _eos.Put($"{A}/f", Ann, size: 7);
-        _file = Look($"{A}/f").Id;
+        _file = EntryOf($"{A}/f").Id;
         _eos.Must(h => new MakeHardLink(h, $"{A}/f", $"{B}/g"), Ann);
         _eos.Deleting = order => _deleted.AddRange(order.Files);
     }
@@ -41,13 +41,13 @@ public sealed class SpreadLinkTests
         var listed = Assert.IsType<Listing>(_eos.Do(h => new List(h, B, "", true))).Entries.Single();
         Assert.Equal(("g", EntryKind.File, 9ul, 2ul), (listed.Name, listed.Kind, listed.Size, listed.OtherLinks));
         Assert.True(listed.IsSpread);
-        Assert.Equal(listed.Id, Look($"{A}/f").Id);
+        Assert.Equal(listed.Id, EntryOf($"{A}/f").Id);
         Assert.Equal(9ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{B}/g"))).Size);
 
         _eos.Must(h => new TouchFile(h, $"{B}/g", true, Truncate: true));
-        Assert.Equal(0ul, Look($"{A}/f").Size);
+        Assert.Equal(0ul, EntryOf($"{A}/f").Size);
         Assert.Equal(Errno.NotADirectory, _eos.Refusal(h => new Stat(h, $"{B}/g/below")));
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class SpreadLinkTests
         var last = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{second}/{stays}"))).File;
         Assert.Equal((_file, 7ul, 0), (last.Id.Value, last.Content.Size, last.Attributes.Count));
         Assert.Empty(_deleted);
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class SpreadLinkTests
         _eos.Must(h => new RemoveFile(h, $"{A}/f"));
         Assert.Equal(before.Item2, Modified(B));
 
-        Instant Modified(string path) => Look(path).Attributes.Times.Modified;
+        Instant Modified(string path) => EntryOf(path).Attributes.Times.Modified;
     }
 
     [Fact]
@@ -90,8 +90,8 @@ public sealed class SpreadLinkTests
 
         _eos.Must(h => new Rename(h, $"{C}/h", $"{B}/h", false));
         Assert.Empty(_eos.Ls(C));
-        Assert.Equal((_file, 1ul), (Look($"{B}/h").Id, Look($"{B}/g").OtherLinks));
-        MustBeSound();
+        Assert.Equal((_file, 1ul), (EntryOf($"{B}/h").Id, EntryOf($"{B}/g").OtherLinks));
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class SpreadLinkTests
         Assert.IsType<Refused>(_eos.Do(h => new OpenWrite(h, $"{B}/g", 1, true, null), Bob));
         Assert.IsType<Refused>(_eos.Do(h => new TouchFile(h, $"{B}/g", true, Truncate: true), Bob));
         Assert.IsType<Refused>(_eos.Do(h => new MakeHardLink(h, $"{B}/g", $"{C}/mine"), Bob));
-        Assert.Equal(7ul, Look($"{B}/g", Bob).Size);
+        Assert.Equal(7ul, EntryOf($"{B}/g", Bob).Size);
 
         _eos.Must(h => new RemoveFile(h, $"{A}/f"), Ann);
         Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, $"{B}/g"), Bob));
@@ -122,7 +122,7 @@ public sealed class SpreadLinkTests
 
         Set(A, "sys.acl", "z:i");
         Assert.Equal(Errno.NotPermitted, _eos.Refusal(h => new MakeHardLink(h, $"{A}/f", $"{C}/i"), Ann));
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Theory]
@@ -135,14 +135,14 @@ public sealed class SpreadLinkTests
         if (isUsedFirst)
         {
             _eos.Put($"{B}/g", Bob, size: 7);
-            Assert.Equal(1ul, Look($"{B}/g").OtherLinks);
+            Assert.Equal(1ul, EntryOf($"{B}/g").OtherLinks);
         }
 
         Assert.IsNotType<Refused>(_eos.Do(h => new Administer(h, "recycle", "purge", [], NoOptions.Add("all", "1"))));
 
         Assert.Equal(["g"], _eos.Ls(B));
-        Assert.Equal((7ul, 0ul), (Look($"{B}/g").Size, Look($"{B}/g").OtherLinks));
-        MustBeSound();
+        Assert.Equal((7ul, 0ul), (EntryOf($"{B}/g").Size, EntryOf($"{B}/g").OtherLinks));
+        AssertNamespaceConsistent();
     }
 
     [Fact]
@@ -158,13 +158,13 @@ public sealed class SpreadLinkTests
 
         Assert.Contains(new FileId(_file), _deleted);
         Assert.Empty(_eos.Ls(A));
-        MustBeSound();
+        AssertNamespaceConsistent();
     }
 
     [Fact]
     public void Even_a_removed_directory_retries_notifying_the_file_of_its_removed_link()
     {
-        var directory = new DirectoryId(Look(B).Id);
+        var directory = new DirectoryId(EntryOf(B).Id);
         _eos.LosesNotices = true;
         _eos.Must(h => new RemoveFile(h, $"{B}/g"));
         _eos.Must(h => new RemoveDirectory(h, B));
@@ -187,7 +187,7 @@ public sealed class SpreadLinkTests
         var hidden = _eos.Ls(A).Single(HiddenNames.IsShared);
         var link = Assert.IsType<FileInformation>(_eos.Do(h => new Inform(h, $"{C}/h"))).File.Id;
         var counted = new HardLinkProtocol.NamesCounted(default, hidden, ["f"], [link]);
-        _eos.Damage(new DirectoryId(Look(A).Id), state => LinkCounts.Apply(state, counted));
+        _eos.Damage(new DirectoryId(EntryOf(A).Id), state => LinkCounts.Apply(state, counted));
 
         Assert.Contains(
             $"has the hard link 'g', which is not among the names of '{hidden}'",
@@ -200,10 +200,10 @@ public sealed class SpreadLinkTests
     public void Links_and_link_counts_stay_consistent_wherever_requests_are_interrupted()
     {
         for (var seed = 0; seed < 100; seed++)
-            new SpreadLinkTests().Stir(new Random(seed), $"seed {seed}");
+            new SpreadLinkTests().RunRandomRequests(new Random(seed), $"seed {seed}");
     }
 
-    private void Stir(Random random, string seed)
+    private void RunRandomRequests(Random random, string seed)
     {
         string[] directories = [A, B, C];
         var walks = new List<(IRequest Request, IEnumerator<IFinal?> Steps)>();
@@ -224,16 +224,16 @@ public sealed class SpreadLinkTests
         }
 
         _eos.LosesNotices = false;
-        MustBeSound();
+        AssertNamespaceConsistent();
         var names = directories
             .SelectMany(d => _eos.Ls(d).Where(name => !HiddenNames.IsShared(name)).Select(name => $"{d}/{name}"))
             .ToList();
-        foreach (var file in names.GroupBy(name => Look(name).Id))
+        foreach (var file in names.GroupBy(name => EntryOf(name).Id))
         {
             Assert.DoesNotContain(new FileId(file.Key), _deleted);
             foreach (var name in file)
             {
-                Assert.True(Look(name).OtherLinks + 1 == (ulong)file.Count(), $"{seed}: {name} is counted wrongly");
+                Assert.True(EntryOf(name).OtherLinks + 1 == (ulong)file.Count(), $"{seed}: {name} is counted wrongly");
                 Assert.IsType<Status>(_eos.Do(h => new Stat(h, name)));
             }
         }
@@ -267,10 +267,10 @@ public sealed class SpreadLinkTests
     private void Set(string path, string key, string value) =>
         _eos.Must(h => new ChangeAttributes(h, path, NoOptions.Add(key, value), "", false));
 
-    private Entry Look(string path, uint uid = 0) =>
+    private Entry EntryOf(string path, uint uid = 0) =>
         Assert.IsType<Status>(_eos.Do(h => new Look(h, path, MountProtocol.Rights.None), uid)).Entry;
 
-    private void MustBeSound()
+    private void AssertNamespaceConsistent()
     {
         _eos.Heal();
         _eos.MustBeOneTree();

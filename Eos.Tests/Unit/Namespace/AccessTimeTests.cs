@@ -42,7 +42,7 @@ public class AccessTimeTests
     {
         Read();
         Assert.Equal(Instant.Epoch, File.Accessed);
-        Assert.DoesNotContain(_eos.Told, m => m is DirectoryProtocol.NoteAccess);
+        Assert.DoesNotContain(_eos.SentMessages, m => m is DirectoryProtocol.NoteAccess);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public class AccessTimeTests
         Pass(59);
         Read();
         Assert.Equal(first, File.Accessed);
-        Assert.Single(_eos.Told, m => m is DirectoryProtocol.NoteAccess);
+        Assert.Single(_eos.SentMessages, m => m is DirectoryProtocol.NoteAccess);
         Pass(1);
         Read();
         Assert.Equal(_eos.Now, File.Accessed);

@@ -151,7 +151,7 @@ public class DirectoryRulesTests
                 FstProtocol.Ownership.Drop,
                 FstProtocol.Ownership.Unknown,
             ],
-            Judged(
+            OwnershipOf(
                 _dir,
                 new(known.Id, known.Open),
                 new(open.File, open.Id),
@@ -161,11 +161,11 @@ public class DirectoryRulesTests
         );
         _dir.Now += DirectoryModel.Settings.OpenExpiry;
         // A node with a different clock might still accept the commit.
-        Assert.Equal([FstProtocol.Ownership.Wait], Judged(_dir, new FstProtocol.Held(open.File, open.Id)));
+        Assert.Equal([FstProtocol.Ownership.Wait], OwnershipOf(_dir, new FstProtocol.Held(open.File, open.Id)));
         _dir.Follow(
             DirectoryRules.Tick(_dir.State, new Facts(_dir.Now, DirectoryModel.Settings), new OpId(default, 1))
         );
-        Assert.Equal([FstProtocol.Ownership.Unknown], Judged(_dir, new FstProtocol.Held(open.File, open.Id)));
+        Assert.Equal([FstProtocol.Ownership.Unknown], OwnershipOf(_dir, new FstProtocol.Held(open.File, open.Id)));
     }
 
     /// <summary>
@@ -181,7 +181,7 @@ public class DirectoryRulesTests
         HandOver("goes");
         _dir.Now += Outcomes.Keep + TimeSpan.FromSeconds(1);
         HandOver("next");
-        Assert.Equal([FstProtocol.Ownership.Keep], Judged(_dir, new FstProtocol.Held(file.Id, file.Open)));
+        Assert.Equal([FstProtocol.Ownership.Keep], OwnershipOf(_dir, new FstProtocol.Held(file.Id, file.Open)));
         _dir.Ask<FstProtocol.Committed>(commit); // A retried commit still reports success.
     }
 
@@ -205,15 +205,15 @@ public class DirectoryRulesTests
     {
         Assert.Equal(
             [FstProtocol.Ownership.Stranger],
-            Judged(new DirectoryModel(), new FstProtocol.Held(new FileId(1), default))
+            OwnershipOf(new DirectoryModel(), new FstProtocol.Held(new FileId(1), default))
         );
         Assert.Equal(
             [FstProtocol.Ownership.Unknown],
-            Judged(DirectoryModel.Begun(), new FstProtocol.Held(new FileId(1), default))
+            OwnershipOf(DirectoryModel.Begun(), new FstProtocol.Held(new FileId(1), default))
         );
     }
 
-    private static FstProtocol.Ownership[] Judged(DirectoryModel directory, params FstProtocol.Held[] replicas) =>
+    private static FstProtocol.Ownership[] OwnershipOf(DirectoryModel directory, params FstProtocol.Held[] replicas) =>
         [
             .. directory
                 .Ask<FstProtocol.Owned>(

@@ -31,5 +31,6 @@ public class DirectoryShardingTests
     [InlineData("dir-")]
     [InlineData("dir-xyz")]
     [InlineData("fst-1")]
-    public void A_persistence_id_outside_the_namespace_has_no_shard(string id) => Assert.Null(DirectorySharding.ShardOf(id, 256));
+    public void A_persistence_id_outside_the_namespace_has_no_shard(string id) =>
+        Assert.Null(DirectorySharding.ShardOf(id, 256));
 }

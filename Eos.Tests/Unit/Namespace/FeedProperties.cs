@@ -19,7 +19,7 @@ public class FeedProperties
 
     /// <summary>The visible state of an entry.</summary>
     /// <param name="Self">The name under which a directory's own changes are recorded.</param>
-    private sealed record Seen(TreeName? Self, string Looks);
+    private sealed record EntryState(TreeName? Self, string Looks);
 
     [Fact]
     public void Every_visible_change_has_a_feed_row_and_a_rejected_request_has_none() => Seeds.ForAll(5, random =>
@@ -29,12 +29,12 @@ public class FeedProperties
             for (var step = 0; step < 400; step++)
             {
                 _directories.Clear();
-                var before = Look();
+                var before = ReadTree();
                 _eos.Feed.Clear();
                 _eos.Now += TimeSpan.FromSeconds(1);
                 var isDone = Change(random);
                 _eos.Heal();
-                var after = Look();
+                var after = ReadTree();
                 var named = _eos.Feed.SelectMany(row => new[] { row.At, row.From }).ToHashSet();
                 var links = _eos.Feed.SelectMany(row => row.Links).ToHashSet();
                 foreach (var name in before.Keys.Union(after.Keys))
@@ -67,9 +67,9 @@ public class FeedProperties
         int Count(string directory)
         {
             _eos.Put($"{directory}/first");
-            _eos.Told.Clear();
+            _eos.SentMessages.Clear();
             _eos.Put($"{directory}/second");
-            return _eos.Told.Count;
+            return _eos.SentMessages.Count;
         }
     }
 
@@ -79,7 +79,7 @@ public class FeedProperties
         _eos.Must(h => new MakeDirectory(h, Top, false, null));
         var top = new DirectoryId(Stat(Top).Id);
         _eos.Tell(new TreeProtocol.MarkTree(top, new(_eos.HeadOfAnother().Op, 0, Caller.Root), top, IsArrival: false));
-        _eos.ForgetWays();
+        _eos.ClearPathCache();
     }
 
     private bool Change(Random random)
@@ -118,9 +118,9 @@ public class FeedProperties
     /// <summary>
     /// Returns the visible state of a tree. A directory's entries keep their keys when it is renamed.
     /// </summary>
-    private Dictionary<TreeName, Seen> Look(string path = Top)
+    private Dictionary<TreeName, EntryState> ReadTree(string path = Top)
     {
-        var (seen, id) = (new Dictionary<TreeName, Seen>(), new DirectoryId(Stat(path).Id));
+        var (seen, id) = (new Dictionary<TreeName, EntryState>(), new DirectoryId(Stat(path).Id));
         _directories.Add(path);
         foreach (var listed in Assert.IsType<Listing>(_eos.Do(h => new List(h, path, "", true))).Entries)
         {
@@ -132,7 +132,7 @@ public class FeedProperties
             seen[new(id, listed.Name)] = isDirectory
                 ? new(new(new(entry.Id), ""), looks)
                 : new(null, $"{looks} {entry.Size}");
-            foreach (var (name, below) in isDirectory ? Look(inner) : [])
+            foreach (var (name, below) in isDirectory ? ReadTree(inner) : [])
                 seen[name] = below;
         }
         return seen;

@@ -37,7 +37,7 @@ public sealed class HandoverRowTests
         else
             _eos.Must(h => new RemoveFile(h, $"{D}/f"));
         var item = new SourceItem(_file.File.Id, _file.Parent, null);
-        _eos.Do(new GhostJob(item, Disk, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand)).RunAsync);
+        _eos.Do(new GhostJob(item, Disk, new JobStart(_eos.Head(), _eos.Facts, JobOptions.OfCommand)).RunAsync);
         Assert.Contains(_file.File.Id, _eos.FilesOn(Disk));
         Assert.Equal(_file.Parent, _eos.FindOwner(_file.File.Id));
 

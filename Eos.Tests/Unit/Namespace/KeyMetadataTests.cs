@@ -48,7 +48,7 @@ public sealed class KeyMetadataTests
         Assert.Equal(Errno.NotSupported, ErrorOf("linked"));
         Assert.Equal(Errno.NotSupported, ErrorOf("f", uid: 0));
         Eos.Must(h => new ChangeAttributes(h, B, NoOptions.Add("sys.versioning", "2"), "", false));
-        Eos.ForgetWays();
+        Eos.ClearPathCache();
         Assert.Equal(Errno.NotSupported, ErrorOf("f"));
     }
 
@@ -59,7 +59,7 @@ public sealed class KeyMetadataTests
         var (root, facts) = (RecycleBin.Keeper, Eos.Facts with { Roster = () => new(0, [], []) { Format = 4 } });
         var change = new ChangeKeyOperation(new ChangeKey(Eos.Head(), _bucket.At("f"), Replace), root, facts);
         var join = new OpenWrite(Eos.Head(), $"{B}/copy", 1 << 20, true, null) { Opening = Opening.Join };
-        Eos.Hearing = message => Assert.IsNotType<KeyCommands.AlterKey>(message);
+        Eos.BeforeMessage = message => Assert.IsNotType<KeyCommands.AlterKey>(message);
 
         Assert.Equal(Errno.NotSupported, Assert.IsType<Refused>(Eos.Do(change.RunAsync)).Why);
         Assert.Equal(

@@ -25,7 +25,11 @@ public sealed class KeyTests
     [InlineData("", true, 1)]
     [InlineData("/", true, 1)]
     [InlineData("/", false, 41)]
-    public void A_listing_sends_no_messages_to_directories_that_are_active_on_this_node(string delimiter, bool holds, int messages)
+    public void A_listing_sends_no_messages_to_directories_that_are_active_on_this_node(
+        string delimiter,
+        bool holds,
+        int messages
+    )
     {
         var awake = new AwakeDirectories();
         for (var i = 0; i < 40; i++)
@@ -38,7 +42,7 @@ public sealed class KeyTests
         var expected = _bucket.List(delimiter: delimiter).Select(row => row.Key);
         var request = new ListKeys(Eos.Head(), _bucket.At(""), delimiter, new("", "", 100, false));
         var sent = 0;
-        Eos.Hearing = message => sent += message is KeyCommands.ReadKeys ? 1 : 0;
+        Eos.BeforeMessage = message => sent += message is KeyCommands.ReadKeys ? 1 : 0;
 
         var listing = Eos.Do(
             new ListKeysOperation(request, RecycleBin.Keeper, Eos.Facts with { Awake = awake }).RunAsync
@@ -102,10 +106,10 @@ public sealed class KeyTests
         {
             for (var i = 0; i < folders; i++)
                 _bucket.Put($"d{i:d3}/sub/f");
-            var before = Eos.Told.Count;
+            var before = Eos.SentMessages.Count;
             Assert.Equal(5, _bucket.Page("", "/", new KeyRange("d010", "", 5, false)).Rows.Length);
             Assert.Equal(5, _bucket.Page("", "", new KeyRange("d010", "", 5, false)).Rows.Length);
-            return Eos.Told.Count - before;
+            return Eos.SentMessages.Count - before;
         }
 
         Assert.InRange(QuestionsWith(20), QuestionsWith(200), 40);
@@ -127,7 +131,7 @@ public sealed class KeyTests
         foreach (var versioning in Enum.GetValues<BucketVersioning>())
             Assert.Equal(
                 Errno.NotPermitted,
-                Why(_bucket.Change("open/f", new KeyChange(KeyAction.Remove, versioning), 8))
+                ErrnoOf(_bucket.Change("open/f", new KeyChange(KeyAction.Remove, versioning), 8))
             );
         Assert.Equal(["closed/f", "open/f"], Keys);
     }
@@ -141,7 +145,7 @@ public sealed class KeyTests
 
         Assert.Equal(
             Errno.Stale,
-            Why(_bucket.Change("f", new KeyChange(KeyAction.Remove, default) { Expects = first.Open }))
+            ErrnoOf(_bucket.Change("f", new KeyChange(KeyAction.Remove, default) { Expects = first.Open }))
         );
         Eos.Put($"{B}/{ObjectNames.Unpublished}x", Owner);
         var onlyNew = new KeyChange(KeyAction.Publish, default)
@@ -149,7 +153,7 @@ public sealed class KeyTests
             Source = $"{ObjectNames.Unpublished}x",
             Expects = default(OpenId),
         };
-        Assert.Equal(Errno.Stale, Why(_bucket.Change("f", onlyNew)));
+        Assert.Equal(Errno.Stale, ErrnoOf(_bucket.Change("f", onlyNew)));
         Assert.Equal(2ul, _bucket.Find("f")!.Content.Size);
     }
 
@@ -170,7 +174,11 @@ public sealed class KeyTests
     [InlineData(ObjectAttributes.Retention, "COMPLIANCE,1700000100000", false)]
     [InlineData(ObjectAttributes.Retention, "GOVERNANCE,1700000100000", true)]
     [InlineData(ObjectAttributes.LegalHold, "ON", false)]
-    public void A_locked_version_is_protected_from_every_protocol_and_from_root(string key, string value, bool isBypassed)
+    public void A_locked_version_is_protected_from_every_protocol_and_from_root(
+        string key,
+        string value,
+        bool isBypassed
+    )
     {
         _bucket.Versioning = BucketVersioning.Enabled;
         _bucket.Put("f", 1, (key, value));
@@ -229,7 +237,7 @@ public sealed class KeyTests
             BypassesGovernance = true,
         };
 
-        Assert.Equal(Errno.NotPermitted, Why(_bucket.Change("x/f", bypass, 8)));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(_bucket.Change("x/f", bypass, 8)));
         Assert.IsType<KeyFound>(_bucket.Change("x/f", bypass));
     }
 
@@ -314,12 +322,12 @@ public sealed class KeyTests
         var item = new SourceItem(default, _bucket.Record.Id, null) { Name = $"{ObjectNames.Parts}1" };
 
         Eos.Now += TimeSpan.FromDays(3);
-        Eos.Do(new LeftOverJob(item, Eos.Now, new JobStart(Eos.Head(), Eos.Facts, JobTerms.OfCommand)).RunAsync);
+        Eos.Do(new LeftOverJob(item, Eos.Now, new JobStart(Eos.Head(), Eos.Facts, JobOptions.OfCommand)).RunAsync);
 
         Assert.Empty(Eos.Ls(B));
     }
 
-    private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+    private static Errno ErrnoOf(IFinal answer) => Assert.IsType<Refused>(answer).Why;
 
     /// <summary>
     /// Advances the clock, applies the lifecycle, and returns the sizes of all versions and the number of uploads.

@@ -64,7 +64,7 @@ public sealed class QuotaTests
             l.Contains("uid=3 ", StringComparison.Ordinal)
             && l.Contains("usedbytes=512 usedlogicalbytes=512 usedfiles=1 ", StringComparison.Ordinal)
         );
-        Say("ns", "update_quotanode", [T, "uid:3", "bytes:2000", "physicalbytes:3000", "inodes:1000"]);
+        RunCommand("ns", "update_quotanode", [T, "uid:3", "bytes:2000", "physicalbytes:3000", "inodes:1000"]);
         Assert.Contains(Ls(T), l =>
             l.Contains("uid=3 ", StringComparison.Ordinal)
             && l.Contains("usedbytes=3000 usedlogicalbytes=2000 usedfiles=1000 ", StringComparison.Ordinal)
@@ -73,7 +73,7 @@ public sealed class QuotaTests
         Assert.Contains(Ls(T), l =>
             l.Contains("usedbytes=3024 usedlogicalbytes=2024 usedfiles=1001 ", StringComparison.Ordinal)
         );
-        Assert.Equal(["quota recomputation successful"], Say("ns", "recompute_quotanode", [T]));
+        Assert.Equal(["quota recomputation successful"], RunCommand("ns", "recompute_quotanode", [T]));
         Assert.Contains(Ls(T), l =>
             l.Contains("uid=3 ", StringComparison.Ordinal)
             && l.Contains("usedbytes=536 usedlogicalbytes=536 usedfiles=2 ", StringComparison.Ordinal)
@@ -206,7 +206,7 @@ public sealed class QuotaTests
             "",
             false
         ));
-        _eos.ForgetWays();
+        _eos.ClearPathCache();
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f1", 3, 100));
     }
 
@@ -215,7 +215,7 @@ public sealed class QuotaTests
     {
         _eos.Must(h => new MakeDirectory(h, T + "/p/q", true, 0x5ff));
         Set("u=3", "v=100", "i=0");
-        Say("quota", "set", [], "u=3", "v=5000", $"p={T}/p");
+        RunCommand("quota", "set", [], "u=3", "v=5000", $"p={T}/p");
         Assert.Null(Put(T + "/p/q/f", 3, 300));
         _eos.Settle();
         Assert.Contains(Ls(T + "/p/q"), l =>
@@ -225,7 +225,7 @@ public sealed class QuotaTests
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new Rename(h, T + "/p", T + "/x", false)));
         Assert.Equal(Errno.AccessDenied, _eos.Refusal(h => new Rename(h, T + "/p", "/eos/dev/x", false)));
         Assert.Equal(["/eos/dev/t/", "/eos/dev/t/p/"], Nodes());
-        Assert.Equal(["success: removed space quota for /eos/dev/t/p/"], Say("quota", "rmnode", [], $"p={T}/p"));
+        Assert.Equal(["success: removed space quota for /eos/dev/t/p/"], RunCommand("quota", "rmnode", [], $"p={T}/p"));
         Assert.Equal(["/eos/dev/t/"], Nodes());
         _eos.Settle();
         Assert.Contains(Ls(T), l => l.Contains("uid=3 space=/eos/dev/t/ usedbytes=300 ", StringComparison.Ordinal));
@@ -236,7 +236,7 @@ public sealed class QuotaTests
     public void No_quota_is_enforced_if_it_is_disabled_for_the_space()
     {
         Set("u=3", "v=10", "i=1");
-        Say("space", "quota", ["default", "off"]);
+        RunCommand("space", "quota", ["default", "off"]);
         Assert.Null(Put(T + "/f", 3, 600));
     }
 
@@ -257,10 +257,10 @@ public sealed class QuotaTests
         Assert.IsType<Report>(Ask(5, "quota", "set", [], "u=6", "v=1T", $"p={T}"));
         Assert.Equal(
             ["success: removed volume quota for uid=5 from node /eos/dev/t/"],
-            Say("quota", "rm", [], "u=5", "v=", $"p={T}")
+            RunCommand("quota", "rm", [], "u=5", "v=", $"p={T}")
         );
         Assert.Equal(Errno.Invalid, Refusal("quota", "rm", [], "u=5", "v=", $"p={T}"));
-        Say("quota", "rm", [], "u=5", $"p={T}");
+        RunCommand("quota", "rm", [], "u=5", $"p={T}");
         Assert.Equal(Errno.Invalid, Refusal("quota", "rm", [], "u=5", $"p={T}"));
         Assert.Equal(Errno.QuotaExceeded, Put(T + "/f", 5, 1)); // The directory is still a quota node.
     }
@@ -292,8 +292,8 @@ public sealed class QuotaTests
         _eos.Must(h => new MakeDirectory(h, T + "/a/b", true, 0x5ff));
         _eos.Put(T + "/a/b/f", 3, 10);
         _eos.Settle();
-        Say("ns", "recompute_tree_size", [T]);
-        Say("ns", "recompute_tree_size", ["/"], "depth=1");
+        RunCommand("ns", "recompute_tree_size", [T]);
+        RunCommand("ns", "recompute_tree_size", ["/"], "depth=1");
         _eos.Settle();
         Assert.Equal(
             (1ul, 10ul),
@@ -303,7 +303,7 @@ public sealed class QuotaTests
         );
     }
 
-    private IEnumerable<string> Set(params string[] options) => Say("quota", "set", [], [.. options, $"p={T}"]);
+    private IEnumerable<string> Set(params string[] options) => RunCommand("quota", "set", [], [.. options, $"p={T}"]);
 
     private IReadOnlyList<string> Ls(string path) =>
         [.. Assert.IsType<Report>(Ask(0, "quota", "ls", [path])).Records.Select(Line)];
@@ -318,7 +318,7 @@ public sealed class QuotaTests
 
     private static string Line(AdminRecord record) => string.Join(' ', record.Pairs.Select(p => $"{p.Key}={p.Value}"));
 
-    private IEnumerable<string> Say(string noun, string verb, string[] args, params string[] options) =>
+    private IEnumerable<string> RunCommand(string noun, string verb, string[] args, params string[] options) =>
         Assert.IsType<Report>(Ask(0, noun, verb, args, options)).Lines;
 
     private Errno Refusal(string noun, string verb, string[] args, params string[] options) =>
@@ -333,7 +333,7 @@ public sealed class QuotaTests
             .Select(o => o.Split('=', 2))
             .ToImmutableSortedDictionary(o => o[0], o => o[1], StringComparer.Ordinal);
         var answer = _eos.Do(h => new Administer(h, noun, verb, [.. args], named), uid);
-        _eos.ForgetWays(); // Clears the path cache so that the next request sees the change.
+        _eos.ClearPathCache(); // Clears the path cache so that the next request sees the change.
         return answer;
     }
 

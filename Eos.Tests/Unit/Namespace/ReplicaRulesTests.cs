@@ -48,7 +48,7 @@ public class ReplicaRulesTests
         return _directory.Ask<FstProtocol.Owned>(question with { IsBeforeOverwrite = true }).Verdicts.Single();
     }
 
-    private void MustReplay()
+    private void AssertReplayMatches()
     {
         var again = _directory.Journal.Aggregate(DirectoryState.Unborn, (s, e) => s.Apply(e));
         Assert.True(Samples.Same(_directory.State, again));
@@ -62,7 +62,7 @@ public class ReplicaRulesTests
         _directory.Ask<FstProtocol.Committed>(message);
         Assert.Equal([One, Two], File().Content.Locations.ToArray());
         Assert.Equal(1, _directory.Journal.Count(e => e is ReplicaAttached));
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public class ReplicaRulesTests
 
         _directory.Ask<FstProtocol.CommitUnknown>(there);
         Assert.Equal([One], File().Content.Locations.ToArray());
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public class ReplicaRulesTests
         Assert.Equal([One], File().Content.Locations.ToArray());
         Assert.Empty(_directory.State.UnlinkedOf(File().Id));
         _directory.Ask<FstProtocol.Committed>(Attachment(Two) with { Drops = drops });
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -211,7 +211,7 @@ public class ReplicaRulesTests
                 )
                 .Why
         );
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -221,7 +221,7 @@ public class ReplicaRulesTests
         Assert.Equal([Two], File().Content.Locations.ToArray());
         Assert.Equal(One, Assert.IsType<Effect.DeleteReplicas>(Assert.Single(decision.Effects)).Order.Fs);
         Assert.Contains(new FileId(10), _directory.State.Unlinked[One]);
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -243,7 +243,7 @@ public class ReplicaRulesTests
         _directory.Ask<Done>(new DirectoryProtocol.Rename(DirectoryModel.Id, _directory.Call(), "f", "g", false));
         _directory.Ask<FstProtocol.Committed>(message);
         Assert.Equal(2, File("g").Content.Locations.Length);
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -264,7 +264,7 @@ public class ReplicaRulesTests
             )
         );
         _directory.Ask<FstProtocol.Committed>(Attachment(Two));
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]
@@ -300,7 +300,7 @@ public class ReplicaRulesTests
             Errno.Busy,
             _directory.Ask<Refused>(new DropReplica(DirectoryModel.Id, _directory.Call(), "f", Two)).Why
         );
-        MustReplay();
+        AssertReplayMatches();
     }
 
     [Fact]

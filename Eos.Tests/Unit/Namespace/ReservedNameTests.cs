@@ -122,7 +122,7 @@ public sealed class ReservedNameTests
         var directory = Assert.IsType<DirectoryInformation>(_eos.Do(h => new Inform(h, D))).Directory.Id;
         var item = new SourceItem(default, directory, null) { Name = ".sys.a#.p.1" };
 
-        _eos.Do(new LeftOverJob(item, _eos.Now, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand)).RunAsync);
+        _eos.Do(new LeftOverJob(item, _eos.Now, new JobStart(_eos.Head(), _eos.Facts, JobOptions.OfCommand)).RunAsync);
 
         Assert.Equal(["2026"], _eos.Ls($"{D}/.sys.a#.p.1"));
     }

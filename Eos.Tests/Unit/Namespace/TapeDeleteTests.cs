@@ -16,7 +16,7 @@ public sealed class TapeDeleteTests
         F = A + "/day1/f";
 
     private readonly NamespaceInMemory _eos = new();
-    private readonly List<string> _heard = [];
+    private readonly List<string> _deleteEvents = [];
 
     public TapeDeleteTests()
     {
@@ -27,7 +27,7 @@ public sealed class TapeDeleteTests
         _eos.Must(h => new MakeDirectory(h, $"{A}/day2", false, null));
         _eos.Running = job =>
         {
-            _heard.Add($"{job.Event.Path} {job.Fill("<eos::wfe::version>")}");
+            _deleteEvents.Add($"{job.Event.Path} {job.ExpandPlaceholders("<eos::wfe::version>")}");
             return WorkflowOutcome.Done;
         };
     }
@@ -40,10 +40,10 @@ public sealed class TapeDeleteTests
             _eos.Must(h => new MountProtocol.MakeHardLink(h, F, $"{A}/{link}"));
 
         RemoveTree($"{A}/day1");
-        Assert.Empty(_heard);
+        Assert.Empty(_deleteEvents);
 
         RemoveTree($"{A}/day2");
-        Assert.Equal([$"{A}/day2/g {version}"], _heard);
+        Assert.Equal([$"{A}/day2/g {version}"], _deleteEvents);
     }
 
     [Theory]
@@ -55,10 +55,10 @@ public sealed class TapeDeleteTests
         Set($"{A}/day1", RecycleBin.Key, "/eos/dev/proc/recycle");
 
         RemoveTree(removed);
-        Assert.Empty(_heard);
+        Assert.Empty(_deleteEvents);
 
         Administer("recycle", "purge");
-        Assert.Equal([$"{F} {version}"], _heard);
+        Assert.Equal([$"{F} {version}"], _deleteEvents);
     }
 
     [Fact]
@@ -67,13 +67,13 @@ public sealed class TapeDeleteTests
         Set($"{A}/day1", "sys.versioning", "1");
         var first = Archive(F);
         var second = Archive(F);
-        Assert.Empty(_heard);
+        Assert.Empty(_deleteEvents);
 
         _eos.Put(F);
-        Assert.Equal([$"{F} {first}"], _heard);
+        Assert.Equal([$"{F} {first}"], _deleteEvents);
 
         Administer("file", "purge", F, "0");
-        Assert.Equal([$"{F} {first}", $"{F} {second}"], _heard);
+        Assert.Equal([$"{F} {first}", $"{F} {second}"], _deleteEvents);
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class TapeDeleteTests
         _eos.Must(h => new Rename(h, $"{A}/day1/near", F, true));
         _eos.Must(h => new Rename(h, $"{A}/day2/far", F, true));
 
-        Assert.Equal([$"{F} {overwritten}", $"{F} {renamedOver}", $"{F} {movedOver}"], _heard);
+        Assert.Equal([$"{F} {overwritten}", $"{F} {renamedOver}", $"{F} {movedOver}"], _deleteEvents);
         _eos.MustBeOneTree();
     }
 
@@ -96,11 +96,11 @@ public sealed class TapeDeleteTests
     {
         var old = Archive(F);
         _eos.Commit(Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F))), 9);
-        Assert.Empty(_heard);
+        Assert.Empty(_deleteEvents);
 
         MarkArchived(F);
 
-        Assert.Equal([$"{F} {old}"], _heard);
+        Assert.Equal([$"{F} {old}"], _deleteEvents);
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class TapeDeleteTests
         Assert.Equal(Errno.NotEmpty, _eos.Refusal(h => new RemoveFile(h, F)));
         _eos.Must(h => new RemoveFile(h, $"{A}/day2/f") { SkipsWorkflows = true });
 
-        Assert.Empty(_heard);
+        Assert.Empty(_deleteEvents);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public class TreeWalkTests
         var left = _eos.Do(async context =>
         {
             var walk = new TreeWalk(context, visitor, () => Eos.Identity.Caller.Root, facts);
-            visitor.Look = () => visitor.MaxHeld = Math.Max(visitor.MaxHeld, walk.Held);
+            visitor.OnPause = () => visitor.MaxHeld = Math.Max(visitor.MaxHeld, walk.Held);
             await walk.RunAsync([new TreeNode("/eos/dev/t", 0, top, null, null)]);
             return walk.Held;
         });
@@ -202,12 +202,12 @@ public class TreeWalkTests
     public void Directories_at_the_max_depth_are_queried_only_for_data_that_their_parents_lack()
     {
         MakeTree("t", width: 30, depth: 1, files: 0);
-        var told = _eos.Told.Count;
+        var told = _eos.SentMessages.Count;
         Find("t", new FindQuery { MaxDepth = 1 });
-        Assert.InRange(_eos.Told.Count - told, 1, 5);
-        told = _eos.Told.Count;
+        Assert.InRange(_eos.SentMessages.Count - told, 1, 5);
+        told = _eos.SentMessages.Count;
         Find("t", new FindQuery { MaxDepth = 1, Detail = FindDetail.Records });
-        Assert.InRange(_eos.Told.Count - told, 30, 36);
+        Assert.InRange(_eos.SentMessages.Count - told, 30, 36);
     }
 
     [Fact]
@@ -289,7 +289,7 @@ public class TreeWalkTests
     {
         public int Entered { get; private set; }
         public int MaxHeld { get; set; }
-        public Action Look { get; set; } = () => { };
+        public Action OnPause { get; set; } = () => { };
 
         public TreeStep Plan(TreeNode directory) => TreeStep.Descend;
 
@@ -303,7 +303,7 @@ public class TreeWalkTests
 
         public Task PauseAsync()
         {
-            Look();
+            OnPause();
             return Task.CompletedTask;
         }
     }

@@ -163,19 +163,19 @@ public class VersionOperationTests
         Put();
         Run("lock", "/eos/dev/d/f", "100");
         Run("lock", "/eos/dev/d/f", "100");
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => By(Verb(h, "lock", "/eos/dev/d/f"), "other")));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => By(Verb(h, "unlock", "/eos/dev/d/f"), "other")));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => By(new OpenRead(h, "/eos/dev/d/f"), "other")));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => By(new OpenWrite(h, "/eos/dev/d/f", 1, true, null), "other")));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => WithApp(Verb(h, "lock", "/eos/dev/d/f"), "other")));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => WithApp(Verb(h, "unlock", "/eos/dev/d/f"), "other")));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => WithApp(new OpenRead(h, "/eos/dev/d/f"), "other")));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => WithApp(new OpenWrite(h, "/eos/dev/d/f", 1, true, null), "other")));
         Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, "/eos/dev/d/f")));
         Run("unlock", "/eos/dev/d/f");
-        Assert.IsType<Redirect>(_eos.Do(h => By(new OpenRead(h, "/eos/dev/d/f"), "other")));
+        Assert.IsType<Redirect>(_eos.Do(h => WithApp(new OpenRead(h, "/eos/dev/d/f"), "other")));
 
         Run("lock", "/eos/dev/d/f", "10", "user");
-        Assert.IsType<Redirect>(_eos.Do(h => By(new OpenRead(h, "/eos/dev/d/f"), "other")));
-        Assert.Equal(Errno.Busy, _eos.Refusal(h => By(new OpenRead(h, "/eos/dev/d/f"), "other"), 3));
+        Assert.IsType<Redirect>(_eos.Do(h => WithApp(new OpenRead(h, "/eos/dev/d/f"), "other")));
+        Assert.Equal(Errno.Busy, _eos.Refusal(h => WithApp(new OpenRead(h, "/eos/dev/d/f"), "other"), 3));
         _eos.Now += TimeSpan.FromSeconds(10);
-        Assert.IsType<Redirect>(_eos.Do(h => By(new OpenRead(h, "/eos/dev/d/f"), "other"), 3));
+        Assert.IsType<Redirect>(_eos.Do(h => WithApp(new OpenRead(h, "/eos/dev/d/f"), "other"), 3));
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => Verb(h, "lock", "/eos/dev/d/f", "x")));
         Assert.Equal(Errno.Invalid, _eos.Refusal(h => Verb(h, "lock", "/eos/dev/d/f", "1", "all")));
     }
@@ -189,7 +189,7 @@ public class VersionOperationTests
         new(head, "file", args[0], [.. args[1..]], NoOptions, 0);
 
     /// <summary>Returns a copy of the request with a different application name.</summary>
-    private static T By<T>(T request, string app)
+    private static T WithApp<T>(T request, string app)
         where T : IRequest =>
         request switch
         {

@@ -8,12 +8,12 @@ public class LayoutPolicyTests
 {
     private static readonly LayoutChoice Default = new(LayoutType.Plain, 1, ChecksumType.Adler32, 0, "default");
 
-    private static LayoutChoice Of(ChecksumType? wanted, params (string, string)[] attributes)
+    private static LayoutChoice ChooseLayout(ChecksumType? wanted, params (string, string)[] attributes)
     {
         var (choice, refusal) = LayoutPolicy.FindSpace(
             Question(attributes) with
             {
-                Asked = wanted is { } sum ? Asked(("eos.layout.checksum", sum.Name())) : RequestOptions.None,
+                Asked = wanted is { } sum ? ParseOptions(("eos.layout.checksum", sum.Name())) : RequestOptions.None,
             }
         );
         Assert.Null(refusal);
@@ -32,7 +32,7 @@ public class LayoutPolicyTests
             MayPass: false
         );
 
-    private static RequestOptions Asked(params (string, string)[] query)
+    private static RequestOptions ParseOptions(params (string, string)[] query)
     {
         var (options, refusal) = RequestOptions.Parse(query.Select(q => KeyValuePair.Create(q.Item1, q.Item2)));
         Assert.Null(refusal);
@@ -51,14 +51,14 @@ public class LayoutPolicyTests
     [Fact]
     public void Without_attributes_the_instance_default_applies_and_the_client_picks_the_checksum()
     {
-        Assert.Equal(Default, Of(null));
-        Assert.Equal(ChecksumType.Md5, Of(ChecksumType.Md5).Checksum);
+        Assert.Equal(Default, ChooseLayout(null));
+        Assert.Equal(ChecksumType.Md5, ChooseLayout(ChecksumType.Md5).Checksum);
     }
 
     [Fact]
     public void The_default_replica_attributes_produce_the_same_layout_id_as_EOS()
     {
-        var choice = Of(
+        var choice = ChooseLayout(
             ChecksumType.Md5,
             ("sys.forced.blocksize", "4k"),
             ("sys.forced.checksum", "adler"),
@@ -78,7 +78,7 @@ public class LayoutPolicyTests
     [InlineData("rs:8+3", "30640af2")]
     public void Erasure_coded_layouts_have_the_same_layout_ids_as_in_EOS(string layout, string id)
     {
-        var choice = Of(
+        var choice = ChooseLayout(
             null,
             ("sys.forced.blocksize", "1M"),
             ("sys.forced.checksum", "adler"),
@@ -91,25 +91,25 @@ public class LayoutPolicyTests
     [Fact]
     public void The_number_of_stripes_can_be_set_within_the_EOS_limits()
     {
-        var ten = Of(null, ("sys.forced.layout", "raid6"), ("sys.forced.nstripes", "10")).Layout;
+        var ten = ChooseLayout(null, ("sys.forced.layout", "raid6"), ("sys.forced.nstripes", "10")).Layout;
         Assert.Equal((10, 8), (ten.Stripes, ten.Needed));
         Assert.Equal(
             (150UL, 100UL),
-            (Of(null, ("sys.forced.layout", "raid6")).Layout.PhysicalOf(100), ten.LogicalOf(125))
+            (ChooseLayout(null, ("sys.forced.layout", "raid6")).Layout.PhysicalOf(100), ten.LogicalOf(125))
         );
         foreach (var wrong in (string[])["2", "4"])
             Assert.Equal(Errno.Invalid, Refused(("sys.forced.layout", "raid6"), ("sys.forced.nstripes", wrong)).Why);
         foreach (var wrong in (string[])["rs:8", "rs:0+1", "rs:1+0", "rs:4+8", "rs:14+3", "raid7"])
             Assert.Equal(Errno.NotSupported, Refused(("sys.forced.layout", wrong)).Why);
-        Assert.Equal(11, Of(null, ("sys.forced.layout", "rs:8+3"), ("sys.forced.nstripes", "2")).Stripes);
+        Assert.Equal(11, ChooseLayout(null, ("sys.forced.layout", "rs:8+3"), ("sys.forced.nstripes", "2")).Stripes);
     }
 
     [Fact]
     public void The_replica_layout_defaults_to_two_copies_and_plain_always_has_one()
     {
-        Assert.Equal(2, Of(null, ("sys.forced.layout", "replica")).Stripes);
-        Assert.Equal(3, Of(null, ("sys.forced.nstripes", "3"), ("sys.forced.layout", "replica")).Stripes);
-        Assert.Equal(1, Of(null, ("sys.forced.layout", "plain"), ("sys.forced.nstripes", "3")).Stripes);
+        Assert.Equal(2, ChooseLayout(null, ("sys.forced.layout", "replica")).Stripes);
+        Assert.Equal(3, ChooseLayout(null, ("sys.forced.nstripes", "3"), ("sys.forced.layout", "replica")).Stripes);
+        Assert.Equal(1, ChooseLayout(null, ("sys.forced.layout", "plain"), ("sys.forced.nstripes", "3")).Stripes);
         var three = LayoutPolicy.FindSpace(
             Question(("sys.forced.layout", "replica")) with
             {
@@ -124,7 +124,7 @@ public class LayoutPolicyTests
     {
         Assert.Equal(
             4,
-            Of(
+            ChooseLayout(
                 null,
                 ("sys.forced.layout", "replica"),
                 ("sys.forced.nstripes", "2"),
@@ -133,7 +133,7 @@ public class LayoutPolicyTests
         );
         Assert.Equal(
             2,
-            Of(
+            ChooseLayout(
                 null,
                 ("sys.forced.layout", "replica"),
                 ("user.forced.nstripes", "4"),
@@ -159,11 +159,15 @@ public class LayoutPolicyTests
     {
         var asked = Question() with
         {
-            Asked = Asked(("eos.layout.type", "replica"), ("eos.layout.nstripes", "4"), ("eos.layout.checksum", "md5")),
+            Asked = ParseOptions(
+                ("eos.layout.type", "replica"),
+                ("eos.layout.nstripes", "4"),
+                ("eos.layout.checksum", "md5")
+            ),
         };
-        Assert.Equal((LayoutType.Replica, 4, ChecksumType.Md5), Short(asked));
+        Assert.Equal((LayoutType.Replica, 4, ChecksumType.Md5), Summarize(asked));
         var policy = With(asked, "default", Space(("nstripes", "3"), ("checksum", "sha")));
-        Assert.Equal((LayoutType.Replica, 3, ChecksumType.Sha1), Short(policy));
+        Assert.Equal((LayoutType.Replica, 3, ChecksumType.Sha1), Summarize(policy));
         var directory = policy with
         {
             Attributes = new Dictionary<string, string>
@@ -172,13 +176,13 @@ public class LayoutPolicyTests
                 ["user.forced.checksum"] = "crc32",
             },
         };
-        Assert.Equal((LayoutType.Replica, 2, ChecksumType.Crc32), Short(directory));
+        Assert.Equal((LayoutType.Replica, 2, ChecksumType.Crc32), Summarize(directory));
         Assert.Equal(
             (LayoutType.Replica, 2, ChecksumType.Md5),
-            Short(
+            Summarize(
                 directory with
                 {
-                    Asked = Asked(
+                    Asked = ParseOptions(
                         ("eos.layout.checksum", "md5"),
                         ("eos.layout.type", "replica"),
                         ("eos.checksum.noforce", "1")
@@ -187,8 +191,8 @@ public class LayoutPolicyTests
             )
         );
         var root = directory with { Asked = asked.Asked with { NoForce = true }, MayPass = true };
-        Assert.Equal((LayoutType.Replica, 4, ChecksumType.Md5), Short(root));
-        Assert.Equal((LayoutType.Replica, 2, ChecksumType.Crc32), Short(root with { MayPass = false }));
+        Assert.Equal((LayoutType.Replica, 4, ChecksumType.Md5), Summarize(root));
+        Assert.Equal((LayoutType.Replica, 2, ChecksumType.Crc32), Summarize(root with { MayPass = false }));
     }
 
     [Fact]
@@ -201,9 +205,9 @@ public class LayoutPolicyTests
         );
         Assert.Equal(
             (LayoutType.Replica, 4, ChecksumType.Adler32),
-            Short(both with { Asked = Asked(("eos.space", "other")) })
+            Summarize(both with { Asked = ParseOptions(("eos.space", "other")) })
         );
-        Assert.Equal((LayoutType.Replica, 3, ChecksumType.Adler32), Short(both));
+        Assert.Equal((LayoutType.Replica, 3, ChecksumType.Adler32), Summarize(both));
     }
 
     [Fact]
@@ -211,7 +215,10 @@ public class LayoutPolicyTests
     {
         var q = With(With(With(Question(), "default", Space(("space", "first"))), "first", Space()), "second", Space());
         Assert.Equal("first", LayoutPolicy.FindSpace(q).Choice.Space);
-        Assert.Equal("second", LayoutPolicy.FindSpace(q with { Asked = Asked(("eos.space", "second")) }).Choice.Space);
+        Assert.Equal(
+            "second",
+            LayoutPolicy.FindSpace(q with { Asked = ParseOptions(("eos.space", "second")) }).Choice.Space
+        );
         Assert.Equal(
             "default",
             LayoutPolicy
@@ -219,7 +226,7 @@ public class LayoutPolicyTests
                     q with
                     {
                         Attributes = new Dictionary<string, string> { ["sys.forced.space"] = "default" },
-                        Asked = Asked(("eos.space", "second")),
+                        Asked = ParseOptions(("eos.space", "second")),
                     }
                 )
                 .Choice.Space
@@ -248,7 +255,7 @@ public class LayoutPolicyTests
         );
         Assert.Equal(
             "default",
-            LayoutPolicy.FindSpace(empty with { Asked = Asked(("eos.space", "nothing")) }).Choice.Space
+            LayoutPolicy.FindSpace(empty with { Asked = ParseOptions(("eos.space", "nothing")) }).Choice.Space
         );
     }
 
@@ -257,7 +264,11 @@ public class LayoutPolicyTests
     {
         var asked = Question() with
         {
-            Asked = Asked(("eos.group", "3"), ("eos.placementpolicy", "gathered:site1"), ("eos.bookingsize", "7")),
+            Asked = ParseOptions(
+                ("eos.group", "3"),
+                ("eos.placementpolicy", "gathered:site1"),
+                ("eos.bookingsize", "7")
+            ),
         };
         var choice = LayoutPolicy.FindSpace(asked).Choice;
         Assert.Equal(
@@ -289,7 +300,7 @@ public class LayoutPolicyTests
         Assert.Null(RequestOptions.ParseToRead(contradiction).Refusal);
     }
 
-    private static (LayoutType, int, ChecksumType) Short(LayoutQuestion q)
+    private static (LayoutType, int, ChecksumType) Summarize(LayoutQuestion q)
     {
         var (choice, refusal) = LayoutPolicy.FindSpace(q);
         Assert.Null(refusal);

@@ -15,11 +15,11 @@ public class PlacementTests
         string geotag = ""
     ) => new(new FsId(id), node, geotag, "default", group, writable, free, headroom);
 
-    private static PlacementRequest Wanted(int replicas, ulong size = 10, ulong turn = 0) =>
+    private static PlacementRequest ReplicaRequest(int replicas, ulong size = 10, ulong turn = 0) =>
         new("default", replicas, size, turn);
 
     private static PlacementRequest Stripes(int stripes, int parities, ulong turn = 0) =>
-        Wanted(stripes, turn: turn) with
+        ReplicaRequest(stripes, turn: turn) with
         {
             Parities = parities,
         };
@@ -73,7 +73,7 @@ public class PlacementTests
         };
         for (ulong turn = 0; turn < 100; turn++)
         {
-            var (chosen, refusal) = Placement.Choose(Wanted(2, turn: turn), all);
+            var (chosen, refusal) = Placement.Choose(ReplicaRequest(2, turn: turn), all);
             Assert.Null(refusal);
             var taken = chosen.Select(c => all.Single(f => f.Fs == c)).ToList();
             Assert.Single(taken.Select(t => t.Group).Distinct());
@@ -84,18 +84,18 @@ public class PlacementTests
     [Fact]
     public void Headroom_is_never_used_and_a_full_group_is_skipped()
     {
-        Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1, size: 900), [Fs(1)]).Refusal!.Why);
-        Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1), [Fs(1, free: 50)]).Refusal!.Why);
-        var (chosen, _) = Placement.Choose(Wanted(1, size: 500), [Fs(1, free: 200), Fs(2, "default.1")]);
+        Assert.Equal(Errno.NoSpace, Placement.Choose(ReplicaRequest(1, size: 900), [Fs(1)]).Refusal!.Why);
+        Assert.Equal(Errno.NoSpace, Placement.Choose(ReplicaRequest(1), [Fs(1, free: 50)]).Refusal!.Why);
+        var (chosen, _) = Placement.Choose(ReplicaRequest(1, size: 500), [Fs(1, free: 200), Fs(2, "default.1")]);
         Assert.Equal(new FsId(2), Assert.Single(chosen));
     }
 
     [Fact]
     public void No_writable_filesystem_and_too_few_filesystems_fail_with_different_errors()
     {
-        Assert.Equal(Errno.NoNetwork, Placement.Choose(Wanted(1), [Fs(1, writable: false)]).Refusal!.Why);
-        Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(1), []).Refusal!.Why);
-        Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(2), [Fs(1)]).Refusal!.Why);
+        Assert.Equal(Errno.NoNetwork, Placement.Choose(ReplicaRequest(1), [Fs(1, writable: false)]).Refusal!.Why);
+        Assert.Equal(Errno.NoSpace, Placement.Choose(ReplicaRequest(1), []).Refusal!.Why);
+        Assert.Equal(Errno.NoSpace, Placement.Choose(ReplicaRequest(2), [Fs(1)]).Refusal!.Why);
     }
 
     [Fact]
@@ -104,7 +104,7 @@ public class PlacementTests
         var all = new[] { Fs(1, free: 1100), Fs(2, free: 4100) };
         var first = Enumerable
             .Range(0, 5000)
-            .Count(t => Placement.Choose(Wanted(1, turn: (ulong)t), all).Chosen[0] == new FsId(1));
+            .Count(t => Placement.Choose(ReplicaRequest(1, turn: (ulong)t), all).Chosen[0] == new FsId(1));
         Assert.InRange(first, 800, 1200);
     }
 
@@ -112,7 +112,7 @@ public class PlacementTests
     public void Placement_fails_with_ENOSPC_rather_than_put_two_replicas_on_one_node()
     {
         var (_, refusal) = Placement.Choose(
-            Wanted(2),
+            ReplicaRequest(2),
             [Fs(1, node: "n1"), Fs(2, node: "n1"), Fs(3, "default.1", "n2")]
         );
         Assert.Equal(Errno.NoSpace, refusal!.Why);
@@ -131,9 +131,9 @@ public class PlacementTests
         };
         for (ulong turn = 0; turn < 50; turn++)
         {
-            var two = Placement.Choose(Wanted(2, turn: turn), all).Chosen;
+            var two = Placement.Choose(ReplicaRequest(2, turn: turn), all).Chosen;
             Assert.Contains(new FsId(4), two);
-            var three = Placement.Choose(Wanted(3, turn: turn), all).Chosen;
+            var three = Placement.Choose(ReplicaRequest(3, turn: turn), all).Chosen;
             Assert.Contains(new FsId(3), three);
         }
     }
@@ -145,9 +145,12 @@ public class PlacementTests
         for (ulong turn = 0; turn < 20; turn++)
             Assert.DoesNotContain(
                 new FsId(2),
-                Placement.Choose(Wanted(2, turn: turn) with { Excluded = [new FsId(2)] }, all).Chosen
+                Placement.Choose(ReplicaRequest(2, turn: turn) with { Excluded = [new FsId(2)] }, all).Chosen
             );
-        Assert.Equal(Errno.NoSpace, Placement.Choose(Wanted(3) with { Excluded = [new FsId(2)] }, all).Refusal!.Why);
+        Assert.Equal(
+            Errno.NoSpace,
+            Placement.Choose(ReplicaRequest(3) with { Excluded = [new FsId(2)] }, all).Refusal!.Why
+        );
     }
 
     [Fact]
@@ -157,11 +160,13 @@ public class PlacementTests
         for (ulong turn = 0; turn < 20; turn++)
             Assert.Equal(
                 new FsId(3),
-                Assert.Single(Placement.Choose(Wanted(1, turn: turn) with { Beside = [new FsId(1)] }, all).Chosen)
+                Assert.Single(
+                    Placement.Choose(ReplicaRequest(1, turn: turn) with { Beside = [new FsId(1)] }, all).Chosen
+                )
             );
         Assert.Equal(
             Errno.NoSpace,
-            Placement.Choose(Wanted(1) with { Beside = [new FsId(1), new FsId(3)] }, all).Refusal!.Why
+            Placement.Choose(ReplicaRequest(1) with { Beside = [new FsId(1), new FsId(3)] }, all).Refusal!.Why
         );
     }
 

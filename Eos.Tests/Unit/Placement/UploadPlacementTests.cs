@@ -12,16 +12,25 @@ public sealed class UploadPlacementTests
     [InlineData(3, 0, 1, 2)]
     [InlineData(1, 0, 2, 1)]
     [InlineData(6, 3, 1, 4)]
-    public void An_upload_uses_the_filesystems_that_are_still_online(int places, int parities, int down, int expected) =>
-        Assert.Equal(expected, UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Chosen.Length);
+    public void An_upload_uses_the_filesystems_that_are_still_online(
+        int places,
+        int parities,
+        int down,
+        int expected
+    ) => Assert.Equal(expected, UploadPlacement.Choose(Request(places, parities), Nodes(down), []).Chosen.Length);
 
     [Theory]
     [InlineData(2, 0, 2, "2 replica(s); offline: 1, 2, 3, 4")]
     [InlineData(1, 0, 3, "1 replica(s)")]
     [InlineData(6, 2, 1, "5 stripes; offline: 1, 2")]
-    public void An_upload_fails_with_TryAgain_if_too_few_filesystems_are_online(int places, int parities, int down, string reason)
+    public void An_upload_fails_with_TryAgain_if_too_few_filesystems_are_online(
+        int places,
+        int parities,
+        int down,
+        string reason
+    )
     {
-        var refusal = UploadPlacement.Choose(Wanted(places, parities), Nodes(down), []).Refusal!;
+        var refusal = UploadPlacement.Choose(Request(places, parities), Nodes(down), []).Refusal!;
         Assert.Equal(Errno.TryAgain, refusal.Why);
         Assert.Contains(reason, refusal.Text, StringComparison.Ordinal);
     }
@@ -35,7 +44,7 @@ public sealed class UploadPlacementTests
         var nodes = Nodes(0).Select(fs => fs with { IsAvoided = fs.Node == "n0" }).ToList();
         for (var turn = 0UL; turn < 20; turn++)
         {
-            var found = UploadPlacement.Choose(Wanted(places, parities) with { Turn = turn }, nodes, []).Chosen;
+            var found = UploadPlacement.Choose(Request(places, parities) with { Turn = turn }, nodes, []).Chosen;
             Assert.Equal((chosen, needsIt), (found.Length, found.Any(fs => fs.Value <= 2)));
         }
     }
@@ -49,7 +58,7 @@ public sealed class UploadPlacementTests
 
     [Fact]
     public void A_layout_that_needs_more_nodes_than_exist_fails_with_NoSpace() =>
-        Assert.Equal(Errno.NoSpace, UploadPlacement.Choose(Wanted(4, 0), Nodes(1), []).Refusal!.Why);
+        Assert.Equal(Errno.NoSpace, UploadPlacement.Choose(Request(4, 0), Nodes(1), []).Refusal!.Why);
 
     [Fact]
     public void Content_is_incomplete_if_its_upload_skipped_a_replica_but_not_if_one_was_dropped()
@@ -60,7 +69,7 @@ public sealed class UploadPlacementTests
         Assert.False((whole with { Locations = whole.Locations[..2] }).IsIncomplete);
     }
 
-    private static PlacementRequest Wanted(int places, int parities) =>
+    private static PlacementRequest Request(int places, int parities) =>
         new("default", places, 1, 0) { Parities = parities };
 
     private static Candidate[] Nodes(int down) =>

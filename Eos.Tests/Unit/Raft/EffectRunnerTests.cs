@@ -59,7 +59,7 @@ public sealed class EffectRunnerTests : IDisposable
     {
         Round(new AskVote(new Term(7), LogPosition.Start, ByTransfer: true));
         Assert.Empty(_sent);
-        Assert.Equal(new Vote(new Term(7), Granted: true, Veto: false), await Said<Vote>());
+        Assert.Equal(new Vote(new Term(7), Granted: true, Veto: false), await WaitForSent<Vote>());
         _files.Dispose();
         using var log = RaftLog.Open(
             Path.Combine(_folder.Path, "log.db"),
@@ -82,11 +82,11 @@ public sealed class EffectRunnerTests : IDisposable
             (ulong)bytes.Length
         );
         Round(new Heartbeat(new Term(7), LogIndex.None, _runner.Now));
-        await Said<Alive>();
+        await WaitForSent<Alive>();
         Round(new SnapshotChunk(new Term(7), snapshot, 0, bytes, Castagnoli.Compute(bytes) + 1, _runner.Now));
         Assert.Contains("broken", Assert.Single(_notes));
         Round(new SnapshotChunk(new Term(7), snapshot, 0, bytes, Castagnoli.Compute(bytes), _runner.Now));
-        Assert.True((await Said<SnapshotProgress>()).Installed);
+        Assert.True((await WaitForSent<SnapshotProgress>()).Installed);
         Assert.Single(_notes);
     }
 
@@ -95,20 +95,20 @@ public sealed class EffectRunnerTests : IDisposable
     public async Task A_read_is_repeated_after_a_quorum_check_if_the_lease_expires_while_it_runs()
     {
         Round(new Heartbeat(new Term(1), LogIndex.None, _runner.Now));
-        await Said<Alive>();
+        await WaitForSent<Alive>();
         Round(new StandNow(new Term(1)));
-        var term = (await Said<AskVote>()).Term;
+        var term = (await WaitForSent<AskVote>()).Term;
         Round(new Vote(term, Granted: true, Veto: false));
-        var marker = await Said<Append>();
+        var marker = await WaitForSent<Append>();
         Round(new Appended(term, marker.Batches[^1].Last, marker.SentAt));
         await Eventually.True(
-            () => Listens(() => _runner.State.AppliedUpTo == marker.Batches[^1].Last),
+            () => RunRoundAndCheck(() => _runner.State.AppliedUpTo == marker.Batches[^1].Last),
             "the leader has applied its marker"
         );
         Assert.True(Lease.Holds(_runner.State, _clock.Now));
 
         var read = 0;
-        ((TestMachine)_files.Machine).Believes = () =>
+        ((TestMachine)_files.Machine).IsReadCurrent = () =>
         {
             if (Interlocked.Increment(ref read) == 1)
                 _clock.Advance(TimeSpan.FromMinutes(1));
@@ -118,7 +118,7 @@ public sealed class EffectRunnerTests : IDisposable
         _sent.Clear();
         _runner.Read([reading]);
         await Eventually.True(
-            () => Listens(() => reading.Answer.IsCompleted || _sent.OfType<Heartbeat>().Any()),
+            () => RunRoundAndCheck(() => reading.Answer.IsCompleted || _sent.OfType<Heartbeat>().Any()),
             "the reading is asked for again"
         );
         Assert.False(reading.Answer.IsCompleted);
@@ -137,15 +137,18 @@ public sealed class EffectRunnerTests : IDisposable
             var batch = new LogBatch(term, last.Index.Next, 1, TimeSpan.Zero, BatchKind.Marker, default, null);
             _sent.Clear();
             Round(new Append(term, last, [batch], batch.Last, _runner.Now));
-            await Said<Appended>();
+            await WaitForSent<Appended>();
             last = batch.Position;
         }
-        await Eventually.True(() => Listens(() => _runner.State.AppliedUpTo.Value == 1), "the first alone is applied");
+        await Eventually.True(
+            () => RunRoundAndCheck(() => _runner.State.AppliedUpTo.Value == 1),
+            "the first alone is applied"
+        );
         _runner.Round([now => new Tick(now)]);
-        await Eventually.True(() => Listens(() => _runner.State.AppliedUpTo == last.Index), "all are applied");
+        await Eventually.True(() => RunRoundAndCheck(() => _runner.State.AppliedUpTo == last.Index), "all are applied");
     }
 
-    private bool Listens(Func<bool> condition)
+    private bool RunRoundAndCheck(Func<bool> condition)
     {
         Round();
         return condition();
@@ -158,10 +161,10 @@ public sealed class EffectRunnerTests : IDisposable
     }
 
     /// <summary>Runs rounds until a message of type <c>T</c> has been sent, and returns the latest one.</summary>
-    private async Task<T> Said<T>()
+    private async Task<T> WaitForSent<T>()
         where T : IPeerMessage
     {
-        await Eventually.True(() => Listens(() => _sent.OfType<T>().Any()), typeof(T).Name);
+        await Eventually.True(() => RunRoundAndCheck(() => _sent.OfType<T>().Any()), typeof(T).Name);
         return _sent.OfType<T>().Last();
     }
 }

@@ -37,14 +37,14 @@ public sealed class ElectionRulesTests
     [Fact]
     public void A_vetoed_candidate_becomes_a_follower()
     {
-        _member.Stands();
+        _member.BecomesCandidate();
         var term = _member.State.Term;
         var asked = _member.Now;
         Assert.Contains(
             "vetoes",
-            Assert.Single(_member.Hears(Third, new Vote(term, Granted: false, Veto: true)).OfType<Note>()).Text
+            Assert.Single(_member.Receives(Third, new Vote(term, Granted: false, Veto: true)).OfType<Note>()).Text
         );
-        _member.Hears(Second, new Vote(term, Granted: true, Veto: false));
+        _member.Receives(Second, new Vote(term, Granted: true, Veto: false));
         Assert.Equal((RoleKind.Follower, term), (_member.State.Role, _member.State.Term));
         Assert.True(_member.State.Deadline - asked >= _member.State.Settings.ElectionMin);
     }
@@ -52,11 +52,11 @@ public sealed class ElectionRulesTests
     [Fact]
     public void A_candidate_that_is_denied_a_vote_retries_soon_and_can_still_be_elected()
     {
-        _member.Stands();
+        _member.BecomesCandidate();
         var term = _member.State.Term;
-        _member.Hears(Third, new Vote(term, Granted: false, Veto: false));
+        _member.Receives(Third, new Vote(term, Granted: false, Veto: false));
         Assert.True(_member.State.Deadline - _member.Now <= _member.State.Settings.Heartbeat * 1.5);
-        _member.Hears(Second, new Vote(term, Granted: true, Veto: false));
+        _member.Receives(Second, new Vote(term, Granted: true, Veto: false));
         Assert.Equal(RoleKind.Leader, _member.State.Role);
     }
 
@@ -65,7 +65,7 @@ public sealed class ElectionRulesTests
     public void A_deposed_leader_rejects_pre_votes_for_as_long_as_its_followers_do()
     {
         _member.Leads();
-        _member.Hears(Second, new Alive(_member.State.Term, _member.Now));
+        _member.Receives(Second, new Alive(_member.State.Term, _member.Now));
         var contact = _member.Now;
         _member.Do(now => new DiskFails(now));
         _member.Do(now => new DiskWorks(now));
@@ -83,7 +83,10 @@ public sealed class ElectionRulesTests
     [Theory]
     [InlineData(-1, RoleKind.Follower)]
     [InlineData(0, RoleKind.PreCandidate)]
-    public void A_voter_that_rejects_a_shorter_log_starts_a_pre_vote_if_its_leader_has_timed_out(int lateMs, RoleKind role)
+    public void A_voter_that_rejects_a_shorter_log_starts_a_pre_vote_if_its_leader_has_timed_out(
+        int lateMs,
+        RoleKind role
+    )
     {
         _member.Follows(Second, new Term(1), LogPosition.Start, entries: 6, committed: new LogIndex(5));
         _member.Pass(_member.State.Settings.ElectionMin + TimeSpan.FromMilliseconds(lateMs));

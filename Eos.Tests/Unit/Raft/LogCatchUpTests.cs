@@ -21,9 +21,9 @@ public sealed class LogCatchUpTests
             .SelectMany(persist => persist.Batches)
             .ToList();
         leader.Store();
-        leader.Has(Second, leader.Last);
+        leader.AcknowledgedBy(Second, leader.Last);
 
-        var read = Assert.Single(leader.Has(Third, has.Index).OfType<ReadLog>());
+        var read = Assert.Single(leader.AcknowledgedBy(Third, has.Index).OfType<ReadLog>());
         for (var round = 0; round < 3; round++)
         {
             var batches = stored.SkipWhile(batch => batch.First < read.From).Take((int)(read.MaxBytes >> 20));
@@ -34,7 +34,7 @@ public sealed class LogCatchUpTests
             {
                 Assert.Equal(has, append.Previous);
                 has = append.Batches[^1].Position;
-                reads.AddRange(leader.Has(Third, has.Index).OfType<ReadLog>());
+                reads.AddRange(leader.AcknowledgedBy(Third, has.Index).OfType<ReadLog>());
             }
             read = Assert.Single(reads);
             Assert.Equal(has.Index.Next, read.From);

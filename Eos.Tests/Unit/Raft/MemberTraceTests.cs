@@ -14,10 +14,10 @@ public class MemberTraceTests
     [Fact]
     public void An_outdated_hello_is_neither_rejected_nor_recorded()
     {
-        _traces.Learn(Member, Trace(4, 20), epoch: 1);
+        _traces.Record(Member, Trace(4, 20), epoch: 1);
         var late = Trace(3, 14);
         Assert.Null(_traces.Validate(Member, late, isMet: true, _traces.Find(Member)));
-        _traces.Learn(Member, late, epoch: 1);
+        _traces.Record(Member, late, epoch: 1);
         Assert.Equal(Trace(4, 20), _traces.Find(Member));
     }
 
@@ -25,9 +25,14 @@ public class MemberTraceTests
     [InlineData(3, 20, "f1", "had come to term 4")]
     [InlineData(4, 14, "f1", "had entry 20")]
     [InlineData(4, 20, "f2", "not the one that it had")]
-    public void A_restarted_member_is_rejected_if_its_term_or_log_regressed_or_its_folder_changed(ulong term, ulong last, string folder, string why)
+    public void A_restarted_member_is_rejected_if_its_term_or_log_regressed_or_its_folder_changed(
+        ulong term,
+        ulong last,
+        string folder,
+        string why
+    )
     {
-        _traces.Learn(Member, Trace(4, 20), epoch: 1);
+        _traces.Record(Member, Trace(4, 20), epoch: 1);
         var told = _traces.Validate(Member, Trace(term, last, folder), isMet: false, _traces.Find(Member));
         Assert.Contains(why, told, StringComparison.Ordinal);
     }

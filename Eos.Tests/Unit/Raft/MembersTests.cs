@@ -14,7 +14,7 @@ public sealed class MembersTests
     {
         var member = new OneMember();
         member.Leads();
-        member.Has(Third, member.Last);
+        member.AcknowledgedBy(Third, member.Last);
         Assert.Equal<Effect>(
             new NotTaken(7, Self, "cannot perform membership changes on current leader"),
             Assert.Single(member.Do(now => new ChangeMembership(now, 7, change, Self)))

@@ -69,7 +69,7 @@ public class OutboxTests
         Assert.Equal(4, Assert.IsType<Append>(Assert.Single(Posted(outbox))).Batches.Length);
 
         leader.Do(now => new Propose(now, 0, 1, new byte[8]));
-        leader.Has(OneMember.Third, leader.Last);
+        leader.AcknowledgedBy(OneMember.Third, leader.Last);
         outbox.NoteCommit(leader.State);
         Assert.Equal(5, Send(OneMember.Third, first: 6));
         Assert.Equal(1, Send(OneMember.Second, first: 6));

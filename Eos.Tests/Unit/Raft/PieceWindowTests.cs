@@ -48,14 +48,14 @@ public sealed class PieceWindowTests
 
     private static Transfer Send(ulong size, double roundTrip, double rate, Func<int, bool> lost, ulong received = 0)
     {
-        var window = new PieceWindow(Settings.Raft, Settings.Qdb.Limits);
+        var window = new SnapshotChunkWindow(Settings.Raft, Settings.Qdb.Limits);
         var snapshot = new SnapshotInfo(LogPosition.Start, TimeSpan.Zero, Membership.FromVoters([]), size);
         var answers = new Queue<(double At, ulong Received)>();
         var (now, linkFree, longest, known, sent, number) = (0.0, 0.0, 0.0, 0ul, 0ul, 0);
         while (known < size)
         {
             var instant = Instant.Epoch + TimeSpan.FromSeconds(now);
-            foreach (var offset in window.Ask(snapshot, known, instant))
+            foreach (var offset in window.NextOffsets(snapshot, known, instant))
             {
                 var length = (int)Math.Min((ulong)Piece, size - offset);
                 window.Sent(new SnapshotPiece(snapshot, offset, Bytes.AsMemory(0, length)), instant);

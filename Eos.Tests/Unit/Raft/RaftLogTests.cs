@@ -149,7 +149,7 @@ public sealed class RaftLogTests : IDisposable
             var other in new[] { Owner with { Cluster = "other" }, Owner with { Member = new MemberId("b:7777") } }
         )
         {
-            var refused = Assert.Throws<RaftLogRefused>(() => RaftLog.Open(File, other, true, Knobs, _ => { }));
+            var refused = Assert.Throws<RaftLogRefused>(() => RaftLog.Open(File, other, true, LogSettings, _ => { }));
             Assert.Contains(File, refused.Message);
             Assert.Contains("own data folder", refused.Message);
         }
@@ -203,9 +203,9 @@ public sealed class RaftLogTests : IDisposable
         const int CellCount = 4;
         FileDamage.FlipBit(File, ((page - 1) * RaftLogRows.PageSize) + CellCount);
 
-        var owner = RaftLogFile.OwnerOf(File, Knobs);
+        var owner = RaftLogFile.OwnerOf(File, LogSettings);
         var refused = Assert.Throws<RaftLogRefused>(() =>
-            RaftLog.Open(File, owner, false, Knobs, _ => { }, verify: true)
+            RaftLog.Open(File, owner, false, LogSettings, _ => { }, verify: true)
         );
 
         Assert.True(refused.IsDamage);

@@ -31,7 +31,7 @@ public sealed class RaftNodeFilesTests : IDisposable
 
     private RaftNodeParts Parts(Action opening)
     {
-        var settings = RaftNodeSettings.From(Settings.Reference) with { Log = RaftLogs.Knobs };
+        var settings = RaftNodeSettings.From(Settings.Reference) with { Log = RaftLogs.LogSettings };
         return new RaftNodeParts(
             new MemberId("a:1"),
             _folder.Path,

@@ -16,7 +16,7 @@ public sealed class RebuildRulesTests
     public void A_member_without_state_votes_and_accepts_entries_but_does_not_start_an_election()
     {
         LoseState();
-        Assert.Empty(_member.Hears(Second, new StandNow(First)));
+        Assert.Empty(_member.Receives(Second, new StandNow(First)));
         Assert.Single(_member.Do(now => new AttemptCoup(now, 1)).OfType<NotTaken>());
         _member.Follows(Second, First, At(30), entries: 1, committed: new LogIndex(30));
         Assert.Equal(At(31), _member.State.Log.Last);
@@ -34,14 +34,14 @@ public sealed class RebuildRulesTests
     {
         LoseState();
         Assert.Equal(20ul, Heartbeat().NeedsSnapshotOf.Value);
-        Assert.Empty(_member.Hears(Second, ChunkOf(19)).OfType<KeepChunk>());
-        Assert.Single(_member.Hears(Second, ChunkOf(index)).OfType<KeepChunk>());
+        Assert.Empty(_member.Receives(Second, ChunkOf(19)).OfType<KeepChunk>());
+        Assert.Single(_member.Receives(Second, ChunkOf(index)).OfType<KeepChunk>());
 
         _member.Do(now => new SnapshotInstalled(now, Second, _member.SnapshotOf(At(index)), now));
 
         Assert.Equal((index, At(30)), (_member.State.AppliedUpTo.Value, _member.State.Log.Last));
         Assert.Equal(LogIndex.None, Heartbeat().NeedsSnapshotOf);
-        _member.Stands();
+        _member.BecomesCandidate();
     }
 
     [Fact]
@@ -50,14 +50,14 @@ public sealed class RebuildRulesTests
         _member.Leads();
         _member.Snapshots();
         _member.Commits(5);
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         var request = new Alive(_member.State.Term, _member.Now) { NeedsSnapshotOf = _member.Last };
-        Assert.Empty(_member.Hears(Third, request).OfType<SendSnapshot>());
+        Assert.Empty(_member.Receives(Third, request).OfType<SendSnapshot>());
 
         _member.Snapshots();
 
-        Assert.Equal(Third, Assert.Single(_member.Hears(Third, request).OfType<SendSnapshot>()).To);
-        Assert.Empty(_member.Hears(Third, request).OfType<SendSnapshot>());
+        Assert.Equal(Third, Assert.Single(_member.Receives(Third, request).OfType<SendSnapshot>()).To);
+        Assert.Empty(_member.Receives(Third, request).OfType<SendSnapshot>());
     }
 
     private static LogPosition At(ulong index) => new(First, new LogIndex(index));

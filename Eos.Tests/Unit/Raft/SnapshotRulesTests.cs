@@ -20,7 +20,7 @@ public sealed class SnapshotRulesTests
         for (var i = 0; i < 60; i++)
         {
             Write(5);
-            _member.Has(Third, has = has.Next);
+            _member.AcknowledgedBy(Third, has = has.Next);
             _member.Snapshots();
             Assert.True(
                 _member.State.Log.Base.Index <= has,
@@ -34,12 +34,12 @@ public sealed class SnapshotRulesTests
     public void An_idle_leader_trims_its_log_once_a_lagging_follower_has_caught_up()
     {
         _member.Leads();
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         Write(50);
         _member.Snapshots();
         Assert.True(_member.Last - _member.State.Log.Base.Index >= 50);
 
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         _member.Do(now => new Tick(now));
 
         Assert.Equal(10ul, _member.Last - _member.State.Log.Base.Index);
@@ -50,12 +50,12 @@ public sealed class SnapshotRulesTests
     public void The_log_stays_bounded_if_a_follower_responds_but_makes_no_progress()
     {
         _member.Leads();
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         var stuck = _member.Last;
         for (var i = 0; i < 200; i++)
         {
             Write(5);
-            _member.Hears(Third, new Alive(_member.State.Term, _member.Now));
+            _member.Receives(Third, new Alive(_member.State.Term, _member.Now));
             _member.Snapshots();
             Assert.True(i >= 14 || _member.State.Log.Base.Index <= stuck, $"round {i}: it is given up after {i + 1} s");
             Assert.True(
@@ -71,13 +71,13 @@ public sealed class SnapshotRulesTests
     public void Entries_are_retained_for_an_up_to_date_follower_after_a_long_idle_period()
     {
         _member.Leads();
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         var idle = _member.Last;
         for (var i = 0; i < 60; i++)
         {
             _member.Pass(Round);
             foreach (var follower in new[] { Second, Third })
-                _member.Hears(follower, new Alive(_member.State.Term, _member.Now));
+                _member.Receives(follower, new Alive(_member.State.Term, _member.Now));
         }
         Write(50);
         _member.Snapshots();
@@ -95,21 +95,21 @@ public sealed class SnapshotRulesTests
             _member.Snapshots();
         }
         var sent = _member
-            .Hears(Third, new Rejected(_member.State.Term, _member.Last, LogPosition.Start, _member.Now))
+            .Receives(Third, new Rejected(_member.State.Term, _member.Last, LogPosition.Start, _member.Now))
             .OfType<SendSnapshot>()
             .Single()
             .Snapshot;
         for (var received = 1ul; received < sent.Size; received += 10)
         {
             Write(5);
-            _member.Hears(
+            _member.Receives(
                 Third,
                 new SnapshotProgress(_member.State.Term, sent.Position, received, Installed: false, _member.Now)
             );
             _member.Snapshots();
         }
         Assert.Equal(sent.Position, _member.State.Log.Base);
-        var then = _member.Hears(
+        var then = _member.Receives(
             Third,
             new SnapshotProgress(_member.State.Term, sent.Position, sent.Size, Installed: true, _member.Now)
         );
@@ -135,7 +135,7 @@ public sealed class SnapshotRulesTests
         Assert.Equal(snapshot, s.Snapshot!.Position);
 
         _member.Leads();
-        var behind = _member.Hears(
+        var behind = _member.Receives(
             Third,
             new Rejected(_member.State.Term, _member.Last.Previous, new LogPosition(term, new LogIndex(3)), _member.Now)
         );

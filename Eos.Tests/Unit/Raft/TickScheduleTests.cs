@@ -69,7 +69,7 @@ public sealed class TickScheduleTests
     {
         BecomeIdleLeader();
         _member.Pass(Ms(100));
-        _member.Has(Second, _member.Last);
+        _member.AcknowledgedBy(Second, _member.Last);
         var contact = _member.Now;
 
         WakeUntil(_ => _member.State.Role != RoleKind.Leader);
@@ -85,7 +85,7 @@ public sealed class TickScheduleTests
     private void BecomeIdleLeader()
     {
         _member.Leads();
-        _member.Has(Third, _member.Last);
+        _member.AcknowledgedBy(Third, _member.Last);
         _member.Pass(Ms(250));
         _member.Do(now => new Tick(now));
     }

@@ -10,12 +10,12 @@ namespace Eos.Tests.Unit.Resp;
 public class AuthenticationTests
 {
     private const string Secret = "0123456789abcdef0123456789abcdef";
-    private const string Asked = $"password = \"{Secret}\", require-password-for-localhost = on";
+    private const string PasswordRequired = $"password = \"{Secret}\", require-password-for-localhost = on";
 
     [Fact]
     public async Task Commands_are_rejected_until_the_client_authenticates()
     {
-        await using var endpoint = await RespDouble.StartAsync(Asked);
+        await using var endpoint = await RespDouble.StartAsync(PasswordRequired);
         await RespServerTests.PlayAsync(
             endpoint,
             $"""
@@ -57,7 +57,7 @@ public class AuthenticationTests
     [Fact]
     public async Task An_unauthenticated_client_can_send_only_small_requests()
     {
-        await using var endpoint = await RespDouble.StartAsync(Asked);
+        await using var endpoint = await RespDouble.StartAsync(PasswordRequired);
         using var many = await endpoint.ConnectAsync();
         await many.SendAsync("*11\r\n");
         Assert.Equal("-ERR Protocol error: invalid multibulk length", await many.ReadAsync());
@@ -81,7 +81,7 @@ public class AuthenticationTests
     [Fact]
     public async Task HMAC_authentication_requires_a_valid_signature_of_an_unexpired_challenge()
     {
-        await using var endpoint = await RespDouble.StartAsync(Asked);
+        await using var endpoint = await RespDouble.StartAsync(PasswordRequired);
         using var client = await endpoint.ConnectAsync();
         var nonce = new string('n', 64);
         Assert.Equal("-ERR no challenge is in progress", await client.AskAsync("hmac-auth-validate-challenge x"));
@@ -125,7 +125,7 @@ public class AuthenticationTests
     ) =>
         Assert.Equal(
             isServed,
-            new Password(RespDouble.SettingsOf(settings)).Serves(new IPEndPoint(IPAddress.Parse(from), 1))
+            new Password(RespDouble.SettingsOf(settings)).AllowsConnection(new IPEndPoint(IPAddress.Parse(from), 1))
         );
 
     [LinuxFact]

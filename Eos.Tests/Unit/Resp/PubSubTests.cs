@@ -102,7 +102,7 @@ public class PubSubTests
         var answered = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         var connection = new Connection(
             endpoint.Server,
-            new Ends(asked.Reader, answered.Writer),
+            new DuplexPipe(asked.Reader, answered.Writer),
             1,
             new IPEndPoint(IPAddress.Loopback, 1),
             null,
@@ -112,7 +112,7 @@ public class PubSubTests
         await asked.Writer.WriteAsync("PING\r\n"u8.ToArray());
         var pong = await answered.Reader.ReadAsync(); // The server blocks until this reply is consumed.
         Assert.Equal("+PONG\r\n", Encoding.ASCII.GetString(pong.Buffer));
-        connection.Dismiss("MOVED 0 10.0.0.1:7777");
+        connection.CloseWithError("MOVED 0 10.0.0.1:7777");
         answered.Reader.AdvanceTo(pong.Buffer.End);
         var last = await answered.Reader.ReadAsync();
         Assert.Equal("-MOVED 0 10.0.0.1:7777\r\n", Encoding.ASCII.GetString(last.Buffer));
@@ -120,7 +120,7 @@ public class PubSubTests
         await running.WaitAsync(Eventually.Timeout);
     }
 
-    private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    private sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 
     [Fact]
     public async Task A_subscriber_that_does_not_read_is_disconnected_without_affecting_others()

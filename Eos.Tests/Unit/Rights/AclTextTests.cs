@@ -90,7 +90,12 @@ public class AclTextTests
     [InlineData("", "u:7:rwx!d", null, "u:7:rwx!d")]
     [InlineData("z:r", "z=", null, "")]
     [InlineData("", "egroup:zp=rw!m", null, "egroup:zp:rw!m")]
-    public void An_edit_changes_one_rule_and_keeps_the_others(string before, string edit, uint? position, string after) =>
+    public void An_edit_changes_one_rule_and_keeps_the_others(
+        string before,
+        string edit,
+        uint? position,
+        string after
+    ) =>
         Assert.Equal(
             after,
             AclText.Write(

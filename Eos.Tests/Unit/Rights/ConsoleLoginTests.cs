@@ -20,18 +20,18 @@ public sealed class ConsoleLoginTests
     public void A_link_is_valid_once_for_ten_minutes_and_only_if_unmodified()
     {
         var code = CodeFor(_world.As(Owner));
-        Assert.Equal(Errno.AccessDenied, Why(LogIn(code.Replace($".{Owner}.", ".0."))));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(LogIn(code.Replace($".{Owner}.", ".0."))));
         var login = LoginBy(code);
         Assert.Equal(Owner, UidOf(login));
-        Assert.Equal(Errno.KeyExpired, Why(LogIn(code)));
+        Assert.Equal(Errno.KeyExpired, ErrnoOf(LogIn(code)));
 
-        Assert.IsType<Report>(Ask(With(login), "logout"));
+        Assert.IsType<Report>(Ask(HeaderWithLogin(login), "logout"));
         LoginBy(CodeFor(_world.As(Owner)));
-        Assert.Equal(Errno.KeyExpired, Why(LogIn(code)));
+        Assert.Equal(Errno.KeyExpired, ErrnoOf(LogIn(code)));
 
         var late = CodeFor(_world.As(Owner));
         _world.Eos.Now += TimeSpan.FromMinutes(10);
-        Assert.Equal(Errno.KeyExpired, Why(LogIn(late)));
+        Assert.Equal(Errno.KeyExpired, ErrnoOf(LogIn(late)));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ConsoleLoginTests
         var first = LoginBy(CodeFor(_world.As(Owner)));
         Assert.Null(UidOf(first + "x"));
         _world.Eos.Now += TimeSpan.FromHours(11);
-        var second = LoginBy(CodeFor(With(first)));
+        var second = LoginBy(CodeFor(HeaderWithLogin(first)));
         Assert.Equal(Owner, UidOf(second));
 
         _world.Eos.Now += TimeSpan.FromHours(1);
@@ -51,19 +51,19 @@ public sealed class ConsoleLoginTests
     public void Logout_revokes_all_sessions_and_links_derived_from_the_same_login()
     {
         var (first, other) = (LoginBy(CodeFor(_world.As(Owner))), LoginBy(CodeFor(_world.As(Owner))));
-        var second = LoginBy(CodeFor(With(first)));
-        var spare = CodeFor(With(first));
+        var second = LoginBy(CodeFor(HeaderWithLogin(first)));
+        var spare = CodeFor(HeaderWithLogin(first));
 
-        Assert.IsType<Report>(Ask(With(second), "logout"));
+        Assert.IsType<Report>(Ask(HeaderWithLogin(second), "logout"));
 
         Assert.Equal((null, null, Owner), (UidOf(first), UidOf(second), UidOf(other)));
-        Assert.Equal(Errno.KeyExpired, Why(LogIn(spare)));
+        Assert.Equal(Errno.KeyExpired, ErrnoOf(LogIn(spare)));
     }
 
     [Fact]
     public void Only_root_can_create_a_link_while_assuming_a_role()
     {
-        Assert.Equal(Errno.NotPermitted, Why(Ask(InRole(Sudoer, 0), "link")));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(Ask(InRole(Sudoer, 0), "link")));
         Assert.Equal(Owner, UidOf(LoginBy(CodeFor(InRole(0, Owner)))));
 
         Head InRole(uint user, uint role)
@@ -78,7 +78,7 @@ public sealed class ConsoleLoginTests
     {
         for (var i = 0; i < 100; i++)
             LoginBy(CodeFor(_world.As(Owner)));
-        Assert.Equal(Errno.QuotaExceeded, Why(LogIn(CodeFor(_world.As(Owner)))));
+        Assert.Equal(Errno.QuotaExceeded, ErrnoOf(LogIn(CodeFor(_world.As(Owner)))));
 
         Assert.IsType<Report>(Ask(_world.As(Owner), "logout"));
         _world.Eos.Now += TimeSpan.FromMinutes(20);
@@ -91,7 +91,7 @@ public sealed class ConsoleLoginTests
     {
         var login = LoginBy(CodeFor(_world.As(Owner)));
         Assert.IsType<Report>(Ask(_world.As(Sudoer), "logout"));
-        Assert.Equal(Errno.NotPermitted, Why(Ask(_world.As(Sudoer), "logout", "all")));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(Ask(_world.As(Sudoer), "logout", "all")));
         Assert.Equal(Owner, UidOf(login));
 
         Assert.IsType<Report>(Ask(_world.As(0), "logout", "all"));
@@ -108,10 +108,10 @@ public sealed class ConsoleLoginTests
                 Logins.WithIssuersToken(_world, Owner, D),
                 Logins.By("password", _world, Owner),
             ],
-            caller => Assert.Equal(Errno.NotPermitted, Why(Ask(caller, "link")))
+            caller => Assert.Equal(Errno.NotPermitted, ErrnoOf(Ask(caller, "link")))
         );
 
-    private static Errno Why(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+    private static Errno ErrnoOf(IFinal answer) => Assert.IsType<Refused>(answer).Why;
 
     private IFinal Ask(Head caller, string verb, string? flag = null) =>
         _world.Eos.Do(new Administer(caller, "console", verb, [], flag is null ? NoOptions : NoOptions.Add(flag, "")));
@@ -126,13 +126,19 @@ public sealed class ConsoleLoginTests
 
     private string LoginBy(string code) => ConsoleSession.LoginOf(Assert.IsType<Report>(LogIn(code)).Lines[0], Secret);
 
-    private Head With(string login) => Logins.AtEndpoint(_world, Claim.Nobody with { Login = login });
+    private Head HeaderWithLogin(string login) => Logins.AtEndpoint(_world, Claim.Nobody with { Login = login });
 
     /// <summary>Returns the uid that the login maps to, or null if the login is rejected.</summary>
     private uint? UidOf(string login)
     {
         var facts = _world.Eos.Facts;
-        var mapped = ClaimRules.Identify(With(login).Claim, VidBook.Usual, UserBook.Empty, facts.SigningKeys()!, facts);
+        var mapped = ClaimRules.Identify(
+            HeaderWithLogin(login).Claim,
+            VidBook.Usual,
+            UserBook.Empty,
+            facts.SigningKeys()!,
+            facts
+        );
         return mapped.Refusal is null ? mapped.Who.Uid : null;
     }
 }

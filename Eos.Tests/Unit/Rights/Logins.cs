@@ -12,7 +12,7 @@ internal static class Logins
     private const uint Group = 77;
 
     /// <summary>The authentication methods that grant all of the user's permissions.</summary>
-    public static readonly string[] Whole = ["https", "gsi", "voms", "krb5", "s3", "password"];
+    public static readonly string[] FullAccessMethods = ["https", "gsi", "voms", "krb5", "s3", "password"];
 
     public static Head By(string way, RightsWorld world, uint uid) =>
         way switch

@@ -11,10 +11,10 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
     /// <summary>
     /// The ACL flags that suffice on the directory or on the entry's parent, or null if no ACL grants the operation.
     /// </summary>
-    public string? Here { get; init; }
+    public string? RequiredFlags { get; init; }
 
     /// <summary>The ACL flags required on the destination directory; empty if there is no destination.</summary>
-    public string There { get; init; } = "";
+    public string DestinationFlags { get; init; } = "";
 
     /// <summary>Whether the operation is allowed for the owner of all entries, who has mode rwx.</summary>
     public bool Owner { get; init; } = true;
@@ -37,10 +37,10 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
     public Errno Refused { get; init; } = Errno.NotPermitted;
 
     /// <summary>An alternative error for callers with partial permissions or no traversal permission.</summary>
-    public Errno? Also { get; init; }
+    public Errno? AlternativeError { get; init; }
 
     /// <summary>Whether the mode bits allow the operation for members of the directory's group.</summary>
-    public bool Group => IsOpen || (Here is { } here && (here + There).All("rwx".Contains));
+    public bool Group => IsOpen || (RequiredFlags is { } here && (here + DestinationFlags).All("rwx".Contains));
 
     public static Operation RootOnly(string command, Func<RightsWorld, Head, IRequest> ask) =>
         new(command, ask)
@@ -64,17 +64,17 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
             " | ",
             $"| `{Command}`",
             IsOpen ? "all"
-                : Here is null ? "-"
-                : Here.Length == 0 ? ""
-                : $"`{Here}`",
-            There.Length == 0 ? "" : $"`{There}`",
+                : RequiredFlags is null ? "-"
+                : RequiredFlags.Length == 0 ? ""
+                : $"`{RequiredFlags}`",
+            DestinationFlags.Length == 0 ? "" : $"`{DestinationFlags}`",
             Mark(Owner),
             Mark(Group),
             Mark(Admin),
             Mark(Sudoer),
             Mark(Token),
             Mark(Tree),
-            IsOpen ? "|" : $"{Name(Refused)}{(Also is { } also ? $", {Name(also)}" : "")} |"
+            IsOpen ? "|" : $"{Name(Refused)}{(AlternativeError is { } also ? $", {Name(also)}" : "")} |"
         );
 
     private static string Name(Errno errno) =>

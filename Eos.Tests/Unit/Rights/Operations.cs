@@ -16,92 +16,100 @@ public static class Operations
 {
     public static readonly ImmutableArray<Operation> All =
     [
-        new("ls D", (_, h) => new List(h, D, "", true)) { Here = "r", Refused = Errno.AccessDenied },
+        new("ls D", (_, h) => new List(h, D, "", true)) { RequiredFlags = "r", Refused = Errno.AccessDenied },
         new("ls D/sub", (_, h) => new List(h, $"{D}/sub", "", false))
         {
-            Here = "r",
+            RequiredFlags = "r",
             Token = false,
             Refused = Errno.AccessDenied,
         },
         new("find, du, ls -R D/sub", (_, h) => new Find(h, $"{D}/sub", "", FindQuery.Everything))
         {
-            Here = "r",
+            RequiredFlags = "r",
             Token = false,
             Refused = Errno.AccessDenied,
         },
-        new("stat F", (_, h) => new Stat(h, $"{D}/f")) { Here = "x", Refused = Errno.AccessDenied },
-        new("fileinfo F", (_, h) => new Inform(h, $"{D}/f")) { Here = "x", Refused = Errno.AccessDenied },
-        new("attr ls F", (_, h) => new ReadAttributes(h, $"{D}/f")) { Here = "x", Refused = Errno.AccessDenied },
-        new("acl -l F", (_, h) => new ReadAcl(h, $"{D}/f")) { Here = "x", Refused = Errno.AccessDenied },
-        new("cat, cp F …", (_, h) => new OpenRead(h, $"{D}/f")) { Here = "r", Refused = Errno.AccessDenied },
-        new("cp … F", (_, h) => new OpenWrite(h, $"{D}/f", 1, true, null)) { Here = "w" },
-        new("PATCH F", (_, h) => new OpenUpdate(h, $"{D}/f")) { Here = "w" },
-        new("cp … D/new", (_, h) => new OpenWrite(h, $"{D}/new", 1, true, null)) { Here = "w" },
-        new("touch F", (_, h) => new TouchFile(h, $"{D}/f", true, false)) { Here = "w" },
-        new("touch D/new", (_, h) => new TouchFile(h, $"{D}/new", true, false)) { Here = "w" },
-        new("touch -l F", (_, h) => Admin(h, "file", "lock", $"{D}/f")) { Here = "w" },
-        new("touch -u F", (_, h) => Admin(h, "file", "unlock", $"{D}/f")) { Here = "w" },
-        new("ln D/new …", (_, h) => new MakeLink(h, $"{D}/new", "/eos", false)) { Here = "w" },
+        new("stat F", (_, h) => new Stat(h, $"{D}/f")) { RequiredFlags = "x", Refused = Errno.AccessDenied },
+        new("fileinfo F", (_, h) => new Inform(h, $"{D}/f")) { RequiredFlags = "x", Refused = Errno.AccessDenied },
+        new("attr ls F", (_, h) => new ReadAttributes(h, $"{D}/f"))
+        {
+            RequiredFlags = "x",
+            Refused = Errno.AccessDenied,
+        },
+        new("acl -l F", (_, h) => new ReadAcl(h, $"{D}/f")) { RequiredFlags = "x", Refused = Errno.AccessDenied },
+        new("cat, cp F …", (_, h) => new OpenRead(h, $"{D}/f")) { RequiredFlags = "r", Refused = Errno.AccessDenied },
+        new("cp … F", (_, h) => new OpenWrite(h, $"{D}/f", 1, true, null)) { RequiredFlags = "w" },
+        new("PATCH F", (_, h) => new OpenUpdate(h, $"{D}/f")) { RequiredFlags = "w" },
+        new("cp … D/new", (_, h) => new OpenWrite(h, $"{D}/new", 1, true, null)) { RequiredFlags = "w" },
+        new("touch F", (_, h) => new TouchFile(h, $"{D}/f", true, false)) { RequiredFlags = "w" },
+        new("touch D/new", (_, h) => new TouchFile(h, $"{D}/new", true, false)) { RequiredFlags = "w" },
+        new("touch -l F", (_, h) => Admin(h, "file", "lock", $"{D}/f")) { RequiredFlags = "w" },
+        new("touch -u F", (_, h) => Admin(h, "file", "unlock", $"{D}/f")) { RequiredFlags = "w" },
+        new("ln D/new …", (_, h) => new MakeLink(h, $"{D}/new", "/eos", false)) { RequiredFlags = "w" },
         new("link(2) F", (_, h) => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{D}/new"))
         {
-            Here = "w",
-            Also = Errno.AccessDenied,
+            RequiredFlags = "w",
+            AlternativeError = Errno.AccessDenied,
         },
         new("link(2) F elsewhere", (_, h) => new MountProtocol.MakeHardLink(h, $"{D}/f", $"{T}/new"))
         {
-            Here = "w",
-            There = "w",
-            Also = Errno.AccessDenied,
+            RequiredFlags = "w",
+            DestinationFlags = "w",
+            AlternativeError = Errno.AccessDenied,
         },
-        new("mkdir D/new", (_, h) => new MakeDirectory(h, $"{D}/new", false, null)) { Here = "w" },
+        new("mkdir D/new", (_, h) => new MakeDirectory(h, $"{D}/new", false, null)) { RequiredFlags = "w" },
         new("mkdir -p D/new/new", (_, h) => new MakeDirectory(h, $"{D}/new/new", true, null))
         {
-            Here = "w",
+            RequiredFlags = "w",
             Token = false,
-            Also = Errno.AccessDenied,
+            AlternativeError = Errno.AccessDenied,
         },
-        new("rm F", (_, h) => new RemoveFile(h, $"{D}/f")) { Here = "w" },
-        new("rmdir D/empty", (_, h) => new RemoveDirectory(h, $"{D}/empty")) { Here = "w" },
+        new("rm F", (_, h) => new RemoveFile(h, $"{D}/f")) { RequiredFlags = "w" },
+        new("rmdir D/empty", (_, h) => new RemoveDirectory(h, $"{D}/empty")) { RequiredFlags = "w" },
         new("rm -r D/sub", (_, h) => new RemoveTree(h, $"{D}/sub"))
         {
-            Here = "rw",
+            RequiredFlags = "rw",
             Token = false,
-            Also = Errno.AccessDenied,
+            AlternativeError = Errno.AccessDenied,
         },
-        new("mv F T", (_, h) => new Rename(h, $"{D}/f", T, true)) { Here = "w", There = "w" },
+        new("mv F T", (_, h) => new Rename(h, $"{D}/f", T, true)) { RequiredFlags = "w", DestinationFlags = "w" },
         new("mv D/sub T", (_, h) => new Rename(h, $"{D}/sub", T, true))
         {
-            Here = "w",
-            There = "w",
+            RequiredFlags = "w",
+            DestinationFlags = "w",
             Token = false,
         },
-        new("file rename F D/new", (_, h) => new Rename(h, $"{D}/f", $"{D}/new", false)) { Here = "w" },
-        new("file rename_with_symlink F T", (_, h) => new RenameWithLink(h, $"{D}/f", T)) { Here = "w", There = "w" },
-        new("file versions F VERSION", (w, h) => Admin(h, "file", "grab", $"{D}/f", w.Version)) { Here = "w" },
-        new("file purge F", (_, h) => Admin(h, "file", "purge", $"{D}/f", "0")) { Here = "w" },
-        new("chmod F, D", (_, h) => new ChangeMode(h, D, 0x1c7)) { Here = "m", Admin = true },
+        new("file rename F D/new", (_, h) => new Rename(h, $"{D}/f", $"{D}/new", false)) { RequiredFlags = "w" },
+        new("file rename_with_symlink F T", (_, h) => new RenameWithLink(h, $"{D}/f", T))
+        {
+            RequiredFlags = "w",
+            DestinationFlags = "w",
+        },
+        new("file versions F VERSION", (w, h) => Admin(h, "file", "grab", $"{D}/f", w.Version)) { RequiredFlags = "w" },
+        new("file purge F", (_, h) => Admin(h, "file", "purge", $"{D}/f", "0")) { RequiredFlags = "w" },
+        new("chmod F, D", (_, h) => new ChangeMode(h, D, 0x1c7)) { RequiredFlags = "m", Admin = true },
         new("chown F, D", (_, h) => new ChangeOwner(h, D, "1", "1", false))
         {
-            Here = "c",
+            RequiredFlags = "c",
             Owner = false,
             Admin = true,
             Sudoer = true,
         },
         new("acl --sys, attr set sys.acl", (_, h) => new EditAcl(h, D, "u:5=rwx", false, null))
         {
-            Here = "A",
+            RequiredFlags = "A",
             Owner = false,
             Sudoer = true,
         },
         new("attr set sys.…", (_, h) => Set(h, D, OwnershipRules.OwnerKey, "*"))
         {
-            Here = "X",
+            RequiredFlags = "X",
             Owner = false,
             Sudoer = true,
         },
         new("attr set sys.attr.link=T", (_, h) => Set(h, D, AttributeRules.LinkKey, T))
         {
-            Here = "AX",
+            RequiredFlags = "AX",
             Owner = false,
             Sudoer = true,
         },
@@ -113,8 +121,8 @@ public static class Operations
         },
         new("attr fold T", (_, h) => new FoldAttributes(h, T))
         {
-            Here = "",
-            There = "X",
+            RequiredFlags = "",
+            DestinationFlags = "X",
             Owner = false,
             Sudoer = true,
             Token = false,
@@ -122,15 +130,15 @@ public static class Operations
         },
         new("quota set -p D", (_, h) => Admin(h, "quota", "set", NoOptions.Add("u", "5").Add("v", "1").Add("p", D)))
         {
-            Here = "q",
+            RequiredFlags = "q",
             Owner = false,
             Admin = true,
             Sudoer = true,
         },
         new("quota rm -p T", (_, h) => Admin(h, "quota", "rm", NoOptions.Add("u", "5").Add("p", T)))
         {
-            Here = "",
-            There = "q",
+            RequiredFlags = "",
+            DestinationFlags = "q",
             Owner = false,
             Admin = true,
             Sudoer = true,
@@ -147,7 +155,7 @@ public static class Operations
             Owner = false,
             Token = false,
             Tree = false,
-            Also = Errno.Busy,
+            AlternativeError = Errno.Busy,
         },
         RootOnly("file adjustreplica F", (_, h) => new AdjustReplicas(h, $"{D}/f", false)),
         RootOnly("file verify F", (_, h) => new VerifyReplicas(h, $"{D}/f", null)),

@@ -236,10 +236,10 @@ public class OwnershipRulesTests
     {
         Set("sys.acl", "u:7:rwx");
         Set("sys.versioning", "3");
-        Assert.Equal(["sys.acl", "sys.versioning"], Made("d").Attributes.Keys);
-        Assert.Equal(["sys.acl"], Made(".sys.v#.f").Attributes.Keys);
+        Assert.Equal(["sys.acl", "sys.versioning"], MakeSubdirectory("d").Attributes.Keys);
+        Assert.Equal(["sys.acl"], MakeSubdirectory(".sys.v#.f").Attributes.Keys);
         Chmod(Caller.Root, Convert.ToUInt32("4777", 8));
-        Assert.Empty(Made("e").Attributes);
+        Assert.Empty(MakeSubdirectory("e").Attributes);
     }
 
     [Fact]
@@ -247,8 +247,8 @@ public class OwnershipRulesTests
     {
         Chmod(Caller.Root, 0x1ff);
         Set("sys.owner.auth", "sss:nobody-no-such-user,krb5:ann");
-        Assert.Equal(new Owner(7, 7), Made("a", Ann with { Auth = "sss:nobody" }).Owner);
-        Assert.Equal(new Owner(5, 5), Made("b", Ann with { Auth = "krb5:ann" }).Owner);
+        Assert.Equal(new Owner(7, 7), MakeSubdirectory("a", Ann with { Auth = "sss:nobody" }).Owner);
+        Assert.Equal(new Owner(5, 5), MakeSubdirectory("b", Ann with { Auth = "krb5:ann" }).Owner);
         Set("sys.owner.auth", "*");
         Assert.Equal(new Owner(5, 5), _dir.Open("g", 9, caller: Ann).Owner);
         Chmod(Caller.Root, 0x1c0);
@@ -310,7 +310,7 @@ public class OwnershipRulesTests
         Set("user.4", "more");
     }
 
-    private DirectoryRecord Made(string name, Caller? caller = null) =>
+    private DirectoryRecord MakeSubdirectory(string name, Caller? caller = null) =>
         _dir.Ask<ChildMade>(
             new MakeChild(DirectoryModel.Id, _dir.Call(caller), name, new DirectoryId((ulong)name[^1]), null)
         ).Seed;

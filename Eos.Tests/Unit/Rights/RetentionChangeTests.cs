@@ -14,7 +14,11 @@ public sealed class RetentionChangeTests
     [InlineData(true, 1999L, false)]
     [InlineData(false, 3000L, false)]
     [InlineData(true, null, false)]
-    public void A_compliance_retention_can_be_extended_but_not_shortened_weakened_or_removed(bool isCompliance, long? until, bool isAllowed)
+    public void A_compliance_retention_can_be_extended_but_not_shortened_weakened_or_removed(
+        bool isCompliance,
+        long? until,
+        bool isAllowed
+    )
     {
         var eos = new NamespaceInMemory();
         eos.Put("/eos/dev/f");

@@ -56,7 +56,7 @@ public sealed class RightsTableTests
     };
 
     /// <summary>The commands that owners can run, but that no macaroon activity or token scope allows.</summary>
-    private static readonly string[] ClosedToScopes =
+    private static readonly string[] NotAllowedByScopes =
     [
         "link(2) F",
         "link(2) F elsewhere",
@@ -144,15 +144,15 @@ public sealed class RightsTableTests
         var operation = Named(command);
         if (operation.IsOpen)
             return;
-        if (operation.Here is not { } here)
+        if (operation.RequiredFlags is not { } here)
         {
             Try(operation, false, new RightsWorld(Flags, Flags), w => w.As(Stranger));
             return;
         }
-        Try(operation, true, new RightsWorld(here, operation.There), w => w.As(Stranger));
+        Try(operation, true, new RightsWorld(here, operation.DestinationFlags), w => w.As(Stranger));
         foreach (var missing in here)
             Try(operation, false, new RightsWorld(Without(missing), Flags), w => w.As(Stranger));
-        foreach (var missing in operation.There)
+        foreach (var missing in operation.DestinationFlags)
             Try(operation, false, new RightsWorld(Flags, Without(missing)), w => w.As(Stranger));
     }
 
@@ -169,9 +169,9 @@ public sealed class RightsTableTests
 
         string[] others = [D + "/sub/deep/", "/eos/dev/other/"];
         Try(operation, false, new RightsWorld(Flags, Flags, 0x1ff), w => w.Bearer(Flags, true, others), closed);
-        if (operation.There.Length > 0)
+        if (operation.DestinationFlags.Length > 0)
             Try(operation, false, new RightsWorld(Flags, Flags, 0x1ff), w => w.Bearer(Flags, true, D + "/"), closed);
-        foreach (var missing in operation.Here ?? "")
+        foreach (var missing in operation.RequiredFlags ?? "")
             Try(operation, false, new RightsWorld(mode: 0x1ff), w =>
                 w.Bearer(Without(missing), true, D + "/", T + "/")
             );
@@ -182,7 +182,7 @@ public sealed class RightsTableTests
     public void Every_authentication_method_grants_the_permissions_of_its_user(string command)
     {
         var operation = Named(command);
-        foreach (var way in Logins.Whole)
+        foreach (var way in Logins.FullAccessMethods)
         {
             Try(operation, operation.Owner, new RightsWorld(), w => Logins.By(way, w, Owner));
             Try(operation, operation.IsOpen, new RightsWorld(), w => Logins.By(way, w, Stranger));
@@ -194,11 +194,15 @@ public sealed class RightsTableTests
     public void Macaroons_and_OAuth2_tokens_only_restrict_the_permissions_of_their_user(string command)
     {
         var operation = Named(command);
-        var isScoped = operation.Owner && !ClosedToScopes.Contains(command);
+        var isScoped = operation.Owner && !NotAllowedByScopes.Contains(command);
         const Errno closed = Errno.AccessDenied;
         foreach (var bearer in new[] { Logins.WithMacaroon, Logins.WithIssuersToken })
         {
-            var refused = operation with { Refused = Errno.NotPermitted, Also = operation.Also ?? closed };
+            var refused = operation with
+            {
+                Refused = Errno.NotPermitted,
+                AlternativeError = operation.AlternativeError ?? closed,
+            };
             Try(refused, isScoped, new RightsWorld(), w => bearer(w, Owner, "/eos/dev"), closed);
             Try(refused, operation.IsOpen, new RightsWorld(), w => bearer(w, Stranger, "/eos/dev"), closed);
             Try(refused, operation.IsOpen, new RightsWorld(), w => bearer(w, Owner, D + "/sub/deep"), closed);
@@ -268,7 +272,7 @@ public sealed class RightsTableTests
             Assert.True(why == Errno.None, $"{what}: {answer}");
             return;
         }
-        var isRight = why == operation.Refused || why == operation.Also || why == other;
+        var isRight = why == operation.Refused || why == operation.AlternativeError || why == other;
         Assert.True(isRight && why != Errno.None, $"{what}: {answer}");
         Assert.Equal(string.Join('\n', before), string.Join('\n', world.Snapshot()));
     }

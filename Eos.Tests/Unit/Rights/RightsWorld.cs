@@ -61,7 +61,7 @@ public sealed class RightsWorld
         )
             Assert.IsType<DirectoryInformation>(Eos.Do(h => new Inform(h, path)));
         Eos.Now += TimeSpan.FromSeconds(2);
-        Eos.ForgetWays();
+        Eos.ClearPathCache();
     }
 
     public NamespaceInMemory Eos { get; } = new();
@@ -105,11 +105,11 @@ public sealed class RightsWorld
     /// <summary>Returns the metadata of all directories and entries, and the instance configuration, as text.</summary>
     public ImmutableArray<string> Snapshot() =>
         [
-            .. Eos.Tree("", DirectoryId.Root).Where(e => e.IsDirectory).SelectMany(e => Described(e.Path)),
+            .. Eos.Tree("", DirectoryId.Root).Where(e => e.IsDirectory).SelectMany(e => Describe(e.Path)),
             .. Eos.Instance.State.Sections.SelectMany(s => s.Value.Select(row => $"{s.Key} {row.Key}={row.Value}")),
         ];
 
-    private IEnumerable<string> Described(string path)
+    private IEnumerable<string> Describe(string path)
     {
         var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         var at = names.Aggregate(DirectoryId.Root, (id, name) => ((ChildEntry)Eos.State(id).Entries.Find(name)!).Id);
@@ -118,11 +118,11 @@ public sealed class RightsWorld
         yield return $"{path}/ {self.Owner} {self.Mode} {Text(self.Attributes)} {self.IsQuotaNode}";
         foreach (var entry in Eos.State(at).Entries.All)
             yield return entry is FileEntry { File: var file }
-                ? $"{path}/{entry.Name} {Described(file)}"
+                ? $"{path}/{entry.Name} {Describe(file)}"
                 : $"{path}/{entry.Name}";
     }
 
-    private static string Described(FileRecord f) =>
+    private static string Describe(FileRecord f) =>
         $"{f.Id} {f.Owner} {f.Mode} {f.Content.Layout} {f.Content.Locations.Length} {f.Times.Changed} "
         + $"{Text(f.Attributes)}";
 

@@ -68,7 +68,7 @@ public sealed class ScopeTests
         _world.Eos.Must(h => new MakeLink(h, $"{D}/way", "sub", false), Owner);
         var bearer = Logins.WithScopes(_world, Owner, "storage.create:/dev/d storage.read:/dev/d/sub");
 
-        Assert.Equal(Errno.AccessDenied, Why(new Rename(bearer, $"{D}/two", $"{D}/{directory}/two", false)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new Rename(bearer, $"{D}/two", $"{D}/{directory}/two", false)));
     }
 
     [Fact]
@@ -76,8 +76,8 @@ public sealed class ScopeTests
     {
         Head Next() => Logins.WithScopes(_world, Owner, "storage.modify:/dev/d/x/");
 
-        Assert.Equal(Errno.AccessDenied, Why(new OpenWrite(Next(), $"{D}/x", 1, true, null)));
-        Assert.Equal(Errno.AccessDenied, Why(new TouchFile(Next(), $"{D}/x", true, false)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new OpenWrite(Next(), $"{D}/x", 1, true, null)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new TouchFile(Next(), $"{D}/x", true, false)));
         Assert.IsType<Done>(_world.Eos.Do(new MakeDirectory(Next(), $"{D}/x", false, null)));
         Assert.IsType<Done>(_world.Eos.Do(new RemoveDirectory(Next(), $"{D}/x")));
         Assert.IsType<Done>(_world.Eos.Do(new MakeDirectory(Next(), $"{D}/x", false, null)));
@@ -88,7 +88,7 @@ public sealed class ScopeTests
     public void A_directory_is_renamed_with_storage_modify_or_MANAGE_but_not_with_storage_create()
     {
         var creates = Logins.WithScopes(_world, Owner, "storage.create:/dev/d");
-        Assert.Equal(Errno.AccessDenied, Why(new Rename(creates, $"{D}/sub", $"{D}/a", false)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new Rename(creates, $"{D}/sub", $"{D}/a", false)));
 
         var modifies = Logins.WithScopes(_world, Owner, "storage.modify:/dev/d");
         Assert.IsType<Done>(_world.Eos.Do(new Rename(modifies, $"{D}/sub", $"{D}/a", false)));
@@ -104,9 +104,9 @@ public sealed class ScopeTests
 
         Assert.IsType<Done>(_world.Eos.Do(new MakeDirectory(Next(), $"{D}/a/b", true, null)));
         Assert.IsType<Status>(_world.Eos.Do(new Stat(Next(), $"{D}/a")));
-        Assert.Equal(Errno.AccessDenied, Why(new MakeDirectory(Next(), $"{D}/a/c", true, null)));
-        Assert.Equal(Errno.AccessDenied, Why(new List(Next(), $"{D}/a/b", "", false)));
-        Assert.Equal(Errno.AccessDenied, Why(new RemoveDirectory(Next(), $"{D}/a/b")));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new MakeDirectory(Next(), $"{D}/a/c", true, null)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new List(Next(), $"{D}/a/b", "", false)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new RemoveDirectory(Next(), $"{D}/a/b")));
     }
 
     [Fact]
@@ -117,9 +117,9 @@ public sealed class ScopeTests
         var narrowed = Macaroon.Parse(text)!.With($"path:{D}/sub/out/two").Write();
 
         foreach (var macaroon in new[] { text, narrowed })
-            Assert.Equal(Errno.AccessDenied, Why(new OpenRead(Bearer(_world, macaroon), $"{D}/sub/out/two")));
+            Assert.Equal(Errno.AccessDenied, ErrnoOf(new OpenRead(Bearer(_world, macaroon), $"{D}/sub/out/two")));
         var mixed = Logins.WithScopes(_world, Owner, "storage.create:/dev/d storage.modify:/dev/d/sub");
-        Assert.Equal(Errno.AccessDenied, Why(new OpenWrite(mixed, $"{D}/sub/out/two", 1, true, null)));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new OpenWrite(mixed, $"{D}/sub/out/two", 1, true, null)));
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class ScopeTests
         var text = Logins.Macaroon(_world, Owner, $"{T}/link/new");
 
         Assert.IsType<Redirect>(_world.Eos.Do(new OpenWrite(Bearer(_world, text), $"{T}/link/new", 1, true, null)));
-        Assert.Equal(Errno.AccessDenied, Why(new OpenRead(Bearer(_world, text), $"{T}/link/g")));
+        Assert.Equal(Errno.AccessDenied, ErrnoOf(new OpenRead(Bearer(_world, text), $"{T}/link/g")));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class ScopeTests
         var text = Logins.Macaroon(_world, Sudoer, "/");
         var head = Bearer(_world, text);
         foreach (var (noun, verb) in new[] { ("macaroon", ""), ("token", ""), ("password", "ls"), ("vid", "ls") })
-            Assert.Equal(Errno.NotPermitted, Why(new Administer(Bearer(_world, text), noun, verb, [D], NoOptions)));
+            Assert.Equal(Errno.NotPermitted, ErrnoOf(new Administer(Bearer(_world, text), noun, verb, [D], NoOptions)));
 
         Assert.False(Identify(head.Claim).Who.IsSudoer);
         Assert.Equal(Errno.NotPermitted, Identify(head.Claim with { RoleUid = Owner }).Refusal?.Why);
@@ -185,8 +185,8 @@ public sealed class ScopeTests
         foreach (var wrong in new[] { $"{Stranger}:{password}", claim.Login + "0", password })
             Assert.Equal(Errno.AccessDenied, Identify(claim with { Login = wrong }).Refusal?.Why);
         var byPassword = new Administer(Logins.AtEndpoint(_world, claim), "password", "ls", [], NoOptions);
-        Assert.Equal(Errno.NotPermitted, Why(byPassword));
-        Assert.Equal(Errno.NoEntry, Why(Removal(Stranger)));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(byPassword));
+        Assert.Equal(Errno.NoEntry, ErrnoOf(Removal(Stranger)));
         Assert.IsType<Report>(_world.Eos.Do(Removal(Owner)));
         Assert.Equal(Errno.AccessDenied, Identify(claim).Refusal?.Why);
     }
@@ -198,9 +198,9 @@ public sealed class ScopeTests
             Logins.By("password", _world, Owner);
         var options = NoOptions.Add("id", new string('0', 12)).Add("digest", new string('0', 64));
 
-        Assert.Equal(Errno.QuotaExceeded, Why(new Administer(_world.As(Owner), "password", "new", ["x"], options)));
+        Assert.Equal(Errno.QuotaExceeded, ErrnoOf(new Administer(_world.As(Owner), "password", "new", ["x"], options)));
         var forOther = new Administer(_world.As(Sudoer), "password", "new", ["x"], options.Add("user", "8"));
-        Assert.Equal(Errno.NotPermitted, Why(forOther));
+        Assert.Equal(Errno.NotPermitted, ErrnoOf(forOther));
         var listed = _world.Eos.Do(new Administer(_world.As(Stranger), "password", "ls", [], NoOptions));
         Assert.Empty(Assert.IsType<Report>(listed).Records);
     }
@@ -224,7 +224,7 @@ public sealed class ScopeTests
     private static Head Bearer(RightsWorld world, string text) =>
         Logins.AtEndpoint(world, Claim.Nobody with { Token = text });
 
-    private Errno Why(IRequest request) => Assert.IsType<Refused>(_world.Eos.Do(request)).Why;
+    private Errno ErrnoOf(IRequest request) => Assert.IsType<Refused>(_world.Eos.Do(request)).Why;
 
     private Mapped Identify(Claim claim)
     {

@@ -136,7 +136,8 @@ public sealed class ObjectRoleTests
     }
 
     [Fact]
-    public void Paging_lists_each_version_once_even_if_listed_versions_are_removed_between_pages() => Seeds.ForAll(30, random =>
+    public void Paging_lists_each_version_once_even_if_listed_versions_are_removed_between_pages() =>
+        Seeds.ForAll(30, random =>
         {
             var bucket = new BucketInMemory { Versioning = BucketVersioning.Enabled };
             for (var i = 0; i < 12; i++)

@@ -21,7 +21,7 @@ public sealed class DeletionPauseTests
 
     private NamespaceInMemory Memory => _bucket.Eos;
 
-    private JobStart JobStart => new(Memory.Head(), Memory.Facts, JobTerms.OfCommand);
+    private JobStart JobStart => new(Memory.Head(), Memory.Facts, JobOptions.OfCommand);
 
     [Theory]
     [InlineData(true)]

@@ -25,7 +25,11 @@ public sealed class EndpointTests
         """{"state":"starting","parts":{"master":"here"}}""",
         EndpointStanding.Offline
     )]
-    public async Task The_HTTP_response_determines_the_endpoint_status(string status, string page, EndpointStanding expected) =>
+    public async Task The_HTTP_response_determines_the_endpoint_status(
+        string status,
+        string page,
+        EndpointStanding expected
+    ) =>
         Assert.Equal(
             expected,
             await AskAsync(

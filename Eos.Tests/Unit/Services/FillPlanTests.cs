@@ -39,7 +39,7 @@ public sealed class FillPlanTests
             }
 
             Assert.All(plan.Levels, level => Assert.InRange(level.Filled, mean - Threshold, mean + Threshold));
-            Assert.DoesNotContain(levels, level => plan.Gives(level.Name));
+            Assert.DoesNotContain(levels, level => plan.IsSource(level.Name));
         }
 
         Assert.InRange(moved / needed, 1, 1.2);
@@ -50,11 +50,11 @@ public sealed class FillPlanTests
     {
         var plan = FillPlan.Around([new FillLevel("a", 30, 100), new FillLevel("b", 10, 100)], Threshold, Threshold);
 
-        Assert.Null(plan.Book("a", 20, _ => true));
-        Assert.Equal("b", plan.Book("a", 10, _ => true));
-        Assert.False(plan.Gives("a"));
+        Assert.Null(plan.Reserve("a", 20, _ => true));
+        Assert.Equal("b", plan.Reserve("a", 10, _ => true));
+        Assert.False(plan.IsSource("a"));
         plan.Cancel("a", "b", 10);
-        Assert.True(plan.Gives("a"));
+        Assert.True(plan.IsSource("a"));
     }
 
     /// <summary>Runs one round with files of up to 1% of a filesystem, and returns the bytes moved.</summary>
@@ -63,10 +63,10 @@ public sealed class FillPlanTests
         var moved = 0.0;
         foreach (var name in plan.Levels.Select(level => level.Name).ToList())
         {
-            for (var files = 0; files < 200 && plan.Gives(name); files++)
+            for (var files = 0; files < 200 && plan.IsSource(name); files++)
             {
                 var bytes = Capacity / 100 * random.NextDouble();
-                moved += plan.Book(name, bytes, _ => true) is null ? 0 : bytes;
+                moved += plan.Reserve(name, bytes, _ => true) is null ? 0 : bytes;
             }
         }
 

@@ -23,7 +23,13 @@ public sealed class HealthRulesTests
     [InlineData(6, 2, "aaabbc", 0, 2)]
     [InlineData(6, 2, "abcdef", 2, 2)]
     [InlineData(6, 2, "abc", 0, 0)]
-    public void Fault_tolerance_assumes_that_the_nodes_with_the_most_copies_fail_first(int stripes, int parities, string on, int nodes, int disks)
+    public void Fault_tolerance_assumes_that_the_nodes_with_the_most_copies_fail_first(
+        int stripes,
+        int parities,
+        string on,
+        int nodes,
+        int disks
+    )
     {
         var layout = new LayoutChoice(parities > 0 ? LayoutType.Raid6 : LayoutType.Replica, stripes, default, 0, "")
         {
@@ -35,7 +41,7 @@ public sealed class HealthRulesTests
 
     [Fact]
     public void Three_healthy_voters_tolerate_one_failure() =>
-        Assert.Equal(("", 1), Judge(Roster(Info(1) with { Voters = Voters }, Info(2), Info(3))));
+        Assert.Equal(("", 1), Evaluate(Roster(Info(1) with { Voters = Voters }, Info(2), Info(3))));
 
     [Theory]
     [InlineData(Voters)]
@@ -43,14 +49,14 @@ public sealed class HealthRulesTests
     public void A_dead_voter_causes_a_warning_even_if_its_node_is_not_in_the_roster(string namedByLeader) =>
         Assert.Equal(
             ("voter h3:1 is missing from the metadata store", 0),
-            Judge(Roster(Info(1) with { Voters = namedByLeader }, Info(2)))
+            Evaluate(Roster(Info(1) with { Voters = namedByLeader }, Info(2)))
         );
 
     [Fact]
     public void A_running_voter_that_the_leader_cannot_reach_causes_a_warning() =>
         Assert.Equal(
             ("voter node2 is missing from the metadata store", 0),
-            Judge(Roster(Info(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Info(2), Info(3)))
+            Evaluate(Roster(Info(1) with { Voters = Voters, UnreachedVoters = "h2:1" }, Info(2), Info(3)))
         );
 
     [Fact]
@@ -60,7 +66,7 @@ public sealed class HealthRulesTests
 
         Assert.Equal(
             ("the metadata member on node2 is not well: its disk is full", 0),
-            Judge(Roster(Info(1), info, Info(3)))
+            Evaluate(Roster(Info(1), info, Info(3)))
         );
     }
 
@@ -116,21 +122,21 @@ public sealed class HealthRulesTests
 
         Assert.Equal(
             "node h4:1 is away",
-            Judge(roster with { NodeInfos = roster.NodeInfos.Add(Info(4) with { Name = "node1" }) }).Problems
+            Evaluate(roster with { NodeInfos = roster.NodeInfos.Add(Info(4) with { Name = "node1" }) }).Problems
         );
     }
 
     private static NodeInfo Info(int n) =>
-        new(new($"h{n}:1", n), $"node{n}", "1", Levels.OfThisBuild) { DataPlace = $"node{n}:8001" };
+        new(new($"h{n}:1", n), $"node{n}", "1", Levels.Current) { DataAddress = $"node{n}:8001" };
 
     private static RosterState Roster(params NodeInfo[] infos) =>
         new(1, [.. infos], [.. infos.Select(info => info.Node)])
         {
             Members = [.. Voters.Split(' ')],
-            Gateways = [.. infos.Select(info => info.Place)],
+            Gateways = [.. infos.Select(info => info.Address)],
         };
 
-    private static (string Problems, int Nodes) Judge(RosterState roster) =>
+    private static (string Problems, int Nodes) Evaluate(RosterState roster) =>
         (
             string.Join("; ", MemberHealthRules.Problems(roster).Select(problem => problem.Text)),
             MemberHealthRules.NodeTolerance(roster)

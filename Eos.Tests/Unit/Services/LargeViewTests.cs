@@ -59,14 +59,14 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
         }
     }
 
-    private static IService[] Services() => ServiceTable.OfFiles(TimeSpan.FromSeconds(30));
+    private static IService[] Services() => ServiceTable.IndexedFileServices(TimeSpan.FromSeconds(30));
 
     /// <summary>Measures the CPU time and allocations of one tick of a service.</summary>
-    private static (TimeSpan Time, long Bytes) Measure(IService service, ServiceFacts facts)
+    private static (TimeSpan Time, long Bytes) Measure(IService service, ServiceContext facts)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         var start = ThreadCpuTime();
-        service.Width(facts);
+        service.MaxConcurrency(facts);
         _ = service.Sources(facts).ToList();
         service.Revise(facts);
         return (ThreadCpuTime() - start, GC.GetAllocatedBytesForCurrentThread() - before);
@@ -86,7 +86,7 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
 
     private static IService Create(string name) => Services().Single(service => service.Name == name);
 
-    private static ServiceFacts FactsWith(string[] switches, bool hasTrouble)
+    private static ServiceContext FactsWith(string[] switches, bool hasTrouble)
     {
         var now = SystemClock.Instance.Now;
         var reports = Enumerable.Range(0, Filesystems).Select(fs => ReportOf(fs, now)).ToList();
@@ -109,9 +109,9 @@ public sealed partial class LargeViewTests(ITestOutputHelper output)
         var view = reports.Aggregate(ViewState.Empty.Apply(ViewConfiguration.Parse(instance)), (some, report) =>
             some.Apply(report, now)
         );
-        var places = new Places(view, now, TimeSpan.FromMinutes(1), ImmutableHashSet<FsId>.Empty);
+        var places = new LocationEvaluator(view, now, TimeSpan.FromMinutes(1), ImmutableHashSet<FsId>.Empty);
         var settings = ServiceSettings.From(new Settings(Settings.Reference, "eos.services"));
-        return new ServiceFacts(places, instance, [.. dead.Select(fs => fs.Id)], settings);
+        return new ServiceContext(places, instance, [.. dead.Select(fs => fs.Id)], settings);
 
         List<FstProtocol.FsIdentity> OnNode(string node) =>
             [.. reports.Select(report => report.Identity).Where(fs => hasTrouble && fs.Node == $"{node}:8001")];

@@ -37,7 +37,7 @@ public sealed class LruRulesTests
 
         Assert.Equal(
             expires,
-            policy.Expiries.Any(rule => rule.Fits(new FileEntry(name, file), Instant.Epoch + TimeSpan.FromHours(2)))
+            policy.Expiries.Any(rule => rule.Matches(new FileEntry(name, file), Instant.Epoch + TimeSpan.FromHours(2)))
         );
     }
 }

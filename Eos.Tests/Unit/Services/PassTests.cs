@@ -37,10 +37,10 @@ public sealed class PassTests
     public void The_next_pass_waits_only_for_the_interval_if_the_set_of_filesystems_changed(bool isDuringThePass)
     {
         if (isDuringThePass)
-            _pass.EndRest();
+            _pass.CancelBackoff();
         _pass.End(At(10));
         if (!isDuringThePass)
-            _pass.EndRest();
+            _pass.CancelBackoff();
 
         Assert.Equal((false, true), (_pass.IsDue(At(14)), _pass.IsDue(At(15))));
         _pass.Begin(At(15));

@@ -26,9 +26,13 @@ public sealed class RepairPlanTests
     [InlineData("ggggba", "Degraded", "Repair 5")]
     [InlineData("gggadd", "Offline", "Stuck NetworkUnreachable")]
     [InlineData("gggddd", "Lost", "Stuck InputOutput")]
-    public void The_locations_of_a_file_determine_its_state_and_the_next_repair_step(string letters, string state, string step)
+    public void The_locations_of_a_file_determine_its_state_and_the_next_repair_step(
+        string letters,
+        string state,
+        string step
+    )
     {
-        var health = Judge(
+        var health = EvaluateHealth(
             letters.Length < 4 ? Two : Raid6,
             [.. letters.Select((letter, i) => PlaceOf(letter, i + 1))]
         );
@@ -39,7 +43,7 @@ public sealed class RepairPlanTests
     [Fact]
     public void A_duplicate_stripe_counts_once_and_the_extra_copy_is_dropped()
     {
-        var health = Judge(
+        var health = EvaluateHealth(
             Raid6,
             [.. Enumerable.Range(1, 6).Select(fs => PlaceOf('g', fs) with { Stripe = Math.Min(fs, 5) })]
         );
@@ -52,8 +56,11 @@ public sealed class RepairPlanTests
     {
         var (one, two, three) = (PlaceOf('g', 1), PlaceOf('g', 2), PlaceOf('g', 3) with { Filled = 0.9 });
 
-        Assert.Equal(two.Fs, Assert.Single(Judge(Two, [one, two with { Node = one.Node }, three]).Surplus).Fs);
-        Assert.Equal(one.Fs, Assert.Single(Judge(Two, [one with { IsDraining = true }, two, three]).Surplus).Fs);
+        Assert.Equal(two.Fs, Assert.Single(EvaluateHealth(Two, [one, two with { Node = one.Node }, three]).Surplus).Fs);
+        Assert.Equal(
+            one.Fs,
+            Assert.Single(EvaluateHealth(Two, [one with { IsDraining = true }, two, three]).Surplus).Fs
+        );
     }
 
     [Fact]
@@ -76,13 +83,13 @@ public sealed class RepairPlanTests
     }
 
     /// <summary>Applies the next repair step. Returns false if there is no further step.</summary>
-    private static bool Apply(LayoutId layout, List<FilePlace> places, FsId? leaves, int filesystems)
+    private static bool Apply(LayoutId layout, List<CopyLocation> places, FsId? leaves, int filesystems)
     {
-        var before = Judge(layout, places);
+        var before = EvaluateHealth(layout, places);
         var step = RepairPlan.Next(
             Question(before, filesystems) with
             {
-                Leaves = leaves,
+                MoveOff = leaves,
                 Excluded = leaves is { } left ? [left] : [],
             }
         );
@@ -97,15 +104,15 @@ public sealed class RepairPlanTests
         else if (step is RepairStep.Drop drop)
             Assert.True(places.RemoveAll(place => place.Fs == drop.Fs) == 1 && before.Good.Length == layout.Stripes);
 
-        Assert.True(Judge(layout, places).Good.Length >= before.Good.Length, $"{step} lowers the good copies");
+        Assert.True(EvaluateHealth(layout, places).Good.Length >= before.Good.Length, $"{step} lowers the good copies");
         Assert.True(!layout.IsCoded || places.Count <= layout.Stripes, $"{step} gives more stripes than there are");
         return step is not (RepairStep.None or RepairStep.Stuck);
     }
 
-    private static FileHealth Judge(LayoutId layout, IReadOnlyCollection<FilePlace> places) =>
-        ReplicaHealth.Judge(new Content(1000, Checksum.None, layout, [.. places.Select(place => place.Fs)]), places);
+    private static FileHealth EvaluateHealth(LayoutId layout, IReadOnlyCollection<CopyLocation> places) =>
+        ReplicaHealth.Classify(new Content(1000, Checksum.None, layout, [.. places.Select(place => place.Fs)]), places);
 
-    private static FilePlace PlaceOf(char letter, int fs) =>
+    private static CopyLocation PlaceOf(char letter, int fs) =>
         new(
             new FsId((uint)fs),
             letter switch
@@ -122,7 +129,7 @@ public sealed class RepairPlanTests
             Fault = letter == 'b' ? CopyFault.Missing : CopyFault.None,
         };
 
-    private static RepairQuestion Question(FileHealth health, int filesystems) =>
+    private static RepairContext Question(FileHealth health, int filesystems) =>
         new(
             health,
             1000,

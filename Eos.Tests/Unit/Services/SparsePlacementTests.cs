@@ -41,9 +41,9 @@ public sealed class SparsePlacementTests
 
         Refusal? Drain()
         {
-            var job = new RepairJob(item, new JobStart(_eos.Head(), _eos.Facts, JobTerms.OfCommand))
+            var job = new RepairJob(item, new JobStart(_eos.Head(), _eos.Facts, JobOptions.OfCommand))
             {
-                Leaves = Source,
+                DrainedFilesystem = Source,
             };
             return JobResult.Of(_eos.Do(job.RunAsync)).Failure;
         }

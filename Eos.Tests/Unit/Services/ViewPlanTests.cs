@@ -29,7 +29,11 @@ public sealed class ViewPlanTests
     [InlineData("engine=minmax min_threshold=30 max_threshold=40", "default.0 default.1", "default.2")]
     [InlineData("engine=freespace", "default.1 default.2", "default.0")]
     [InlineData("engine=freespace blocklist=default.0", "default.2", "default.1")]
-    public void The_group_balancer_engine_determines_the_source_and_target_groups(string keys, string over, string under)
+    public void The_group_balancer_engine_determines_the_source_and_target_groups(
+        string keys,
+        string over,
+        string under
+    )
     {
         foreach (var key in keys.Split(' '))
             Administer("space", "default", $"space.groupbalancer.{key}");
@@ -69,8 +73,8 @@ public sealed class ViewPlanTests
         _eos.Now += later;
         Report(openForWrite);
         var settings = ServiceSettings.From(new Settings(Eos.Kernel.Settings.Reference, "eos.services"));
-        var facts = new ServiceFacts(_eos.Facts.Places, _eos.Instance.State, [], settings);
-        facts = facts with { AwaySince = facts.AwaySince.Add(First, _eos.Now) };
+        var facts = new ServiceContext(_eos.Facts.Places, _eos.Instance.State, [], settings);
+        facts = facts with { OfflineSince = facts.OfflineSince.Add(First, _eos.Now) };
         foreach (var source in _drain.Sources(facts).Where(_ => findsNothing))
             source.Ended!(default);
 

@@ -60,7 +60,10 @@ public sealed class WorstCaseToleranceTests
     [InlineData(FstProtocol.ConfigStatus.DrainDead, "0")]
     [InlineData(FstProtocol.ConfigStatus.Off, "0")]
     [InlineData(FstProtocol.ConfigStatus.Drain, "1")]
-    public void A_disk_that_stops_serving_reads_lowers_the_tolerance_immediately(FstProtocol.ConfigStatus status, string tolerated)
+    public void A_disk_that_stops_serving_reads_lowers_the_tolerance_immediately(
+        FstProtocol.ConfigStatus status,
+        string tolerated
+    )
     {
         ChangeReport(Holder, report => report with { Status = status });
 
@@ -115,7 +118,7 @@ public sealed class WorstCaseToleranceTests
     [Fact]
     public void An_offline_node_lowers_the_tolerance_before_its_disks_are_marked_offline()
     {
-        var node = new NodeInfo(new("h:1", 1), "node", "1", Levels.OfThisBuild) { DataPlace = $"node{Holder}:8001" };
+        var node = new NodeInfo(new("h:1", 1), "node", "1", Levels.Current) { DataAddress = $"node{Holder}:8001" };
         var report = new HealthReport(default, [], []) { Places = _eos.Facts.Places, Roster = new(1, [node], []) };
 
         var tolerance = _eos.Do(context => WorstCaseTolerance.ReadAsync(context, report, new FaultTolerance(2, 2)));

@@ -92,7 +92,7 @@ public sealed class NodeCheckTests : IDisposable
         var again = await SetUpAsync();
         Assert.Equal(
             ("host1", "host1.example.org"),
-            (again.Name, NodeConfig.Remembered(again).GetString("eos.node.host"))
+            (again.Name, NodeConfig.GivenOrSaved(again).GetString("eos.node.host"))
         );
         await Assert.ThrowsAsync<ConfigurationException>(() => SetUpAsync("--host", "host2"));
         var token = $"{JoinToken.Create("127.0.0.1:1")}";

@@ -22,7 +22,7 @@ public sealed class RenamedSettingsTests : IDisposable
     public void A_former_name_is_accepted_and_its_value_is_used(string former)
     {
         var config = ConfigurationFactory.ParseString($"{former} = 77");
-        Assert.Empty(SettingKeys.Mistakes(config));
+        Assert.Empty(SettingKeys.FindErrors(config));
         var settings = new Settings(config.WithFallback(Settings.Reference), "eos");
         Assert.Equal(77, settings.Int(RenamedSettings.CurrentName(former)["eos.".Length..]));
     }
@@ -45,7 +45,7 @@ public sealed class RenamedSettingsTests : IDisposable
             "--set",
             $"eos.node.{onCommandLine}=2 m",
         ]);
-        Assert.Empty(SettingsCheck.Mistakes(options));
+        Assert.Empty(SettingsCheck.FindErrors(options));
         Assert.Equal(
             TimeSpan.FromMinutes(2),
             new Settings(NodeConfig.Given(options), "eos.node").Duration("token-ttl")

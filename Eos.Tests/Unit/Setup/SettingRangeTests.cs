@@ -43,7 +43,7 @@ public sealed class SettingRangeTests
     public void An_error_gives_the_key_the_rule_and_the_value(string key, string value, string rule) =>
         Assert.Equal(
             $"{key} must be {rule}",
-            Assert.Single(SettingsCheck.OfValues(ConfigurationFactory.ParseString($"{key} = {value}"), null))
+            Assert.Single(SettingsCheck.FindValueErrors(ConfigurationFactory.ParseString($"{key} = {value}"), null))
         );
 
     private static Settings Read(string value) => new(ConfigurationFactory.ParseString($"my.key = {value}"), "my");

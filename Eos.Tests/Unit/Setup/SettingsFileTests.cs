@@ -135,12 +135,18 @@ public sealed class SettingsFileTests : IDisposable
     {
         Assert.Contains("the nearest is eos.fst.headroom", Assert.Single(Mistakes("--set", "eos.fst.headrom=1G")));
         Assert.Contains("no key", Assert.Single(Mistakes("--set", "eos{=1")));
-        Assert.Equal(["/a b", "/c"], NodeConfig.Pair("eos.node.disks=/a b, /c").GetStringList("eos.node.disks"));
-        Assert.Equal(["/a", "/c"], NodeConfig.Pair("eos.node.disks=[\"/a\",\"/c\"]").GetStringList("eos.node.disks"));
+        Assert.Equal(
+            ["/a b", "/c"],
+            NodeConfig.ParseOverride("eos.node.disks=/a b, /c").GetStringList("eos.node.disks")
+        );
+        Assert.Equal(
+            ["/a", "/c"],
+            NodeConfig.ParseOverride("eos.node.disks=[\"/a\",\"/c\"]").GetStringList("eos.node.disks")
+        );
     }
 
     private IReadOnlyList<string> Mistakes(params string[] options) =>
-        SettingsCheck.Mistakes(HostOptions.Parse(["--data", _folder.Of("data"), .. options]));
+        SettingsCheck.FindErrors(HostOptions.Parse(["--data", _folder.Of("data"), .. options]));
 
     private Config Read(string text)
     {

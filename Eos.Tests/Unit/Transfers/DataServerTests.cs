@@ -13,12 +13,15 @@ public sealed class DataServerTests : IDisposable
     private static readonly byte[] Bytes = HttpFiles.Bytes(7, 3 << 20);
     private readonly TemporaryFolder _folder = new();
     private readonly PeersInMemory _peers = new();
-    private readonly PlayedGate[] _gates;
+    private readonly FakeFilesystemGate[] _gates;
     private readonly DataServer _head;
 
     public DataServerTests()
     {
-        _gates = [.. new uint[] { 1, 2 }.Select(id => new PlayedGate(new FolderDisk(_folder.Of($"disk{id}")), id))];
+        _gates =
+        [
+            .. new uint[] { 1, 2 }.Select(id => new FakeFilesystemGate(new FolderDisk(_folder.Of($"disk{id}")), id)),
+        ];
         foreach (var gate in _gates)
             _peers.Add(gate.Id, ServerOf(gate));
         _head = ServerOf(_gates[0]);
@@ -271,7 +274,7 @@ public sealed class DataServerTests : IDisposable
         return refusal is null ? await writer.CloseAsync(default) : new TransferOutcome<ReplicaRecord>(null, refusal);
     }
 
-    private DataServer ServerOf(PlayedGate gate) =>
+    private DataServer ServerOf(FakeFilesystemGate gate) =>
         new(
             new DataServerParts(id => id == gate.Id ? gate : null, () => Keys, _peers, SystemClock.Instance, _ => { }),
             DataPort.Settings.Transfers

@@ -17,7 +17,7 @@ public sealed class RestorerTests : IDisposable
     private static readonly byte[] Bytes = HttpFiles.Bytes(1, 1000);
     private readonly TemporaryFolder _folder = new();
     private readonly PeerPort _peers = new(Eventually.Timeout);
-    private readonly SimDisk _medium = new(new Chances(1), SystemClock.Instance);
+    private readonly SimDisk _medium = new(new SimRandom(1), SystemClock.Instance);
 
     public void Dispose()
     {
@@ -35,7 +35,7 @@ public sealed class RestorerTests : IDisposable
         using var stored = await source.Client.PutAsync(DataPort.Url(written), new ByteArrayContent(Bytes));
         var sparse = Update(source.Gate.Disk, source.ToRead(written), (40 * Block) + tail, at: 20 * Block);
         var disk = new FolderDisk(_folder.Of("target"));
-        var restorer = new Restorer(new PlayedGate(disk, 2), _peers);
+        var restorer = new Restorer(new FakeFilesystemGate(disk, 2), _peers);
 
         await restorer.MakeAsync(JobFor(sparse, position: -1), ReplicaFault.Missing);
 
@@ -57,10 +57,10 @@ public sealed class RestorerTests : IDisposable
         var full = await Assert.ThrowsAsync<EosException>(() => restorer.MakeAsync(JobFor(sparse, -1), null));
         Assert.Equal(Errno.NoSpace, full.Why);
 
-        _medium.Leave(3 * Block);
+        _medium.LimitFreeSpace(3 * Block);
         await restorer.MakeAsync(JobFor(sparse, -1), null);
 
-        var verdict = await restorer.JudgeAsync(sparse, whole: true, rate: 0, CancellationToken.None);
+        var verdict = await restorer.CheckAsync(sparse, whole: true, rate: 0, CancellationToken.None);
         Assert.Equal((CopyFault.None, 38ul * Block), (verdict.Fault, verdict.HoleBytes));
     }
 
@@ -84,7 +84,7 @@ public sealed class RestorerTests : IDisposable
         {
             yield return (new byte[9 * Block], holes);
             await Task.Yield();
-            _medium.Leave(0);
+            _medium.LimitFreeSpace(0);
             yield return (new byte[Block], holes);
         }
     }
@@ -110,7 +110,7 @@ public sealed class RestorerTests : IDisposable
         await restorer.MakeAsync(job, null);
         Assert.Equal(StripeOn(source), StripeOn(target));
 
-        int StripeOn(PlayedGate gate) => gate.Disk.FindRecord(read.File)!.Stripe!.Value.Index;
+        int StripeOn(FakeFilesystemGate gate) => gate.Disk.FindRecord(read.File)!.Stripe!.Value.Index;
     }
 
     [Fact]
@@ -168,7 +168,7 @@ public sealed class RestorerTests : IDisposable
                 Content = old.Content with { Size = stored.Record.Size, Checksum = stored.Record.Checksum },
             };
         var disk = new FolderDisk(_folder.Of("current"));
-        var restorer = new Restorer(new PlayedGate(disk, 2), _peers);
+        var restorer = new Restorer(new FakeFilesystemGate(disk, 2), _peers);
         await restorer.MakeAsync(JobFor(old, position: -1), ReplicaFault.Missing);
         var newer = Update(disk, old, 2000, at: 1000);
 
@@ -178,10 +178,10 @@ public sealed class RestorerTests : IDisposable
         Assert.Equal(ReplicaFault.Missing, await new Restorer(outdated.Gate, _peers).ExamineAsync(newer, whole: false));
     }
 
-    private PlayedGate GateWithFreeSpace(long bytes)
+    private FakeFilesystemGate GateWithFreeSpace(long bytes)
     {
-        _medium.Leave(bytes);
-        return new PlayedGate(new FolderDisk(SimDisk.Root) { Volume = new SimVolume(_medium, null) }, 2);
+        _medium.LimitFreeSpace(bytes);
+        return new FakeFilesystemGate(new FolderDisk(SimDisk.Root) { Volume = new SimVolume(_medium, null) }, 2);
     }
 
     private static async Task<long> MeasureAllocatedAsync(string path)

@@ -23,13 +23,13 @@ internal sealed class StripedFiles : IDisposable
         [
             .. Enumerable
                 .Range(1, coded.Stripes)
-                .Select(id => new PlayedGate(new FolderDisk(_folder.Of($"disk{id}")), (uint)id)),
+                .Select(id => new FakeFilesystemGate(new FolderDisk(_folder.Of($"disk{id}")), (uint)id)),
         ];
         foreach (var gate in Gates)
             Peers.Add(gate.Id, ServerOf(gate));
     }
 
-    public ImmutableArray<PlayedGate> Gates { get; }
+    public ImmutableArray<FakeFilesystemGate> Gates { get; }
 
     public PeersInMemory Peers { get; } = new();
 
@@ -157,7 +157,7 @@ internal sealed class StripedFiles : IDisposable
     private static Admission Admit(DataServer server, Capability capability) =>
         server.Admit(SignedCapability.Sign(capability, Keys.Current), capability.Operation, null).Value!;
 
-    public DataServer ServerOf(PlayedGate gate) =>
+    public DataServer ServerOf(FakeFilesystemGate gate) =>
         new(
             new DataServerParts(id => id == gate.Id ? gate : null, () => Keys, Peers, SystemClock.Instance, _ => { }),
             DataPort.Settings.Transfers with

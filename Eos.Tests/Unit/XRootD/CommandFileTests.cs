@@ -34,7 +34,7 @@ public sealed class CommandFileTests : IDisposable
             "mgm.proc.stdout=Virtual Identity: uid=7 gid=8\n&mgm.proc.stderr=&mgm.proc.retc=0\n",
             await RunAsync(client, "/proc/user/?mgm.cmd=whoami&eos.ruid=7&eos.rgid=8")
         );
-        var claim = port.Gateway.Asked.OfType<GatewayProtocol.Administer>().Last().Head.Claim;
+        var claim = port.Gateway.Requests.OfType<GatewayProtocol.Administer>().Last().Head.Claim;
         Assert.Equal((99u, 7u), (claim.Uid, claim.RoleUid!.Value));
         Assert.Equal(
             "mgm.proc.stdout=c#and#d\n&mgm.proc.stderr=&mgm.proc.retc=0\n",
@@ -86,7 +86,7 @@ public sealed class CommandFileTests : IDisposable
         await RunAsync(client, "/proc/user/?" + Query((5, Write((43, path), (44, text)))));
         Assert.Equal((path, text), (Asked<GatewayProtocol.Find>().Path, Asked<GatewayProtocol.Find>().Query.Name));
 
-        T Asked<T>() => port.Gateway.Asked.OfType<T>().Last();
+        T Asked<T>() => port.Gateway.Requests.OfType<T>().Last();
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class CommandFileTests : IDisposable
         await using var port = await NamespacePort.StartAsync(_folder.Path);
         using var client = await RootClient.OpenedAsync(port.RootPort);
         await RunAsync(client, "/proc/user/?mgm.cmd=mkdir&mgm.path=/eos/dev/a?eos.ruid=5");
-        var made = port.Gateway.Asked.OfType<GatewayProtocol.MakeDirectory>().Last();
+        var made = port.Gateway.Requests.OfType<GatewayProtocol.MakeDirectory>().Last();
         Assert.Equal(("/eos/dev/a?eos.ruid=5", null), (made.Path, made.Head.Claim.RoleUid));
     }
 

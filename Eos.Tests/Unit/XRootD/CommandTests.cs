@@ -22,7 +22,7 @@ public sealed class CommandTests
         )
     )
     {
-        IsExact = true,
+        IsVerbatim = true,
     };
 
     private static readonly (string Query, string Arguments)[] Rows = [.. CommandRows.Keyed, .. CommandRows.Messages];
@@ -100,7 +100,7 @@ public sealed class CommandTests
         var output = new StringWriter();
         var code = await CommandService.RunAsync(caller, args, "host:1094", output, output, CancellationToken.None);
         Assert.Equal(why, (Errno)code);
-        Assert.Empty(gateway.Asked);
+        Assert.Empty(gateway.Requests);
     }
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     public async Task An_error_from_the_source_keeps_its_code_and_message(bool isDelayed)
     {
         var error = Reply.Error(RootError.NotAuthorized, "tpc authorization expired");
-        _ = isDelayed ? AnswerOpenAsync(Reply.WaitForAnswer(5), error.AsAttention(0)) : AnswerOpenAsync(error);
+        _ = isDelayed ? AnswerOpenAsync(Reply.WaitForResponse(5), error.AsAttention(0)) : AnswerOpenAsync(error);
 
         var refused = await CopyAsync("");
 

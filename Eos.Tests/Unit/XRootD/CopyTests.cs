@@ -89,10 +89,14 @@ public sealed class CopyTests : IAsyncLifetime
     [InlineData("192.0.2.1", "127.0.0.1:1094", "127.0.0.1:1094")]
     [InlineData("127.0.0.1", "192.0.2.1:1094", "192.0.2.1:1094")]
     [InlineData("127.0.0.1", "169.254.0.9:1094", null)]
-    public void A_copy_source_cannot_be_a_link_local_address_or_for_remote_clients_a_local_service(string client, string source, string? reached)
+    public void A_copy_source_cannot_be_a_link_local_address_or_for_remote_clients_a_local_service(
+        string client,
+        string source,
+        string? reached
+    )
     {
         IPAddress[] own = [IPAddress.Parse("192.0.2.1"), IPAddress.Parse("2001:db8::1")];
-        var sources = new CopySources(IPAddress.Parse(client), new IPEndPoint(own[0], 1095), own);
+        var sources = new CopySourcePolicy(IPAddress.Parse(client), new IPEndPoint(own[0], 1095), own);
 
         Assert.Equal(reached, sources.Admit(IPEndPoint.Parse(source))?.ToString());
     }
@@ -104,7 +108,7 @@ public sealed class CopyTests : IAsyncLifetime
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await DataPort.StartAsync(_folder.Of("secure"), DataPort.Settings with { Tls = tls });
         using var client = await RootClient.OpenedAsync(port.RootPort, isSecure: true);
-        Assert.Equal("", client.Ways); // No authentication is offered; the capability authorizes the client.
+        Assert.Equal("", client.AuthenticationMethods); // No authentication is offered; the capability authorizes the client.
         var written = port.ToWrite(4);
         await client.AskAsync(Open, ForNew, PathOf(written));
         await client.AskAsync(Write, "00000000", "secret");

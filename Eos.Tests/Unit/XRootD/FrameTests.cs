@@ -33,7 +33,7 @@ public class FrameTests
     [Fact]
     public async Task An_asynchronous_response_is_announced_and_then_sent_on_stream_0()
     {
-        Assert.Equal("01000fa60000001000000258" + Hex("in progress\0"), await SentAsync(Reply.WaitForAnswer(600)));
+        Assert.Equal("01000fa60000001000000258" + Hex("in progress\0"), await SentAsync(Reply.WaitForResponse(600)));
         Assert.Equal(
             "00000fa1000000210000139000000000" + "0100000000000011" + Hex("adler32 23dd04df\0"),
             await SentAsync(Reply.Text("adler32 23dd04df").AsAttention(Stream), stream: 0)
@@ -62,7 +62,7 @@ public class FrameTests
     {
         Assert.Equal(
             "01000fa700000018188c963d01001a0000000000000000000000000000000000",
-            await SentAsync(Pages.Written(Stream, 0, []))
+            await SentAsync(Pages.CreateWriteResponse(Stream, 0, []))
         );
         // Both checksums are wrong.
         var sent = Convert.FromHexString(
@@ -74,11 +74,11 @@ public class FrameTests
         Assert.Equal(
             "01000fa700000018aa01bac501001a0000000000000000180000000000000ffa"
                 + "aa12e2b10006000e0000000000000ffa0000000000001000",
-            await SentAsync(Pages.Written(Stream, 4090, bad))
+            await SentAsync(Pages.CreateWriteResponse(Stream, 4090, bad))
         );
         Assert.Equal(
             "01000fa7000000181272485201001a0000000000000000100000000000000ffa4ea66040000e000e0000000000001000",
-            await SentAsync(Pages.Written(Stream, 4090, [new BadPiece(4096, 14)]))
+            await SentAsync(Pages.CreateWriteResponse(Stream, 4090, [new BadPiece(4096, 14)]))
         );
     }
 
@@ -86,7 +86,7 @@ public class FrameTests
     public async Task Requests_are_parsed_from_the_wire_format()
     {
         var open = await ReceivedAsync("01000bc201a4052200000000000000000000000000000007" + Hex("/f/p16k"));
-        Assert.Equal((Stream, RequestCode.Open, "/f/p16k"), (open.Stream, open.Code, open.Text));
+        Assert.Equal((Stream, RequestCode.Open, "/f/p16k"), (open.StreamId, open.Code, open.Text));
         Assert.Equal(
             OpenOptions.Update | OpenOptions.Delete | OpenOptions.ReturnStat | OpenOptions.MakeParents,
             (OpenOptions)open.UInt16(6)
@@ -154,12 +154,12 @@ public class FrameTests
     public void A_configuration_query_echoes_keys_that_have_no_value() =>
         Assert.Equal(
             Hex("0:adler32,1:crc32c,2:md5\ntpcdlg\n"),
-            Bytes(ServerResponses.Answer("chksum tpcdlg", "server"))
+            Bytes(ServerResponses.Configuration("chksum tpcdlg", "server"))
         );
 
     private static string Listed(bool withStat, params string[] names)
     {
-        var list = new ListText(withStat, withSums: false, UserBook.Empty);
+        var list = new ListText(withStat, withChecksums: false, UserBook.Empty);
         foreach (var name in names)
         {
             var times = new Times(

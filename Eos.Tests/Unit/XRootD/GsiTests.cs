@@ -49,7 +49,7 @@ public sealed class GsiTests : IDisposable
         Assert.Equal((Proof.None, "nobody"), await AskAsync(port, ("X509_USER_PROXY", _folder.Of("none"))));
 
         using var client = await RootClient.OpenedAsync(port.RootPort);
-        Assert.StartsWith("&P=gsi,v:10600,c:ssl,ca:", client.Ways, StringComparison.Ordinal);
+        Assert.StartsWith("&P=gsi,v:10600,c:ssl,ca:", client.AuthenticationMethods, StringComparison.Ordinal);
         Assert.Equal(AuthMore, (await client.AskAsync(Auth, "", Begin(new byte[8]))).Status);
         // The node refuses to sign a challenge that could be a digest.
         Assert.Equal(3030, (await client.AskAsync(Auth, "", Begin(new byte[34]))).Number);
@@ -77,8 +77,8 @@ public sealed class GsiTests : IDisposable
         Assert.Equal(_ann.Certificate, Find(first, _ann));
         Assert.Equal(_ann.Certificate, Find(second, first, _ann));
 
-        Refuses("may not have made others", GridAuthority.MakeProxy(second), second, first, _ann);
-        Refuses("is missing", first);
+        AssertRejected("may not have made others", GridAuthority.MakeProxy(second), second, first, _ann);
+        AssertRejected("is missing", first);
     }
 
     [Fact]
@@ -86,12 +86,12 @@ public sealed class GsiTests : IDisposable
     {
         var ben = _authority.Sign("Ben");
         var stolen = new GridCertificate(_ann.Certificate, ben.Key);
-        Refuses("not signed by its user", GridAuthority.MakeProxy(stolen), _ann);
-        Refuses("name of the proxy", GridAuthority.MakeProxy(ben, name: "CN=Ann Lee, DC=example, DC=org"), ben);
-        Refuses("name of the proxy", GridAuthority.MakeProxy(ben, name: "O=7, " + ben.Certificate.Subject), ben);
-        Refuses("expired", GridAuthority.MakeProxy(_ann, minutes: -1), _ann);
-        Refuses("other rights", GridAuthority.MakeProxy(_ann, rights: GridAuthority.NoRights), _ann);
-        Refuses("authorities have no proxies", GridAuthority.MakeProxy(_authority.Own), _authority.Own);
+        AssertRejected("not signed by its user", GridAuthority.MakeProxy(stolen), _ann);
+        AssertRejected("name of the proxy", GridAuthority.MakeProxy(ben, name: "CN=Ann Lee, DC=example, DC=org"), ben);
+        AssertRejected("name of the proxy", GridAuthority.MakeProxy(ben, name: "O=7, " + ben.Certificate.Subject), ben);
+        AssertRejected("expired", GridAuthority.MakeProxy(_ann, minutes: -1), _ann);
+        AssertRejected("other rights", GridAuthority.MakeProxy(_ann, rights: GridAuthority.NoRights), _ann);
+        AssertRejected("authorities have no proxies", GridAuthority.MakeProxy(_authority.Own), _authority.Own);
     }
 
     /// <summary>The expected hash is the one that OpenSSL 3 prints for this name.</summary>
@@ -102,7 +102,7 @@ public sealed class GsiTests : IDisposable
     private static X509Certificate2 Find(params GridCertificate[] chain) =>
         ProxyChain.FindUser(chain[0].Certificate, [.. chain.Select(one => one.Certificate)], SystemClock.Instance.Now);
 
-    private static void Refuses(string why, params GridCertificate[] chain) =>
+    private static void AssertRejected(string why, params GridCertificate[] chain) =>
         Assert.Contains(why, Assert.Throws<CredentialException>(() => Find(chain)).Message, StringComparison.Ordinal);
 
     private async Task MakeProxyAsync()
@@ -128,7 +128,7 @@ public sealed class GsiTests : IDisposable
             ("X509_USER_KEY", _folder.Of("none"))
         );
         Assert.Contains("Flags:", await tools.AskAsync("stat", "/eos/dev"), StringComparison.Ordinal);
-        var claim = port.Gateway.Asked.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
+        var claim = port.Gateway.Requests.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
         if (claim.Ticket.Length == 0)
             return (Proof.None, claim.Name);
         var ticket = SignedTicket.Open(claim.Ticket, NamespacePort.TicketKey, SystemClock.Instance.Now).Ticket!;

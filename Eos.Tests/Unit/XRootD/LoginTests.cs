@@ -26,15 +26,22 @@ public sealed class LoginTests : IDisposable
     {
         await using var port = await StartAsync("sss", "unix", "host");
         using var client = await RootClient.OpenedAsync(port.RootPort);
-        Assert.Equal("&P=sss,0.+13:&P=unix&P=host", client.Ways);
-        var wrong = new SssClient(5, new string('d', 64)).Prove(SystemClock.Instance.Now, SssClient.At(client.Here));
+        Assert.Equal("&P=sss,0.+13:&P=unix&P=host", client.AuthenticationMethods);
+        var wrong = new SssClient(5, new string('d', 64)).CreateCredentials(
+            SystemClock.Instance.Now,
+            SssClient.At(client.LocalEndPoint)
+        );
         var refused = await client.AskAsync(Auth, "", wrong);
         Assert.Equal((3030, "the server does not have this key"), (refused.Number, refused.Message));
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", "unix\0root root\0")).Status);
         var unproved = await ClaimAsync(port, client);
         Assert.Equal(("root", 99u, ""), (unproved.Name, unproved.Uid, unproved.Ticket));
 
-        var credentials = Key.Prove(SystemClock.Instance.Now, (1, "daemon"), SssClient.At(client.Here));
+        var credentials = Key.CreateCredentials(
+            SystemClock.Instance.Now,
+            (1, "daemon"),
+            SssClient.At(client.LocalEndPoint)
+        );
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", credentials)).Status);
         var claim = await ClaimAsync(port, client);
         var ticket = SignedTicket.Open(claim.Ticket, NamespacePort.TicketKey, SystemClock.Instance.Now).Ticket!;
@@ -47,7 +54,7 @@ public sealed class LoginTests : IDisposable
     {
         await using var port = await StartAsync("ztn", "sss");
         using var client = await RootClient.OpenedAsync(port.RootPort);
-        Assert.Equal("&P=sss,0.+13:", client.Ways);
+        Assert.Equal("&P=sss,0.+13:", client.AuthenticationMethods);
         foreach (var way in new[] { "unix\0root root\0", "host\0", "ztn\0\0T\0\0\0\x09zteos64:\0", "", "sss" })
             Assert.Equal(3030, (await client.AskAsync(Auth, "", way)).Number);
         Assert.Equal(3006, (await client.AskAsync(Stat, "", "/eos")).Number);
@@ -71,10 +78,10 @@ public sealed class LoginTests : IDisposable
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await NamespacePort.StartAsync(_folder.Of("disk"), DataPort.Settings with { Tls = tls });
         using (var plain = await RootClient.OpenedAsync(port.RootPort))
-            Assert.Equal("&P=unix&P=host", plain.Ways);
+            Assert.Equal("&P=unix&P=host", plain.AuthenticationMethods);
 
         using var client = await RootClient.OpenedAsync(port.RootPort, isSecure: true);
-        Assert.Equal("&P=ztn,0:4096:&P=unix&P=host", client.Ways);
+        Assert.Equal("&P=ztn,0:4096:&P=unix&P=host", client.AuthenticationMethods);
         Assert.Equal(3030, (await client.AskAsync(Auth, "", ZtnOf("eyJ.of.others"))).Number);
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Auth, "", ZtnOf("zteos64:abc"))).Status);
         Assert.Equal("zteos64:abc", (await ClaimAsync(port, client)).Token);
@@ -113,6 +120,6 @@ public sealed class LoginTests : IDisposable
     private static async Task<GatewayProtocol.Claim> ClaimAsync(NamespacePort port, RootClient client)
     {
         await client.AskAsync(Stat, "", "/eos/dev");
-        return port.Gateway.Asked.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
+        return port.Gateway.Requests.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
     }
 }

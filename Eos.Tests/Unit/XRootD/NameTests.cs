@@ -101,7 +101,7 @@ public sealed class NameTests : IAsyncLifetime
             "/eos/dev/anew?mgm.for=8&mgm.refused=7,2&oss.asize=5&tried=x"
         );
         Assert.Equal(RootAnswer.Redirect, sent.Status);
-        var asked = _port.Gateway.Asked.OfType<GatewayProtocol.OpenWrite>().Single();
+        var asked = _port.Gateway.Requests.OfType<GatewayProtocol.OpenWrite>().Single();
         Assert.Equal((false, "7,2"), (asked.Overwrite, string.Join(',', asked.Excluded)));
     }
 
@@ -126,8 +126,12 @@ public sealed class NameTests : IAsyncLifetime
     [InlineData(Stat, "", "relative", "a path begins with a slash; invalid argument")]
     [InlineData(3032, "", "x", "request 3032 is not supported; operation not supported")]
     [InlineData(Close, "", "", "files are open at data ports only; bad file descriptor")]
-    public async Task Error_messages_contain_the_errno_text_only_once(int code, string head, string path, string text) =>
-        Assert.Equal(text, (await _client.AskAsync(code, head, path)).WholeMessage);
+    public async Task Error_messages_contain_the_errno_text_only_once(
+        int code,
+        string head,
+        string path,
+        string text
+    ) => Assert.Equal(text, (await _client.AskAsync(code, head, path)).WholeMessage);
 
     [Fact]
     public async Task A_route_to_another_instance_redirects_to_its_XRootD_port()
@@ -141,7 +145,7 @@ public sealed class NameTests : IAsyncLifetime
     {
         _port.Gateway.File("/eos/dev/a", 1).File("/eos/dev/b", 2).File("/eos/dev/c", 3).File("/eos/dev/d", 4);
         Assert.Equal("a\nb\nc\nd", (await _client.AskAsync(List, "", "/eos//dev/")).Text);
-        Assert.Empty(_port.Gateway.Asked.OfType<GatewayProtocol.Stat>());
+        Assert.Empty(_port.Gateway.Requests.OfType<GatewayProtocol.Stat>());
         Assert.Equal("/eos/dev/a is not a directory", (await _client.AskAsync(List, "", "/eos/dev/a")).Message);
         Assert.StartsWith(
             ".\n0 0 0 0\na\n",
@@ -157,7 +161,7 @@ public sealed class NameTests : IAsyncLifetime
         Assert.Equal(3030, (await _client.AskAsync(Auth, "00000000000000000000000067736900", "gsi\0")).Number);
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Auth, "", "unix\0ann users\0")).Status);
         await _client.AskAsync(Stat, "", "/eos/dev?eos.ruid=5&eos.app=mine&authz=zteos64:abc");
-        var claim = _port.Gateway.Asked.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
+        var claim = _port.Gateway.Requests.OfType<GatewayProtocol.Stat>().Last().Head.Claim;
         Assert.Equal(("ann", 99u, 5u, "127.0.0.1"), (claim.Name, claim.Uid, claim.RoleUid!.Value, claim.Host));
         Assert.Equal(("mine", "zteos64:abc"), (claim.App, claim.Token));
     }

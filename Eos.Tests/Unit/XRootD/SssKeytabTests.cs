@@ -34,12 +34,13 @@ public sealed class SssKeytabTests : IDisposable
             var ann = Assert.Single(keys[1]);
             Assert.Equal(("eos", "ann", 0L), (ann.Name, ann.User, ann.Expires));
             Assert.Equal(Secret, Convert.ToHexStringLower(ann.Secret.Span));
-            Assert.True(ann is { IsBoundToAddress: true, BelievesClient: false });
+            Assert.True(ann is { IsBoundToAddress: true, TrustsClientName: false });
             if (between.EndsWith("# ", StringComparison.Ordinal))
                 Assert.Empty(keys[2]);
             else
                 Assert.True(
-                    Assert.Single(keys[2]) is { IsBoundToAddress: false, BelievesClient: true, Expires: 1_800_000_000 }
+                    Assert.Single(keys[2])
+                        is { IsBoundToAddress: false, TrustsClientName: true, Expires: 1_800_000_000 }
                 );
         }
     }

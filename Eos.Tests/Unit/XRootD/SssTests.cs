@@ -23,8 +23,8 @@ public sealed class SssTests : IDisposable
         RecordedNumber,
         Convert.ToHexString([.. Enumerable.Range(0, 32).Select(i => (byte)i)])
     );
-    private static readonly IPEndPoint Here = new(IPAddress.Loopback, 38764);
-    private static readonly ClientLogin Login = new(Here, isSecure: false);
+    private static readonly IPEndPoint ClientAddress = new(IPAddress.Loopback, 38764);
+    private static readonly ClientLogin Login = new(ClientAddress, isSecure: false);
 
     private readonly TemporaryFolder _folder = new();
     private readonly StoppedClock _clock = new();
@@ -40,36 +40,36 @@ public sealed class SssTests : IDisposable
     public async Task A_recorded_client_credential_maps_to_the_user_that_its_key_specifies(string user, string name)
     {
         var credentials = Convert.FromHexString(string.Concat(Recorded.Where(char.IsAsciiHexDigit)));
-        var identity = await With(Client.Line("eostest", user)).CheckAsync(credentials, Login, default);
+        var identity = await CreateAuthentication(Client.Line("eostest", user)).CheckAsync(credentials, Login, default);
         Assert.Equal((Proof.SharedKey, name, ""), (identity!.Credentials, identity.Name, identity.Token));
     }
 
     [Fact]
     public async Task A_credential_cannot_be_replayed()
     {
-        var sss = With(Client.Line("eostest", "ann"));
-        var credentials = Client.Prove(_clock.Now, SssClient.At(Here));
+        var sss = CreateAuthentication(Client.Line("eostest", "ann"));
+        var credentials = Client.CreateCredentials(_clock.Now, SssClient.At(ClientAddress));
         await sss.CheckAsync(credentials, Login, default);
-        await Refused(sss, credentials, "used before");
+        await AssertRejectedAsync(sss, credentials, "used before");
         _clock.Advance(TimeSpan.FromSeconds(12));
-        await Refused(sss, credentials, "used before");
-        await sss.CheckAsync(Client.Prove(_clock.Now, SssClient.At(Here)), Login, default);
+        await AssertRejectedAsync(sss, credentials, "used before");
+        await sss.CheckAsync(Client.CreateCredentials(_clock.Now, SssClient.At(ClientAddress)), Login, default);
     }
 
     [Fact]
     public async Task A_credential_is_accepted_only_within_12_seconds_of_the_server_time()
     {
-        var sss = With(Client.Line("eostest", "ann"));
+        var sss = CreateAuthentication(Client.Line("eostest", "ann"));
         foreach (var seconds in new[] { -12, 12 })
             await sss.CheckAsync(
-                Client.Prove(_clock.Now + TimeSpan.FromSeconds(seconds), SssClient.At(Here)),
+                Client.CreateCredentials(_clock.Now + TimeSpan.FromSeconds(seconds), SssClient.At(ClientAddress)),
                 Login,
                 default
             );
         foreach (var seconds in new[] { -13, 13, 100_000 })
-            await Refused(
+            await AssertRejectedAsync(
                 sss,
-                Client.Prove(_clock.Now + TimeSpan.FromSeconds(seconds), SssClient.At(Here)),
+                Client.CreateCredentials(_clock.Now + TimeSpan.FromSeconds(seconds), SssClient.At(ClientAddress)),
                 "check the clocks"
             );
     }
@@ -78,37 +78,66 @@ public sealed class SssTests : IDisposable
     public async Task A_wrong_unknown_or_expired_key_is_rejected()
     {
         var other = new SssClient(Client.Number, new string('a', 64));
-        var sss = With(
+        var sss = CreateAuthentication(
             Client.Line("eostest", "ann"),
             (Client with { Number = 2 }).Line("old", "ann", expires: _clock.Now.Seconds),
             (Client with { Number = 3 }).Line("new", "ann", expires: _clock.Now.Seconds + 1)
         );
-        await Refused(sss, other.Prove(_clock.Now, SssClient.At(Here)), "not have this key");
-        await Refused(sss, (Client with { Number = 1 }).Prove(_clock.Now, SssClient.At(Here)), "not have this key");
-        await Refused(sss, (Client with { Number = 2 }).Prove(_clock.Now, SssClient.At(Here)), "has expired");
-        await sss.CheckAsync((Client with { Number = 3 }).Prove(_clock.Now, SssClient.At(Here)), Login, default);
+        await AssertRejectedAsync(
+            sss,
+            other.CreateCredentials(_clock.Now, SssClient.At(ClientAddress)),
+            "not have this key"
+        );
+        await AssertRejectedAsync(
+            sss,
+            (Client with { Number = 1 }).CreateCredentials(_clock.Now, SssClient.At(ClientAddress)),
+            "not have this key"
+        );
+        await AssertRejectedAsync(
+            sss,
+            (Client with { Number = 2 }).CreateCredentials(_clock.Now, SssClient.At(ClientAddress)),
+            "has expired"
+        );
+        await sss.CheckAsync(
+            (Client with { Number = 3 }).CreateCredentials(_clock.Now, SssClient.At(ClientAddress)),
+            Login,
+            default
+        );
     }
 
     [Fact]
     public async Task A_credential_is_bound_to_the_client_address_unless_the_key_name_ends_with_a_plus()
     {
         var elsewhere = new IPEndPoint(IPAddress.Loopback, 1);
-        var bound = With(Client.Line("eostest", "ann"));
-        await Refused(bound, Client.Prove(_clock.Now, SssClient.At(elsewhere)), "another address");
-        await Refused(bound, Client.Prove(_clock.Now, (1, "ann")), "another address");
-        await Refused(bound, Client.Prove(_clock.Now, (32, "no.such.host.invalid")), "another address");
+        var bound = CreateAuthentication(Client.Line("eostest", "ann"));
+        await AssertRejectedAsync(
+            bound,
+            Client.CreateCredentials(_clock.Now, SssClient.At(elsewhere)),
+            "another address"
+        );
+        await AssertRejectedAsync(bound, Client.CreateCredentials(_clock.Now, (1, "ann")), "another address");
+        await AssertRejectedAsync(
+            bound,
+            Client.CreateCredentials(_clock.Now, (32, "no.such.host.invalid")),
+            "another address"
+        );
         // Old clients send only a host name.
-        await bound.CheckAsync(Client.Prove(_clock.Now, (32, "localhost")), Login, default);
+        await bound.CheckAsync(Client.CreateCredentials(_clock.Now, (32, "localhost")), Login, default);
 
-        var free = With(Client.Line("eostest+", "ann"));
-        await free.CheckAsync(Client.Prove(_clock.Now, SssClient.At(elsewhere)), Login, default);
+        var free = CreateAuthentication(Client.Line("eostest+", "ann"));
+        await free.CheckAsync(Client.CreateCredentials(_clock.Now, SssClient.At(elsewhere)), Login, default);
     }
 
     [Fact]
     public async Task A_credential_can_carry_a_token()
     {
-        var sss = With(Client.Line("eostest", "anybody"));
-        var credentials = Client.Prove(_clock.Now, (1, "ann"), (5, "zteos64:abc"), SssClient.At(Here));
+        var sss = CreateAuthentication(Client.Line("eostest", "anybody"));
+        var credentials = Client.CreateCredentials(
+            _clock.Now,
+            (1, "ann"),
+            (5, "zteos64:abc"),
+            SssClient.At(ClientAddress)
+        );
         var identity = await sss.CheckAsync(credentials, Login, default);
         Assert.Equal(("ann", "zteos64:abc"), (identity!.Name, identity.Token));
     }
@@ -116,23 +145,23 @@ public sealed class SssTests : IDisposable
     [Fact]
     public async Task A_truncated_or_modified_credential_is_rejected()
     {
-        var sss = With(Client.Line("eostest", "ann"));
-        var whole = Client.Prove(_clock.Now, SssClient.At(Here));
+        var sss = CreateAuthentication(Client.Line("eostest", "ann"));
+        var whole = Client.CreateCredentials(_clock.Now, SssClient.At(ClientAddress));
         for (var length = 0; length < whole.Length; length++)
-            await Refused(sss, whole[..length], "");
+            await AssertRejectedAsync(sss, whole[..length], "");
         for (var at = 7; at < whole.Length; at++)
-            await Refused(sss, [.. whole[..at], (byte)(whole[at] ^ 1), .. whole[(at + 1)..]], "");
-        await Refused(sss, [.. whole, .. new byte[20_000]], "");
+            await AssertRejectedAsync(sss, [.. whole[..at], (byte)(whole[at] ^ 1), .. whole[(at + 1)..]], "");
+        await AssertRejectedAsync(sss, [.. whole, .. new byte[20_000]], "");
     }
 
-    private SssAuthentication With(params string[] lines)
+    private SssAuthentication CreateAuthentication(params string[] lines)
     {
         var path = _folder.Of(Guid.NewGuid().ToString());
         SssClient.WriteKeytab(path, string.Join('\n', lines));
         return new SssAuthentication(path, _clock, new LogLines());
     }
 
-    private static async Task Refused(SssAuthentication sss, byte[] credentials, string why) =>
+    private static async Task AssertRejectedAsync(SssAuthentication sss, byte[] credentials, string why) =>
         Assert.Contains(
             why,
             (await Assert.ThrowsAsync<CredentialException>(() => sss.CheckAsync(credentials, Login, default))).Message,

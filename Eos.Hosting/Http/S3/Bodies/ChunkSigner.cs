@@ -5,7 +5,7 @@ namespace Eos.Host.Http;
 /// <summary>Verifies the chunk signatures of a body; each is chained to the previous one.</summary>
 internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTrailers) : IDisposable
 {
-    private static readonly string OfNothing = SignatureV4.Hash("");
+    private static readonly string EmptyHash = SignatureV4.Hash("");
 
     private readonly byte[] _key = seed.KeyOf(secret);
     private readonly IncrementalHash _chunk = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -27,7 +27,7 @@ internal sealed class ChunkSigner(SignatureV4 seed, string secret, bool signsTra
     public void Append(ReadOnlySpan<byte> bytes) => _chunk.AppendData(bytes);
 
     public void CheckChunk(string signature) =>
-        Check("PAYLOAD", $"{OfNothing}\n{Convert.ToHexStringLower(_chunk.GetHashAndReset())}", signature);
+        Check("PAYLOAD", $"{EmptyHash}\n{Convert.ToHexStringLower(_chunk.GetHashAndReset())}", signature);
 
     public void CheckTrailers(IReadOnlyDictionary<string, string> trailers, string signature)
     {

@@ -49,13 +49,13 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
             : null;
 
     /// <summary>Creates a checksum of the given algorithm with no value yet.</summary>
-    public static ObjectChecksum Named(string kind) =>
+    public static ObjectChecksum ForAlgorithm(string kind) =>
         Kinds.ContainsKey(kind.ToUpperInvariant())
             ? new(kind.ToUpperInvariant(), "")
             : throw S3Error.NotImplemented($"the checksum {kind}");
 
     /// <summary>Returns the checksum in the given headers, or null if there is none.</summary>
-    public static ObjectChecksum? In(IReadOnlyDictionary<string, string> headers) =>
+    public static ObjectChecksum? FromHeaders(IReadOnlyDictionary<string, string> headers) =>
         headers
             .Keys.Where(name =>
                 name.StartsWith(HeaderPrefix, StringComparison.Ordinal)
@@ -64,7 +64,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
             .ToList() switch
         {
             [] => null,
-            [var name] => Named(name[HeaderPrefix.Length..]) with { Value = headers[name] },
+            [var name] => ForAlgorithm(name[HeaderPrefix.Length..]) with { Value = headers[name] },
             _ => throw S3Error.Request("a request may have only one x-amz-checksum header"),
         };
 
@@ -73,7 +73,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
     {
         if (kind is null)
             return type is null ? null : throw S3Error.Request($"{TypeHeader} needs x-amz-checksum-algorithm");
-        var sum = Named(kind);
+        var sum = ForAlgorithm(kind);
         return type switch
         {
             null => sum with { IsComposite = sum.Algorithm != ChecksumStream.Crc64Nvme },
@@ -84,7 +84,7 @@ internal sealed record ObjectChecksum(string Kind, string Value, bool IsComposit
     }
 
     /// <summary>Computes an object's checksum from the checksums of its parts.</summary>
-    public ObjectChecksum Over(IReadOnlyList<(byte[] Sum, long Size)> parts)
+    public ObjectChecksum Combine(IReadOnlyList<(byte[] Sum, long Size)> parts)
     {
         if (IsComposite)
         {

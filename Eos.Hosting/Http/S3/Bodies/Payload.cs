@@ -3,12 +3,12 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>The declared length, size limits and checksums that a request body must match.</summary>
-internal sealed record PayloadTerms
+internal sealed record PayloadOptions
 {
     /// <summary>The declared length in bytes, or null if unknown.</summary>
     public long? Length { get; init; }
 
-    public long LeastBytes { get; init; }
+    public long MinBytes { get; init; }
 
     public long MaxBytes { get; init; } = long.MaxValue;
 
@@ -26,26 +26,27 @@ internal sealed record PayloadTerms
     public IReadOnlyDictionary<string, string>? Trailers { get; init; }
 
     /// <param name="hasOwnChecksum">False if a checksum in the headers does not describe the body.</param>
-    public static PayloadTerms Of(IReadOnlyDictionary<string, string> headers, bool hasOwnChecksum = true)
+    public static PayloadOptions Of(IReadOnlyDictionary<string, string> headers, bool hasOwnChecksum = true)
     {
         var md5 = new byte[16];
         var hasMd5 = headers.TryGetValue("content-md5", out var text);
         if (hasMd5 && !(Convert.TryFromBase64String(text!, md5, out var length) && length == md5.Length))
             throw new S3Error(400, "InvalidDigest", "Content-MD5 must be 16 bytes in base64");
-        var terms = new PayloadTerms { Md5 = hasMd5 ? md5 : null };
+        var terms = new PayloadOptions { Md5 = hasMd5 ? md5 : null };
         if (!hasOwnChecksum)
             return terms;
         if (headers.TryGetValue("x-amz-trailer", out var trailer))
         {
             var kind = trailer.Trim().Replace(ObjectChecksum.HeaderPrefix, "", StringComparison.OrdinalIgnoreCase);
-            return terms with { Checksum = ObjectChecksum.Named(kind), HasTrailer = true };
+            return terms with { Checksum = ObjectChecksum.ForAlgorithm(kind), HasTrailer = true };
         }
 
         var named = headers.GetValueOrDefault("x-amz-sdk-checksum-algorithm")
             ?? headers.GetValueOrDefault("x-amz-checksum-algorithm");
         return terms with
         {
-            Checksum = ObjectChecksum.In(headers) ?? (named is null ? null : ObjectChecksum.Named(named)),
+            Checksum = ObjectChecksum.FromHeaders(headers)
+                ?? (named is null ? null : ObjectChecksum.ForAlgorithm(named)),
         };
     }
 }
@@ -54,13 +55,13 @@ internal sealed record PayloadTerms
 /// Computes checksums of a body while it is read. The last bytes are returned only after the length and checksums are
 /// verified, so invalid data is never stored.
 /// </summary>
-internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
+internal sealed class Payload(Stream source, PayloadOptions options) : BodyStream
 {
     private readonly Dictionary<ChecksumType, ChecksumStream> _sums = new[]
     {
         ChecksumType.Md5,
-        terms.Checksum?.Algorithm,
-        terms.Sha256 is null ? null : ChecksumType.Sha256,
+        options.Checksum?.Algorithm,
+        options.Sha256 is null ? null : ChecksumType.Sha256,
     }
         .OfType<ChecksumType>()
         .Distinct()
@@ -69,7 +70,7 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
     private long _count;
     private S3Error? _failure;
 
-    public long? Announced => terms.Length;
+    public long? DeclaredLength => options.Length;
 
     /// <summary>Whether any bytes have been read; they cannot be read again.</summary>
     public bool HasBegun => _count > 0;
@@ -116,38 +117,38 @@ internal sealed class Payload(Stream source, PayloadTerms terms) : BodyStream
 
     private async ValueTask<int> ReadCheckedAsync(Memory<byte> buffer, CancellationToken cancel)
     {
-        var read = terms.Length > terms.MaxBytes ? 0 : await source.ReadAsync(buffer, cancel);
+        var read = options.Length > options.MaxBytes ? 0 : await source.ReadAsync(buffer, cancel);
         _count += read;
-        if (_count > terms.MaxBytes || terms.Length > terms.MaxBytes)
-            throw new S3Error(400, "EntityTooLarge", $"the body has more than {terms.MaxBytes} bytes");
+        if (_count > options.MaxBytes || options.Length > options.MaxBytes)
+            throw new S3Error(400, "EntityTooLarge", $"the body has more than {options.MaxBytes} bytes");
         if (
-            _count > terms.Length
-            || (read > 0 && _count == terms.Length && await source.ReadAsync(new byte[1], cancel) > 0)
+            _count > options.Length
+            || (read > 0 && _count == options.Length && await source.ReadAsync(new byte[1], cancel) > 0)
         )
-            throw S3Error.Incomplete($"the body has more than the declared {terms.Length} bytes");
+            throw S3Error.Incomplete($"the body has more than the declared {options.Length} bytes");
         foreach (var sum in _sums.Values)
             sum.Append(buffer.Span[..read]);
-        if (read == 0 || _count == terms.Length)
-            Compare();
+        if (read == 0 || _count == options.Length)
+            Verify();
         return read;
     }
 
-    private void Compare()
+    private void Verify()
     {
-        if (_count < terms.Length)
-            throw S3Error.Incomplete($"expected {terms.Length} bytes, but received {_count}");
-        if (_count < terms.LeastBytes)
-            throw new S3Error(400, "EntityTooSmall", $"the body has fewer than {terms.LeastBytes} bytes");
+        if (_count < options.Length)
+            throw S3Error.Incomplete($"expected {options.Length} bytes, but received {_count}");
+        if (_count < options.MinBytes)
+            throw new S3Error(400, "EntityTooSmall", $"the body has fewer than {options.MinBytes} bytes");
         var values = _sums.ToDictionary(one => one.Key, one => one.Value.Finish());
-        if (terms.Sha256?.SequenceEqual(values[ChecksumType.Sha256]) == false)
+        if (options.Sha256?.SequenceEqual(values[ChecksumType.Sha256]) == false)
             throw new S3Error(400, "XAmzContentSHA256Mismatch", "the body does not match the signed hash");
-        if (terms.Md5?.SequenceEqual(values[ChecksumType.Md5]) == false)
+        if (options.Md5?.SequenceEqual(values[ChecksumType.Md5]) == false)
             throw BadDigest("MD5");
-        if (terms.Checksum is { } wanted)
+        if (options.Checksum is { } wanted)
         {
             Checksum = new(wanted.Kind, Convert.ToBase64String(values[wanted.Algorithm]));
-            var said = terms.HasTrailer ? terms.Trailers?.GetValueOrDefault(wanted.Header) : wanted.Value;
-            if (said != Checksum.Value && (terms.HasTrailer || said != ""))
+            var said = options.HasTrailer ? options.Trailers?.GetValueOrDefault(wanted.Header) : wanted.Value;
+            if (said != Checksum.Value && (options.HasTrailer || said != ""))
                 throw said is null
                     ? new S3Error(400, "MalformedTrailerError", $"the trailer {wanted.Header} is missing")
                     : BadDigest(wanted.Kind);

@@ -15,7 +15,7 @@ internal static class BucketNotifications
     /// <returns>The value for the bucket's attribute; empty if there are no rules.</returns>
     public static async Task<string> SwitchAsync(S3Call call, XElement body)
     {
-        var (text, root) = (BucketSettings.TextOf(body), call.Parts.Own);
+        var (text, root) = (BucketSettings.TextOf(body), call.Dependencies.RootClient);
         var rules = NotificationRule.Parse(text);
         var known = (await root.AdministerAsync("webhook", "ls", [], null, call.Cancel)).Records.Select(webhook =>
             webhook["name"]
@@ -33,7 +33,7 @@ internal static class BucketNotifications
             var report = await root.AdministerAsync(
                 "tree",
                 "notify",
-                [call.Bucket.Number, rules.Count > 0 ? call.Bucket.Name : ""],
+                [call.Bucket.IdPath, rules.Count > 0 ? call.Bucket.Name : ""],
                 null,
                 call.Cancel
             );

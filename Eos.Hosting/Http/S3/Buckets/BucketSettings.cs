@@ -11,30 +11,35 @@ internal static class BucketSettings
     public const string GrantsKey = GrantRules.BucketKey,
         RegionKey = ObjectAttributes.User + "region";
 
-    /// <param name="Missing">The error code if the setting is unset, or null to return it empty.</param>
+    /// <param name="MissingCode">The error code if the setting is unset, or null to return it empty.</param>
     /// <param name="Check">Converts a request body to the attribute value; null if read-only.</param>
-    private sealed record Setting(string Key, string Root, string? Missing, Func<S3Call, XElement, Task<string>>? Check)
+    private sealed record Setting(
+        string Key,
+        string Root,
+        string? MissingCode,
+        Func<S3Call, XElement, Task<string>>? Check
+    )
     {
         /// <summary>Converts the attribute to the root element's content; null if it is stored as XML.</summary>
-        public Func<string, object>? Show { get; init; }
+        public Func<string, object>? ToXml { get; init; }
 
         public bool IsRemovable { get; init; }
     }
 
     private static readonly Dictionary<string, Setting> All = new()
     {
-        ["location"] = new(RegionKey, "LocationConstraint", null, null) { Show = region => region },
+        ["location"] = new(RegionKey, "LocationConstraint", null, null) { ToXml = region => region },
         ["versioning"] = new(ObjectAttributes.Versioning, "VersioningConfiguration", null, (call, body) =>
             Task.FromResult(Versioning(call.Bucket, body))
         )
         {
-            Show = status => new XElement("Status", status),
+            ToXml = status => new XElement("Status", status),
         },
         ["tagging"] = new(ObjectAttributes.Tags, "Tagging", "NoSuchTagSet", (_, body) =>
             Task.FromResult(TagList.Of(body.Element("TagSet"), TagList.MaxPerBucket))
         )
         {
-            Show = TagList.Xml,
+            ToXml = TagList.Xml,
             IsRemovable = true,
         },
         ["cors"] = new(Cors.Key, Cors.Root, "NoSuchCORSConfiguration", (_, body) => Task.FromResult(Cors.Check(body)))
@@ -55,12 +60,12 @@ internal static class BucketSettings
             Task.FromResult(ObjectLock.Check(call.Bucket, body))
         )
         {
-            Show = ObjectLock.Xml,
+            ToXml = ObjectLock.Xml,
         },
     };
 
     /// <summary>The error codes of unsupported settings, which clients query to display a bucket.</summary>
-    private static readonly Dictionary<string, string> Absent = new()
+    private static readonly Dictionary<string, string> Unsupported = new()
     {
         ["encryption"] = "ServerSideEncryptionConfigurationNotFoundError",
         ["website"] = "NoSuchWebsiteConfiguration",
@@ -74,7 +79,7 @@ internal static class BucketSettings
         (method, All.GetValueOrDefault(part)) switch
         {
             ("GET", { } setting) => call => GetAsync(call, setting),
-            ("GET", null) when Absent.TryGetValue(part, out var code) => call =>
+            ("GET", null) when Unsupported.TryGetValue(part, out var code) => call =>
                 GetAsync(call, new Setting("", part, code, null)),
             ("PUT", { Check: { } check } setting) => call => PutAsync(call, setting, check),
             ("DELETE", { IsRemovable: true } setting) => call => DeleteAsync(call, setting),
@@ -103,14 +108,14 @@ internal static class BucketSettings
         await Buckets.RequireReadingAsync(call);
         if (call.Bucket[setting.Key] is not { } text)
             await (
-                setting.Missing is { } code
+                setting.MissingCode is { } code
                     ? throw new S3Error(404, code, $"the bucket has no {setting.Root}")
                     : call.AnswerAsync(setting.Root)
             );
         else
             await call.AnswerAsync(
                 setting.Root,
-                setting.Show?.Invoke(text) ?? S3Xml.Parse(text, setting.Root).Elements()
+                setting.ToXml?.Invoke(text) ?? S3Xml.Parse(text, setting.Root).Elements()
             );
     }
 
@@ -133,7 +138,7 @@ internal static class BucketSettings
         {
             try
             {
-                await StoreAtAsync(call.Bucket.Number);
+                await StoreAtAsync(call.Bucket.IdPath);
             }
             catch (EosException noIndex) when (noIndex.Why == Errno.NotSupported)
             {
@@ -176,7 +181,7 @@ internal static class BucketSettings
         var text = TextOf(body);
         ExpiryRule.Validate(body);
         ExpiryRule.ParseStored(text); // Stored text has a lower element limit than a request.
-        var spaces = await call.Parts.Own.SpacesAsync(call.Cancel);
+        var spaces = await call.Dependencies.RootClient.SpacesAsync(call.Cancel);
         return spaces.Rows.Any(space =>
             space.Name == LayoutPolicy.DefaultSpace && space.Keys.GetValueOrDefault("lru") == "on"
         )

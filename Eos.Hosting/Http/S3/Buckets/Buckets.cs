@@ -13,14 +13,15 @@ namespace Eos.Host.Http;
 internal static class Buckets
 {
     /// <summary>The modes 0700 and 01777.</summary>
-    private const uint OwnersAlone = 0x1c0,
+    private const uint OwnerOnlyMode = 0x1c0,
         SharedAndSticky = 0x3ff;
 
-    public const string NameRule = "a bucket name must be a DNS name of 3 to 63 lowercase letters, digits, dashes and dots";
+    public const string InvalidNameMessage =
+        "a bucket name must be a DNS name of 3 to 63 lowercase letters, digits, dashes and dots";
 
     private const int MaxListed = 10_000;
 
-    public static bool IsName(string name) =>
+    public static bool IsValidName(string name) =>
         name.Length is >= 3 and <= 63
         && name.Split('.')
             .All(label =>
@@ -37,7 +38,7 @@ internal static class Buckets
         var found = new List<Entry>();
         try
         {
-            await foreach (var entry in call.Client.ListAsync(call.Parts.Settings.Buckets, cancel: call.Cancel))
+            await foreach (var entry in call.Client.ListAsync(call.Dependencies.Settings.Buckets, cancel: call.Cancel))
             {
                 var owner = entry.Attributes.Owner;
                 var isShown =
@@ -101,24 +102,29 @@ internal static class Buckets
         var name = call.Request.Bucket;
         if (call.Uid is not { } uid)
             throw S3Error.Denied("creating a bucket requires an access key");
-        if (call.Named is null && !IsName(name))
-            throw new S3Error(400, "InvalidBucketName", NameRule);
+        if (call.RequestedBucket is null && !IsValidName(name))
+            throw new S3Error(400, "InvalidBucketName", InvalidNameMessage);
         var wanted = await AttributesAsync(call, uid);
         if (
-            call.Named is null
-            && await TryMakeAsync(call.Parts.Own, call.Client, $"{call.Parts.Settings.Buckets}/{name}", call.Cancel)
+            call.RequestedBucket is null
+            && await TryMakeAsync(
+                call.Dependencies.RootClient,
+                call.Client,
+                $"{call.Dependencies.Settings.Buckets}/{name}",
+                call.Cancel
+            )
         )
         {
             if (wanted.Count > 0)
                 await call.Client.SetAttributesAsync(
-                    $"{call.Parts.Settings.Buckets}/{name}",
+                    $"{call.Dependencies.Settings.Buckets}/{name}",
                     wanted,
                     cancel: CancellationToken.None
                 );
         }
         else
         {
-            var there = call.Named ?? await Bucket.FindAsync(call.Parts, name, call.Cancel);
+            var there = call.RequestedBucket ?? await Bucket.FindAsync(call.Dependencies, name, call.Cancel);
             if (there?.Owner.Uid != uid)
                 throw new S3Error(409, "BucketAlreadyExists", "the bucket name belongs to another user");
             if (wanted.Any(one => there[one.Key] != one.Value))
@@ -185,7 +191,7 @@ internal static class Buckets
         var all = new Dictionary<string, string>
         {
             [BucketSettings.RegionKey] = body.Text("LocationConstraint") ?? "",
-            [BucketSettings.GrantsKey] = GrantList.In(call.Request.Headers, uid, uid)?.TextFor(uid) ?? "",
+            [BucketSettings.GrantsKey] = GrantList.FromHeaders(call.Request.Headers, uid, uid)?.TextFor(uid) ?? "",
             [ObjectAttributes.Tags] = TagList.Of(body?.Element("Tags"), TagList.MaxPerBucket),
             [ObjectAttributes.Versioning] = isLocked ? nameof(BucketVersioning.Enabled) : "",
             [ObjectLock.Key] = isLocked ? ObjectLock.Enabled : "",
@@ -201,7 +207,7 @@ internal static class Buckets
             await root.ChangeModeAsync(top, SharedAndSticky, CancellationToken.None);
         try
         {
-            await caller.MakeDirectoryAsync(path, mode: OwnersAlone, cancel: cancel);
+            await caller.MakeDirectoryAsync(path, mode: OwnerOnlyMode, cancel: cancel);
             return true;
         }
         catch (EosException taken) when (taken.Why == Errno.Exists)

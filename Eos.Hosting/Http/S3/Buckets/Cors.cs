@@ -23,7 +23,9 @@ internal static class Cors
             rules.Count is 0 or > MaxRules
             || rules.Exists(rule => !All(rule, "AllowedMethod").Any() || !All(rule, "AllowedOrigin").Any())
         )
-            throw S3Error.Malformed($"there must be 1 to {MaxRules} rules, each with an AllowedMethod and an AllowedOrigin");
+            throw S3Error.Malformed(
+                $"there must be 1 to {MaxRules} rules, each with an AllowedMethod and an AllowedOrigin"
+            );
         if (
             rules
                 .SelectMany(rule => All(rule, "AllowedMethod"))
@@ -41,7 +43,7 @@ internal static class Cors
         var request = call.Request;
         if (request.Header("origin") is null || request.Header("access-control-request-method") is null)
             throw new S3Error(400, "BadRequest", "OPTIONS needs Origin and Access-Control-Request-Method");
-        if (call.Named is null)
+        if (call.RequestedBucket is null)
             throw Bucket.Missing();
         if (!AddHeaders(call))
             throw new S3Error(403, "AccessForbidden", "no CORS rule allows this request");
@@ -51,7 +53,7 @@ internal static class Cors
     public static bool AddHeaders(S3Call call)
     {
         var request = call.Request;
-        if (call.Named?[Key] is not { } text)
+        if (call.RequestedBucket?[Key] is not { } text)
             return false;
         call.SetHeader("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
         if (request.Header("origin") is not { } origin)
@@ -64,8 +66,8 @@ internal static class Cors
         var rule = Rules(text)
             .FirstOrDefault(rule =>
                 All(rule, "AllowedMethod").Contains(method)
-                && Fits(rule, "AllowedOrigin", origin)
-                && asked.All(header => Fits(rule, "AllowedHeader", header))
+                && Matches(rule, "AllowedOrigin", origin)
+                && asked.All(header => Matches(rule, "AllowedHeader", header))
             );
         if (rule is null)
             return false;
@@ -102,7 +104,7 @@ internal static class Cors
     private static IEnumerable<string> All(XElement rule, string name) =>
         rule.Elements(name).Select(one => one.Value.Trim());
 
-    private static bool Fits(XElement rule, string name, string text) =>
+    private static bool Matches(XElement rule, string name, string text) =>
         All(rule, name)
             .Any(pattern =>
                 pattern.Split('*', 2) is [var start, var end]

@@ -23,7 +23,7 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         text is null ? Private(owner) : new(GrantRules.Parse(text));
 
     /// <summary>Returns the ACL specified in the headers, or null if there is none.</summary>
-    public static GrantList? In(IReadOnlyDictionary<string, string> headers, uint owner, uint bucketOwner)
+    public static GrantList? FromHeaders(IReadOnlyDictionary<string, string> headers, uint owner, uint bucketOwner)
     {
         var named = (
             from right in Enum.GetValues<S3Right>()
@@ -38,7 +38,9 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
         ).ToList();
         var canned = headers.GetValueOrDefault("x-amz-acl") is { Length: > 0 } given ? given : null;
         if (named.Count > 0)
-            return canned is null ? Create(named) : throw S3Error.Request("x-amz-acl and x-amz-grant cannot be combined");
+            return canned is null
+                ? Create(named)
+                : throw S3Error.Request("x-amz-acl and x-amz-grant cannot be combined");
         (string, S3Right)[]? more = canned switch
         {
             null => null,
@@ -57,8 +59,10 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
     public static async Task<GrantList> ReadAsync(S3Call call, uint owner)
     {
         var body = await S3Xml.ReadOptionalAsync(call, "AccessControlPolicy");
-        if (In(call.Request.Headers, owner, call.Bucket.Owner.Uid) is { } said)
-            return body is null ? said : throw S3Error.Request("grants must be in either the headers or the body, not both");
+        if (FromHeaders(call.Request.Headers, owner, call.Bucket.Owner.Uid) is { } said)
+            return body is null
+                ? said
+                : throw S3Error.Request("grants must be in either the headers or the body, not both");
         if (body is null)
             throw new S3Error(400, "MissingSecurityHeader", "the request has no grants");
         return Create(

@@ -8,7 +8,7 @@ using Eos.Kernel;
 namespace Eos.Host.Http;
 
 /// <summary>The parameters common to all bucket listings, which the response echoes.</summary>
-internal sealed class ListingTerms(S3Request request, string limit)
+internal sealed class KeyListingOptions(S3Request request, string limit)
 {
     public const int MaxRows = 1000;
 
@@ -51,7 +51,7 @@ internal sealed class ListingTerms(S3Request request, string limit)
     {
         if (marker.Length == 0)
             return "";
-        return CommonPrefix(marker) == marker ? KeyRange.Past(marker) : KeyRange.After(marker);
+        return CommonPrefix(marker) == marker ? KeyRange.AfterPrefix(marker) : KeyRange.After(marker);
     }
 
     public IEnumerable<XElement> Prefixes(IEnumerable<string> prefixes) =>
@@ -66,7 +66,7 @@ internal static class KeyListings
         var request = call.Request;
         if (request.Has("allow-unordered"))
             throw S3Error.NotImplemented("allow-unordered");
-        var terms = new ListingTerms(request, "max-keys");
+        var terms = new KeyListingOptions(request, "max-keys");
         var isSecond = request.Query("list-type") == "2";
         var token = request.Query("continuation-token");
         var marker =
@@ -105,7 +105,7 @@ internal static class KeyListings
 
     public static async Task ListVersionsAsync(S3Call call)
     {
-        var terms = new ListingTerms(call.Request, "max-keys");
+        var terms = new KeyListingOptions(call.Request, "max-keys");
         var (marker, version) = (call.Request.Query("key-marker") ?? "", call.Request.Query("version-id-marker") ?? "");
         if (version.Length > 0 && marker.Length == 0)
             throw S3Error.Argument("version-id-marker needs key-marker");
@@ -140,7 +140,7 @@ internal static class KeyListings
     /// <returns>The page and, if it is truncated, its last row and the first row after it.</returns>
     private static async Task<(List<KeyRow> Rows, KeyRow? Next, KeyRow? Unlisted)> ReadAsync(
         S3Call call,
-        ListingTerms terms,
+        KeyListingOptions terms,
         KeyRange range
     )
     {
@@ -155,7 +155,7 @@ internal static class KeyListings
         return (rows, rows.LastOrDefault(), unlisted);
     }
 
-    private static IEnumerable<XElement?> Describe(S3Call call, ListingTerms terms, KeyRow row, bool hasOwner)
+    private static IEnumerable<XElement?> Describe(S3Call call, KeyListingOptions terms, KeyRow row, bool hasOwner)
     {
         var file = row.File!;
         yield return terms.Key("Key", row.Key);

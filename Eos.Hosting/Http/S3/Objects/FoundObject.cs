@@ -31,7 +31,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     )
     {
         var grant = new GrantQuery(bucket.At(key), right, version);
-        var found = await Conflicts.RetryAsync(() => LookAsync(call, bucket, grant, opens));
+        var found = await Conflicts.RetryAsync(() => LookUpKeyAsync(call, bucket, grant, opens));
         if (found.File is not { } file)
         {
             throw version.Length > 0
@@ -58,8 +58,8 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     /// <summary>Writes a range of the object, or all of it if the range is null, to the response.</summary>
     public async Task SendAsync(S3Call call, ByteSpan? part)
     {
-        var known = Opened is not null && IsOfFile(Opened) ? Opened : null;
-        if (call.Parts.Local() is { } here)
+        var known = Opened is not null && IsSameVersion(Opened) ? Opened : null;
+        if (call.Dependencies.Local() is { } here)
         {
             known ??= await OpenAsync([], call.Cancel);
             if (here.Serves(known, isRead: true) && await here.SendAsync(call.Http, known, part))
@@ -67,13 +67,18 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
         }
 
         await Client
-            .DownloadBy(Path, part is { } some ? new ByteRange(some.First, some.Last) : null, excluded =>
+            .CreateDownload(Path, part is { } some ? new ByteRange(some.First, some.Last) : null, excluded =>
                 known is not null && excluded.IsEmpty ? Task.FromResult(known) : OpenAsync(excluded, call.Cancel)
             )
             .RunAsync(call.Response.Body, null, call.Cancel);
     }
 
-    private static async Task<KeyProtocol.KeyFound> LookAsync(S3Call call, Bucket bucket, GrantQuery grant, bool opens)
+    private static async Task<KeyProtocol.KeyFound> LookUpKeyAsync(
+        S3Call call,
+        Bucket bucket,
+        GrantQuery grant,
+        bool opens
+    )
     {
         try
         {
@@ -81,16 +86,16 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
                 .AskAsync<KeyProtocol.KeyFound>(
                     head => new KeyProtocol.FindKey(head, grant.At, grant.Version!)
                     {
-                        WantsBucket = bucket.IsGuess,
+                        WantsBucket = bucket.IsCached,
                         Opens = opens,
                     },
                     call.Cancel
                 );
-            return !bucket.IsGuess || KnownBuckets.Holds(bucket, found.Bucket)
+            return !bucket.IsCached || BucketCache.IsCurrent(bucket, found.Bucket)
                 ? found
                 : throw new StaleBucketException();
         }
-        catch (EosException refused) when (bucket.IsGuess && refused.Why is not (Errno.NoNetwork or Errno.TimedOut))
+        catch (EosException refused) when (bucket.IsCached && refused.Why is not (Errno.NoNetwork or Errno.TimedOut))
         {
             throw new StaleBucketException();
         }

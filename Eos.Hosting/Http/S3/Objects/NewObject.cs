@@ -11,10 +11,10 @@ namespace Eos.Host.Http;
 internal sealed record NewObject(S3Call Call, KeyUpload Upload)
 {
     /// <summary>The number of bytes buffered for resending to another server if one fails.</summary>
-    private const long Replay = 1 << 20;
+    private const long ReplayBytes = 1 << 20;
 
     /// <summary>The filesystems to prefer for placement.</summary>
-    public ImmutableArray<FsId> Beside { get; init; } = [];
+    public ImmutableArray<FsId> PreferredFilesystems { get; init; } = [];
 
     /// <summary>The path of the source file if the object is a copy; otherwise null.</summary>
     public string? CopyOf { get; init; }
@@ -51,25 +51,25 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
     /// <returns>A partial file record with only the fields that the response needs.</returns>
     public async Task<FileRecord> StoreAsync(Payload bytes, ImmutableSortedDictionary<string, string> attributes)
     {
-        var options = new PutOptions((ulong?)bytes.Announced)
+        var options = new PutOptions((ulong?)bytes.DeclaredLength)
         {
-            Beside = Beside,
-            Replay = Replay,
+            Beside = PreferredFilesystems,
+            Replay = ReplayBytes,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
-            StoreHere = (to, source) => Call.Parts.Local()?.Store(Call.Http, to, source),
+            StoreHere = (to, source) => Call.Dependencies.Local()?.Store(Call.Http, to, source),
         };
         var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // Reject before the body.
-        if (Upload.MayBeFirst && !mayHearNo && bytes.Announced <= Capability.SmallBytes)
+        if (Upload.CanStoreInOneCommit && !mayHearNo && bytes.DeclaredLength <= Capability.SmallBytes)
         {
             // If no buffer memory is available, the body is streamed like a large object.
             using var lease = BufferedBody.OpenLease(Call.Http, Call.UidOrNobody);
-            if (lease.TryGrowTo(bytes.Announced.Value))
+            if (lease.TryGrowTo(bytes.DeclaredLength.Value))
             {
-                var all = new byte[bytes.Announced.Value];
+                var all = new byte[bytes.DeclaredLength.Value];
                 await bytes.ReadExactlyAsync(all, Call.Cancel);
                 await bytes.FinishAsync(Call.Cancel);
                 return await RecordOfAsync(
-                    Upload.StoreFirstAsync(all, WithSums(attributes, bytes), options, Call.Cancel)
+                    Upload.StoreInOneCommitAsync(all, WithSums(attributes, bytes), options, Call.Cancel)
                 );
             }
         }
@@ -119,7 +119,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         );
 
     /// <summary>Sets the version and expiration headers of the response to a write.</summary>
-    public void Describe(FileRecord file)
+    public void SetResponseHeaders(FileRecord file)
     {
         Call.SetHeader(ObjectHeaders.VersionHeader, file.IsNullVersion() ? null : file.VersionId());
         ObjectHeaders.WriteExpiry(Call, Upload.At.Key, file);
@@ -144,14 +144,14 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
                 default,
                 default,
                 0,
-                Times.At(Call.Parts.Clock.Now),
+                Times.At(Call.Dependencies.Clock.Now),
                 new Content(stored.Size, stored.Checksum, default, []),
                 attributes
             );
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory)
         {
-            if (await Bucket.FindAsync(Call.Parts, Call.Bucket.Name, Call.Cancel) is null)
+            if (await Bucket.FindAsync(Call.Dependencies, Call.Bucket.Name, Call.Cancel) is null)
                 throw Bucket.Missing();
             throw;
         }

@@ -23,7 +23,7 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
             ModifiedSince = TimeOf(request.Header($"{prefix}if-modified-since")),
             UnmodifiedSince = TimeOf(request.Header($"{prefix}if-unmodified-since")),
             Modified = TimeOf(request.Header("x-amz-if-match-last-modified-time")),
-            Size = S3Request.Number(request.Header("x-amz-if-match-size"), "x-amz-if-match-size"),
+            Size = S3Request.ParseNumber(request.Header("x-amz-if-match-size"), "x-amz-if-match-size"),
         };
 
     /// <summary>Parses a date. Returns null for an invalid one, which HTTP ignores.</summary>
@@ -39,17 +39,17 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
 
     /// <summary>Checks whether the client's copy is current.</summary>
     /// <exception cref="S3Error">A precondition failed.</exception>
-    public bool IsKnown(FileRecord file)
+    public bool IsNotModified(FileRecord file)
     {
         var seconds = file.Times.Modified.Seconds;
-        var isOther = Match is null ? seconds > UnmodifiedSince?.ToUnixTimeSeconds() : !Fits(Match, file);
+        var isOther = Match is null ? seconds > UnmodifiedSince?.ToUnixTimeSeconds() : !MatchesETag(Match, file);
         if (
             isOther
             || (Modified is { } time && time.ToUnixTimeSeconds() != seconds)
             || (Size is { } size && size != (long)file.Content.Size)
         )
             throw S3Error.Precondition();
-        return NoneMatch is null ? seconds <= ModifiedSince?.ToUnixTimeSeconds() : Fits(NoneMatch, file);
+        return NoneMatch is null ? seconds <= ModifiedSince?.ToUnixTimeSeconds() : MatchesETag(NoneMatch, file);
     }
 
     /// <param name="file">The current object, or null if the key does not exist.</param>
@@ -57,11 +57,11 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
     {
         if (file is null && Match is not null)
             throw S3Error.NoSuchKey();
-        if (file is not null && IsKnown(file))
+        if (file is not null && IsNotModified(file))
             throw S3Error.Precondition();
     }
 
-    private static bool Fits(string tags, FileRecord file) =>
+    private static bool MatchesETag(string tags, FileRecord file) =>
         tags.Split(',', StringSplitOptions.TrimEntries)
             .Any(tag => tag == "*" || tag.Trim('"') == ObjectHeaders.Tag(file));
 }

@@ -41,7 +41,7 @@ internal static partial class ObjectHeaders
         var all = NoOptions.AddRange(ObjectLock.For(call, headers));
         all = all.AddRange(
             source is null || Replaces(headers, "x-amz-metadata-directive")
-                ? Kept(headers)
+                ? StoredHeaders(headers)
                 : source.Attributes.Where(one => one.Key.StartsWith(ObjectAttributes.Header, StringComparison.Ordinal))
         );
         var tags =
@@ -127,7 +127,7 @@ internal static partial class ObjectHeaders
             )
         )
         {
-            if (key[ObjectAttributes.Header.Length..] is var name && IsKept(name) && IsName(name))
+            if (key[ObjectAttributes.Header.Length..] is var name && IsStoredHeader(name) && IsValidName(name))
                 call.SetHeader(name, Encode(name, value));
         }
 
@@ -162,21 +162,21 @@ internal static partial class ObjectHeaders
         }
     }
 
-    private static bool IsKept(string name) =>
+    private static bool IsStoredHeader(string name) =>
         name.StartsWith(Metadata, StringComparison.Ordinal) || Standard.Contains(name);
 
-    private static bool IsName(string name) =>
+    private static bool IsValidName(string name) =>
         name.Length <= 200 && name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c));
 
-    private static List<KeyValuePair<string, string>> Kept(IReadOnlyDictionary<string, string> headers)
+    private static List<KeyValuePair<string, string>> StoredHeaders(IReadOnlyDictionary<string, string> headers)
     {
-        var kept = headers.Where(one => IsKept(one.Key)).ToDictionary();
+        var kept = headers.Where(one => IsStoredHeader(one.Key)).ToDictionary();
         if (
             kept.Remove("content-encoding", out var codings)
             && codings.Split(',').Where(one => one.Trim() != "aws-chunked").ToList() is [_, ..] others
         )
             kept["content-encoding"] = string.Join(',', others).Trim();
-        if (kept.Keys.FirstOrDefault(name => !IsName(name)) is { } wrong)
+        if (kept.Keys.FirstOrDefault(name => !IsValidName(name)) is { } wrong)
             throw S3Error.Argument($"'{wrong}' is not a valid header name");
         if (kept.Sum(one => Encoding.UTF8.GetByteCount(one.Key + one.Value)) > MaxBytes)
             throw new S3Error(400, "MetadataTooLarge", $"the metadata is larger than {MaxBytes} bytes");
@@ -189,7 +189,7 @@ internal static partial class ObjectHeaders
         var bucketOwner = call.Bucket.Owner.Uid;
         var writer = call.Uid ?? bucketOwner;
         var owner = call.IsGranted(call.Bucket, S3Right.WRITE) || call.IsAllowedByPolicy ? bucketOwner : writer;
-        return (GrantList.In(headers, writer, bucketOwner) ?? GrantList.Private(writer)).TextFor(owner);
+        return (GrantList.FromHeaders(headers, writer, bucketOwner) ?? GrantList.Private(writer)).TextFor(owner);
     }
 
     [GeneratedRegex("[^ -~]+")]

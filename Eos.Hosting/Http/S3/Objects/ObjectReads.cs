@@ -77,7 +77,7 @@ internal static class ObjectReads
     private static async Task AnswerAsync(S3Call call, FoundObject found)
     {
         var (request, response) = (call.Request, call.Response);
-        var isKnown = ObjectConditions.Of(request).IsKnown(found.File);
+        var isKnown = ObjectConditions.Of(request).IsNotModified(found.File);
         ObjectHeaders.Write(call, found.File);
         if (request.Version.Length == 0)
             ObjectHeaders.WriteExpiry(call, request.Key, found.File);
@@ -158,7 +158,7 @@ internal static class ObjectReads
             return null;
         var (after, max) = (
             Limit("x-amz-part-number-marker", 0, sizes.Count),
-            Limit("x-amz-max-parts", ListingTerms.MaxRows, ListingTerms.MaxRows)
+            Limit("x-amz-max-parts", KeyListingOptions.MaxRows, KeyListingOptions.MaxRows)
         );
         var end = Math.Min(sizes.Count, after + max);
         return new XElement(
@@ -179,6 +179,6 @@ internal static class ObjectReads
         );
 
         int Limit(string header, int defaultValue, int top) =>
-            (int)Math.Min(S3Request.Number(request.Header(header), header) ?? defaultValue, top);
+            (int)Math.Min(S3Request.ParseNumber(request.Header(header), header) ?? defaultValue, top);
     }
 }

@@ -9,7 +9,7 @@ namespace Eos.Host.Http;
 internal static class ObjectRemovals
 {
     private const int MaxKeys = 1000,
-        AtOnce = 16;
+        MaxConcurrency = 16;
 
     public static async Task RemoveAsync(S3Call call)
     {
@@ -31,7 +31,7 @@ internal static class ObjectRemovals
         if (wanted.Count is 0 or > MaxKeys || wanted.Exists(one => string.IsNullOrEmpty(one.Text("Key"))))
             throw S3Error.Malformed($"the request must specify 1 to {MaxKeys} keys");
         var results = new XElement[wanted.Count];
-        var limits = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = call.Cancel };
+        var limits = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrency, CancellationToken = call.Cancel };
         await Parallel.ForAsync(0, wanted.Count, limits, async (index, _) =>
             results[index] = await ResultOfAsync(call, wanted[index])
         );
@@ -48,7 +48,7 @@ internal static class ObjectRemovals
             var conditions = new ObjectConditions(wanted.Text("ETag"), null)
             {
                 Modified = ObjectConditions.TimeOf(wanted.Text("LastModifiedTime")),
-                Size = S3Request.Number(wanted.Text("Size"), "Size"),
+                Size = S3Request.ParseNumber(wanted.Text("Size"), "Size"),
             };
             var file = await RemoveAsync(
                 call.For(S3Action.OnObject("Delete", key, version ?? "")),

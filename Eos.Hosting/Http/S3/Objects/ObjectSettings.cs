@@ -76,7 +76,8 @@ internal static class ObjectSettings
         await SetAsync(call, found with { Client = call.Client }, ObjectAttributes.LegalHold, status);
     }
 
-    private static S3Error NoLock() => new(404, "NoSuchObjectLockConfiguration", "the object has no such object lock setting");
+    private static S3Error NoLock() =>
+        new(404, "NoSuchObjectLockConfiguration", "the object has no such object lock setting");
 
     private static Task<FoundObject> FindLockableAsync(S3Call call)
     {

@@ -16,7 +16,7 @@ internal static class ObjectWrites
         var attributes = ObjectHeaders.Read(call, call.Request.Headers);
         await using var body = OpenBody(call, null);
         var file = await target.StoreAsync(body, attributes);
-        target.Describe(file);
+        target.SetResponseHeaders(file);
         call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
         body.Checksum?.AddTo(call);
     }
@@ -39,7 +39,7 @@ internal static class ObjectWrites
         var attributes = ObjectHeaders.Read(call, request.Headers, source.File);
         var known = ObjectHeaders.ChecksumOf(source.File);
         var asked = request.Header("x-amz-checksum-algorithm");
-        var sum = (asked ?? known?.Kind) is { } kind ? ObjectChecksum.Named(kind) : null;
+        var sum = (asked ?? known?.Kind) is { } kind ? ObjectChecksum.ForAlgorithm(kind) : null;
         var keepsSums = asked is null || (known is { IsComposite: false } && known.Kind == sum!.Kind);
         var file = isItself && keepsSums ? await ReplaceMetadataAsync(target, source, attributes) : null;
 
@@ -49,7 +49,7 @@ internal static class ObjectWrites
                 ? S3Xml.KeepAliveAsync(call, target.StoreCopyAsync(source, attributes))
                 : CopyAsync(target, source, null, sum, attributes)
         );
-        target.Describe(file);
+        target.SetResponseHeaders(file);
         await AnswerCopyAsync(call, "CopyObjectResult", file);
     }
 
@@ -66,9 +66,9 @@ internal static class ObjectWrites
 
         // The JavaScript SDK presigns the checksum of an empty body.
         var headers = request
-            .Headers.Where(one => !request.HeadersOfQuery.Contains(one.Key) || !IsOfNothing(one))
+            .Headers.Where(one => !request.HeadersOfQuery.Contains(one.Key) || !IsEmptyBodyChecksum(one))
             .ToDictionary();
-        var terms = PayloadTerms.Of(headers);
+        var terms = PayloadOptions.Of(headers);
         if (wanted is not null && (terms.Checksum ?? wanted).Kind != wanted.Kind)
             throw S3Error.Request($"the parts of this upload must have {wanted.Kind} checksums");
         return call.OpenBody(terms with { Checksum = terms.Checksum ?? wanted });
@@ -84,10 +84,10 @@ internal static class ObjectWrites
         var bucket =
             name == call.Bucket.Name
                 ? call.Bucket
-                : await Bucket.FindAsync(call.Parts, name, call.Cancel) ?? throw Bucket.Missing();
-        var reading = (call with { Named = bucket }).For(S3Action.OnObject("Get", key, version));
+                : await Bucket.FindAsync(call.Dependencies, name, call.Cancel) ?? throw Bucket.Missing();
+        var reading = (call with { RequestedBucket = bucket }).For(S3Action.OnObject("Get", key, version));
         var source = await FoundObject.FindAsync(reading, bucket, key, version, S3Right.READ);
-        if (ObjectConditions.Of(call.Request, "x-amz-copy-source-").IsKnown(source.File))
+        if (ObjectConditions.Of(call.Request, "x-amz-copy-source-").IsNotModified(source.File))
             throw S3Error.Precondition();
         call.SetHeader("x-amz-copy-source-version-id", ObjectHeaders.VersionOf(bucket, source.File));
         return (source, bucket == call.Bucket && key == call.Request.Key && version.Length == 0);
@@ -103,7 +103,7 @@ internal static class ObjectWrites
         ImmutableSortedDictionary<string, string> attributes
     )
     {
-        var terms = new PayloadTerms
+        var terms = new PayloadOptions
         {
             Length = range is { } part ? part.Last - part.First + 1 : source.Size,
             Checksum = sum,
@@ -157,6 +157,6 @@ internal static class ObjectWrites
         }
     }
 
-    private static bool IsOfNothing(KeyValuePair<string, string> header) =>
+    private static bool IsEmptyBodyChecksum(KeyValuePair<string, string> header) =>
         header is { Key: "x-amz-checksum-crc32", Value: "AAAAAA==" } or { Key: "x-amz-sdk-checksum-algorithm" };
 }

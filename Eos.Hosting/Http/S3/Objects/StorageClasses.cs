@@ -38,7 +38,7 @@ internal static class StorageClasses
             call.SetHeader("x-amz-storage-class", OnTape);
             call.SetHeader("x-amz-restore", file.Requests().Length > 0 ? "ongoing-request=\"true\"" : null);
         }
-        else if (file.IsOnTape() && file.Holders() > 0)
+        else if (file.IsOnTape() && file.HolderCount() > 0)
         {
             call.SetHeader("x-amz-restore", "ongoing-request=\"false\"");
         }

@@ -28,7 +28,11 @@ internal static class TagList
         if (tags.Count > max || tags.DistinctBy(tag => tag.Key).Count() < tags.Count)
             throw new S3Error(400, "InvalidTag", $"at most {max} tags are allowed, and their keys must be unique");
         if (tags.Exists(tag => tag.Key.Length is 0 or > 128 || tag.Value.Length > 256))
-            throw new S3Error(400, "InvalidTag", "a tag key must have 1 to 128 characters, and a tag value at most 256");
+            throw new S3Error(
+                400,
+                "InvalidTag",
+                "a tag key must have 1 to 128 characters, and a tag value at most 256"
+            );
         return string.Join(
             '&',
             tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)

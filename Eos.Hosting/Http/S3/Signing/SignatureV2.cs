@@ -46,14 +46,14 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
     public void Check(S3Request request, string secret)
     {
         // Values are signed unescaped, so one value could swallow the next parameter.
-        if (request.Pairs.Any(pair => IsCovered(pair.Name) && HoldsPair(pair.Value ?? "")))
+        if (request.QueryParameters.Any(pair => IsCovered(pair.Name) && ContainsSignedParameter(pair.Value ?? "")))
             throw S3Error.Mismatch();
         var headers = request
             .Headers.Where(header => header.Key.StartsWith("x-amz-", StringComparison.Ordinal))
             .OrderBy(header => header.Key, StringComparer.Ordinal)
             .Select(header => $"{header.Key}:{header.Value.Trim()}\n");
         var parts = request
-            .Pairs.Where(pair => IsCovered(pair.Name))
+            .QueryParameters.Where(pair => IsCovered(pair.Name))
             .OrderBy(pair => pair.Name, StringComparer.Ordinal)
             .Select(
                 (pair, index) => $"{(index == 0 ? '?' : '&')}{pair.Name}{(pair.Value is null ? "" : "=")}{pair.Value}"
@@ -69,7 +69,8 @@ internal sealed record SignatureV2(string KeyId, string Time, string Value)
         bool IsOf(string resource) => Signer.AreEqual(Value, Sign(secret, head + resource + query));
     }
 
-    private static bool HoldsPair(string value) => value.Split('&').Skip(1).Any(pair => IsCovered(pair.Split('=')[0]));
+    private static bool ContainsSignedParameter(string value) =>
+        value.Split('&').Skip(1).Any(pair => IsCovered(pair.Split('=')[0]));
 
     private static bool IsCovered(string name) =>
         S3Routes.Subresources.Contains(name)

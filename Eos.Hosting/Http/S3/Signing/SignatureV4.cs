@@ -17,7 +17,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     private const string PayloadHeader = "x-amz-content-sha256";
 
     /// <summary>The names of the signed headers, separated by semicolons.</summary>
-    private string Covered { get; init; } = "";
+    private string SignedHeaders { get; init; } = "";
 
     public static SignatureV4 OfHeader(S3Request request, string header, DateTimeOffset now)
     {
@@ -29,7 +29,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             throw S3Error.Request($"the header {PayloadHeader} is missing");
         return Create(Field("Credential"), Signer.TimeOf(request, now), Field("Signature")) with
         {
-            Covered = Field("SignedHeaders"),
+            SignedHeaders = Field("SignedHeaders"),
         };
 
         string Field(string name) =>
@@ -52,7 +52,7 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
             throw S3Error.Denied($"X-Amz-Expires must be between 0 and {MaxSeconds} seconds");
         if (now - time >= TimeSpan.FromSeconds(seconds) || time - now > Signer.Skew)
             throw S3Error.Denied(time > now ? "the request is not valid yet" : "Request has expired");
-        return Create(Field("Credential"), time, Field("Signature")) with { Covered = Field("SignedHeaders") };
+        return Create(Field("Credential"), time, Field("Signature")) with { SignedHeaders = Field("SignedHeaders") };
 
         string Field(string name) =>
             request.Query($"X-Amz-{name}")
@@ -82,14 +82,14 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     /// <summary>Verifies the signature. Rejects unsigned headers that a presigned URL's holder could abuse.</summary>
     public void Check(S3Request request, byte[] key)
     {
-        var covered = Covered.Split(';');
+        var covered = SignedHeaders.Split(';');
         var added = request
             .Headers.Keys.Where(name => name == "host" || name.StartsWith("x-amz-", StringComparison.Ordinal))
             .Except([PayloadHeader, .. covered, .. request.HeadersOfQuery]);
         if (added.FirstOrDefault() is { } header)
             throw S3Error.Denied($"the header {header} is not signed");
 
-        var rest = AfterPath(request, covered);
+        var rest = CanonicalRequestAfterPath(request, covered);
         if (!IsOf(HttpUrl.Escape(request.Path)) && !IsOf(request.RawPath))
             throw S3Error.Mismatch();
 
@@ -103,22 +103,22 @@ internal sealed record SignatureV4(string KeyId, string Scope, string Time, stri
     private static S3Error Malformed(string why) =>
         new(400, "AuthorizationHeaderMalformed", $"the signature is not valid: {why}");
 
-    private static string Squeezed(string value) =>
+    private static string CollapseWhitespace(string value) =>
         string.Join(' ', value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries));
 
-    private string AfterPath(S3Request request, string[] covered)
+    private string CanonicalRequestAfterPath(S3Request request, string[] covered)
     {
         var query = request
-            .Pairs.Where(pair => pair.Name != "X-Amz-Signature")
+            .QueryParameters.Where(pair => pair.Name != "X-Amz-Signature")
             .Select(pair => (Name: Uri.EscapeDataString(pair.Name), Value: Uri.EscapeDataString(pair.Value ?? "")))
             .OrderBy(pair => pair.Name, StringComparer.Ordinal)
             .Select(pair => $"{pair.Name}={pair.Value}");
-        var headers = covered.Select(name => $"{name}:{Squeezed(request.Header(name) ?? "")}\n");
+        var headers = covered.Select(name => $"{name}:{CollapseWhitespace(request.Header(name) ?? "")}\n");
         var isPayloadSigned = !request.Has("X-Amz-Signature") || covered.Contains(PayloadHeader);
         var payload =
             isPayloadSigned || request.HeadersOfQuery.Contains(PayloadHeader)
                 ? request.Header(PayloadHeader)
                 : Unsigned;
-        return $"{string.Join('&', query)}\n{string.Concat(headers)}\n{Covered}\n{payload}";
+        return $"{string.Join('&', query)}\n{string.Concat(headers)}\n{SignedHeaders}\n{payload}";
     }
 }

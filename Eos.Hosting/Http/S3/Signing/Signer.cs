@@ -32,7 +32,7 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
                 ? SignatureV4.OfQuery(request, now)
                 : SignatureV4.OfHeader(request, header, now);
             var key = await find(signature.KeyId);
-            signature.Check(request, key.For(signature));
+            signature.Check(request, key.GetSigningKey(signature));
             return new(key, signature);
         }
 
@@ -55,7 +55,11 @@ internal sealed record Signer(AccessKey Key, SignatureV4? Seed)
             ?? throw S3Error.Denied("a signed request must have a valid x-amz-date or Date");
         return (time - now).Duration() <= Skew
             ? time
-            : throw new S3Error(403, "RequestTimeTooSkewed", $"the request time differs too much from the server time {now:u}");
+            : throw new S3Error(
+                403,
+                "RequestTimeTooSkewed",
+                $"the request time differs too much from the server time {now:u}"
+            );
     }
 
     public static DateTimeOffset? ParseTime(string? text) =>

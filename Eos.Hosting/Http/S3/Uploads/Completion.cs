@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 internal static class Completion
 {
     /// <summary>The min size of every part except the last.</summary>
-    public const int LeastPartBytes = 5 << 20;
+    public const int MinPartBytes = 5 << 20;
 
     /// <summary>The max number of parts whose individual checksums are stored with the object.</summary>
     private const int MaxPartChecksums = 1000;
@@ -32,7 +32,7 @@ internal static class Completion
             ?? await CompleteAsync(target, upload ?? throw S3Error.NoSuchUpload(), named);
         if (upload is not null)
             await upload.DropAsync();
-        target.Describe(file);
+        target.SetResponseHeaders(file);
         var sum = ObjectHeaders.ChecksumOf(file);
         await call.AnswerAsync(
             "CompleteMultipartUploadResult",
@@ -77,8 +77,8 @@ internal static class Completion
         var call = target.Call;
         try
         {
-            var parts = await ChooseAsync(upload, named, call.Cancel);
-            var attributes = Describe(call.Request, upload, parts);
+            var parts = await SelectPartsAsync(upload, named, call.Cancel);
+            var attributes = BuildAttributes(call.Request, upload, parts);
             target = upload.TakesVersionIds ? target.WithVersionId(upload.At.Upload) : target;
             return await S3Xml.KeepAliveAsync(
                 call,
@@ -98,14 +98,15 @@ internal static class Completion
     }
 
     /// <summary>Validates and returns the listed parts. If a number is repeated, its last entry wins.</summary>
-    private static async Task<List<FileSnapshot>> ChooseAsync(
+    private static async Task<List<FileSnapshot>> SelectPartsAsync(
         OpenUpload upload,
         List<XElement> named,
         CancellationToken cancel
     )
     {
         var numbers = named.ConvertAll(part =>
-            S3Request.Number(part.Text("PartNumber"), "PartNumber") ?? throw S3Error.Malformed("PartNumber is missing")
+            S3Request.ParseNumber(part.Text("PartNumber"), "PartNumber")
+            ?? throw S3Error.Malformed("PartNumber is missing")
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
             throw new S3Error(400, "InvalidPartOrder", "the parts must be in ascending order of part number");
@@ -120,17 +121,21 @@ internal static class Completion
                 .Where(one => numbers.ElementAtOrDefault(one.Index + 1) != one.Item || one.Item == 0)
         )
         {
-            if (!stored.TryGetValue(number, out var part) || !IsMeant(named[index], part.File))
+            if (!stored.TryGetValue(number, out var part) || !MatchesStoredPart(named[index], part.File))
                 throw new S3Error(400, "InvalidPart", $"there is no part {number} with that ETag and checksum");
             parts.Add(part);
         }
 
-        return parts.SkipLast(1).Any(part => part.Size < LeastPartBytes)
-            ? throw new S3Error(400, "EntityTooSmall", $"each part except the last must have at least {LeastPartBytes} bytes")
+        return parts.SkipLast(1).Any(part => part.Size < MinPartBytes)
+            ? throw new S3Error(
+                400,
+                "EntityTooSmall",
+                $"each part except the last must have at least {MinPartBytes} bytes"
+            )
             : parts;
     }
 
-    private static bool IsMeant(XElement named, FileRecord part) =>
+    private static bool MatchesStoredPart(XElement named, FileRecord part) =>
         named.Text("ETag")?.Trim().Trim('"') is { Length: 32 } tag
         && tag == ObjectHeaders.Tag(part)
         && !tag.Contains('-')
@@ -139,14 +144,14 @@ internal static class Completion
             || (named.Text($"Checksum{sum.Kind}") ?? sum.Value) == sum.Value
         );
 
-    private static ImmutableSortedDictionary<string, string> Describe(
+    private static ImmutableSortedDictionary<string, string> BuildAttributes(
         S3Request request,
         OpenUpload upload,
         List<FileSnapshot> parts
     )
     {
         if (
-            S3Request.Number(request.Header("x-amz-mp-object-size"), "x-amz-mp-object-size") is { } size
+            S3Request.ParseNumber(request.Header("x-amz-mp-object-size"), "x-amz-mp-object-size") is { } size
             && size != parts.Sum(part => part.Size)
         )
             throw S3Error.Request("the total size of the parts does not match x-amz-mp-object-size");
@@ -158,7 +163,7 @@ internal static class Completion
             )
             .SetItem(ObjectAttributes.Parts, PartSizes.Text(parts.Select(part => part.Size)))
             .SetItem(ObjectAttributes.Upload, upload.At.Upload);
-        var said = ObjectChecksum.In(request.Headers);
+        var said = ObjectChecksum.FromHeaders(request.Headers);
         if (
             (upload.Checksum ?? ObjectChecksum.ForParts(said?.Kind, request.Header(ObjectChecksum.TypeHeader)))
             is not { } wanted
@@ -172,7 +177,7 @@ internal static class Completion
                 ? own.Value
                 : throw S3Error.Request($"a part has no {wanted.Kind} checksum")
         );
-        var sum = wanted.Over([.. values.Zip(parts, (value, part) => (Convert.FromBase64String(value), part.Size))]);
+        var sum = wanted.Combine([.. values.Zip(parts, (value, part) => (Convert.FromBase64String(value), part.Size))]);
         if (said is not null && (said.Kind != sum.Kind || said.Value.Split('-')[0] != sum.Value.Split('-')[0]))
             throw new S3Error(400, "BadDigest", $"the parts do not match the declared {said.Kind}");
         all = all.SetItem(ObjectAttributes.Checksum, sum.Text);

@@ -7,7 +7,7 @@ namespace Eos.Host.Http;
 internal static class FormPolicy
 {
     /// <summary>The fields that need no policy condition.</summary>
-    private static readonly string[] Free = ["policy", "signature", "awsaccesskeyid", "x-amz-signature"];
+    private static readonly string[] ExemptFields = ["policy", "signature", "awsaccesskeyid", "x-amz-signature"];
 
     private static readonly string[] DateForms = ["yyyy-MM-dd'T'HH:mm:ssK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
 
@@ -37,7 +37,7 @@ internal static class FormPolicy
                 throw S3Error.Denied($"the policy does not allow this {name}");
         }
 
-        var unnamed = fields.Keys.Except([.. Free, .. ofFields.Select(condition => condition[1][1..])]);
+        var unnamed = fields.Keys.Except([.. ExemptFields, .. ofFields.Select(condition => condition[1][1..])]);
         return unnamed.FirstOrDefault(name => !IsHarmless(name)) is { } extra
             ? throw S3Error.Denied($"the policy has no condition for the field {extra}")
             : (least, max);

@@ -43,14 +43,14 @@ internal static class FormUpload
         var target = NewObject.Of(call, key);
         await using var body = new Payload(
             new FormFile(file),
-            PayloadTerms.Of(fields) with
+            PayloadOptions.Of(fields) with
             {
-                LeastBytes = least,
+                MinBytes = least,
                 MaxBytes = max,
             }
         );
         var stored = await target.StoreAsync(body, ObjectHeaders.Read(call, fields));
-        target.Describe(stored);
+        target.SetResponseHeaders(stored);
         await AnswerAsync(call, fields, stored);
     }
 

@@ -12,7 +12,10 @@ namespace Eos.Host.Http;
 internal static class Multipart
 {
     public static int PartNumberOf(S3Request request) =>
-        S3Request.Number(request.Query("partNumber"), "partNumber") is >= 1 and <= PartSizes.MaxParts and var number
+        S3Request.ParseNumber(request.Query("partNumber"), "partNumber")
+            is >= 1
+                and <= PartSizes.MaxParts
+                and var number
             ? (int)number
             : throw S3Error.Argument($"partNumber must be between 1 and {PartSizes.MaxParts}");
 
@@ -39,7 +42,7 @@ internal static class Multipart
         );
         try
         {
-            await using var nothing = new Payload(Stream.Null, new PayloadTerms { Length = 0 });
+            await using var nothing = new Payload(Stream.Null, new PayloadOptions { Length = 0 });
             await OpenUpload
                 .Part(call, upload, OpenUpload.PlanName)
                 .StoreAsync(nothing, OpenUpload.PlanOf(request.Key, attributes));
@@ -133,6 +136,8 @@ internal static class Multipart
             || first > last
         )
             throw S3Error.Argument("x-amz-copy-source-range must be bytes=FIRST-LAST");
-        return last < size ? new(first, last) : throw new S3Error(400, "InvalidRange", $"the range is outside the source, which has {size} bytes");
+        return last < size
+            ? new(first, last)
+            : throw new S3Error(400, "InvalidRange", $"the range is outside the source, which has {size} bytes");
     }
 }

@@ -19,9 +19,9 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     public const string PlanName = "+plan";
 
     /// <summary>The prefix of the object's attributes, which keeps them from applying to the plan file.</summary>
-    private const string Planned = ObjectAttributes.System + "planned.";
+    private const string PlannedPrefix = ObjectAttributes.System + "planned.";
 
-    private const string KeyAttribute = Planned + "key";
+    private const string KeyAttribute = PlannedPrefix + "key";
 
     /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
     public bool TakesVersionIds { get; private init; }
@@ -30,13 +30,13 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     public ImmutableSortedDictionary<string, string> Attributes =>
         NoOptions.AddRange(
             from one in Plan.Attributes
-            where one.Key.StartsWith(Planned, StringComparison.Ordinal) && one.Key != KeyAttribute
-            select KeyValuePair.Create(one.Key[Planned.Length..], one.Value)
+            where one.Key.StartsWith(PlannedPrefix, StringComparison.Ordinal) && one.Key != KeyAttribute
+            select KeyValuePair.Create(one.Key[PlannedPrefix.Length..], one.Value)
         );
 
     /// <summary>The checksum algorithm and type requested for the object, or null.</summary>
     public ObjectChecksum? Checksum =>
-        ObjectChecksum.Parse(Plan.Attributes.GetValueOrDefault(Planned + ObjectAttributes.Checksum));
+        ObjectChecksum.Parse(Plan.Attributes.GetValueOrDefault(PlannedPrefix + ObjectAttributes.Checksum));
 
     public static string NameOf(int part) => part.ToString("d5", CultureInfo.InvariantCulture);
 
@@ -45,7 +45,7 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
         IEnumerable<KeyValuePair<string, string>> attributes
     ) =>
         NoOptions
-            .AddRange(attributes.Select(one => KeyValuePair.Create(Planned + one.Key, one.Value)))
+            .AddRange(attributes.Select(one => KeyValuePair.Create(PlannedPrefix + one.Key, one.Value)))
             .Add(KeyAttribute, key);
 
     /// <summary>Returns the upload that the request names, or null if there is none.</summary>
@@ -81,6 +81,6 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
     public NewObject Part(S3Call call, int number) =>
         Part(call, this, NameOf(number)) with
         {
-            Beside = Plan.Content.Locations,
+            PreferredFilesystems = Plan.Content.Locations,
         };
 }

@@ -10,7 +10,7 @@ internal static class UploadListings
 {
     public static async Task ListUploadsAsync(S3Call call)
     {
-        var terms = new ListingTerms(call.Request, "max-uploads");
+        var terms = new KeyListingOptions(call.Request, "max-uploads");
         var (marker, id) = (call.Request.Query("key-marker") ?? "", call.Request.Query("upload-id-marker") ?? "");
         var from = terms.After(marker);
         var all = (await call.ClientFor(S3Right.READ).ListUploadsAsync(call.Bucket.At(""), call.Cancel))
@@ -53,7 +53,7 @@ internal static class UploadListings
     {
         var request = call.Request;
         var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
-        var max = request.Limit("max-parts", ListingTerms.MaxRows);
+        var max = request.Limit("max-parts", KeyListingOptions.MaxRows);
         var after = request.Query("part-number-marker") is null or ""
             ? 0
             : request.Limit("part-number-marker", PartSizes.MaxParts);

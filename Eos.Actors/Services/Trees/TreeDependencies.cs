@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Eos.Api;
+using Eos.Client;
+using Eos.Gateway;
+using Eos.Instance;
+using Eos.Journal;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Master;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Services;
+
+/// <summary>The node services that tree workers use. Writes are fenced, so a former master can't store rows.</summary>
+internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong token, Func<InstanceState> instance)
+    : IAsyncDisposable
+{
+    private const string Journal = "trees";
+    private const int PageRows = 1000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly Fence _fence = new(MasterProtocol.LeaseName, token);
+    private readonly OpSource _ops = OpSource.Fresh();
+    private readonly ActorSelection _gateway = node.System.ActorSelection(GatewayProtocol.Path);
+    private volatile bool _hasClaimed;
+
+    public ServiceParts Node => node;
+
+    public InstanceState Instance => instance();
+
+    public string InstanceName { get; } = node.Section("eos").Text("instance");
+
+    public FeedSettings Feed { get; } = FeedSettings.From(node.Section("eos.feed"));
+
+    public Instant Now => node.Clock.Now;
+
+    public DeletionPause Pause => DeletionGate.Of(node.System).PauseAt(Now);
+
+    /// <summary>A root client that is allowed to write to mirrors.</summary>
+    public EosClient Client { get; } = LocalRootClient.Connect(node.System, TreeRules.MirrorApp);
+
+    public static IndexOp Set<T>(byte[] key, T value) =>
+        new(TreeRows.Index, key, IndexChange.Set, ServiceRows.Encode(value), 0);
+
+    public static IndexOp Delete(string index, ReadOnlyMemory<byte> key) =>
+        new(index, key, IndexChange.Delete, default, 0);
+
+    public TreeSettings? TreeOf(DirectoryId top) =>
+        Instance[TreeSettings.Section, TreeSettings.KeyOf(top)] is { } text ? TreeSettings.Parse(text) : null;
+
+    /// <exception cref="EosException">The step was rejected, or its outcome is unknown.</exception>
+    public async Task<T> RunAsync<T>(Func<TreeSteps, Task<T>> step, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        if (!node.Holds())
+            throw Unavailable();
+        var run = new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
+            new TreeSteps(head, async steps => await step(steps), facts)
+        );
+        return await _gateway.Ask<GatewayProtocol.IFinal>(run, cancel) switch
+        {
+            StepDone done => (T)done.Value!,
+            GatewayProtocol.Refused refused => throw refused.Refusal.ToException(),
+            _ => throw Unavailable(),
+        };
+    }
+
+    /// <summary>Changes a tree's settings, unless the tree was replaced. A null result removes them.</summary>
+    public async Task ChangeAsync(
+        DirectoryId top,
+        ulong number,
+        Func<TreeSettings, TreeSettings?> change,
+        CancellationToken cancel
+    )
+    {
+        var key = TreeSettings.KeyOf(top);
+        var request = new InstanceProtocol.Change(_ops.Next(), now =>
+            now[TreeSettings.Section, key] is { } text && TreeSettings.Parse(text) is var tree && tree.Number == number
+                ? Revision.None.And(TreeSettings.Section, key, change(tree)?.ToString())
+                : Revision.None
+        );
+        if (await node.Instance.Ask<InstanceProtocol.IReply>(request, cancel) is not InstanceProtocol.Changed)
+            throw Unavailable();
+    }
+
+    public async Task<IndexRows> ScanAsync(
+        string index,
+        byte[] prefix,
+        ReadOnlyMemory<byte> after = default,
+        int limit = PageRows
+    ) => await store.LookAsync(new ScanIndex(index, prefix, after, limit), Timeout) as IndexRows ?? throw Unavailable();
+
+    public async IAsyncEnumerable<ImmutableArray<KvRow>> ScanAllAsync(string index, byte[] prefix)
+    {
+        for (
+            var page = await ScanAsync(index, prefix);
+            !page.Rows.IsEmpty;
+            page = await ScanAsync(index, prefix, page.Rows[^1].Key)
+        )
+            yield return page.Rows;
+    }
+
+    /// <summary>Reads a row. Returns the default value if the row does not exist.</summary>
+    public async Task<T?> ReadAsync<T>(byte[] key) =>
+        (await ScanAsync(TreeRows.Index, key, limit: 1)).Rows is [var row] ? ServiceRows.Decode<T>(row) : default;
+
+    /// <summary>Returns the sequence number of a tree's last change.</summary>
+    public async Task<ulong> ReadHeadAsync(DirectoryId tree) =>
+        (await ScanAsync(Feeds.Index, Feeds.Key(tree), limit: 1)).Rows is [{ Key.Length: sizeof(ulong) } head]
+            ? Keys.Number(head.Value.Span)
+            : 0;
+
+    public async Task WriteAsync(params IEnumerable<IndexOp> changes)
+    {
+        foreach (var some in changes.Chunk(PageRows))
+        {
+            _hasClaimed = _hasClaimed || await store.DoAsync(new ClaimJournal(Journal, _fence), Timeout) is Claimed;
+            if (await store.DoAsync(new AppendJournal(Journal, _fence, 0, [], [.. some]), Timeout) is not Done)
+                throw Unavailable();
+        }
+    }
+
+    public async Task DeleteAllAsync(string index, byte[] prefix)
+    {
+        await foreach (var page in ScanAllAsync(index, prefix))
+            await WriteAsync(page.Select(row => Delete(index, row.Key)));
+    }
+
+    public ValueTask DisposeAsync() => Client.DisposeAsync();
+
+    private static EosException Unavailable() => new(Errno.NoNetwork, "this site's metadata store does not respond");
+}
+
+/// <summary>The change feed settings: <c>eos.feed</c>.</summary>
+internal sealed record FeedSettings(TimeSpan Keep, ulong MaxRows)
+{
+    /// <exception cref="Akka.Configuration.ConfigurationException">A value is out of range.</exception>
+    public static FeedSettings From(Kernel.Settings s) =>
+        new(s.Duration("keep", TimeSpan.FromSeconds(1)), (ulong)s.Int("max-rows", 1));
+}

@@ -1,0 +1,62 @@
+using Eos.Fst;
+using Eos.Kernel;
+
+namespace Eos.Transfers;
+
+/// <summary>The dependencies of file handles.</summary>
+/// <param name="Pause">Waits for the given time.</param>
+/// <param name="Timeout">How long a commit is retried after transient failures.</param>
+internal sealed record HandleDependencies(
+    DataServerParts Server,
+    TransferSettings Settings,
+    ReopenFile Reopen,
+    Func<TimeSpan, Task> Pause,
+    TimeSpan Timeout
+)
+{
+    public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
+
+    /// <summary>Reports a close to a gateway, given the capability of the open.</summary>
+    public Func<string, FileId, Task> Closed { get; init; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>Reports a close to a gateway if required. Returns null unless a workflow event failed.</summary>
+    public async Task<TransferRefusal?> NotifyClosedAsync(Capability opened, FileId file)
+    {
+        if (opened.Client is not { ReportsClose: true } client)
+            return null;
+        try
+        {
+            await Closed(SignedCapability.Sign(opened, Server.Keys().Current), file);
+            return null;
+        }
+        catch (EosException failure)
+        {
+            Server.Notice($"can't report the close of {opened.Path}: {failure.Message}");
+            return client.Workflow.Length > 0
+                ? new TransferRefusal(failure.Why, $"the file was stored, but {failure.Message}")
+                : null;
+        }
+    }
+}
+
+/// <summary>Reports to a gateway that a file is still open.</summary>
+/// <exception cref="EosException">EPERM if the client may no longer commit.</exception>
+internal delegate Task RenewFile(string capability, FileId file, CancellationToken cancel);
+
+/// <summary>Requests a capability for the newest generation of an open file from a gateway.</summary>
+/// <exception cref="EosException">ENOENT if the file no longer exists.</exception>
+internal delegate Task<string> ReopenFile(DraftReopenRequest ask, CancellationToken cancel);
+
+/// <param name="Capability">The capability of the original open.</param>
+/// <param name="Modified">The modification time of the changes to commit, or null to only read.</param>
+/// <param name="NewSize">The size to upload if <paramref name="File"/> does not exist, or null for no upload.</param>
+internal sealed record DraftReopenRequest(string Capability, FileId File, Instant? Modified, ulong? NewSize)
+{
+    /// <summary>When the client disconnected, or null if the client requested the commit.</summary>
+    public Instant? DisconnectedAt { get; init; }
+
+    /// <summary>Whether a whole file goes to the open's own filesystems without reserving space.</summary>
+    public bool IsInPlace { get; init; }
+
+    public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);
+}

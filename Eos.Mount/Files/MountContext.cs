@@ -1,0 +1,93 @@
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>The options of a mount.</summary>
+/// <param name="Folder">The local mount point.</param>
+internal sealed record MountOptions(string Folder)
+{
+    /// <summary>The Eos directory to mount.</summary>
+    public string Path { get; init; } = "/eos";
+
+    /// <summary>Whether other users may access the mount, under their own identities.</summary>
+    public bool AllowsOthers { get; init; }
+
+    /// <summary>Whether the kernel also enforces each file's mode bits, before the server applies its rules.</summary>
+    public bool ChecksModes { get; init; }
+
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Whether programs cannot be run from the mount (<c>noexec</c>).</summary>
+    public bool NoExec { get; init; }
+
+    /// <summary>How long the kernel caches names and attributes.</summary>
+    public TimeSpan Cache { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The local directory for uncommitted data.</summary>
+    public string Spool { get; init; } = "/var/tmp";
+}
+
+/// <summary>The services and state that all request handlers of a mount share.</summary>
+/// <param name="MountId">A random id by which the server distinguishes this mount's locks.</param>
+/// <param name="Client">The client of the user who created the mount.</param>
+/// <param name="Log">Logs an error message.</param>
+internal sealed record MountContext(
+    ulong MountId,
+    MountOptions Options,
+    EosClient Client,
+    Callers Callers,
+    FuseChannel Channel,
+    NodeTable Nodes,
+    Journal Journal,
+    Spools Spools,
+    Action<string> Log
+)
+{
+    public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
+
+    public StaleNames StaleNames { get; } = new(Options.Cache, BootClock.Instance);
+
+    public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, NotifyKernelOfMove);
+
+    public DirectoryWalker Walker => field ??= new DirectoryWalker(Nodes, Locator, Options.Cache);
+
+    public ListingCache Listings => field ??= new ListingCache(Leases);
+
+    public LeasedOpens LeasedOpens => field ??= new LeasedOpens(this);
+
+    public InlineUploadPolicy InlineUploads { get; } = new();
+
+    public PendingFuseRequests PendingRequests { get; } = new(Journal, Channel, MountId);
+
+    /// <summary>Sends a change of a name in the request's directory, so that it takes effect only once.</summary>
+    public async Task<IFinal> ChangeNameAsync(FuseRequest request, string name, Func<Head, string, IRequest> change)
+    {
+        var parent = Nodes[request.Node];
+        var asking = Walker.RunInAsync([parent], request, () =>
+        {
+            var at = Address.In(parent, name);
+            return PendingRequests.SendOnceAsync(request, head => change(at.ApplyTo(head), at.Path));
+        });
+        await Leases.TrackChangeAsync(parent, asking);
+        return await asking;
+    }
+
+    /// <summary>Writes all state changes to the journal, so that they survive this worker.</summary>
+    public void Save()
+    {
+        NodeRow.JournalChanges(Nodes, Journal);
+        Journal.Save();
+    }
+
+    /// <summary>
+    /// Looks up a directory's new path through the kernel, which makes <c>getcwd</c> return that path.
+    /// </summary>
+    private void NotifyKernelOfMove(string path)
+    {
+        var top = NodeTable.Join(Nodes.Root.FullPath!, "");
+        if (path.StartsWith(top, StringComparison.Ordinal))
+            _ = Task.Run(() => Libc.OpenPathOnly(NodeTable.Join(Options.Folder, path[top.Length..])).Dispose());
+    }
+}

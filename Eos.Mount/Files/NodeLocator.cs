@@ -1,0 +1,156 @@
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>Sends requests about nodes to the server, and locates nodes again after they are renamed.</summary>
+/// <param name="moved">Called with the new path of a renamed directory.</param>
+internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string> moved)
+{
+    /// <summary>The max number of renames that one request follows.</summary>
+    public const int MaxMoves = 10;
+
+    public static Task<Status> StatAsync(EosClient client, string path, Rights needs = Rights.None) =>
+        client.AskAsync<Status>(head => new Look(head, path, needs), default);
+
+    /// <summary>Sends a request about a node, and retries at the new path if the node was renamed.</summary>
+    public async Task<T> WithAddressAsync<T>(Node node, EosClient client, Func<Address, Task<T>> ask)
+    {
+        for (var moves = 0; ; moves++)
+        {
+            try
+            {
+                return await ask(Address.Of(node));
+            }
+            catch (EosException stale) when (stale.Why == Errno.Stale && moves < MaxMoves)
+            {
+                await LocateAsync(node, client);
+            }
+        }
+    }
+
+    /// <summary>Changes the attributes of a node, following renames.</summary>
+    public Task ChangeAsync(Node node, EosClient client, Func<Head, string, IRequest> change) =>
+        leases.TrackChangeAsync(
+            node,
+            WithAddressAsync(node, client, at =>
+                client.AskAsync<Done>(head => change(at.ApplyTo(head), at.Path), default)
+            )
+        );
+
+    /// <summary>Refreshes a node by its path. Returns false if the node is no longer at that path.</summary>
+    public async Task<bool> IsAtItsNameAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        while (NodeTable.PathOf(node) is { } path)
+        {
+            if (await TryRefreshAsync(node, client, Address.Of(node).Path, needs) is not null)
+                return true;
+
+            await nodes.AwaitRenamesAsync();
+            if (NodeTable.PathOf(node) == path)
+                break;
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// Rebinds an unused node to the file that now has its name, if type, mode and owner are the same.
+    /// </summary>
+    public async Task<bool> TryRebindAsync(Node node, EosClient client, Rights needs)
+    {
+        var askedAt = nodes.Tick();
+        if (
+            node.Names.Count != 1
+            || NodeTable.PathOf(node) is null
+            || await FindAsync(client, Address.Of(node).Path, needs) is not { Entry: var entry }
+        )
+            return false;
+
+        var now = entry.Attributes;
+        var before = node.Stored.Attributes;
+        var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
+        var isUnused = node.Open is { Users: 1, Changes: null } && nodes.Find(entry)?.Open is null;
+        if (!isAlike || !isUnused || entry.OtherLinks > 0)
+            return false;
+
+        nodes.SetSuccessor(node, null);
+        nodes.Update(node, entry, askedAt);
+        return node.Stored == entry;
+    }
+
+    /// <summary>Checks whether the node still has the given name, and removes the cached name if not.</summary>
+    public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
+    {
+        if (nodes.Find(parent, name) != node)
+            return false;
+
+        nodes.AddName(node, parent, name);
+        if (await IsAtItsNameAsync(node, client))
+            return true;
+
+        if (nodes.Find(parent, name) == node)
+            nodes.RemoveName((parent, name));
+        return false;
+    }
+
+    /// <summary>Refreshes a node and its path, following renames. Fails with ESTALE if it was removed.</summary>
+    /// <returns>The path of the node's <see cref="Address"/>.</returns>
+    public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
+    {
+        if (node.IsRemoved)
+            throw NodeTable.StaleError();
+        if (await IsAtItsNameAsync(node, client, needs) && NodeTable.PathOf(node) is not null)
+            return Address.Of(node).Path;
+
+        foreach (var number in (ulong[])[node.Successor?.Value ?? node.Stored.Id, node.Stored.Id])
+        {
+            if (await TryRefreshAsync(node, client, Address.IdPathOf(node, number), needs) is not { } path)
+                continue;
+
+            // A rename by this mount may have completed in the meantime.
+            if (path != NodeTable.PathOf(node))
+            {
+                nodes.Relocate(node, path);
+                if (node.IsDirectory)
+                    moved(path);
+            }
+
+            return Address.Of(node).Path;
+        }
+
+        throw NodeTable.StaleError();
+    }
+
+    /// <summary>Looks up a path. Returns null if it does not exist or the server cannot resolve the id.</summary>
+    public static async Task<Status?> FindAsync(EosClient client, string path, Rights needs)
+    {
+        try
+        {
+            return await StatAsync(client, path, needs);
+        }
+        catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory or Errno.NotSupported)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Refreshes a node and returns its real path, or null if the node is not at the given path.</summary>
+    private async Task<string?> TryRefreshAsync(Node node, EosClient client, string path, Rights needs)
+    {
+        var asked = leases.Stamp(client);
+        if (await FindAsync(client, path, needs) is not { } found)
+            return null;
+
+        var isSame = Node.InodeOf(found.Entry) == Node.InodeOf(node.Stored);
+        if (!isSame && !(found.Entry.Kind == EntryKind.File && found.Entry.Id == node.Successor?.Value))
+            return null;
+
+        nodes.Update(node, found.Entry, asked.Tick);
+        if (path == NodeTable.PathOf(node))
+            leases.RecordLookup(node, asked);
+        return found.Path;
+    }
+}

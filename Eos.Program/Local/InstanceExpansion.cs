@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using Eos.Cli;
+using Eos.Cli.Commands;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Program;
+
+/// <summary>Completes the expansion of a local instance by adding new nodes as members and replicating files.</summary>
+/// <param name="progress">Receives progress messages.</param>
+/// <param name="errors">Receives messages about work that remains for the next <c>eos up</c>.</param>
+internal sealed class InstanceExpansion(LocalInstance instance, TextWriter progress, TextWriter errors)
+{
+    private const int MaxVoters = 5;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    public async Task FinishAsync()
+    {
+        var later = instance.Nodes.Where(node => File.Exists(node.PathOf(LocalInstance.AddedNodeMarker))).ToList();
+        if (later.Count == 0 && !File.Exists(instance.PendingReplicasMarker))
+            return;
+        await using var client = Connection.Open(instance.AsRoot, _ => { });
+        await AddMembersAsync(client, later);
+        if (File.Exists(instance.PendingReplicasMarker))
+            await AddReplicasAsync(client);
+    }
+
+    private async Task AddMembersAsync(EosClient client, List<LocalNode> later)
+    {
+        var roles = await RolesAsync(client);
+        var waiting = later.FindAll(node => node.Pid is not null && !IsVoter(roles, node));
+        foreach (var node in waiting)
+            await RetryAsync(() => client.AdministerAsync("qdb", "add", [node.RemotingAddress]));
+
+        var before = roles.Values.Count(IsVoter);
+        var possible = Math.Min(MaxVoters, before + waiting.Count);
+        var wanted = Math.Max(before, possible - (possible + 1) % 2);
+        for (var watch = Stopwatch.StartNew(); roles.Values.Count(IsVoter) < wanted; roles = await RolesAsync(client))
+        {
+            if (watch.Elapsed > instance.WaitTimeout)
+            {
+                errors.WriteLine("the new nodes are not voters yet; see 'eos qdb ls'");
+                return;
+            }
+            await Task.Delay(PollInterval);
+        }
+        foreach (var node in waiting)
+            progress.WriteLine(
+                IsVoter(roles, node) ? $"{node.Name} is up to date and votes in the metadata store"
+                : wanted >= MaxVoters ? $"{node.Name} is not a voter: {wanted} voters are enough"
+                : $"{node.Name} is not a voter: {wanted + 1} voters tolerate no more failures than {wanted}. Add another node to make both voters"
+            );
+    }
+
+    /// <summary>Adds a second replica to the files that were written while the instance had one node.</summary>
+    private async Task AddReplicasAsync(EosClient client)
+    {
+        await RunAsync(client, "find", "--layoutstripes", "2", "/eos");
+        await RunAsync(client, "file", "adjustreplica", "-r", "/eos");
+        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(PollInterval))
+        {
+            var (code, lines) = await RunAsync(client, "find", "-f", "--stripediff", "--nrep", "/eos");
+            var left = lines.Count(line => line.EndsWith(" nrep=1", StringComparison.Ordinal));
+            if (code == 0 && left == 0)
+                break;
+            if (watch.Elapsed > instance.WaitTimeout)
+            {
+                errors.WriteLine($"{left} files still have one replica; run eos up again");
+                return;
+            }
+        }
+        File.Delete(instance.PendingReplicasMarker);
+        progress.WriteLine("each file has a second replica on another node");
+    }
+
+    private async Task<(int Code, string[] Lines)> RunAsync(EosClient client, params string[] args)
+    {
+        await using var output = new StringWriter();
+        var code = await CommandService.RunAsync(
+            client,
+            args,
+            instance.Node(1).RemotingAddress,
+            output,
+            errors,
+            CancellationToken.None
+        );
+        return (code, output.ToString().Split('\n'));
+    }
+
+    private async Task<Dictionary<string, string>> RolesAsync(EosClient client) =>
+        (await RetryAsync(() => client.AdministerAsync("qdb", "ls", []))).Records.ToDictionary(
+            member => member.ValueOf("member"),
+            member => member.ValueOf("role")
+        );
+
+    /// <summary>Retries a request that fails with EAGAIN, as membership requests do during an election.</summary>
+    private async Task<T> RetryAsync<T>(Func<Task<T>> ask)
+    {
+        for (var watch = Stopwatch.StartNew(); ; await Task.Delay(PollInterval))
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (EosException e) when (e.Why == Errno.TryAgain && watch.Elapsed < instance.WaitTimeout)
+            {
+                errors.WriteLine($"waiting: {e.Message}");
+            }
+        }
+    }
+
+    private static bool IsVoter(Dictionary<string, string> roles, LocalNode node) =>
+        IsVoter(roles.GetValueOrDefault(node.RemotingAddress, ""));
+
+    private static bool IsVoter(string role) => role is "leader" or "voter";
+}
