@@ -128,7 +128,7 @@ public static class SignedToken
             return Reject(Errno.NotPermitted, "the token has a bad signature");
         var token = read.Token;
         if (generation == 0)
-            return Reject(Errno.AccessDenied, "tokens are switched off: space.token.generation is 0");
+            return Reject(Errno.AccessDenied, "tokens are disabled: space.token.generation is 0");
         if (token.Generation != generation)
             return Reject(
                 Errno.AccessDenied,

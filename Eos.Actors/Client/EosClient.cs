@@ -384,7 +384,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         {
             throw new EosException(
                 Errno.NoNetwork,
-                "no gateway answered in time: it is unreachable, or waits for an unresponsive mount that holds the file"
+                "no gateway answered in time: the gateway is unreachable, or is waiting for an unresponsive mount that holds the file"
             );
         }
     }

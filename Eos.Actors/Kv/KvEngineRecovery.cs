@@ -27,7 +27,7 @@ public sealed partial class KvEngine
             if (_applied < firm.Index)
                 throw StateRefused.Damaged(
                     _file,
-                    $"it had come to {firm.Index} and says {_applied} after its disk failed"
+                    $"the state had reached entry {firm.Index}, but reports entry {_applied} after a disk failure"
                 );
             if (!TryReplay(reached))
                 return;
@@ -84,7 +84,7 @@ public sealed partial class KvEngine
             if (lost.Count == 0 || lost[0].First != _applied.Next)
                 throw StateRefused.Damaged(
                     _file,
-                    $"it says {_applied} after its disk failed, and the log does not go back so far"
+                    $"the state reports entry {_applied} after a disk failure, and the log no longer has the entries after it"
                 );
             foreach (var batch in lost)
                 Apply(new Batch(batch, null));

@@ -134,7 +134,9 @@ internal sealed class TrafficActor : ReceiveActor, IWithTimers
                 )
             );
         if (_configuration.IsOn(IoConfiguration.ByPath))
-            foreach (var ofPath in reports.Zip(lines.Value).GroupBy(pair => pair.First.Facts.Path, pair => pair.Second))
+            foreach (
+                var ofPath in reports.Zip(lines.Value).GroupBy(pair => pair.First.Context.Path, pair => pair.Second)
+            )
                 WithFiles(files => files.AppendToPath(ofPath.Key, [.. ofPath]));
         foreach (var target in _configuration.Targets)
             Attempt(() => lines.Value.ForEach(line => Send(line, target)));

@@ -76,7 +76,7 @@ internal sealed class GsiExchange
         }
         catch (Exception e) when (e is ArgumentException or FormatException or CryptographicException)
         {
-            throw new CredentialException($"the key exchange has failed: {ErrorText.Of(e)}");
+            throw new CredentialException($"the key exchange failed: {ErrorText.Of(e)}");
         }
     }
 

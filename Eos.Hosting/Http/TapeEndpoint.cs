@@ -235,7 +235,7 @@ internal sealed class TapeEndpoint(Func<EosClient> client, CallerResolver caller
             catch (Exception wrong)
                 when (wrong is JsonException or BadHttpRequestException or EosException { Why: Errno.FileTooLarge })
             {
-                throw new EosException(Errno.Invalid, $"the body is no request: {ErrorText.Of(wrong)}");
+                throw new EosException(Errno.Invalid, $"the request body is invalid: {ErrorText.Of(wrong)}");
             }
         }
     }

@@ -93,5 +93,8 @@ internal static class JoinClient
     private static Uri UrlOf(JoinToken token) => new($"http://{token.Place}/join");
 
     private static EosException Unreachable(JoinToken token, Exception cause) =>
-        new(Errno.NoNetwork, $"the node of the join token does not answer at {token.Place}: {ErrorText.Of(cause)}");
+        new(
+            Errno.NoNetwork,
+            $"the node that issued the join token does not respond at {token.Place}: {ErrorText.Of(cause)}"
+        );
 }

@@ -148,7 +148,7 @@ public sealed class SocketDoor : IAsyncDisposable
                         or OverflowException
             )
         {
-            _system.Log.Debug("a connection at {0} has ended: {1}", Path, e.Message);
+            _system.Log.Debug("a connection on {0} was closed: {1}", Path, e.Message);
         }
         finally
         {

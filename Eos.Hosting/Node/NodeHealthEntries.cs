@@ -27,7 +27,7 @@ internal static class NodeHealthEntries
         if (member.Health.Trouble.Length > 0)
             return member.Health.Trouble;
         if (member.Membership.Voters.IsEmpty)
-            return "waiting to be added";
+            return "waits to be added";
         return member.Leadership.Leader is { } leader
             ? $"{member.Leadership.Role}, leader {leader}".ToLowerInvariant()
             : "no leader";

@@ -45,7 +45,7 @@ public sealed class RemotingTests : IAsyncDisposable
 
     [Theory]
     [InlineData("", "this system has no key")]
-    [InlineData(Key + "\"other\"", "it has another key")]
+    [InlineData(Key + "\"other\"", "it has a different key")]
     public async Task A_peer_without_the_right_key_is_rejected_and_both_sides_log_why_and_keep_running(
         string theirs,
         string atTheOther
@@ -61,7 +61,7 @@ public sealed class RemotingTests : IAsyncDisposable
         Peers.ResolveRemote(stranger, node, ear).Tell("let me in");
         await ExpectWarning(
             heardHere,
-            $"no connection with 127.0.0.1:{Peers.AddressOf(stranger).Port} (127.0.0.1), which has called"
+            $"no connection with 127.0.0.1:{Peers.AddressOf(stranger).Port} (127.0.0.1), incoming"
         );
         await ExpectWarning(heardThere, atTheOther, OrAtLeast);
         // Outgoing connections are authenticated too.

@@ -220,7 +220,7 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
         Assert.EndsWith("(errc=64) (Machine is not on the network)\n", none.Error);
 
         Assert.Contains(
-            "eos: no gateway answers yet: localhost:1: Connection refused. Trying on.\n",
+            "eos: no gateway has responded yet: localhost:1: Connection refused. Still trying.\n",
             (await refusal).Error
         );
     }
@@ -233,13 +233,13 @@ public class CommandLineProcessTests(OneNode one) : IClassFixture<OneNode>
         var refused = await Node.ProgramAsync("--key", keytab, "ls", "/eos");
         Assert.Equal(64, refused.Code);
         Assert.StartsWith(
-            $"error: {Node.Status.Remoting} has another key than this one",
+            $"error: {Node.Status.Remoting} has a different key, or is not a cluster port",
             refused.Error,
             StringComparison.Ordinal
         );
         var keyless = await Child.RunAsync("eos-cli.dll", ["ls", "/eos"], [("EOS_MGM_URL", Node.Status.Remoting)]);
         Assert.Equal(64, keyless.Code);
-        Assert.Contains("asks for a key: name the instance's key file by --key or EOS_KEYTAB", keyless.Error);
+        Assert.Contains("requires a key: specify the instance's key file with --key or EOS_KEYTAB", keyless.Error);
         Assert.Equal(2, (await Node.ProgramAsync("--key", Node.Scratch("no-keytab"), "ls", "/eos")).Code);
     }
 

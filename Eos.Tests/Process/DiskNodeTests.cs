@@ -101,13 +101,13 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
 
         await First.StopAsync();
         await StartAsync(First);
-        await Eventually.True(() => disk.LastLines(500).Contains("this node begins anew"), "it restarts");
+        await Eventually.True(() => disk.LastLines(500).Contains("this node is restarting"), "it restarts");
         await Eventually.Is(() => SucceedsAsync("cat /eos/dev/e/f"), text => text == "in stripes", "it is read");
     }
 
     private async Task AssertNotClusterMembersAsync(EosProcess[] disks)
     {
-        using var system = MadeUpNode.ToGroup(First.Keytab, [First.Status.Remoting]);
+        using var system = SimulatedDiskNode.CreateStoreClient(First.Keytab, [First.Status.Remoting]);
         var picture = (await new ClusterLook(KvGroup.Get(system).Client).TakeAsync(Eventually.Timeout))!;
         Assert.Equal(3, picture.Sessions.Length);
         Assert.Equal(["node1", "node2", "node3"], picture.Roll.Members.Values.Select(member => member.Name).Order());
@@ -120,13 +120,13 @@ public sealed class DiskNodeTests(ITestOutputHelper output) : IAsyncLifetime
     /// </summary>
     private async Task TrafficDoesNotGrowAsync(EosProcess disk, EosProcess[] gateways)
     {
-        var config = MadeUpNode.Configuration(First.Keytab);
+        var config = SimulatedDiskNode.Configuration(First.Keytab);
         var list = new GatewayList([.. gateways.Select(gateway => gateway.Status.Remoting)], HasOld: false);
-        List<MadeUpNode> others = [];
+        List<SimulatedDiskNode> others = [];
         foreach (var count in (int[])[3, 12])
         {
             while (others.Count < count - 2)
-                others.Add(new MadeUpNode(config, others.Count + 1, 1, list));
+                others.Add(new SimulatedDiskNode(config, others.Count + 1, 1, list));
             await SeeOnlineAsync(gateways, count);
 
             // Expect heartbeats to two gateways and their acknowledgements, plus at most one extra round.

@@ -69,7 +69,7 @@ public sealed class EarlierFolderTests
 
         (await line.RunAsync(["token", "--path", "/eos/", "--expires", "4000000000"])).MustBe(
             Errno.AccessDenied,
-            "switched off"
+            "tokens are disabled"
         );
         await StoresSmallFilesAsync(node, line, "before", hasPacks: format == 4);
         Assert.Equal($"{Math.Max(format, 3)}\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));

@@ -25,11 +25,11 @@ public sealed class KeyRotationTests
 
         users.Phase = "rotate";
         await nodes[2].StopAsync();
-        (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.None, "node3 is away, and gets the new keys");
+        (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.None, "node3 is offline and will get the new keys");
         (await stays.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
         (await bySocket.RunAsync(["health"])).MustBe(Errno.None, "Run 'eos key retire'");
         (await bySocket.RunAsync(["key", "rotate"])).MustBe(Errno.Busy, "run 'eos key retire' first");
-        (await bySocket.RunAsync(["key", "retire"])).MustBe(Errno.Busy, "could not come back: node3");
+        (await bySocket.RunAsync(["key", "retire"])).MustBe(Errno.Busy, "unable to rejoin: node3");
         Assert.Equal(HttpStatusCode.OK, await ListAsync(nodes[1], oldToken));
         var newToken = await IssueTokenAsync(bySocket);
         var newCopy = nodes[0].Scratch("new.keytab");
@@ -42,12 +42,12 @@ public sealed class KeyRotationTests
         await open.DisposeAsync();
         await nodes[2].StopAsync();
         await using (var administrator = new CommandLineInProcess([nodes.AddressOf(1)], newCopy))
-            (await administrator.RunAsync(["key", "retire"])).MustBe(Errno.None, "only the new keys count");
+            (await administrator.RunAsync(["key", "retire"])).MustBe(Errno.None, "only the new keys are valid");
         (await bySocket.RunAsync(["whoami"])).MustBe(Errno.None, "uid=0");
         Assert.Equal(HttpStatusCode.Forbidden, await ListAsync(nodes[1], oldToken));
         Assert.Equal(HttpStatusCode.OK, await ListAsync(nodes[1], newToken));
         await using (var late = new CommandLineInProcess([nodes.AddressOf(1)], oldCopy))
-            (await late.RunAsync(["whoami"])).MustBe(Errno.NoNetwork, "has another key");
+            (await late.RunAsync(["whoami"])).MustBe(Errno.NoNetwork, "has a different key");
 
         users.Phase = "node3 returns with both keys";
         await nodes.StartAsync(2);
@@ -58,7 +58,7 @@ public sealed class KeyRotationTests
         Assert.DoesNotContain(Keytab.ClientKeyOf(oldCopy), await File.ReadAllTextAsync(nodes[2].Keytab));
         await Eventually.Is(
             () => stays.RunAsync(["whoami"]),
-            outcome => outcome.Error.Contains("has another key", StringComparison.Ordinal),
+            outcome => outcome.Error.Contains("has a different key", StringComparison.Ordinal),
             "a connection of the old key is closed"
         );
     }

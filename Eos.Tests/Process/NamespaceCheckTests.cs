@@ -35,7 +35,7 @@ public sealed class NamespaceCheckTests
         await node.StartAsync();
 
         var rest = await node.CliAsync("ns", "check");
-        Assert.StartsWith("info: an interrupted check goes on", rest.Error);
+        Assert.StartsWith("info: resuming an interrupted check", rest.Error);
         Assert.Equal((0, whole.Output), (rest.Code, rest.Output));
         var halves = await Task.WhenAll(
             node.CliAsync("ns", "check", "--slots", "0-2047"),

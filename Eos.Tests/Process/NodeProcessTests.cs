@@ -215,10 +215,7 @@ public sealed class NodeProcessTests(OneNode one) : IClassFixture<OneNode>
         var inTheWay = Path.Combine(node.Data, "node.status.part");
         Directory.CreateDirectory(inTheWay);
         var starting = node.StartAsync();
-        await Eventually.True(
-            () => node.Log.Contains("the status of the node can not be written yet"),
-            "the node says so"
-        );
+        await Eventually.True(() => node.Log.Contains("cannot write the node's status file"), "the node says so");
         Directory.Delete(inTheWay);
         await starting;
         Directory.CreateDirectory(inTheWay);

@@ -26,7 +26,7 @@ public sealed class ReachableInstanceTests
             ./eos chmod 777 /eos/dev
             ./eos down; ./eos up
             ./eos -r 99 99 touch /eos/dev/f
-            grep 'without authentication can change /eos/dev' data/node1/host.log
+            grep 'unauthenticated callers can change /eos/dev' data/node1/host.log
             """
         );
 

@@ -17,7 +17,10 @@ public sealed class ShardCountTests
         await File.WriteAllTextAsync(settings, "eos.namespace.shards = 7");
         await nodes[2].StopAsync();
         await nodes.StartAsync(2);
-        await Eventually.True(() => nodes[2].Log.Contains("shards is 7 here, but stays 256"), "the node warns");
+        await Eventually.True(
+            () => nodes[2].Log.Contains("shards is 7 on this node, but the cluster keeps using 256"),
+            "the node warns"
+        );
         for (var i = 0; i < Directories; i++)
         {
             // A directory that was active on two nodes at once would miss the second name.
@@ -29,7 +32,7 @@ public sealed class ShardCountTests
         await Task.WhenAll(nodes.All.Select(node => node.StopAsync()));
         await nodes.StartAsync(0, 1, 2);
         await AssertWholeAsync(nodes[1]);
-        Assert.DoesNotContain("shards is 7 here", nodes[1].Log);
+        Assert.DoesNotContain("shards is 7 on this node", nodes[1].Log);
     }
 
     private static async Task AssertWholeAsync(EosProcess node)

@@ -25,7 +25,7 @@ public sealed class StripeProcessTests
 
         await Cli("mkdir", "/eos/dev/e");
         var set = await nodes.CliAsync("attr", "set", "default=raid6", "/eos/dev/e");
-        Assert.Contains("it has 6 of 6 stripes, and 2 may be lost", set.Output + set.Error);
+        Assert.Contains("it has 6 of 6 stripes, and only 2 may be lost", set.Output + set.Error);
         await Cli("quota", "set", "-u", "0", "-v", "1G", "-p", "/eos/dev/e");
         await Cli("cp", scratch.Of("f"), Path);
 

@@ -39,7 +39,7 @@ public sealed class WorkflowTests(WorkflowNode one) : IClassFixture<WorkflowNode
         Assert.Contains("sys.wfe.retc=\"0\"", await one.EntryAsync("d", $"{folder}/{name}"));
         Assert.Contains("No such file", await one.EntryAsync("f", $"{folder}/second"));
         Assert.Equal([$"[{name}][of 1000]"], WorkflowNode.LinesOf(log));
-        await ServiceIsAsync("state=idle queued=0 .*closew of /eos/dev/noted/second has failed");
+        await ServiceIsAsync("state=idle queued=0 .*closew of /eos/dev/noted/second failed with code");
 
         Task ServiceIsAsync(string pattern) =>
             Eventually.Is(

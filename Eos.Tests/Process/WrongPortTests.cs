@@ -8,10 +8,10 @@ namespace Eos.Tests.Processes;
 public sealed class WrongPortTests(OneNode one)
 {
     [Theory]
-    [InlineData("", "root", Errno.NoNetwork, "a port of root://")]
-    [InlineData("", "http", Errno.NoNetwork, "no cluster port")]
-    [InlineData("http://", "root", Errno.NotSupported, "a port of root://")]
-    [InlineData("https://", "root", Errno.NotSupported, "a port of root://")]
+    [InlineData("", "root", Errno.NoNetwork, "a root:// port")]
+    [InlineData("", "http", Errno.NoNetwork, "has a different key, or is not a cluster port")]
+    [InlineData("http://", "root", Errno.NotSupported, "a root:// port")]
+    [InlineData("https://", "root", Errno.NotSupported, "a root:// port")]
     [InlineData("http://", "remoting", Errno.NotSupported, "expects TLS")]
     public async Task The_error_explains_the_protocol_mismatch(string scheme, string port, Errno code, string text)
     {

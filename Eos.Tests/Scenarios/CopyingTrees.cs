@@ -42,7 +42,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
             Errno.NoEntry,
             "dangling: No such file",
             "itself: Too many levels",
-            "sub/up: a link to a directory"
+            "sub/up: symbolic links to directories"
         );
         Assert.Equal("22"u8.ToArray(), await Down($"{D}/copy/link"));
     }
@@ -72,7 +72,7 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
                 _tree,
             ]
         );
-        await Copies(Errno.NameTooLong, "paths of what is in it are too long");
+        await Copies(Errno.NameTooLong, "paths of the entries in this directory are too long");
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class ConnectionBudgetTests
         var budget = new ConnectionBudget(16);
 
         Assert.Equal([8, 4, 2, 1, 1, 0], "abcdef".Select(caller => Fill(budget, $"{caller}").Count));
-        Assert.Equal("too many connections: this node takes 16", budget.Admit("g")!.Rejection);
+        Assert.Equal("too many connections: this node accepts at most 16", budget.Admit("g")!.Rejection);
     }
 
     [Fact]

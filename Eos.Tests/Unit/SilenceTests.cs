@@ -76,7 +76,7 @@ public class SilenceTests
         await using var link = Link(transport, told);
         await using var client = new EosClient(link, Claim.Nobody);
         var making = client.MakeDirectoryAsync("/a");
-        Assert.Equal("h:1: Connection refused. Trying on.", await told.Task.WaitAsync(Limit));
+        Assert.Equal("h:1: Connection refused. Still trying.", await told.Task.WaitAsync(Limit));
         transport.Answers = true;
         await making.WaitAsync(Limit);
     }

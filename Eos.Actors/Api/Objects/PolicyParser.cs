@@ -42,7 +42,7 @@ internal static class PolicyParser
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw Malformed($"it is no JSON of a policy: {ErrorText.Of(error)}");
+            throw Malformed($"the policy is not valid JSON: {ErrorText.Of(error)}");
         }
     }
 

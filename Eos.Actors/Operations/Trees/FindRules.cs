@@ -61,7 +61,10 @@ public sealed class FindRules
         }
         catch (Exception bad) when (bad is ArgumentException or NotSupportedException)
         {
-            return (null, new Refusal(Errno.Invalid, $"'{query.Name}' is no regular expression: {ErrorText.Of(bad)}"));
+            return (
+                null,
+                new Refusal(Errno.Invalid, $"'{query.Name}' is not a valid regular expression: {ErrorText.Of(bad)}")
+            );
         }
     }
 

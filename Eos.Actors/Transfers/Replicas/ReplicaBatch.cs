@@ -69,7 +69,7 @@ internal static class ReplicaBatch
         }
         catch (Exception malformed) when (malformed is not OutOfMemoryException)
         {
-            throw new EosException(Errno.Invalid, $"this is no batch of replicas: {ErrorText.Of(malformed)}");
+            throw new EosException(Errno.Invalid, $"malformed batch of replicas: {ErrorText.Of(malformed)}");
         }
     }
 

@@ -101,7 +101,10 @@ internal static class LocalFind
             }
             catch (Exception wrong) when (wrong is ArgumentException or NotSupportedException)
             {
-                throw new EosException(Errno.Invalid, $"'{typed}' is no regular expression: {ErrorText.Of(wrong)}");
+                throw new EosException(
+                    Errno.Invalid,
+                    $"'{typed}' is not a valid regular expression: {ErrorText.Of(wrong)}"
+                );
             }
         }
     }

@@ -61,7 +61,7 @@ public sealed class ClientTests(SharedInstance instance)
 
     [Theory]
     [InlineData("Token", "x", "needs at least one address")]
-    [InlineData("Endpoints:0", "host:8000", "is none of")]
+    [InlineData("Endpoints:0", "host:8000", "must have the form")]
     [InlineData("Endpoints:0", "akka.tcp://host:2552", "need a Keytab")]
     [InlineData("Endpoint", "http://host", "'Endpoint'")]
     public async Task Invalid_options_prevent_the_host_from_starting(string key, string value, string error) =>

@@ -210,7 +210,7 @@ public sealed class EmbeddedNodeTests : IDisposable
 
         Assert.Equal((ulong)slow.Length, (await slow.CommitAsync()).Size);
         Assert.Contains(
-            "its source had no bytes",
+            "its source provided no data",
             (await Assert.ThrowsAsync<EosException>(() => stalled.CommitAsync())).Message
         );
         Assert.Empty(application.Files.Suspects.Current);

@@ -119,7 +119,7 @@ public sealed class HostingTests : IDisposable
         var counts = health.Records[0].Pairs.ToDictionary(pair => pair.Key, pair => pair.Value);
         Assert.Equal(("1", "1", "0"), (counts["files.offline"], counts["files.degraded"], counts["files.lost"]));
         Assert.Contains(health.Lines, line =>
-            line.Contains("1 file is unreadable") && line.Contains("nothing repairs")
+            line.Contains("1 file is unreadable") && line.Contains("files are not repaired")
         );
         Assert.DoesNotContain(health.Lines, line => line.Contains("repair begins"));
 

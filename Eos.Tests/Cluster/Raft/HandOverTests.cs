@@ -25,7 +25,7 @@ public class HandOverTests
     public async Task A_leader_with_no_successor_keeps_serving()
     {
         await using var group = await TestGroup.Start(1);
-        Assert.Equal("no other full node can lead now", await group[0].Change(new Retire()));
+        Assert.Equal("no other full node can take over as leader now", await group[0].Change(new Retire()));
         Assert.Equal((TestSubmissionOutcome.Applied, ""), await OutcomeOf(group[0].Submit("a=1")));
     }
 

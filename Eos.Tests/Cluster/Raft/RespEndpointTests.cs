@@ -198,7 +198,7 @@ public class RespEndpointTests
         Assert.True(new FileInfo(Path.Combine(copy, "state.db")).Length > 0);
         Assert.Equal($"-ERR the folder {copy} is not empty", await client.AskAsync($"raft-checkpoint {copy}"));
         Assert.StartsWith(
-            "-ERR the folder of a checkpoint is named from the root",
+            "-ERR the checkpoint folder must be an absolute path",
             await client.AskAsync("quarkdb-checkpoint here")
         );
         Assert.Equal("+OK", await client.AskAsync("quarkdb-manual-compaction"));

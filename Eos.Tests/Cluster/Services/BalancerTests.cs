@@ -66,8 +66,8 @@ public sealed class BalancerTests(ServiceInstance instance) : ServiceTest(instan
     }
 
     [Theory]
-    [InlineData("balancer=maybe", "is on or off")]
-    [InlineData("groupbalancer.engine=foo", "is std, minmax or freespace")]
+    [InlineData("balancer=maybe", "must be on or off")]
+    [InlineData("groupbalancer.engine=foo", "must be std, minmax or freespace")]
     [InlineData("balancer.threshold=101", "from 0 to 100")]
     [InlineData("scheduler.type=best", "roundrobin")]
     public Task An_invalid_space_setting_is_rejected(string setting, string reason) =>

@@ -72,7 +72,7 @@ public sealed class FileServiceTests(ServiceInstance instance) : ServiceTest(ins
             "0 to 1",
             "io shaping config set --limits disabled --io-pressure-threshold 2"
         );
-        await AssertFailsAsync(Errno.NotSupported, "once a second", "io shaping config set --estimators-period 200");
+        await AssertFailsAsync(Errno.NotSupported, "once per second", "io shaping config set --estimators-period 200");
         await SetAsync("io shaping config set --reservations ", "disabled", "enabled");
         await SetAsync("io shaping config set --controller-min-limit ", "5M", "1048576");
 

@@ -12,7 +12,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
     {
         var space = await NewSpaceAsync("replica", 0, 1);
         var file = await space.PutAsync("f");
-        await AssertFailsAsync(Errno.Invalid, "only while it collects", "fsck config repair on");
+        await AssertFailsAsync(Errno.Invalid, "repair requires collection", "fsck config repair on");
         await SetAsync("service config repair status=", "off", "on");
         await File.AppendAllTextAsync(space.OnDisk(file.Content.Locations[0], file), "x");
         await CollectAsync();
@@ -66,7 +66,7 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         await CollectAsync();
         await MustAsync("fsck config repair on");
 
-        await SaysAsync("stays: the file lacks good copies", "service status fsck");
+        await SaysAsync("is kept: the file lacks good copies", "service status fsck");
         Assert.True(File.Exists(only));
     }
 

@@ -73,8 +73,8 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
     }
 
     [Theory]
-    [InlineData(10, 20, "watermarks need a project quota")]
-    [InlineData(20, 10, "sys.lru.lowwatermark is above sys.lru.highwatermark")]
+    [InlineData(10, 20, "watermarks require a project volume quota")]
+    [InlineData(20, 10, "sys.lru.lowwatermark must not be above sys.lru.highwatermark")]
     public async Task Invalid_watermarks_remove_nothing_and_are_reported(int low, int high, string error)
     {
         var space = await NewSpaceAsync("plain", 0);
@@ -122,7 +122,7 @@ public sealed class LruTests(ServiceInstance instance) : ServiceTest(instance), 
         await MustAsync($"attr set sys.lru.expire.match=f:0s {space.Directory}");
         await StartLruAsync();
 
-        await SaysAsync($"{space.PathOf("f")}: it is being written", "service status lru");
+        await SaysAsync($"{space.PathOf("f")}: the file is being written", "service status lru");
         await MustAsync("space config default space.lru=off");
         await SaysAsync("service=lru state=off .*running=0", "service ls -m");
         volume.Writable.Set();

@@ -281,10 +281,10 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Theory]
-    [InlineData("repair ntx=0", "'ntx' is a number from 1 to 5000, not '0'")]
-    [InlineData("repair status=maybe", "'status' is on or off")]
-    [InlineData("repair speed=1", "'speed' is no key of repair: it has status, grace")]
-    [InlineData("repair off", "'off' is not KEY=VALUE")]
+    [InlineData("repair ntx=0", "'ntx' must be a number from 1 to 5000, not '0'")]
+    [InlineData("repair status=maybe", "'status' must be on or off")]
+    [InlineData("repair speed=1", "'speed' is not a key of repair; valid keys: status, grace")]
+    [InlineData("repair off", "'off' is not of the form KEY=VALUE")]
     public Task An_invalid_setting_is_rejected_with_a_reason(string args, string reason) =>
         AssertFailsAsync(Errno.Invalid, reason, $"service config {args}");
 }

@@ -155,7 +155,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         {
             await tab.SeesAsync("is not responding", "#silence");
             await tab.ClickAsync("node1");
-            await tab.SeesAsync("Node node3 is away.");
+            await tab.SeesAsync("Node node3 is offline.");
             await tab.SeesAsync("degraded.", ".verdict");
             await tab.SeesAsync("/eos/dev/", "[data-route='health/files']");
             Assert.StartsWith(eos.Origin(0), tab.Page.Url);

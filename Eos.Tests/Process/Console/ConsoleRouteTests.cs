@@ -142,7 +142,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     [InlineData("files/mkdir", "application/json", """{"path":"/a","path":"/b"}""", 400, "the body is not like")]
     [InlineData("files/mkdir", "application/json", "{}", 400, "needs 'path'")]
     [InlineData("files/mkdir", "application/json", """{"pfad":"/eos/dev/x"}""", 400, "no parameter 'pfad'")]
-    [InlineData("files/mkdir", "application/json", """{"path":"--help"}""", 400, "no absolute path")]
+    [InlineData("files/mkdir", "application/json", """{"path":"--help"}""", 400, "not an absolute path")]
     [InlineData("files/chmod", "application/json", """{"path":"/eos/dev","mode":"--help"}""", 400, "--help")]
     [InlineData("bans/add", "application/json", """{"kind":"cat","name":"x"}""", 400, "one of user, group")]
     [InlineData(
@@ -150,10 +150,10 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         "application/json",
         """{"code":"a.0.0.9999999999.9999999999.x"}""",
         403,
-        "no link of this"
+        "link is not valid for this instance"
     )]
-    [InlineData("session/login", "application/json", "{}", 401, "neither a certificate nor a ticket")]
-    [InlineData("disks", "application/json", "{}", 405, "takes GET")]
+    [InlineData("session/login", "application/json", "{}", 401, "neither a certificate nor a Kerberos ticket")]
+    [InlineData("disks", "application/json", "{}", 405, "accepts only GET")]
     [InlineData("nothing", "application/json", "{}", 404, "openapi.json")]
     public async Task An_invalid_request_gets_an_error_with_the_reason(
         string route,

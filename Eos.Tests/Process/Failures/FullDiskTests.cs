@@ -115,7 +115,7 @@ public sealed class FullDiskTests
         var refused = await node.CliAsync("backup");
 
         Assert.NotEqual(0, refused.Code);
-        Assert.Contains("free beside its headroom", refused.Output + refused.Error);
+        Assert.Contains("free in addition to its headroom", refused.Output + refused.Error);
         Assert.Equal(before, Directory.GetFileSystemEntries(backups));
         File.Delete(filler);
         (await node.CliAsync("backup")).MustBe(Errno.None, Host.DiskBackups.FolderName);
@@ -255,7 +255,7 @@ public sealed class FullDiskTests
             health => health.StartsWith("503 trouble ", StringComparison.Ordinal),
             "/health says so"
         );
-        Assert.Contains("make space", await InfoAsync(node), StringComparison.Ordinal);
+        Assert.Contains("free some space", await InfoAsync(node), StringComparison.Ordinal);
 
         File.Delete(filler);
         await Eventually.Is(

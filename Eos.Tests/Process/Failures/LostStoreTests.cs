@@ -113,7 +113,7 @@ public sealed class LostStoreTests : IDisposable
         Directory.CreateDirectory(member.Data);
         File.Copy(disks.Keytab, member.Keytab);
         await member.StartAsync(memberOptions);
-        await IsRefusedAsync(disks, () => disks.StartAsync(diskOptions), "is that of another instance");
+        await IsRefusedAsync(disks, () => disks.StartAsync(diskOptions), "store belongs to another instance");
         Assert.Contains(BackupsOf(disks)[^1], disks.Log);
     }
 

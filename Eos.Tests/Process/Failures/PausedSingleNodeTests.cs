@@ -20,5 +20,6 @@ public sealed class PausedSingleNodeTests
 
         (await node.CliAsync("mkdir", "/eos/dev/before/after")).MustBe(Errno.None, "");
         Assert.DoesNotContain("is lost", node.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("its node is unreachable", node.Log, StringComparison.Ordinal);
     }
 }

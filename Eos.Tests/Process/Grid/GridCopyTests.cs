@@ -151,7 +151,7 @@ public sealed class GridCopyTests(GridSites grid)
               ends success
             done
             copy 400 -H "Source: $WEB/loop" -H 'TransferHeaderHost: other' $HERE/delegated
-            copy 502 -H "Source: $WEB/loop" $HERE/delegated; has 'without end'
+            copy 502 -H "Source: $WEB/loop" $HERE/delegated; has 'more than 16 redirects'
             """
         );
 
@@ -176,8 +176,8 @@ public sealed class GridCopyTests(GridSites grid)
             status 403 -X COPY -H "Source: $WEB/unasked" $HERE/guarded
             status 403 -X COPY -H "Destination: $WEB/unasked" $HERE/guarded
             REMOTE='Forwarded: for=unknown'
-            copy 403 -H "$REMOTE" -H "Source: $WEB/unasked" $HERE/guarded; has barred
-            copy 403 -H "$REMOTE" -H "Destination: $WEB/unasked" $HERE/guarded; has barred
+            copy 403 -H "$REMOTE" -H "Source: $WEB/unasked" $HERE/guarded; has 'are not allowed'
+            copy 403 -H "$REMOTE" -H "Destination: $WEB/unasked" $HERE/guarded; has 'are not allowed'
             copy 202 -H "$REMOTE" -H "Source: $HERE/guarded?authz=$TOKEN" $HERE/guarded-too; ends success
             """
         );

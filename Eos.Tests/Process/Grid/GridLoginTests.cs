@@ -112,7 +112,7 @@ public sealed class GridLoginTests(GridSites grid)
             status 401 -T f $DAVS/by-ticket; has 'WWW-Authenticate: Negotiate'
             status 201 --anyauth -u : -T f $DAVS/by-ticket
             status 200 --negotiate -u : $HERE/by-ticket
-            status 403 -H 'Authorization: Negotiate AAAA' $HERE/by-ticket; has 'no ticket'
+            status 403 -H 'Authorization: Negotiate AAAA' $HERE/by-ticket; has 'not contain a Kerberos ticket'
             api=${HERE%%/eos/*}/console/api
             status 200 --anyauth -u : -c jar -H 'Content-Type: application/json' -d '{}' $api/session/login
             status 200 -b jar $api/session; has '"uid":2001'
@@ -139,7 +139,7 @@ public sealed class GridLoginTests(GridSites grid)
             status 200 -u $LOGIN $HERE/../games/f; cmp f body
             export RCLONE_WEBDAV_USER=games RCLONE_WEBDAV_PASS=$(rclone obscure ${LOGIN#*:})
             rclone cat --ca-cert $CURL_CA_BUNDLE --webdav-url ${DAVS%/*} :webdav:games/f | cmp - f
-            status 403 -u $LOGIN $PLAIN/../games/f; has 'by TLS only'
+            status 403 -u $LOGIN $PLAIN/../games/f; has 'only over TLS'
             status 401 -u ${LOGIN}0 $HERE/../games/f
             status 200 -u proxy:its-own $PLAIN/../
             """,

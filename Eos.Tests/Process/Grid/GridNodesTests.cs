@@ -72,7 +72,10 @@ public sealed class GridNodesTests : IDisposable
 
         var copy = await CurlAsync(node, "f", [.. user, "-X", "COPY", "-H", $"Source: {web.Url}/silent"]);
 
-        Assert.Matches("(failure|error): the source .*(no byte has moved for 1 s|accepts no connection)", copy.Output);
+        Assert.Matches(
+            "(failure|error): the source .*(no data was transferred for 1 s|the connection attempt timed out)",
+            copy.Output
+        );
         Assert.Equal("x", (await CurlAsync(node, "f", user)).Output);
     }
 

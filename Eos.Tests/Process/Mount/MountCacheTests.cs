@@ -106,9 +106,10 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
             fails 'No such file' stat m/d/f
 
             eos fusex dropcaps $id; silent eos fusex caps $id -m
-            fails 'no node knows' eos fusex evict 1; fails 'no id of a mount' eos fusex dropcaps all
+            fails 'not found on any node' eos fusex evict 1; fails 'not a valid mount id' eos fusex dropcaps all
             exec 3> m/l; flock 3; eos fusex droplocks $E/l; flock -n $B/l true; exec 3>&-
-            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted it: for repairs' log; silent ls m
+            eos fusex evict $id 'for repairs'; wait $server; grep 'evicted by an administrator: for repairs' log
+            silent ls m
             """
         );
 }

@@ -53,7 +53,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         eos.RunAsync(
             $"""
             mkdir m; eos mount m --path $E --foreground 2> log & server=$!; soon mountpoint -q m
-            {Calls} fenced $L/m $(pgrep -P $server); eos umount m; grep 'silent for too long' log
+            {Calls} fenced $L/m $(pgrep -P $server); eos umount m; grep 'unresponsive for too long' log
             """
         );
 

@@ -229,7 +229,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             end=$((EPOCHSECONDS + 900))
             token=$(eos token --path $E/ --tree --permission rx --owner daemon --group daemon --expires $end)
             eos vid set map -https key:of-daemon vuid:1 vgid:1
-            fails 'needs --mgm' eos mount m --own-logins
+            fails 'requires --mgm' eos mount m --own-logins
             eos mount m --path $E --allow-other --own-logins --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
             is secret "$(as 4002 env EOSAUTHZ=$token cat m/own/f)"
             fails 'Permission denied' as 4002 cat m/own/f; fails 'Permission denied' as 1 cat m/own/f
@@ -302,12 +302,12 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             """
             mkdir m; echo kept > $A/f
             fails 'No such file' eos mount none; fails 'no such file' eos mount m --path /eos/none
-            fails '0 to 3600' eos mount m --cache soon; fails 'no mount of Eos' eos umount m
+            fails '0 to 3600' eos mount m --cache soon; fails 'not an Eos mount' eos umount m
             fails 'sudoer' eos mount m --allow-other --mgm http://$(eos status | grep -oPm1 ' http=\K\S+')
             fails 'unknown option' sh $REPOSITORY/deploy/mount.fuse.eos $E m -o sideways
 
             eos mount m --path $E --foreground & server=$!; soon test -e m/f
-            fails 'mounted already' eos mount m
+            fails 'already mounted' eos mount m
             mkfifo more; cat more > m/open & exec 3> more; echo unsynced >&3; soon test -s m/open
             fails 'busy' eos umount m
             kill $server; wait $server; exec 3>&-; is "unsynced" "$(cat $B/open)$(ls m)"

@@ -16,7 +16,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         eos.RunAsync(
             $$"""
             {{Functions}}
-            mkdir -p $A/t/old; fails 'lies in no tree' eos changes $E/t; eos tree add $E/t --feed; start=$(now)
+            mkdir -p $A/t/old; fails 'is not in a tree' eos changes $E/t; eos tree add $E/t --feed; start=$(now)
             eos mkdir $E/t/old/d; echo one | eos cp -s - $E/t/old/d/f; echo two | eos cp -s - $E/t/old/d/f
             eos chmod 600 $E/t/old/d/f; eos mv $E/t/old/d/f $E/t/g; eos rmdir $E/t/old/d; eos mv $E/t/old $E/t/new
             all='created /new/d/|created /new/d/f|written /new/d/f|changed /new/d/f|renamed /new/d/f -> /g'
@@ -36,7 +36,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
                 "$(port http)$E/t?eos.changes=$2"; }
             get $E/t/ $cursor | grep "\"kind\":\"removed\",\"path\":\"$E/t/g\".* 200"
             get $E/t/new/ $cursor | tail -1 | grep 403; get $E/t/ ${cursor%-*}-9999 | tail -1 | grep 410
-            fails errc=13 eos -r 4001 4001 changes $E/t; fails 'is no cursor' eos changes $E/t --since yesterday
+            fails errc=13 eos -r 4001 4001 changes $E/t; fails 'not a valid cursor' eos changes $E/t --since yesterday
             eos tree rm $E/t; gone() { lacks $E/t eos tree ls; }; soon gone
             eos tree add $E/t; fails errc=116 eos changes $E/t --since $cursor
             """
@@ -50,7 +50,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             mkdir -p $A/t/d/e $A/out; echo text > $A/out/f; ln $A/out/f $A/t/d/link
             fails 'has a hard link to a file outside' eos tree add $E/t; rm $A/t/d/link
             gone() { lacks $E/t eos tree ls; }; soon gone; eos tree add $E/t; sleep 1
-            fails 'lies in a tree' eos tree add $E/t/d; fails 'is a tree' eos tree add $E
+            fails 'is inside a tree' eos tree add $E/t/d; fails 'is already a tree' eos tree add $E
             fails proc eos tree add /eos/dev
             soon lacks "$E " eos tree ls; fails errc=18 eos mv $E/out/f $E/t/f
             fails cross-device ln $A/out/f $A/t/f

@@ -42,7 +42,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             cd in; echo more >> a; rm d/large pipe; mkdir pipe; chmod 640 none; rm -r empty; echo file > empty
             rm d/e/hard; cp -p a d/e/hard; ln -sf other odd
             touch -r 'b c' ../time; echo 'B C' > 'b c'; touch -r ../time 'b c'; cd ..
-            fails '--delete replaces it' eos sync in $E/t; test -e $A/t/d/large
+            fails 'use --delete to replace it' eos sync in $E/t; test -e $A/t/d/large
             eos sync in $E/t --delete --checksum; eos sync $E/t out --delete --checksum; same in out
             """
         );
@@ -74,7 +74,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; is 777 "$(stat -c %a $B)"
             is "4007 4002" "$(stat -c '%u %g' $A/private)"; fails denied as 4005 cat $A/private
             eos attr set 'sys.acl=u:4005:!r' $E/d
-            fails '--widen copies it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
+            fails '--widen to copy it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
             echo text > 'in/.sys.a#.z'; fails 'name is reserved' eos sync in $E/own
             echo 'user ann 5' > map; fails 'line 1' eos sync in $E --map map; fails 'must be local' eos sync in out
             """
@@ -87,12 +87,12 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             mkdir -p in/closed; for name in public group private closed/f; do echo text > in/$name; done
             chmod 640 in/group; chmod 600 in/private; chmod 700 in/closed
             eos mkdir $E/shared; eos attr set sys.acl=u:4005:rx $E/shared
-            fails 'in/group: left out, because the ACL' eos sync in $E/shared/t
+            fails 'in/group: skipped because the ACL' eos sync in $E/shared/t
             is "closed private public" "$(cd $A/shared/t; find * | sort | xargs)"
             fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; test -e $A/shared/t/closed/f
 
             eos mkdir $E/open; eos chmod 755 $E/open; fails 'because the mode' eos sync in/closed $E/open
-            chmod 604 in/public; fails 'in/public: left out' eos sync in $E/open; test ! -e $A/open/f
+            chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; test ! -e $A/open/f
             """
         );
 
@@ -145,11 +145,12 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             mkdir linked; echo text > linked/a; ln linked/a linked/b; eos sync linked /eos/dev/s3/new/linked
             eos sync linked /eos/dev/s3/new/linked | grep ' 3 unchanged'; is text "$(s3 new/linked/b)"
 
-            s3 old/f -X DELETE; s3 old/d -T small; fails 'a folder has its name' eos sync s3://old $E/t --delete
+            s3 old/f -X DELETE; s3 old/d -T small
+            fails 'a directory has the same name' eos sync s3://old $E/t --delete
             test ! -e $A/t/f; cmp large $A/t/d/large
             fails 'no key has this prefix' eos sync s3://old/none $E/t --delete
             AWS_SECRET_ACCESS_KEY=wrong fails 'errc=13' eos sync s3://old $E/t --delete; test -e $A/t/d/large
-            AWS_ENDPOINT_URL= fails 'needs --endpoint' eos sync s3://old $E/t
+            AWS_ENDPOINT_URL= fails 'specify --endpoint' eos sync s3://old $E/t
             """
         );
 

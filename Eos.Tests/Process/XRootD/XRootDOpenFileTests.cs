@@ -112,7 +112,7 @@ public sealed class XRootDOpenFileTests(OneNode one) : IClassFixture<OneNode>, I
             while (status := files[-1].open(sys.argv[1] + "f")[0]).ok:
                 files.append(client.File())
             assert subprocess.check_output(["xrdcp", "-s", sys.argv[1] + "f", "-"]) == b"small"
-            assert "too many open files: those of this client" in status.message, status.message
+            assert "too many open files: the open files of this client" in status.message, status.message
             assert len(files) - 1 == 1024 + 32, len(files)
             """,
             tools

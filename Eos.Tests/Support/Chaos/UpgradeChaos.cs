@@ -55,7 +55,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
         if (ChangesFormat)
-            await ExpectAsync("upgrade finish", "not known to node2, node3", Errno.Busy);
+            await ExpectAsync("upgrade finish", "not supported by node2, node3", Errno.Busy);
         await RestartAsync(1, step.Newer);
         await RestartAsync(0, step.Older);
         await RestartAsync(2, step.Newer);
@@ -132,7 +132,8 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
-            var text = $"{subject} has format {NewerFormat}, this version of Eos knows {step.OlderLevels.Formats}";
+            var text =
+                $"{subject} has format {NewerFormat}, but this version of Eos supports {step.OlderLevels.Formats}";
             await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
             File.Delete(Path.Combine(nodes[2].Data, "format"));
         }

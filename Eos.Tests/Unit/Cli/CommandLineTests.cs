@@ -108,7 +108,7 @@ public partial class CommandLineTests
         _gateway.File("/eos/dev/a/f", 1);
         var run = new Run(_gateway);
         Assert.Equal(22, await run.Line(args));
-        Assert.Contains($"needs {sure} where nobody can be asked", run.Error);
+        Assert.Contains($"requires {sure} in non-interactive mode", run.Error);
         Assert.DoesNotContain(_gateway.Requests, request => request is RemoveTree or RemoveFile or Administer);
         await run.Line([.. args, sure]);
         Assert.Contains(_gateway.Requests, request => request is RemoveTree or Administer);

@@ -23,9 +23,9 @@ public sealed class EosCommandTests
     }
 
     [Theory]
-    [InlineData("rclone copy a b", "'rclone' of EOS is not there yet: 'cp -r' copies")]
-    [InlineData("--comment why monit enable", "'monit' of EOS is not there yet: ")]
-    [InlineData("help archive", "'archive' of EOS is not there yet (errc=95)")]
+    [InlineData("rclone copy a b", "the EOS command 'rclone' is not implemented: use 'cp -r' to copy")]
+    [InlineData("--comment why monit enable", "the EOS command 'monit' is not implemented: ")]
+    [InlineData("help archive", "the EOS command 'archive' is not implemented (errc=95)")]
     public async Task An_unimplemented_command_is_reported_with_an_alternative_if_there_is_one(string line, string text)
     {
         var gateway = new FakeGateway();

@@ -54,7 +54,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         var rest = await CheckAsync();
 
         Assert.Equal((whole.Code, whole.Output), (rest.Code, rest.Output));
-        Assert.StartsWith("info: an interrupted check goes on after 6 files", rest.Error);
+        Assert.StartsWith("info: resuming an interrupted check after 6 files", rest.Error);
         Assert.Equal(whole, await CheckAsync());
         Assert.Matches("^,,slot:[^,]*,files:[^,]*,$", string.Join(',', _begunAfter));
     }
@@ -103,7 +103,7 @@ public sealed class InterruptedCheckTests : IGatewayLink
         _meanwhile = async () =>
         {
             _clock.Advance(2 * (CheckProgress.DefaultSaveInterval + CheckProgress.Grace));
-            Assert.StartsWith("info: an interrupted check goes on", (await CheckAsync()).Error);
+            Assert.StartsWith("info: resuming an interrupted check", (await CheckAsync()).Error);
         };
 
         await CheckAsync();
@@ -115,12 +115,15 @@ public sealed class InterruptedCheckTests : IGatewayLink
     {
         var whole = await CheckAsync(null, "--slots", "1-4095");
         await CheckAsync(HasFiles, "--slots", "1-4095");
-        Assert.DoesNotContain("goes on", (await CheckAsync()).Error);
+        Assert.DoesNotContain("resuming", (await CheckAsync()).Error);
 
         Assert.Equal(whole.Output, (await CheckAsync(null, "--slots", "1-4095")).Output);
         Assert.StartsWith("1-4095@slot:", _begunAfter[^1]);
-        Assert.Contains("'5' is no range of slots within 0-4095", (await CheckAsync(null, "--slots", "5")).Error);
-        Assert.Contains("not one of these slots", (await CheckAsync(null, "--slots", "1-2", "--after", "/eos")).Error);
+        Assert.Contains("'5' is not a range of slots within 0-4095", (await CheckAsync(null, "--slots", "5")).Error);
+        Assert.Contains(
+            "does not belong to the --slots range",
+            (await CheckAsync(null, "--slots", "1-2", "--after", "/eos")).Error
+        );
     }
 
     [Fact]
@@ -135,9 +138,9 @@ public sealed class InterruptedCheckTests : IGatewayLink
     }
 
     [Theory]
-    [InlineData("0", "is a percentage")]
-    [InlineData("101", "is a percentage")]
-    [InlineData("NaN", "is a percentage")]
+    [InlineData("0", "must be a percentage")]
+    [InlineData("101", "must be a percentage")]
+    [InlineData("NaN", "must be a percentage")]
     [InlineData("1 --slots 1-2", "cannot be combined")]
     [InlineData("1 --after slot:7", "cannot be combined")]
     public async Task An_invalid_sample_is_rejected(string arguments, string error) =>

@@ -37,7 +37,7 @@ public sealed class RootUrlTests
         foreach (var line in lines)
         {
             Assert.Equal((int)Errno.CrossDevice, await _run.Line(line));
-            Assert.Contains("is no address of the instance", _run.Error);
+            Assert.Contains("is not an address of the connected instance", _run.Error);
         }
     }
 

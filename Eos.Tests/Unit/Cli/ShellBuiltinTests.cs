@@ -98,7 +98,7 @@ public sealed class ShellBuiltinTests : IDisposable
         File.WriteAllText(file, $"source {file}\n");
         var run = new Run(_gateway);
         Assert.Equal(40, await run.Line(file));
-        Assert.Contains("call each other", run.Error);
+        Assert.Contains("scripts are nested more than", run.Error);
     }
 
     [Theory]

@@ -33,6 +33,6 @@ public sealed class UnclaimedReplicaTests
         var answer = new Owned(state.Asked.Keys.Single(), record.Directory, [verdict]);
         (state, _) = SweepRules.OnOwned(state, answer, fs, Guid.Empty, new Dictionary<FileId, DirectoryId>());
 
-        Assert.Equal(advice, SweepJob.DescribeUnclaimed(state, disk)?.Split("they stay. ")[1]);
+        Assert.Equal(advice, SweepJob.DescribeUnclaimed(state, disk)?.Split("and are kept. ")[1]);
     }
 }

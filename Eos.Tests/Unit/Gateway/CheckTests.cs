@@ -90,7 +90,7 @@ public abstract class CheckTests
         Assert.Equal(
             [
                 $"file {file} as 'f' in {d}: has no row in the index",
-                $"directory {new DirectoryId(999)} as 'ghost' in {d}: is a row of the index and no entry",
+                $"directory {new DirectoryId(999)} as 'ghost' in {d}: has a row in the index but no entry",
             ],
             Check()
         );
@@ -101,7 +101,7 @@ public abstract class CheckTests
     {
         _eos.Damage(IdOf("/eos/dev/d"), s => s with { Counts = s.Counts with { Files = 7 } });
         Assert.Contains(Check(), f =>
-            f == "/eos/dev/d: says that it has 7 files, 0 directories, 3 bytes, but has 1 files, 0 directories, 3 bytes"
+            f == "/eos/dev/d: records 7 files, 0 directories, 3 bytes, but has 1 files, 0 directories, 3 bytes"
         );
     }
 
@@ -115,7 +115,8 @@ public abstract class CheckTests
             }
         );
         Assert.Contains(Check(), f =>
-            f.StartsWith("/eos/dev/a: says that its tree has 10 files", StringComparison.Ordinal)
+            f.StartsWith("/eos/dev/a: records 10 files", StringComparison.Ordinal)
+            && f.Contains(" for its tree, but ", StringComparison.Ordinal)
         );
     }
 
@@ -123,14 +124,16 @@ public abstract class CheckTests
     public void A_directory_with_a_wrong_parent_is_reported()
     {
         _eos.Damage(IdOf("/eos/dev/a/b"), s => s with { Self = s.Self! with { Parent = new DirectoryId(77) } });
-        Assert.Contains(Check(), f => f.StartsWith("/eos/dev/a/b: says that its parent is", StringComparison.Ordinal));
+        Assert.Contains(Check(), f =>
+            f.StartsWith($"/eos/dev/a/b: records {new DirectoryId(77)} as its parent", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public void A_filesystem_with_fewer_replicas_than_the_directories_list_is_reported()
     {
         Report(replicas: 4);
-        Assert.Equal(["filesystem 1: has 4 replicas, but directories say 5"], Check());
+        Assert.Equal(["filesystem 1: has 4 replicas, but the namespace lists 5"], Check());
     }
 
     [Fact]
@@ -177,7 +180,7 @@ public abstract class CheckTests
                 Totals = s.Totals with { Own = [new OwnerUsage(new Owner(0, 0), new Usage(1, 4, 5, 0, 0))] },
             }
         );
-        Assert.Equal(["/eos/dev/d: says that its quota usage is 0:0=1,4,5, but it is 0:0=1,3,3"], Check());
+        Assert.Equal(["/eos/dev/d: records a quota usage of 0:0=1,4,5, but the actual usage is 0:0=1,3,3"], Check());
     }
 
     [Fact]

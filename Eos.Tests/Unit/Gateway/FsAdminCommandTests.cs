@@ -49,7 +49,7 @@ public sealed class FsAdminCommandTests
         _eos.Put("/eos/dev/b");
         _eos.AddFilesystem(2);
         _eos.Must(h => new TagPlace(h, "/eos/dev/b", new FsId(2), PlaceTag.Add));
-        Assert.Equal("error: /eos/dev/a: the master has not answered", Lines("fs clone 1 2"));
+        Assert.Equal("error: /eos/dev/a: the master did not respond", Lines("fs clone 1 2"));
         List<StoredJob> queued = [];
         _eos.Nodes = message =>
         {
@@ -65,7 +65,7 @@ public sealed class FsAdminCommandTests
         Assert.Equal((File("/eos/dev/a").Id, "copy to filesystem 2 from 1", "2"), (job.File, job.Text, job.Slot));
         Lines("fs config 2 configstatus=ro");
         Assert.StartsWith(
-            "error: /eos/dev/a: filesystem 2 takes nothing",
+            "error: /eos/dev/a: filesystem 2 is not writable",
             Lines("fs clone 1 2"),
             StringComparison.Ordinal
         );

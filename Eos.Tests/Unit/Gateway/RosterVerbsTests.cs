@@ -63,11 +63,11 @@ public sealed class RosterVerbsTests
 
         Assert.Equal("changes: begin format 4", RunCommand(all, "upgrade finish"));
         Assert.StartsWith(
-            "Busy: all nodes must run, and one is away: node3",
+            "Busy: all nodes must be running, but a node is offline: node3",
             RunCommand(Without(all, 3), "upgrade finish")
         );
         Assert.StartsWith(
-            "Busy: format 4 is not known to node2",
+            "Busy: format 4 is not supported by node2",
             RunCommand(Roster(Info(1, Later), Info(2)), "upgrade finish")
         );
         Assert.StartsWith(
@@ -81,7 +81,7 @@ public sealed class RosterVerbsTests
         Assert.Equal(1, Without(Roster(Info(1, Later), Info(2)), 2).MessageLevel);
 
     [Theory]
-    [InlineData(2, "upgrade to the version in between")]
+    [InlineData(2, "upgrade to the intermediate version")]
     [InlineData(6, "start the version that 'eos upgrade finish' was run with")]
     public void A_format_that_is_too_old_or_too_new_is_rejected_with_advice(int format, string cure) =>
         Assert.Contains(cure, Later.Check(format, "it")!.Text);
@@ -96,7 +96,7 @@ public sealed class RosterVerbsTests
         Assert.StartsWith("NoEntry: there is no node 'node4'", RunCommand(roster, "node drain node4"));
         Assert.StartsWith("Interrupted", RunCommand(roster, "node drain node1", RosterResponses.Continued));
         Assert.Equal("waiting for node3 to start", RunCommand(roster, "node resume node3"));
-        Assert.StartsWith("Busy: node1 runs", RunCommand(roster, "node forget node1"));
+        Assert.StartsWith("Busy: node1 is running", RunCommand(roster, "node forget node1"));
         Assert.StartsWith("changes: forget node node3", RunCommand(roster, "node forget node3"));
     }
 
@@ -108,7 +108,7 @@ public sealed class RosterVerbsTests
             Members = ["h1:2552", "h2:2552", "h3:2552"],
         };
 
-        Assert.StartsWith("Busy: the metadata member on node2 is not well", RunCommand(roster, "node drain node1"));
+        Assert.StartsWith("Busy: the metadata member on node2 is unhealthy", RunCommand(roster, "node drain node1"));
         Assert.StartsWith("changes", RunCommand(roster, "node drain node1", "force"));
         Assert.StartsWith("changes", RunCommand(roster, "node drain node2"));
         Assert.StartsWith("changes", RunCommand(roster, "node drain node4"));

@@ -98,14 +98,14 @@ public sealed class GroupRestoreTests : IDisposable
     }
 
     [Theory]
-    [InlineData("nothing there", Errno.NoEntry, "holds no state.db")]
+    [InlineData("nothing there", Errno.NoEntry, "does not contain state.db")]
     [InlineData("the same group", Errno.Invalid, "eos.qdb.cluster")]
-    [InlineData("a group there", Errno.Exists, "holds a member of a group already")]
-    [InlineData("a foreign database", Errno.InputOutput, "no state of Eos")]
+    [InlineData("a group there", Errno.Exists, "already holds a member of a group")]
+    [InlineData("a foreign database", Errno.InputOutput, "not an Eos state file")]
     [InlineData("no database", Errno.InputOutput, "damaged")]
     [InlineData("cut off", Errno.InputOutput, "damaged")]
     [InlineData("a changed row", Errno.InputOutput, "damaged")]
-    [InlineData("a log of another member's", Errno.InputOutput, "log.db is of cluster")]
+    [InlineData("a log of another member's", Errno.InputOutput, "log.db belongs to cluster")]
     [InlineData("a log that is behind", Errno.InputOutput, "lost entries")]
     [InlineData("an empty state", Errno.NoData, "empty state")]
     public async Task An_invalid_restore_fails_with_the_directory_name_and_leaves_no_files(

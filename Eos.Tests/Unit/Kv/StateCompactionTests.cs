@@ -78,7 +78,7 @@ public sealed class StateCompactionTests : IDisposable
         ChangeRows();
         obstacle.Delete();
 
-        Assert.Contains("it is as it was", Install(compaction));
+        Assert.Contains("was left as it was", Install(compaction));
     }
 
     [Fact]

@@ -144,7 +144,11 @@ public sealed class StateFileTests : IDisposable
         await feed.Ask("get key1");
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
         engine.Compact(done.SetResult);
-        Assert.Contains("no room", await done.Task.WaitAsync(EngineFeed.Timeout), StringComparison.Ordinal);
+        Assert.Contains(
+            "not enough free space",
+            await done.Task.WaitAsync(EngineFeed.Timeout),
+            StringComparison.Ordinal
+        );
         await feed.Own("set a 1");
         var verdict = await Verify(engine);
         Assert.Equal((null, 11L), (verdict.Trouble, verdict.Rows));
@@ -152,7 +156,7 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a foreign database", "no state of Eos")]
+    [InlineData("a foreign database", "not an Eos state file")]
     [InlineData("no database", "damaged")]
     [InlineData("another cluster", "belongs to cluster")]
     [InlineData("another format", "format 7")]

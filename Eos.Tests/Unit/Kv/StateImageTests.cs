@@ -61,7 +61,7 @@ public class StateImageTests
         Assert.Contains("other", Refused(Image(Digest, Table, "other")));
 
     [Fact]
-    public void A_truncated_snapshot_is_rejected() => Assert.Contains("cut off", Refused(Image(Digest, Table)[..^5]));
+    public void A_truncated_snapshot_is_rejected() => Assert.Contains("truncated", Refused(Image(Digest, Table)[..^5]));
 
     [Fact]
     public void A_snapshot_for_a_different_log_position_is_not_built()

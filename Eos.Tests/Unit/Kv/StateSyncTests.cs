@@ -78,7 +78,7 @@ public sealed class StateSyncTests : IDisposable
         await failing.ApplyAsync(entries: 5);
         await Eventually.True(() => ear.Failure is not null, "the engine has stopped");
         Assert.Contains(
-            "the log does not go back so far",
+            "the log no longer has the entries after it",
             Assert.IsType<StateRefused>(ear.Failure).Message,
             StringComparison.Ordinal
         );

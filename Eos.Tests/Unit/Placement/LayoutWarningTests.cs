@@ -14,8 +14,8 @@ namespace Eos.Tests.Unit;
 public sealed class LayoutWarningTests
 {
     private const string OneNode =
-        "no file can be stored like that now: 2 replicas on different nodes: 2 nodes with a filesystem are needed, "
-        + "and space 'default' has 1 filesystem on 1 node";
+        "no file can currently be stored with these settings: 2 replicas on different nodes: "
+        + "2 nodes with a filesystem are needed, and space 'default' has 1 filesystem on 1 node";
 
     private readonly NamespaceInMemory _eos = new();
 

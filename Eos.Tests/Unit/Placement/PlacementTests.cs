@@ -55,7 +55,7 @@ public class PlacementTests
 
         var (alone, _) = Placement.Choose(Stripes(6, 2), all[6..]);
         Assert.Equal(
-            "files can't be read without node n1: it has 6 of 6 stripes, and 2 may be lost",
+            "files can't be read without node n1: it has 6 of 6 stripes, and only 2 may be lost",
             Placement.Weakness(Stripes(6, 2), alone, all)
         );
     }

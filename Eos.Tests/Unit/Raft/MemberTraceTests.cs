@@ -22,9 +22,9 @@ public class MemberTraceTests
     }
 
     [Theory]
-    [InlineData(3, 20, "f1", "had come to term 4")]
+    [InlineData(3, 20, "f1", "had reached term 4")]
     [InlineData(4, 14, "f1", "had entry 20")]
-    [InlineData(4, 20, "f2", "not the one that it had")]
+    [InlineData(4, 20, "f2", "replaced by a different one")]
     public void A_restarted_member_is_rejected_if_its_term_or_log_regressed_or_its_folder_changed(
         ulong term,
         ulong last,

@@ -158,13 +158,13 @@ public sealed class RaftLogTests : IDisposable
     [Fact]
     public void A_missing_foreign_locked_or_newer_log_file_is_rejected_and_left_unchanged()
     {
-        Assert.Contains("is gone", Assert.Throws<RaftLogRefused>(() => Open(File, create: false)).Message);
+        Assert.Contains("is missing", Assert.Throws<RaftLogRefused>(() => Open(File, create: false)).Message);
         System.IO.File.WriteAllText(_folder.Of("text"), new string('x', 5000));
         Assert.Contains(_folder.Of("text"), Assert.Throws<RaftLogRefused>(() => Open(_folder.Of("text"))).Message);
         Assert.Equal(new string('x', 5000), System.IO.File.ReadAllText(_folder.Of("text")));
         using (var db = SqliteFile.Open(_folder.Of("other.db"), true, TimeSpan.Zero))
             db.Run("CREATE TABLE t (x)");
-        Assert.Contains("no Raft log", Assert.Throws<RaftLogRefused>(() => Open(_folder.Of("other.db"))).Message);
+        Assert.Contains("not a Raft log", Assert.Throws<RaftLogRefused>(() => Open(_folder.Of("other.db"))).Message);
         using (var log = Open(File))
             Assert.Contains("in use", Assert.Throws<RaftLogRefused>(() => Open(File)).Message);
         using (var db = SqliteFile.Open(File, false, TimeSpan.Zero))

@@ -19,7 +19,7 @@ public sealed class RaftNodeFilesTests : IDisposable
             var refused = Assert.Throws<RaftLogRefused>(() => RaftNodeFiles.Open(Parts(() => opened++)));
             Assert.Contains(_folder.Of("log.db"), refused.Message, StringComparison.Ordinal);
             Assert.Contains(
-                "in use by another process: stop that one first",
+                "in use by another process: stop that process first",
                 refused.Message,
                 StringComparison.Ordinal
             );

@@ -113,8 +113,8 @@ public class RaftStartTests
     public void A_state_that_ends_before_the_log_begins_or_belongs_to_another_member_is_rejected()
     {
         var trimmed = Log(1, 9) with { View = Log(1, 9).View.StartAfter(At(1, 7).Position) };
-        Assert.Contains("lost what was applied", Assert.Throws<RaftLogRefused>(() => Start(trimmed, At(1, 6))).Message);
-        Assert.Contains("not of one member", Assert.Throws<RaftLogRefused>(() => Start(Log(2, 9), At(1, 6))).Message);
+        Assert.Contains("lost applied entries", Assert.Throws<RaftLogRefused>(() => Start(trimmed, At(1, 6))).Message);
+        Assert.Contains("different members", Assert.Throws<RaftLogRefused>(() => Start(Log(2, 9), At(1, 6))).Message);
         Assert.Contains("/data/qdb", Assert.Throws<RaftLogRefused>(() => Start(Log(2, 9), At(1, 6))).Message);
     }
 

@@ -219,7 +219,7 @@ public class ReplyBoundTests
         );
         await RespServerTests.ReadAsync(client, 14);
         Assert.Equal(
-            "-ERR too many channels: their names take at most 4096 bytes",
+            "-ERR too many channels: their names may use at most 4096 bytes",
             await client.AskAsync("subscribe a b")
         );
         Assert.Equal("[$unsubscribe $channel-1 :13]", await client.AskAsync("unsubscribe channel-1"));

@@ -73,7 +73,7 @@ public class RespReaderTests
 
     [Theory]
     [InlineData(2, 1_500_000, "an argument has 1500000 bytes, the limit is 1048576")]
-    [InlineData(4, 1_048_576, "the arguments have 3145728 bytes or more, the limit is 2097152")]
+    [InlineData(4, 1_048_576, "the arguments total at least 3145728 bytes, the limit is 2097152")]
     public void An_oversized_request_is_skipped_and_later_requests_are_parsed_correctly(int args, int size, string why)
     {
         var large = $"*{args}\r\n" + string.Concat(Enumerable.Repeat($"${size}\r\n{new string('x', size)}\r\n", args));

@@ -36,7 +36,7 @@ public class RespServerTests
             nonsense a => -ERR unknown command 'nonsense'
             get => -ERR wrong number of arguments for 'get' command
             ping a b => -ERR wrong number of arguments for 'ping' command
-            watch a => -ERR WATCH is not supported: transactions run as one, without conditions
+            watch a => -ERR WATCH is not supported: transactions run atomically and cannot be conditional
             raft_info => +OK
             reset => +RESET
             client getname => nil

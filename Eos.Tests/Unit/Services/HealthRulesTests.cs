@@ -65,7 +65,7 @@ public sealed class HealthRulesTests
         var info = NodeInfo.Parse($"{Info(2) with { MemberTrouble = "its disk is full" }}")!;
 
         Assert.Equal(
-            ("the metadata member on node2 is not well: its disk is full", 0),
+            ("the metadata member on node2 is unhealthy: its disk is full", 0),
             Evaluate(Roster(Info(1), info, Info(3)))
         );
     }
@@ -121,7 +121,7 @@ public sealed class HealthRulesTests
         var roster = Roster(Info(1), Info(2), Info(3));
 
         Assert.Equal(
-            "node h4:1 is away",
+            "node h4:1 is offline",
             Evaluate(roster with { NodeInfos = roster.NodeInfos.Add(Info(4) with { Name = "node1" }) }).Problems
         );
     }

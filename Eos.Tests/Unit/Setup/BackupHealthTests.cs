@@ -18,7 +18,7 @@ public sealed class BackupHealthTests
     [Fact]
     public void The_newest_backup_of_any_node_is_used_and_every_failure_is_reported() =>
         Assert.Equal(
-            ["Ok: the last good backup is 4 h old", "Warning: the last backup on host1 has failed: no space"],
+            ["Ok: the last good backup is 4 h old", "Warning: the last backup on host1 failed: no space"],
             HealthLines(100, Daily with { Trouble = "no space" }, Daily with { Node = "host2", Made = 5 * Day })
         );
 
@@ -30,12 +30,12 @@ public sealed class BackupHealthTests
     public void Backups_on_data_disks_are_reported_only_if_there_is_no_recent_backup()
     {
         var automatic = Daily with { Gap = Day, Trouble = "no space" };
-        const string Due = "and one on the data disks is due every 24 h: no space";
+        const string Due = "but an automatic backup to the data disks is due every 24 h: no space";
 
         Assert.Empty(HealthLines(47, automatic));
         Assert.Empty(HealthLines(73, automatic, automatic with { Made = 4 * Day }));
         Assert.Equal([$"Warning: the newest backup is 3 days old, {Due}"], HealthLines(73, automatic));
-        Assert.Equal([$"Warning: the metadata have no backup, {Due}"], HealthLines(2, automatic with { Folder = "" }));
+        Assert.Equal([$"Warning: the metadata has no backup, {Due}"], HealthLines(2, automatic with { Folder = "" }));
     }
 
     private static IEnumerable<string> HealthLines(int hours, params BackupNote[] notes) =>

@@ -33,16 +33,16 @@ public sealed class SettingsFileTests : IDisposable
 
     [Theory]
     [InlineData("eos {\n  node {\n    geotag = a\n}\n", "line 1: this '{' is never closed")]
-    [InlineData("eos.node.geotag = a\n}\n", "line 2: this '}' closes nothing")]
+    [InlineData("eos.node.geotag = a\n}\n", "line 2: this '}' has no matching opening bracket")]
     [InlineData("eos {\n  node.disks = [\"/a\"\n}\n", "line 2: this '[' is never closed")]
-    [InlineData("\r\reos.node.geotag = \u201ca\u201d", "line 3: \u201c is no quote here")]
-    [InlineData("eos.node.geotag = 'a'", "line 1: ' is no quote here")]
+    [InlineData("\r\reos.node.geotag = \u201ca\u201d", "line 3: \u201c is not a valid quote")]
+    [InlineData("eos.node.geotag = 'a'", "line 1: ' is not a valid quote")]
     [InlineData("eos.node.geotag = \"a\u201d\neos.node.space = \"b\"", "line 1: this quote is not closed")]
     [InlineData("eos.node.geotag = ${NOT_SET}", "NOT_SET")]
     [InlineData("eos.node.geotag = ${OPEN", "line 1: this '${' is never closed")]
-    [InlineData("include \"missing.conf\"", "missing.conf to include")]
-    [InlineData("include \"eos.conf\"", "without end")]
-    [InlineData("e\0o\0s\0", "line 1: this is no text")]
+    [InlineData("include \"missing.conf\"", "missing.conf does not exist")]
+    [InlineData("include \"eos.conf\"", "includes are nested too deeply")]
+    [InlineData("e\0o\0s\0", "line 1: this is not a text file")]
     public void A_syntax_error_is_reported_with_its_line_or_cause(string text, string said) =>
         Assert.Contains(
             said,
@@ -134,7 +134,7 @@ public sealed class SettingsFileTests : IDisposable
     public void The_set_option_is_validated_and_accepts_lists()
     {
         Assert.Contains("the nearest is eos.fst.headroom", Assert.Single(Mistakes("--set", "eos.fst.headrom=1G")));
-        Assert.Contains("no key", Assert.Single(Mistakes("--set", "eos{=1")));
+        Assert.Contains("is not a valid key", Assert.Single(Mistakes("--set", "eos{=1")));
         Assert.Equal(
             ["/a b", "/c"],
             NodeConfig.ParseOverride("eos.node.disks=/a b, /c").GetStringList("eos.node.disks")

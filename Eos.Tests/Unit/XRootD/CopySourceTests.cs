@@ -70,7 +70,7 @@ public sealed class CopySourceTests : IAsyncLifetime
     {
         _ = AnswerOpenAsync();
 
-        Assert.Contains("it has no TLS", (await CopyAsync("&tpc.spr=roots")).Message);
+        Assert.Contains("does not support TLS", (await CopyAsync("&tpc.spr=roots")).Message);
     }
 
     private async Task<RootAnswer> CopyAsync(string keys)

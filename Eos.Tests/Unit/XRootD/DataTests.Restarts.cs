@@ -39,7 +39,7 @@ public sealed partial class DataTests
     {
         var written = await InterruptAsync();
         await File.WriteAllTextAsync(Directory.GetFiles(_folder.Of("00000000")).Single(), left);
-        Assert.Equal("bytes that came before the server stopped are lost", (await OpenAsync(Again, written)).Message);
+        Assert.Equal("the data received before the server stopped was lost", (await OpenAsync(Again, written)).Message);
         Assert.Empty(PartFiles());
     }
 

@@ -43,7 +43,10 @@ public sealed partial class DataTests
         await again.AskAsync(EndSession, Convert.ToHexString(_client.Id));
         await again.AskAsync(Open, Again, PathOf(written) + "&oss.asize=10");
         Assert.Equal(RootAnswer.Ok, (await again.AskAsync(Write, At(0, 0), "some ")).Status);
-        Assert.Equal("10 bytes were announced, and more come", (await again.AskAsync(Write, At(0, 10), "x")).Message);
+        Assert.Equal(
+            "received more than the announced 10 bytes",
+            (await again.AskAsync(Write, At(0, 10), "x")).Message
+        );
         Assert.Equal(RootAnswer.Ok, (await again.AskAsync(Close, "00000000")).Status);
         Assert.Single(_port.Gate.Committed);
         Assert.Equal("some bytes", await _port.Client.GetStringAsync(DataPort.Url(_port.ToRead(written))));
@@ -53,7 +56,10 @@ public sealed partial class DataTests
     public async Task An_upload_that_received_none_of_its_announced_bytes_is_not_stored_as_empty()
     {
         await _client.AskAsync(Open, Again, PathOf(_port.ToWrite(16)) + "&oss.asize=10");
-        Assert.Equal("none of 10 bytes have come", (await _client.AskAsync(Close, "00000000")).Message);
+        Assert.Equal(
+            "none of the 10 announced bytes were received",
+            (await _client.AskAsync(Close, "00000000")).Message
+        );
         Assert.Empty(_port.Gate.Committed);
     }
 
@@ -63,7 +69,7 @@ public sealed partial class DataTests
         await OpenAsync(ForNew, _port.ToWrite(18, max: 5));
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "some ")).Status);
         Assert.Equal(RootAnswer.Error, (await _client.AskAsync(Write, At(0, 5), "bytes")).Status);
-        Assert.Equal("at most 5 bytes are allowed here", (await _client.AskAsync(Close, "00000000")).Message);
+        Assert.Equal("the file exceeds the max size of 5 bytes", (await _client.AskAsync(Close, "00000000")).Message);
         Assert.Empty(_port.Gate.Committed);
     }
 

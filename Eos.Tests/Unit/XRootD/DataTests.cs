@@ -94,7 +94,7 @@ public sealed partial class DataTests : IAsyncLifetime
 
         await OpenAsync(ForNew, _port.ToWrite(3));
         Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, "00000001 0000000000000005", "late")).Status);
-        Assert.Equal("bytes 0 to 4 have not come", (await _client.AskAsync(Close, "00000001")).Message);
+        Assert.Equal("bytes 0 to 4 were not received", (await _client.AskAsync(Close, "00000001")).Message);
         Assert.Equal("close does not refer to an open file", (await _client.AskAsync(Close, "00000001")).Message);
         Assert.Empty(_port.Gate.Committed);
         Assert.Empty(_port.Gate.Running);
@@ -234,7 +234,7 @@ public sealed partial class DataTests : IAsyncLifetime
         using var client = await RootClient.OpenedAsync(port.RootPort);
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForReading, PathOf(read))).Status);
         var refused = await client.AskAsync(Open, ForReading, PathOf(read));
-        Assert.Equal((3021, "a client may have 1 files open"), (refused.Number, refused.Message));
+        Assert.Equal((3021, "a client may have at most 1 files open"), (refused.Number, refused.Message));
         await client.AskAsync(Close, "00000000");
         Assert.Equal(RootAnswer.Ok, (await client.AskAsync(Open, ForReading, PathOf(read))).Status);
     }

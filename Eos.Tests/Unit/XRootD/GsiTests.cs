@@ -77,7 +77,7 @@ public sealed class GsiTests : IDisposable
         Assert.Equal(_ann.Certificate, Find(first, _ann));
         Assert.Equal(_ann.Certificate, Find(second, first, _ann));
 
-        AssertRejected("may not have made others", GridAuthority.MakeProxy(second), second, first, _ann);
+        AssertRejected("does not allow further proxies", GridAuthority.MakeProxy(second), second, first, _ann);
         AssertRejected("is missing", first);
     }
 
@@ -87,11 +87,11 @@ public sealed class GsiTests : IDisposable
         var ben = _authority.Sign("Ben");
         var stolen = new GridCertificate(_ann.Certificate, ben.Key);
         AssertRejected("not signed by its user", GridAuthority.MakeProxy(stolen), _ann);
-        AssertRejected("name of the proxy", GridAuthority.MakeProxy(ben, name: "CN=Ann Lee, DC=example, DC=org"), ben);
-        AssertRejected("name of the proxy", GridAuthority.MakeProxy(ben, name: "O=7, " + ben.Certificate.Subject), ben);
+        AssertRejected("proxy's subject", GridAuthority.MakeProxy(ben, name: "CN=Ann Lee, DC=example, DC=org"), ben);
+        AssertRejected("proxy's subject", GridAuthority.MakeProxy(ben, name: "O=7, " + ben.Certificate.Subject), ben);
         AssertRejected("expired", GridAuthority.MakeProxy(_ann, minutes: -1), _ann);
-        AssertRejected("other rights", GridAuthority.MakeProxy(_ann, rights: GridAuthority.NoRights), _ann);
-        AssertRejected("authorities have no proxies", GridAuthority.MakeProxy(_authority.Own), _authority.Own);
+        AssertRejected("not inherit the rights", GridAuthority.MakeProxy(_ann, rights: GridAuthority.NoRights), _ann);
+        AssertRejected("authority may not sign proxies", GridAuthority.MakeProxy(_authority.Own), _authority.Own);
     }
 
     /// <summary>The expected hash is the one that OpenSSL 3 prints for this name.</summary>

@@ -123,9 +123,9 @@ public sealed class NameTests : IAsyncLifetime
     [Theory]
     [InlineData(Open, ForNew, "/eos/dev/denied?oss.asize=5", "no write permission; permission denied")]
     [InlineData(Open, ForReading, "/eos/dev", "/eos/dev is a directory")]
-    [InlineData(Stat, "", "relative", "a path begins with a slash; invalid argument")]
+    [InlineData(Stat, "", "relative", "the path must begin with a slash; invalid argument")]
     [InlineData(3032, "", "x", "request 3032 is not supported; operation not supported")]
-    [InlineData(Close, "", "", "files are open at data ports only; bad file descriptor")]
+    [InlineData(Close, "", "", "files can be open only on a data port; bad file descriptor")]
     public async Task Error_messages_contain_the_errno_text_only_once(
         int code,
         string head,

@@ -46,16 +46,16 @@ public sealed class SssKeytabTests : IDisposable
     }
 
     [Theory]
-    [InlineData("u:ann n:eos N:1 k:" + Secret, "begin with 0")]
-    [InlineData("2 u:ann n:eos N:1 k:" + Secret, "begin with 0")]
+    [InlineData("u:ann n:eos N:1 k:" + Secret, "must start with the format version")]
+    [InlineData("2 u:ann n:eos N:1 k:" + Secret, "must start with the format version")]
     [InlineData("0 u:ann n:eos k:" + Secret, "N:")]
-    [InlineData("0 u:ann n:eos N:one k:" + Secret, "N: is no number")]
-    [InlineData("0 u:ann n:eos N:1 e:soon k:" + Secret, "e: is no number")]
+    [InlineData("0 u:ann n:eos N:one k:" + Secret, "N: is not a number")]
+    [InlineData("0 u:ann n:eos N:1 e:soon k:" + Secret, "e: is not a number")]
     [InlineData("0 u:ann n:eos N:1", "k:")]
-    [InlineData("0 u:ann n:eos N:1 k:" + Secret + "f", "torn")]
-    [InlineData("0 u:ann n:eos N:1 k:" + Secret + "xy", "torn")]
-    [InlineData("0 u:ann n:eos N:1 k:00112233 445566778899aabbccddeeff", "no field")]
-    [InlineData("0 u:ann n:eos N:1 E:5 k:" + Secret, "no field")]
+    [InlineData("0 u:ann n:eos N:1 k:" + Secret + "f", "truncated or not hexadecimal")]
+    [InlineData("0 u:ann n:eos N:1 k:" + Secret + "xy", "truncated or not hexadecimal")]
+    [InlineData("0 u:ann n:eos N:1 k:00112233 445566778899aabbccddeeff", "invalid field")]
+    [InlineData("0 u:ann n:eos N:1 E:5 k:" + Secret, "invalid field")]
     [InlineData("0 u:ann u:ben n:eos N:1 k:" + Secret, "twice")]
     [InlineData("0 u:ann n:eos N:1 k:" + Secret + Secret + Secret + Secret, "64 bytes")]
     [InlineData("0 u:ann n:eos N:1 k:001122", "3 bytes")]
@@ -84,7 +84,7 @@ public sealed class SssKeytabTests : IDisposable
         var sss = new SssAuthentication(Keytab, SystemClock.Instance, _log);
         Assert.Null(sss.Offer(isSecure: false));
         Assert.Null(sss.Offer(isSecure: false));
-        Assert.Equal($"root://: there is no file {Keytab}", Assert.Single(_log.All));
+        Assert.Equal($"root://: the file {Keytab} does not exist", Assert.Single(_log.All));
 
         Write(Ann);
         Assert.Equal("sss,0.+13:", sss.Offer(isSecure: false));
@@ -93,7 +93,7 @@ public sealed class SssKeytabTests : IDisposable
         Assert.Contains("line 2", _log.All.Last(), StringComparison.Ordinal);
         Write("# none");
         Assert.Null(sss.Offer(isSecure: false));
-        Assert.Contains("holds no key", _log.All.Last(), StringComparison.Ordinal);
+        Assert.Contains("contains no keys", _log.All.Last(), StringComparison.Ordinal);
         Write(Ann);
         Assert.NotNull(sss.Offer(isSecure: false));
         File.Delete(Keytab);

@@ -113,13 +113,13 @@ public sealed class SssTests : IDisposable
         await AssertRejectedAsync(
             bound,
             Client.CreateCredentials(_clock.Now, SssClient.At(elsewhere)),
-            "another address"
+            "a different address"
         );
-        await AssertRejectedAsync(bound, Client.CreateCredentials(_clock.Now, (1, "ann")), "another address");
+        await AssertRejectedAsync(bound, Client.CreateCredentials(_clock.Now, (1, "ann")), "a different address");
         await AssertRejectedAsync(
             bound,
             Client.CreateCredentials(_clock.Now, (32, "no.such.host.invalid")),
-            "another address"
+            "a different address"
         );
         // Old clients send only a host name.
         await bound.CheckAsync(Client.CreateCredentials(_clock.Now, (32, "localhost")), Login, default);
