@@ -21,9 +21,12 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
     public ulong Overflow { get; private set; }
 
     /// <summary>Returns true if the request may run now. Otherwise queues or drops it.</summary>
+    /// <remarks>A retry of a running request is dropped, so that the request is counted and started once.</remarks>
     /// <param name="client">The key for the per-client limit.</param>
     public bool Enter(OpId op, object client, T request)
     {
+        if (_running.ContainsKey(op))
+            return false;
         if (HasCapacity(client))
         {
             Start(op, client);
@@ -53,7 +56,9 @@ public sealed class Admission<T>(int maxRunning, int maxPerClient, int maxWaitin
         for (var node = _waiting.First; node is not null && Running < maxRunning; )
         {
             var next = node.Next;
-            if (HasCapacity(node.Value.Client))
+            if (_running.ContainsKey(node.Value.Op))
+                _waiting.Remove(node); // A retry from another sender has overtaken it.
+            else if (HasCapacity(node.Value.Client))
             {
                 _waiting.Remove(node);
                 Start(node.Value.Op, node.Value.Client);

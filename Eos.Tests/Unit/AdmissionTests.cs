@@ -24,6 +24,28 @@ public class AdmissionTests
     }
 
     [Fact]
+    public void A_retry_of_a_running_request_is_neither_started_nor_counted()
+    {
+        var admission = new Admission<int>(10, 2, 10);
+        Assert.True(admission.Enter(Op(1), "a", 1));
+        Assert.False(admission.Enter(Op(1), "a", 1));
+        Assert.Empty(admission.Leave(Op(1)));
+        Assert.True(admission.Enter(Op(2), "a", 2));
+        Assert.True(admission.Enter(Op(3), "a", 3));
+    }
+
+    [Fact]
+    public void A_queued_request_is_dropped_while_its_retry_from_another_sender_runs()
+    {
+        var admission = new Admission<int>(10, 1, 10);
+        Assert.True(admission.Enter(Op(1), "a", 1));
+        Assert.False(admission.Enter(Op(2), "a", 2));
+        Assert.True(admission.Enter(Op(2), "b", 2));
+        Assert.Empty(admission.Leave(Op(1)));
+        Assert.Equal((1, 0), (admission.Running, admission.Waiting));
+    }
+
+    [Fact]
     public void A_cancelled_waiting_request_is_not_admitted()
     {
         var admission = new Admission<int>(1, 1, 10);
