@@ -128,7 +128,14 @@ internal sealed class LocalVolume : IVolume
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
         {
             using var span = Trace("disk write");
-            RandomAccess.Write(handle, pieces, at);
+            try
+            {
+                RandomAccess.Write(handle, pieces, at);
+            }
+            catch (ArgumentOutOfRangeException failure)
+            {
+                throw TooLarge(failure);
+            }
         }
 
         public void SetLength(long length)
