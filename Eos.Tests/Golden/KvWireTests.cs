@@ -28,6 +28,14 @@ public class KvWireTests
     }
 
     [Fact]
+    public void A_deleted_snapshot_chunk_is_decoded_as_null()
+    {
+        IAnswer deleted = new SnapshotBytes(default(ReadOnlyMemory<byte>?));
+
+        Assert.False(Assert.IsType<SnapshotBytes>(KvWire.DecodeAnswer(KvWire.Encode(deleted))).Bytes.HasValue);
+    }
+
+    [Fact]
     public void Every_entry_query_and_response_type_has_a_manifest()
     {
         var types = typeof(SystemProtocol)

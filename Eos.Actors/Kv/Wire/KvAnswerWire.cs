@@ -114,7 +114,7 @@ internal static class KvAnswerWire
             w.Flag(1, m.Bytes is null);
             w.Bytes(2, m.Bytes.GetValueOrDefault().Span);
         },
-        r => new SnapshotBytes(r.Bytes(2) is var bytes && r.Flag(1) ? null : bytes)
+        r => new SnapshotBytes(r.Bytes(2) is var bytes && r.Flag(1) ? default(ReadOnlyMemory<byte>?) : bytes)
     );
 
     public static readonly Manifest PagesRead = Manifest.Create<PagesRead>(
