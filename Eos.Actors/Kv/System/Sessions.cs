@@ -59,6 +59,8 @@ internal sealed class Sessions(KeySpace rows)
         foreach (var n in over)
             RemoveResult(client, session, n);
         var outcome = run(entry.Entry);
+        // The stored answer is part of the digest, error texts included. If a text is reworded, members of different
+        // releases, or a replay of an old log, compute different digests.
         var answer = KvWire.Encode(outcome.Answer);
         if (answer.Length > MaxOutcome)
             answer = KvWire.Encode((IAnswer)NotKept.Instance);
