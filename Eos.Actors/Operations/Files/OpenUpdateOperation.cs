@@ -76,7 +76,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
         var left = Writer.Uid == 0 ? null : await Quota.AskVolumeLeftAsync(directory, space, file.Owner);
-        var capability = CapabilityFor(path, found, file, places) with
+        var capability = CapabilityFor(path, real, found, file, places) with
         {
             Pace = Pace(space, attributes, RequestOptions.None, writes: true),
             Allowed = left is { } volume
@@ -274,6 +274,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
 
     private Capability CapabilityFor(
         EosPath path,
+        EosPath real,
         DirectoryProtocol.Found found,
         FileRecord file,
         ImmutableArray<ReplicaPlace> places
@@ -296,7 +297,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         )
         {
             IsWriteOnly =
-                (AccessRules.Check(Caller, found.Self, Intent.Read, file) ?? Limits.Denials.Object(path, "GetObject"))
+                (AccessRules.Check(Caller, found.Self, Intent.Read, file) ?? Limits.Denials.Object(real, "GetObject"))
                     is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
