@@ -29,7 +29,7 @@ internal static class StatCommand
                 var whole = session.Path(parsed.GetValue(path)!);
                 var entry = await StatAsync(session, whole, cancel);
                 if (parsed.GetValue(file) || parsed.GetValue(directory))
-                    return parsed.GetValue(file) == (entry.Kind == EntryKind.File) ? 0 : 1;
+                    return entry.Kind == (parsed.GetValue(file) ? EntryKind.File : EntryKind.Directory) ? 0 : 1;
                 if (!Printing.Rows(session, form, [EntryText.Record(entry)]))
                     session.Out.WriteLine(Text(whole, entry));
                 return 0;

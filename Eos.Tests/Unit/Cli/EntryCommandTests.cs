@@ -27,6 +27,15 @@ public sealed class EntryCommandTests
     }
 
     [Fact]
+    public async Task Stat_treats_an_unresolved_link_as_neither_a_file_nor_a_directory()
+    {
+        var run = new Run(_gateway.SymbolicLink("/eos/dev/l"));
+
+        Assert.Equal(1, await run.Line("stat", "-d", "/eos/dev/l"));
+        Assert.Equal(1, await run.Line("stat", "-f", "/eos/dev/l"));
+    }
+
+    [Fact]
     public async Task Touch_accepts_several_paths()
     {
         var (last, output) = await Ask<TouchFile>("touch", "-n", "/eos/dev/a", "fid:12");

@@ -43,6 +43,8 @@ internal sealed partial class FakeGateway : IGatewayLink
 
     public FakeGateway File(string path, ulong size) => Put(path, EntryKind.File, size);
 
+    public FakeGateway SymbolicLink(string path) => Put(path, EntryKind.Link, 0);
+
     public bool Has(string path) => _tree.ContainsKey(path);
 
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
