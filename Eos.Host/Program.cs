@@ -6,7 +6,7 @@ switch (args)
         Console.WriteLine(HostOptions.Usage);
         return 0;
     case [RestoreCommand.Word, .. var arguments]:
-        return await ServerCommand.ReportAsync(async () =>
+        return await ServerCommand.ReportRestoreAsync(async () =>
         {
             Console.WriteLine(await RestoreCommand.RunAsync(arguments));
             return 0;

@@ -11,7 +11,7 @@ internal static class ServerCommand
     /// <param name="starting">Called before the node starts. If set, a new node prints a join token.</param>
     /// <returns>The exit code, which is an errno.</returns>
     public static Task<int> RunAsync(IReadOnlyList<string> args, string usage, Action<HostOptions>? starting = null) =>
-        ReportAsync(() =>
+        ReportAsync("the node could not start", () =>
         {
             HostOptions options;
             try
@@ -29,8 +29,12 @@ internal static class ServerCommand
                 : ServeAsync(options with { PrintsToken = options.PrintsToken && starting is not null }, starting);
         });
 
+    /// <summary>Runs a restore. If it throws, prints the error and returns its errno.</summary>
+    public static Task<int> ReportRestoreAsync(Func<Task<int>> restore) => ReportAsync("the restore failed", restore);
+
     /// <summary>Runs a command. If the command throws, prints the error and returns its errno.</summary>
-    public static async Task<int> ReportAsync(Func<Task<int>> command)
+    /// <param name="prefix">The text that precedes an unexpected error.</param>
+    private static async Task<int> ReportAsync(string prefix, Func<Task<int>> command)
     {
         try
         {
@@ -46,7 +50,7 @@ internal static class ServerCommand
         }
         catch (Exception e)
         {
-            return Report(Errno.InputOutput, $"the node could not start: {ErrorText.Of(e)}");
+            return Report(Errno.InputOutput, $"{prefix}: {ErrorText.Of(e)}");
         }
     }
 

@@ -89,7 +89,7 @@ internal sealed class InstanceCommands(Home home, TextWriter output)
         if (options["--host"] is not null && !DataFolder.IsOne(data))
             throw options.Invalid("--host requires --data with the data directory of a single node");
 
-        return await ServerCommand.ReportAsync(async () =>
+        return await ServerCommand.ReportRestoreAsync(async () =>
         {
             output.WriteLine(
                 DataFolder.IsOne(data)
