@@ -214,7 +214,7 @@ internal sealed class Incarnation
     /// </summary>
     private async Task WatchAsync(IActorRef member)
     {
-        using var meter = new NodeMeter(_system.Settings.Config, () => _member);
+        using var meter = new NodeMeter(_system.Settings.Config, () => _member, () => Runtime.CertificateExpiry);
         using var timer = new PollTimer(PollInterval);
         do
         {

@@ -12,7 +12,8 @@ internal sealed class NodeMeter : IDisposable
     private readonly Meter _meter = new("Eos.Node");
 
     /// <param name="member">Returns the member's status, or null if the node has no member.</param>
-    public NodeMeter(Config config, Func<MemberStatus?> member)
+    /// <param name="httpsExpiry">Returns the expiry of the HTTPS certificate in use, or null if there is none.</param>
+    public NodeMeter(Config config, Func<MemberStatus?> member, Func<DateTimeOffset?> httpsExpiry)
     {
         Gauge("eos_qdb_has_leader", "1 if this member knows a leader", status =>
             status.Leadership.Leader is null ? 0 : 1
@@ -24,15 +25,11 @@ internal sealed class NodeMeter : IDisposable
             status.Health.Trouble.Length + status.Health.Stopped.Length > 0 ? 1 : 0
         );
 
-        // The expiry times are read once at startup; later changes to the files are not reflected.
-        Measurement<long>[] expiries =
-        [
-            .. config.GetBoolean("eos.http.enable-ssl") ? ExpiryOf("https", config, "eos.http.ssl") : [],
-            .. ExpiryOf("remoting", config, "akka.remote.dot-netty.tcp.ssl"),
-        ];
-        _meter.CreateObservableGauge(
+        // Remoting loads its certificate only at startup.
+        var remotingExpiry = ReadExpiry(config, "akka.remote.dot-netty.tcp.ssl");
+        _meter.CreateObservableGauge<long>(
             "eos_certificate_expiry_seconds",
-            () => expiries.AsEnumerable(),
+            () => Measure("https", httpsExpiry()).Concat(Measure("remoting", remotingExpiry)),
             description: "Expiry time of a port's certificate, in seconds since 1970"
         );
 
@@ -55,24 +52,29 @@ internal sealed class NodeMeter : IDisposable
         return Leads(status) ? status.Membership.Voters.Intersect(members).Count : 0;
     }
 
-    /// <summary>Returns a certificate's expiry, or nothing if its file is missing or not valid PKCS#12.</summary>
-    private static Measurement<long>[] ExpiryOf(string port, Config config, string section)
+    private static IEnumerable<Measurement<long>> Measure(string port, DateTimeOffset? expiry)
+    {
+        if (expiry is { } time)
+            yield return new Measurement<long>(time.ToUnixTimeSeconds(), KeyValuePair.Create("port", (object?)port));
+    }
+
+    /// <summary>Returns a certificate's expiry, or null if its file is missing or not valid PKCS#12.</summary>
+    private static DateTimeOffset? ReadExpiry(Config config, string section)
     {
         var path = config.GetString($"{section}.certificate.path");
         if (!File.Exists(path))
-            return [];
+            return null;
         try
         {
             using var certificate = X509CertificateLoader.LoadPkcs12FromFile(
                 path,
                 config.GetString($"{section}.certificate.password")
             );
-            var expiry = new DateTimeOffset(certificate.NotAfter).ToUnixTimeSeconds();
-            return [new(expiry, KeyValuePair.Create("port", (object?)port))];
+            return new DateTimeOffset(certificate.NotAfter);
         }
         catch (CryptographicException)
         {
-            return [];
+            return null;
         }
     }
 }

@@ -46,6 +46,9 @@ internal sealed class NodeRuntime(
 
     public HttpDoors Endpoints => _endpoints ?? throw Starting();
 
+    /// <summary>The expiry of the HTTPS certificate in use, or null if no TLS port is open.</summary>
+    public DateTimeOffset? CertificateExpiry => _endpoints?.Certificate?.Expires;
+
     public NodePorts Ports { get; private set; } = new(0, 0, 0, 0);
 
     public EosHandles Handles => _eos ?? throw Starting();

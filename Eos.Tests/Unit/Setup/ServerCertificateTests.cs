@@ -1,4 +1,6 @@
+using System.Diagnostics.Metrics;
 using System.Security.Cryptography.X509Certificates;
+using Eos.Host;
 using Eos.Host.Authentication;
 using Eos.Host.Http;
 using Eos.Kernel;
@@ -48,6 +50,31 @@ public sealed class ServerCertificateTests : IClock, IDisposable
         File.WriteAllText(_folder.Of("key"), "damaged");
         Now += TimeSpan.FromSeconds(3);
         Assert.True(certificate.Context.TargetCertificate.MatchesHostname("the-second-host"));
+    }
+
+    [Fact]
+    public void The_expiry_metric_follows_a_renewed_certificate()
+    {
+        var certificate = Open(SettingsFor("") with { AuthorityPath = _folder.Of("authority"), Names = ["host1"] });
+        var config = Akka.Configuration.ConfigurationFactory.ParseString("eos.instance = dev");
+        using var meter = new NodeMeter(config, () => null, () => certificate.Expires);
+        var expiries = new List<long>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, subscriber) =>
+        {
+            if (instrument.Name == "eos_certificate_expiry_seconds")
+                subscriber.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => expiries.Add(value));
+        listener.Start();
+        var first = certificate.Expires;
+
+        listener.RecordObservableInstruments();
+        Now += TimeSpan.FromDays(61);
+        listener.RecordObservableInstruments();
+
+        Assert.Contains(first.ToUnixTimeSeconds(), expiries);
+        Assert.Contains(first.AddDays(61).ToUnixTimeSeconds(), expiries);
     }
 
     private static HttpTlsSettings SettingsFor(string path) => new(0, path, "", "");
