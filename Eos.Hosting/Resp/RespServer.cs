@@ -38,7 +38,8 @@ public sealed class RespServer : IAsyncDisposable
         IClock clock,
         ILoggingAdapter? log,
         IConnectionListener listener,
-        RespTls? tls
+        RespTls? tls,
+        Password password
     )
     {
         Settings = settings;
@@ -47,7 +48,7 @@ public sealed class RespServer : IAsyncDisposable
         _log = log;
         _listener = listener;
         _tls = tls;
-        Password = new Password(settings);
+        Password = password;
         Statistics = new CommandStatistics(clock);
         ReservedMemory = new RespMemoryPool(ResumeWaitingConnections);
         Started = clock.Now;
@@ -102,7 +103,7 @@ public sealed class RespServer : IAsyncDisposable
 
     /// <summary>Opens the port and starts accepting connections.</summary>
     /// <exception cref="IOException">The port is in use.</exception>
-    /// <exception cref="Akka.Configuration.ConfigurationException">The TLS certificate cannot be loaded.</exception>
+    /// <exception cref="Akka.Configuration.ConfigurationException">The password or certificate is invalid.</exception>
     public static async Task<RespServer> StartAsync(
         RespSettings settings,
         IGroup group,
@@ -111,6 +112,7 @@ public sealed class RespServer : IAsyncDisposable
         CancellationToken cancel
     )
     {
+        var password = new Password(settings);
         var tls = settings.Tls is { } wanted ? new RespTls(wanted) : null;
         var place = new DefaultEndPoint(IPAddress.Parse(settings.Bind), settings.Port, "eos.resp.port")
         {
@@ -126,7 +128,7 @@ public sealed class RespServer : IAsyncDisposable
         };
         var factory = new SocketTransportFactory(Options.Create(options), NullLoggerFactory.Instance);
         var listener = await factory.BindAsync(place, cancel).ConfigureAwait(false);
-        var server = new RespServer(settings, group, clock, log, listener, tls);
+        var server = new RespServer(settings, group, clock, log, listener, tls, password);
         server._loops.Add(server.AcceptAsync());
         server._loops.Add(server.WatchAsync());
         return server;

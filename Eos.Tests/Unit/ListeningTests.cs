@@ -38,6 +38,21 @@ public sealed class ListeningTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task The_Redis_password_is_checked_before_the_port_is_bound()
+    {
+        using var occupant = new TcpListener(IPAddress.Loopback, 0);
+        occupant.Start();
+        var port = ((IPEndPoint)occupant.LocalEndpoint).Port;
+        var settings = RespDouble.SettingsOf($"port = {port}") with { Password = "short" };
+        using var group = new LocalGroup();
+
+        var error = await Assert.ThrowsAsync<ConfigurationException>(() =>
+            RespServer.StartAsync(settings, group, Eos.Kernel.SystemClock.Instance, null, CancellationToken.None)
+        );
+        Assert.Contains("password must have at least", error.Message);
+    }
+
     [Theory]
     [InlineData("", "127.0.0.1", "127.0.0.1", "127.0.0.1")]
     [InlineData("eos.instance = mine", "127.0.0.1", "127.0.0.1", "127.0.0.1")]
