@@ -12,12 +12,10 @@ namespace Eos.Tests.Unit;
 /// <summary>Tests which addresses a node listens on.</summary>
 public sealed class ListeningTests : IDisposable
 {
-    /// <summary>
-    /// Stands for all interfaces, of both address families if the machine has IPv6. The next constant is the first
-    /// released deploy/node1.conf, which must keep opening the same addresses.
-    /// </summary>
+    /// <summary>Stands for all interfaces, of both address families if the machine has IPv6.</summary>
     private const string All = "*";
 
+    /// <summary>The first released deploy/node1.conf, which must keep opening the same addresses.</summary>
     private const string FirstReleasedConfig = """
         eos {
           instance = prod
