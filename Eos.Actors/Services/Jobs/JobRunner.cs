@@ -41,10 +41,10 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     private readonly JobRunnerDependencies _dependencies;
     private readonly ulong _token;
     private readonly ServiceStore _store;
-    private readonly ICanTell _gateway;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Dictionary<OpId, Action<IFinal>> _pending = [];
     private readonly Dictionary<string, byte[]> _storedStatus = [];
+    private IActorRef _gateway = ActorRefs.Nobody;
     private HashSet<(FileId, FsId)> _reported = [];
     private ImmutableArray<ServiceRun> _runs = [];
     private OfflineFilesystems? _offlineFilesystems;
@@ -57,12 +57,19 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     {
         _dependencies = parts;
         _token = token;
-        _gateway = Context.System.ActorSelection(GatewayProtocol.Path);
         var self = Self;
         _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new RunInActor(act)));
         _store.Refused += Stop;
 
         Receive<RunInActor>(turn => turn.Act());
+        Receive<ActorIdentity>(identity =>
+        {
+            if (identity.Subject is not { } gateway)
+                return;
+
+            _gateway = gateway;
+            Refresh();
+        });
         Receive<ViewProtocol.Published>(published => _view = published.View);
         Receive<InstanceProtocol.Published>(published =>
         {
@@ -147,6 +154,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     protected override void PreStart()
     {
+        FindGateway();
         _dependencies.Node.Views.Tell(new ViewProtocol.Subscribe());
         Context.System.EventStream.Subscribe(Self, typeof(ServiceStatus));
         _dependencies.Node.Instance.Tell(new InstanceProtocol.Subscribe());
@@ -164,6 +172,13 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     {
         foreach (var op in _pending.Keys)
             _gateway.Tell(new Abandon(op), ActorRefs.NoSender);
+    }
+
+    /// <summary>Looks for the gateway, which starts after the master. A request sent earlier would be lost.</summary>
+    private void FindGateway()
+    {
+        if (_gateway.IsNobody())
+            Context.System.ActorSelection(GatewayProtocol.Path).Tell(new Identify(0), Self);
     }
 
     private void Stop(string why)
@@ -204,6 +219,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     /// <summary>Restarts the runner after a clock jump, since intervals and retries use wall-clock time.</summary>
     private void HandleTick()
     {
+        FindGateway();
         var bootTime = ClockReading.At(Now).BootTime;
         if (Math.Abs(bootTime - (_bootTime ?? bootTime)) > _dependencies.Settings.Clocks.MaxError.TotalSeconds)
             Stop("the clock has jumped");
@@ -214,7 +230,9 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     private void Refresh()
     {
-        if (_offlineFilesystems is null || _view is null || _instance is null || !_dependencies.Node.Holds())
+        if (_gateway.IsNobody() || _offlineFilesystems is null || _view is null || _instance is null)
+            return;
+        if (!_dependencies.Node.Holds())
             return;
 
         CurrentContext = CreateContext(_view, _instance, _offlineFilesystems);

@@ -25,7 +25,7 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
 
     private readonly Fence _fence = new(MasterProtocol.LeaseName, token);
     private readonly OpSource _ops = OpSource.Fresh();
-    private readonly ActorSelection _gateway = node.System.ActorSelection(GatewayProtocol.Path);
+    private volatile IActorRef? _gateway;
     private volatile bool _hasClaimed;
 
     public ServiceParts Node => node;
@@ -58,10 +58,11 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
         cancel.ThrowIfCancellationRequested();
         if (!node.Holds())
             throw Unavailable();
+        var gateway = _gateway ??= await FindGatewayAsync();
         var run = new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
             new TreeSteps(head, async steps => await step(steps), facts)
         );
-        return await _gateway.Ask<GatewayProtocol.IFinal>(run, cancel) switch
+        return await gateway.Ask<GatewayProtocol.IFinal>(run, cancel) switch
         {
             StepDone done => (T)done.Value!,
             GatewayProtocol.Refused refused => throw refused.Refusal.ToException(),
@@ -131,6 +132,19 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     }
 
     public ValueTask DisposeAsync() => Client.DisposeAsync();
+
+    /// <summary>Finds the gateway, which starts after the master. A request sent earlier would be lost.</summary>
+    private async Task<IActorRef> FindGatewayAsync()
+    {
+        try
+        {
+            return await node.System.ActorSelection(GatewayProtocol.Path).ResolveOne(Timeout);
+        }
+        catch (ActorNotFoundException)
+        {
+            throw Unavailable();
+        }
+    }
 
     private static EosException Unavailable() => new(Errno.NoNetwork, "this site's metadata store does not respond");
 }
