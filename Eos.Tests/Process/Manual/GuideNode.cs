@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>A fixture with one TLS node that acts as host1, and a shell that runs the guides' examples on it.</summary>
+/// <summary>Host1 of the first-day instance, and a shell in which Ann is logged in and runs the guides.</summary>
 public sealed partial class GuideNode : IAsyncLifetime
 {
     /// <summary>The contents of the user's file notes.txt.</summary>
@@ -13,50 +13,37 @@ public sealed partial class GuideNode : IAsyncLifetime
     private const string Prelude = """
         set -aeo pipefail; cd; touch variables; . ./variables; trap 'export -p > ~/variables' EXIT
         eos() { dotnet "$PROGRAM" "$@"; }
-        sudo() { EOS_DATA=$NODE_DATA "$@"; }
+        sudo() { EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
         """;
 
-    private static readonly (int Port, string StatusKey)[] Ports =
-    [
-        (8000, "http"),
-        (8444, "davs"),
-        (8445, "s3s"),
-        (1094, "root"),
-    ];
+    private static readonly (int Port, string StatusKey)[] Ports = [(8444, "davs"), (8445, "s3s"), (1094, "root")];
 
     private readonly Machine _machine = new("host1");
 
-    /// <summary>Maps the examples' users and groups to accounts that exist on every Debian system.</summary>
-    private readonly Dictionary<string, string> _placeholders = new()
-    {
-        ["ann"] = "mail",
-        ["physics"] = "mail",
-        ["bob"] = "news",
-    };
+    private readonly Dictionary<string, string> _placeholders = [];
 
     public async Task InitializeAsync()
     {
-        foreach (var path in (string[])["/etc/eos", "/srv/old", "/mnt/eos", "/backup/eos"])
+        foreach (var path in (string[])["/etc/eos", "/srv/old", "/backup/eos"])
             _placeholders[path] = _machine.Of(path);
-        Directory.CreateDirectory(_machine.Of("/data1/eos"));
-        await WriteCertificatesAsync();
+        Directory.CreateDirectory(_machine.Of("/srv/eos"));
+        Directory.CreateDirectory(Home(""));
         await File.WriteAllTextAsync(Home("notes.txt"), Notes);
-        var tlsPort = FreePort.Take(1)[0];
-        _placeholders["host1:8443"] = $"127.0.0.1:{tlsPort}";
-        await File.AppendAllTextAsync(
-            _machine.Of("/etc/eos/eos.conf"),
-            $"eos.http.ssl.port = {tlsPort}\n"
-                + "eos { dav.port = 0, dav.ssl-port = 0, s3.port = 0, s3.ssl-port = 0 }\n"
-        );
-        var init = await _machine.EosAsync("server", "--init", "--host", "host1", "--disk", "/data1/eos");
-        init.MustBe(Kernel.Errno.None, "");
-        await FollowAsync(Guide.ConnectClients, "Enable TLS");
-        await FollowAsync(Guide.Install, "Create a directory for each user");
+        // xrdcp checks a certificate by host name, also when it is given an address.
+        await File.AppendAllTextAsync(_machine.Of("/etc/eos/eos.conf"), "eos.http.ssl.names = [localhost]\n");
+
+        var setup = Guide.Section(Guide.FirstDay, "Set up the instance");
+        var options = setup.First(line => line.Contains(" --init ")).Split(' ').SkipWhile(arg => arg != "server");
+        (await _machine.EosAsync(options)).MustBe(Kernel.Errno.None, "");
+        await RestartAsync();
+        var afterTheJoins = setup.Reverse().TakeWhile(line => !line.Contains("# on ")).Reverse();
+        Capture("LINK", await RunAsync(string.Join('\n', afterTheJoins)), @"(?<=\bann )https://\S+");
+        await RunAsync("echo 'the password of Ann' | eos login 'LINK'");
     }
 
     public async Task DisposeAsync()
     {
-        await TryAsync("fusermount3 -uz ~/eos || true; fusermount3 -uz /mnt/eos");
+        await TryAsync("fusermount3 -uz ~/eos");
         await _machine.DisposeAsync();
     }
 
@@ -76,7 +63,7 @@ public sealed partial class GuideNode : IAsyncLifetime
             if (line == "sudo systemctl restart eos")
                 await RestartAsync();
             else
-                output += await RunAsync(line.Replace("install -o eos", "install"));
+                output += await RunAsync(line);
         }
         return output;
     }
@@ -104,10 +91,6 @@ public sealed partial class GuideNode : IAsyncLifetime
             ("PROGRAM", Child.PathOf("eos.dll")),
             ("NODE_DATA", _machine.Of("/var/lib/eos")),
             ("EOS_TIMEOUT", "60"),
-            ("SSL_CERT_FILE", Home("ca.pem")),
-            ("CURL_CA_BUNDLE", Home("ca.pem")),
-            ("AWS_CA_BUNDLE", Home("ca.pem")),
-            ("X509_CERT_DIR", Home("authorities")),
             ("AWS_EC2_METADATA_DISABLED", "true"),
             ("no_proxy", "*"),
         ];
@@ -123,19 +106,10 @@ public sealed partial class GuideNode : IAsyncLifetime
             _placeholders[$"host1:{port}"] = status.Values[key];
     }
 
-    private async Task WriteCertificatesAsync()
-    {
-        var authority = new GridAuthority(Home("authorities"));
-        var server = authority.Sign("localhost");
-        await File.WriteAllTextAsync(Home("ca.pem"), authority.Own.Certificate.ExportCertificatePem());
-        await File.WriteAllTextAsync(Home("host1.crt"), server.Certificate.ExportCertificatePem());
-        await File.WriteAllTextAsync(Home("host1.key"), server.Key.ExportPkcs8PrivateKeyPem());
-    }
-
     /// <summary>Matches an endpoint, a local directory, or a name outside of paths and shell variables.</summary>
-    [GeneratedRegex(@"host1:\d+|/(etc|srv|mnt|backup)/\w+|(?<![/$])\b(?![A-Z_]+=)\w+")]
+    [GeneratedRegex(@"host1:\d+|/(etc|srv|backup)/\w+|(?<![/$])\b(?![A-Z_]+=)\w+")]
     private static partial Regex Placeholder();
 
-    [GeneratedRegex("^(EOS|AWS_|XDG_|X509_|BEARER_)|_proxy$", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("^(EOS|AWS_|XDG_|X509_|BEARER_|CURL_)|_proxy$", RegexOptions.IgnoreCase)]
     private static partial Regex ClientVariable();
 }

@@ -19,18 +19,18 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     [CurlFact]
     public async Task Shared_data_is_accessible_until_access_is_revoked()
     {
-        const string readAsBob = "sudo eos -r bob bob cat /eos/dev/project/report.txt";
+        const string readAsCem = "sudo eos -r cem cem cat /eos/dev/home/ann/project/report.txt";
         await node.FollowAsync(Guide.ShareData, "Prerequisites");
         Assert.Matches("results\n$", await node.FollowAsync(Guide.ShareData, "Share with colleagues"));
         await node.FollowAsync(Guide.ShareData, "Revoke a colleague's access");
-        (await node.TryAsync(readAsBob)).MustBe(Errno.AccessDenied, "");
+        (await node.TryAsync(readAsCem)).MustBe(Errno.AccessDenied, "");
 
-        node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share a file by link"), @"http://\S+");
+        node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share a file by link"), @"https://\S+");
         Assert.Equal("results\n", await node.FollowAsync(Guide.ShareData, "Check the link"));
         Assert.Matches("report.txt\nresults\n$", await node.FollowAsync(Guide.ShareData, "Share a directory by token"));
         await node.FollowAsync(Guide.ShareData, "Allow uploads");
-        await AssertAnnOwnsNotesAsync("/eos/dev/project/notes.txt");
-        await node.RunAsync("url='LINK'; curl -f \"https://host1:8444/${url#http://*/}\"");
+        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/project/notes.txt");
+        await node.RunAsync("curl -fsSL 'LINK'");
 
         await node.FollowAsync(Guide.ShareData, "Revoke links and tokens");
         await Eventually.Is(() => node.TryAsync("curl -fsSL 'LINK'"), curl => curl.Error.Contains("403"), "revoked");
@@ -49,7 +49,7 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     [Fact]
     public async Task An_import_with_sync_preserves_owners_and_links()
     {
-        await node.RunAsync($"{CreateOldData}; chown -R ann:physics 2026");
+        await node.RunAsync($"{CreateOldData}; chown -R 1000 2026");
         await node.FollowAsync(Guide.ImportData, "Copy with eos sync");
         Assert.StartsWith(
             "0 created, 0 replaced, 0 updated, 0 removed,",
@@ -57,18 +57,19 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
             StringComparison.Ordinal
         );
         Assert.Matches("latest -> 2026/run1.dat", await node.RunAsync("sudo eos ls -l /eos/dev/imported"));
+        Assert.Matches(" ann .* run1.dat", await node.RunAsync("sudo eos ls -l /eos/dev/imported/2026"));
     }
 
     [Fact]
     public async Task A_quota_is_enforced_until_it_is_removed()
     {
-        const string upload = "sudo eos -r ann physics cp notes.txt /eos/dev/lab/second";
-        await node.FollowAsync(Guide.SetQuotas, "Prerequisites");
+        const string upload = "eos cp notes.txt /eos/dev/teams/physics/second";
+        Assert.Matches(@" 200\.00G ", await node.FollowAsync(Guide.SetQuotas, "Change the quota of a home"));
         await node.FollowAsync(Guide.SetQuotas, "Set the limits");
         await node.FollowAsync(Guide.SetQuotas, "Turn enforcement on");
-        Assert.Matches(@"mail .* 10\.00G ", await node.FollowAsync(Guide.SetQuotas, "Check usage"));
+        Assert.Matches(@"ann .* 10\.00G ", await node.FollowAsync(Guide.SetQuotas, "Check usage"));
 
-        await node.RunAsync("sudo eos quota set -u ann -v 1 -p /eos/dev/lab");
+        await node.RunAsync("sudo eos quota set -u ann -v 1 -p /eos/dev/teams/physics");
         await Eventually.Is(
             () => node.TryAsync(upload),
             cp => cp.Code == (int)Errno.QuotaExceeded,
@@ -101,9 +102,8 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     [FuseFact]
     public async Task A_user_connects_through_a_mount()
     {
-        await IssueTokenAsync();
         Assert.Matches("mounted.txt", await node.FollowAsync(Guide.ConnectClients, "Mount"));
-        await AssertAnnOwnsNotesAsync("/eos/dev/ann/mounted.txt");
+        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/mounted.txt");
     }
 
     [AwsFact]
@@ -121,23 +121,16 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     {
         node.Capture("PASSWORD", await node.FollowAsync(Guide.ConnectClients, "WebDAV"), @"eos-\S+");
         Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "Use the password"));
-        await AssertAnnOwnsNotesAsync("/eos/dev/ann/dav.txt");
+        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/dav.txt");
     }
 
     [XRootDFact]
     public async Task A_user_connects_over_XRootD()
     {
-        await IssueTokenAsync();
         Assert.Equal(GuideNode.Notes, await node.FollowAsync(Guide.ConnectClients, "XRootD"));
-        await AssertAnnOwnsNotesAsync("/eos/dev/ann/xrootd.txt");
-    }
-
-    private async Task IssueTokenAsync()
-    {
-        var output = await node.FollowAsync(Guide.ConnectClients, "Create a directory and a token");
-        node.Capture("TOKEN", output, @"zteos64:\S+");
+        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/xrootd.txt");
     }
 
     private async Task AssertAnnOwnsNotesAsync(string path) =>
-        Assert.Matches($" mail +mail +{GuideNode.Notes.Length} ", await node.RunAsync($"sudo eos ls -l {path}"));
+        Assert.Matches($" ann +ann +{GuideNode.Notes.Length} ", await node.RunAsync($"sudo eos ls -l {path}"));
 }

@@ -43,7 +43,7 @@ public sealed class RunbookTests : IAsyncLifetime
 
     private async Task InstallAsync()
     {
-        await _site.FollowAsync(Guide.Install, "Three machines");
+        await _site.FollowAsync(Guide.FirstDay, "Set up the instance");
         await using (var late = new Machine("host4"))
         {
             var used = await late.EosAsync(
@@ -85,7 +85,7 @@ public sealed class RunbookTests : IAsyncLifetime
 
     private async Task LoseADiskAsync()
     {
-        var disk = _site["host3"].Of("/data1/eos");
+        var disk = _site["host3"].Of("/srv/eos");
         Directory.Move(disk, disk + ".dead");
         Directory.CreateDirectory(disk);
         await UntilAsync("health", text => text.Contains("filesystem 3 is broken"));
@@ -121,7 +121,7 @@ public sealed class RunbookTests : IAsyncLifetime
         _site.Placeholders["COPY"] = _user.Of("results");
         await File.WriteAllTextAsync(_user.Of("results"), "the only results");
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/results");
-        var disks = ((string[])["host1", "host2", "host3"]).Select(host => _site[host].Of("/data1/eos")).ToList();
+        var disks = ((string[])["host1", "host2", "host3"]).Select(host => _site[host].Of("/srv/eos")).ToList();
         await Eventually.True(() => disks.Count(disk => ResultsIn(disk) is not null) == 2, "both replicas are kept");
         foreach (var disk in disks)
             if (ResultsIn(disk) is { } replica)
@@ -149,8 +149,8 @@ public sealed class RunbookTests : IAsyncLifetime
         var added = await _site.FollowAsync(Guide.Grow, "Add a disk", line => line.Replace("/data2", "/data3"));
         Assert.Contains("on host2 is filesystem 9", added, StringComparison.Ordinal);
         await UntilAsync("fs ls -m", text => !text.Contains(" id=1 ") && text.Contains(" id=8 "));
-        Directory.Delete(_site["host1"].Of("/data1"), recursive: true);
-        await AssertHealthyAsync();
+        Directory.Delete(_site["host1"].Of("/srv/eos"), recursive: true);
+        await IsWholeAsync();
     }
 
     private async Task RestoreABackupAsync()

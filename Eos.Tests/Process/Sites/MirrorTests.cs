@@ -25,7 +25,8 @@ public sealed class MirrorTests : IAsyncLifetime
         END
         source functions; link 100
         for site in a b; do
-            start site-$site --set eos.instance=$site --set eos.http.ssl.automatic=on --set eos.feed.max-rows=2000
+            start site-$site --set eos.instance=$site --tls --posix --set eos.feed.max-rows=2000
+            $site vid anonymous off
             openssl x509 -in site-$site/authority.pem -out $site.pem
         done
         mkdir -p in/d/e m; head -c 3000000 /dev/urandom > in/d/large; echo secret > in/private; chmod 600 in/private

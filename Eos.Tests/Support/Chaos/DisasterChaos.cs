@@ -38,7 +38,7 @@ internal sealed class DisasterChaos(Site site, Random random)
 
     private async Task InstallAsync()
     {
-        await site.FollowAsync(Guide.Install, "Three machines");
+        await site.FollowAsync(Guide.FirstDay, "Set up the instance");
         foreach (var machine in site.Machines)
             await AddSecondDiskAsync(machine);
         await using var line = site["host1"].CommandLine();

@@ -5,7 +5,7 @@ namespace Eos.Tests.Support.Chaos;
 /// <summary>Deletes, rolls back or corrupts one file or folder that a stopped node has stored.</summary>
 internal sealed partial class StoredDamage : IDisposable
 {
-    private static readonly string[] Roots = ["/var/lib/eos", "/data1/eos", "/data2/eos"];
+    private static readonly string[] Roots = ["/var/lib/eos", "/srv/eos", "/data2/eos"];
 
     private readonly TemporaryFolder _saved = new();
     private readonly Random _random;

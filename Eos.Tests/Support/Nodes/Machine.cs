@@ -8,7 +8,15 @@ namespace Eos.Tests.Support;
 /// </summary>
 internal sealed class Machine : IAsyncDisposable
 {
-    private static readonly string[] Paths = ["/var/lib/eos", "/etc/eos/eos.conf", "/data1", "/data2", "/backup"];
+    private static readonly string[] Paths =
+    [
+        "/var/lib/eos",
+        "/etc/eos/eos.conf",
+        "/srv/eos",
+        "/data1",
+        "/data2",
+        "/backup",
+    ];
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(120);
 
     private readonly TemporaryFolder _folder = new();
@@ -18,7 +26,7 @@ internal sealed class Machine : IAsyncDisposable
     public Machine(string name)
     {
         Name = name;
-        var ports = FreePort.Take(3).ToList();
+        var ports = FreePort.Take(4).ToList();
         Directory.CreateDirectory(Of("/etc/eos"));
         File.WriteAllText(
             Of("/etc/eos/eos.conf"),
@@ -28,6 +36,9 @@ internal sealed class Machine : IAsyncDisposable
             eos {
               socket.path = data
               http { bind = "127.0.0.1", mgm-port = {{ports[1]}}, fst-port = {{ports[2]}} }
+              http.ssl.port = {{ports[3]}}
+              dav { port = 0, ssl-port = 0 }
+              s3 { port = 0, ssl-port = 0 }
               root { port = 0, fst-port = 0 }
               resp { bind = "127.0.0.1", port = 0 }
               services { tick = 200ms, interval = 1s }
@@ -104,7 +115,7 @@ internal sealed class Machine : IAsyncDisposable
     public async Task LoseAsync()
     {
         await KillAsync();
-        foreach (var path in ((string[])["/var/lib/eos", "/data1", "/data2"]).Select(Of).Where(Directory.Exists))
+        foreach (var path in ((string[])["/var/lib/eos", "/srv/eos", "/data2"]).Select(Of).Where(Directory.Exists))
             Directory.Delete(path, recursive: true);
     }
 
