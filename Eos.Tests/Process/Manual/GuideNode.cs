@@ -29,8 +29,6 @@ public sealed partial class GuideNode : IAsyncLifetime
         Directory.CreateDirectory(_machine.Of("/srv/eos"));
         Directory.CreateDirectory(Home(""));
         await File.WriteAllTextAsync(Home("notes.txt"), Notes);
-        // xrdcp checks a certificate by host name, also when it is given an address.
-        await File.AppendAllTextAsync(_machine.Of("/etc/eos/eos.conf"), "eos.http.ssl.names = [localhost]\n");
 
         var setup = Guide.Section(Guide.FirstDay, "Set up the instance");
         var options = setup.First(line => line.Contains(" --init ")).Split(' ').SkipWhile(arg => arg != "server");
