@@ -3,7 +3,7 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Host1 of the first-day instance, and a shell in which Ann is logged in and runs the guides.</summary>
+/// <summary>A fixture with one node of the first-day instance, and a shell in which Ann runs the guides.</summary>
 public sealed partial class GuideNode : IAsyncLifetime
 {
     /// <summary>The contents of the user's file notes.txt.</summary>

@@ -150,7 +150,7 @@ public sealed class RunbookTests : IAsyncLifetime
         Assert.Contains("on host2 is filesystem 9", added, StringComparison.Ordinal);
         await UntilAsync("fs ls -m", text => !text.Contains(" id=1 ") && text.Contains(" id=8 "));
         Directory.Delete(_site["host1"].Of("/srv/eos"), recursive: true);
-        await IsWholeAsync();
+        await AssertHealthyAsync();
     }
 
     private async Task RestoreABackupAsync()
