@@ -9,8 +9,8 @@ namespace Eos.Client;
 /// <summary>
 /// Represents a file that is open for reading and writing at any offset, even if it is renamed. Changes take effect
 /// atomically when <see cref="SyncAsync"/> returns: no reader sees only some of them, and a failure leaves the file as
-/// of the last sync. After a write or the first sync of a new file fails, further calls are rejected and the file must
-/// be opened again. This class is not thread-safe.
+/// of the last sync. After a write or a sync fails, further calls are rejected and the file must be opened again. This
+/// class is not thread-safe.
 /// </summary>
 public sealed class OpenedFile : IAsyncDisposable
 {
@@ -92,7 +92,7 @@ public sealed class OpenedFile : IAsyncDisposable
         {
             await CommitAsync(cancel);
         }
-        catch (Exception failure) when (_newFileOptions is not null)
+        catch (Exception failure)
         {
             _failure = ExceptionDispatchInfo.Capture(failure);
             throw;

@@ -91,6 +91,20 @@ public sealed class AbortedWriteTests(ReplicaNodes nodes) : IClassFixture<Replic
         Assert.Equal(Old, await ReadAsync());
     }
 
+    [Fact]
+    public async Task A_sync_after_a_failed_sync_of_an_existing_file_fails_too()
+    {
+        await using (var file = await Client.OpenAsync(_path, OpenIntent.Update))
+        {
+            await file.WriteAsync(Piece, 0);
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.SyncAsync(new(true)));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.SyncAsync());
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => file.WriteAsync(Piece, 4));
+        }
+
+        Assert.Equal(Old, await ReadAsync());
+    }
+
     private async Task<string> ReadAsync()
     {
         var bytes = new MemoryStream();
