@@ -26,7 +26,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     private bool _isInPlace;
 
     /// <summary>Whether freeing the draft has begun, which rules out a retry.</summary>
-    private bool _isConsumed;
+    public bool IsConsumed { get; private set; }
 
     private Instant Modified => opened.Modified ?? draft.Modified;
 
@@ -56,7 +56,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 await StoreAsync(DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None)));
                 return;
             }
-            catch (EosException failure) when (_isConsumed)
+            catch (EosException failure) when (IsConsumed)
             {
                 throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
             }
@@ -176,7 +176,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     private async Task SendWholeAsync(Stream to, byte[] buffer, CancellationToken cancel)
     {
         var sent = 0L;
-        var consume = (_isConsumed = _isInPlace) ? draft.Space.Consume(draft.Extents) : null;
+        var consume = (IsConsumed = _isInPlace) ? draft.Space.Consume(draft.Extents) : null;
         foreach (var extent in draft.Extents)
         {
             await SendZerosAsync(to, buffer, extent.Start - sent, cancel);

@@ -29,6 +29,12 @@ internal sealed class DraftWriter
     private bool _wasLonger;
     private bool _hasCommitted;
 
+    /// <summary>
+    /// When a commit failed and left the draft intact, or null. The draft stays until the client is told of the error
+    /// at close: without a connection, the XRootD client library reports a successful close without sending it.
+    /// </summary>
+    private Instant? _commitFailedAt;
+
     /// <summary>An upper bound on the number of changed blocks, and the last block written.</summary>
     private long _blocks;
     private long _lastBlock;
@@ -76,9 +82,12 @@ internal sealed class DraftWriter
 
     public bool IsChanged => _draft.Bytes > 0;
 
-    /// <summary>Whether there are changes to commit on disconnect. After an error, a file is not replaced.</summary>
+    /// <summary>Whether there are changes to commit on disconnect. After a failed write, no file is replaced.</summary>
     public bool CommitsOnDisconnect =>
-        IsChanged && !IsAllOrNothing && MayCommitEarly && (_failure is null || _draft.Basis.IsStored);
+        IsChanged
+        && !IsAllOrNothing
+        && MayCommitEarly
+        && (_failure is null || _commitFailedAt is not null || _draft.Basis.IsStored);
 
     /// <summary>Whether to allow a commit before close. A new file may have to match a size or checksum.</summary>
     private bool MayCommitEarly =>
@@ -178,6 +187,8 @@ internal sealed class DraftWriter
     /// <summary>Commits all acknowledged writes, even if a later write was rejected. Returns null on success.</summary>
     public async Task<TransferRefusal?> CloseAsync()
     {
+        if (_commitFailedAt is not null)
+            await AbandonAsync();
         if (_isFinished)
             return _failure;
         if (HasCheckpoint)
@@ -199,12 +210,14 @@ internal sealed class DraftWriter
     {
         if (_isFinished)
             return null;
-        var refusal = CommitsOnDisconnect ? await TransferStep.Run(CommitAsync(since)) : null;
-        var mayPass = refusal?.Why is not (Errno.Stale or Errno.NotPermitted or Errno.AccessDenied or Errno.Exists);
-        await EndAsync(keepsDraft: refusal is null ? _failure is null : mayPass);
+        var refusal = CommitsOnDisconnect ? await TransferStep.Run(CommitAsync(_commitFailedAt ?? since)) : null;
+        await EndAsync(keepsDraft: refusal is null ? _failure is null : IsRetryable(refusal));
         await NotifyClosedAsync();
         return refusal;
     }
+
+    private static bool IsRetryable(TransferRefusal refusal) =>
+        refusal.Why is not (Errno.Stale or Errno.NotPermitted or Errno.AccessDenied or Errno.Exists);
 
     private async Task<TransferRefusal?> NotifyClosedAsync() =>
         _hasCommitted ? await _dependencies.NotifyClosedAsync(_capability, File) : null;
@@ -281,14 +294,20 @@ internal sealed class DraftWriter
     /// <summary>The auto-commit size for an erasure-coded file, whose commit may read the whole file.</summary>
     private long StripedAutoCommitBytes => _capability.Content.Layout.IsCoded ? _draft.Basis.Length : 0;
 
-    /// <summary>Runs a step. A failure discards the draft, since its state is unknown.</summary>
+    /// <summary>Runs a step. A disk fault discards the draft, as does a commit that can never succeed.</summary>
     private async Task<TransferRefusal?> StepAsync(Func<Task> step)
     {
-        if (!_isFinished && await TransferStep.Run(RunAsync(step)) is { } refusal)
-        {
-            _failure ??= refusal;
+        if (_isFinished)
+            return _failure;
+        var running = RunAsync(step);
+        if (await TransferStep.Run(running) is not { } refusal)
+            return _failure;
+
+        _failure ??= refusal;
+        if (running.Exception?.InnerException is not DiskFault && IsRetryable(refusal))
+            _commitFailedAt = _dependencies.Server.Clock.Now;
+        else
             await EndAsync(keepsDraft: false);
-        }
         return _failure;
 
         static async Task RunAsync(Func<Task> step) => await step();
@@ -302,7 +321,16 @@ internal sealed class DraftWriter
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        await new DraftCommit(_dependencies, _draft, _capability).RunAsync(goneSince);
+        var commit = new DraftCommit(_dependencies, _draft, _capability);
+        try
+        {
+            await commit.RunAsync(goneSince);
+        }
+        catch (EosException) when (commit.IsConsumed)
+        {
+            await EndAsync(keepsDraft: false);
+            throw;
+        }
         _hasCommitted = true;
     }
 

@@ -113,6 +113,9 @@ internal sealed class SimProcess
 
     public bool IsDead => Volume.IsDead;
 
+    /// <summary>Whether the link to the gateway is closed for good, as it is once the actor system stops.</summary>
+    public bool HasLostGateway { get; set; }
+
     public void Start()
     {
         Report();
@@ -156,6 +159,8 @@ internal sealed class SimProcess
     private async Task<string> ReopenAsync(DraftReopenRequest ask, CancellationToken cancel)
     {
         await _world.Loop.LagAsync();
+        if (HasLostGateway)
+            throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
         return IsDead ? throw new EosException(Errno.NoDevice, "the process is dead") : _world.Reopen(ask);
     }
 }
