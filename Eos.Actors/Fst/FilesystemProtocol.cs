@@ -110,7 +110,9 @@ public static class FilesystemProtocol
             new(s is { Booted: true, HasSwept: true, IsLeaving: false }, s.RecheckCount, s.Unrepaired.Count, s.Scan);
     }
 
-    /// <param name="RecheckCount">The value of <see cref="FilesystemState.RecheckCount"/> that the scanner has handled.</param>
+    /// <param name="RecheckCount">
+    /// The value of <see cref="FilesystemState.RecheckCount"/> that the scanner has handled.
+    /// </param>
     /// <param name="IsComparing">Whether the scanner is comparing all copies with the namespace.</param>
     internal sealed record ScanProgress(int RecheckCount, bool IsComparing);
 

@@ -68,10 +68,9 @@ public sealed partial class GatewayActor
         return process.VirtualMemorySize64;
     }
 
-    /// <summary>Returns the process's shared memory in bytes on Linux, and 0 elsewhere.</summary>
     private static ulong GetSharedMemory()
     {
-        const string Figures = "/proc/self/statm";
+        const string Figures = "/proc/self/statm"; // Only Linux has this file. Its pages are converted to bytes.
         if (!File.Exists(Figures))
             return 0;
         return

@@ -58,7 +58,6 @@ public sealed partial class GatewayActor
         return mapped;
     }
 
-    /// <summary>Maps a claim to an identity according to the instance's rules.</summary>
     private Mapped Identify(Claim c)
     {
         var users = _users ?? UserBook.Empty;

@@ -132,10 +132,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>
-    /// Whether the gateway accepts requests. Without a first view, every upload would fail for lack of a filesystem,
-    /// and without the configuration, paths would resolve differently.
-    /// </summary>
+    /// <summary>Uploads need a view to find a filesystem; paths need the configuration to resolve properly.</summary>
     private bool IsServing =>
         _missingTopDirectories.Count == 0 && _hasView && _instance is not null && _users is not null;
 
@@ -346,11 +343,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             {
                 Format = (uint)_operationContext.Format,
             },
-            _ => new Refused(
-                op,
-                Errno.NotSupported,
-                $"this gateway does not support the request {request.GetType().Name}"
-            ),
+            _ => new Refused(op, Errno.NotSupported, $"this gateway does not support {request.GetType().Name}"),
         };
     }
 

@@ -12,10 +12,7 @@ public sealed partial class DirectoryActor
 
     private sealed record DropIdIndex;
 
-    /// <summary>
-    /// Defers a lookup by id until all pages of a large directory have been indexed. Other requests continue in the
-    /// meantime, and their changes are tracked.
-    /// </summary>
+    /// <summary>Defers a lookup by id until all pages are indexed, and tracks other requests' changes.</summary>
     private void DeferUntilIndexed(object message, IActorRef asker)
     {
         _awaitingIdIndex.Enqueue((message, asker));

@@ -133,9 +133,7 @@ public sealed partial class DirectoryActor
             PersistAllAsync(events, _ => { });
     }
 
-    /// <summary>
-    /// Computes the result of a message from the state, without side effects, so that it can be retried.
-    /// </summary>
+    /// <summary>Computes the result of a message without side effects, so that it can be retried.</summary>
     private Turn Decide(object message)
     {
         var state = _state;

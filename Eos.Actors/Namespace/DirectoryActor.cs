@@ -152,10 +152,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>
-    /// Stops the actor after a fault, before the new instance does anything. A restart would reuse the sequence numbers
-    /// of events in flight.
-    /// </summary>
+    /// <summary>Stops after a fault, before a new instance reuses the sequence numbers of events in flight.</summary>
     protected override void PreRestart(Exception reason, object message)
     {
         base.PreRestart(reason, message);

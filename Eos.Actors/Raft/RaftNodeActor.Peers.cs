@@ -7,9 +7,7 @@ namespace Eos.Raft;
 /// <summary>Handles peer handshakes, and checks that the peers' logs and states match this member's.</summary>
 internal sealed partial class RaftNodeActor
 {
-    /// <summary>
-    /// Sends a message, but no bulk data to a long-silent peer, so that large messages can't pile up.
-    /// </summary>
+    /// <summary>Sends a message, but no bulk data to a long-silent peer, so large messages can't pile up.</summary>
     private void Post(MemberId to, IPeerMessage message)
     {
         if (_peers.ActorOf(to) is not { } actor)
@@ -52,9 +50,7 @@ internal sealed partial class RaftNodeActor
         );
     }
 
-    /// <summary>
-    /// Returns the log state that a member must have. A leader includes entries acknowledged since the last hello.
-    /// </summary>
+    /// <summary>Returns a member's required log state. A leader adds what was acked since the last hello.</summary>
     private MemberTrace? TraceOf(MemberId member)
     {
         if (!MayBeMember(member) || _traces.Find(member) is not { } trace)

@@ -23,8 +23,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
 
     private sealed record Greet;
 
-    /// <summary>The coordinated shutdown phase in which members stop, after everything that uses them.</summary>
-    private const string EndPhase = "qdb-member-end";
+    private const string EndPhase = "qdb-member-end"; // Members stop in this phase, after everything that uses them.
 
     private readonly RaftNodeParts _dependencies;
     private readonly RaftNodeFiles _files;

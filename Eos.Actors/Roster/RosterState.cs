@@ -16,7 +16,9 @@ namespace Eos.Roster;
 /// The version of the group's configuration. A change applies only to the version it was based on.
 /// </param>
 /// <param name="NodeInfos">The nodes, sorted by name.</param>
-/// <param name="LiveIncarnations">The incarnations with a live session and, on a gateway, those with a live uplink.</param>
+/// <param name="LiveIncarnations">
+/// The incarnations with a live session and, on a gateway, those with a live uplink.
+/// </param>
 internal sealed record RosterState(
     ulong Version,
     ImmutableArray<NodeInfo> NodeInfos,

@@ -105,10 +105,7 @@ public sealed partial class FileWriter : IAsyncDisposable
                 : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
         );
 
-    /// <summary>
-    /// Ends the upload: verifies it against the announced values and the other servers' copies, and commits it.
-    /// Completes when the directory has accepted it.
-    /// </summary>
+    /// <summary>Verifies the announced values and all copies, commits, and waits for the directory to accept.</summary>
     public Task<TransferOutcome<ReplicaRecord>> CloseAsync(CancellationToken cancel) =>
         TransferStep.Run(FinishAsync(cancel));
 
@@ -305,10 +302,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         return record;
     }
 
-    /// <summary>
-    /// Checks that the downstream copies match the local one. Discards the local copy if they don't, or if the upstream
-    /// server has disconnected.
-    /// </summary>
+    /// <summary>Discards the local copy if a downstream copy differs or the upstream server has disconnected.</summary>
     private async Task VerifyReplicasAsync(
         ReplicaRecord record,
         Task<(FsId, PeerReplica)[]>? answers,

@@ -6,7 +6,9 @@ using Eos.Kernel;
 namespace Eos.Views;
 
 /// <summary>Indexes the filesystems of a view, so that opens and timers never scan them all.</summary>
-/// <param name="NeedingAttention">The filesystems that need a check even if they report, and those without <c>Pulse</c>.</param>
+/// <param name="NeedingAttention">
+/// The filesystems that need a check even if they report, and those without <c>Pulse</c>.
+/// </param>
 /// <param name="ByLiveness">The filesystems of each disk-only node, which time out together without a new view.</param>
 internal sealed record ViewIndex(
     ImmutableDictionary<string, SpaceMembers> Spaces,

@@ -38,10 +38,7 @@ internal sealed partial class FileCopier
         }
     }
 
-    /// <summary>
-    /// Appends to a remote file by uploading the old contents followed by the new data. Readers see either the old file
-    /// or the complete new file.
-    /// </summary>
+    /// <summary>Uploads the old data, then the new data. Readers see the old file or the complete new one.</summary>
     private async Task<CopyResult> AppendAsync(
         Entry there,
         FileCopy copy,
@@ -87,9 +84,7 @@ internal sealed partial class FileCopier
         );
     }
 
-    /// <summary>
-    /// Uploads the data that <paramref name="feed"/> writes, streaming it through a bounded buffer in this process.
-    /// </summary>
+    /// <summary>Uploads what <paramref name="feed"/> writes, through a bounded buffer in this process.</summary>
     private async Task<CopyResult> PipedAsync(
         FileCopy copy,
         IProgress<long> progress,

@@ -36,7 +36,6 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
     /// <summary>The local directories that have new entries and must be flushed.</summary>
     private readonly ConcurrentDictionary<string, bool> _folders = new(StringComparer.Ordinal);
 
-    /// <summary>Creates a local directory and its parents if they do not exist.</summary>
     public void MakeFolder(string path)
     {
         for (
@@ -95,10 +94,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
                     (target, token) => GetAsync(copy, target, new Progress<long>(), token),
                     cancel
                 ),
-                _ => throw new EosException(
-                    Errno.Invalid,
-                    $"neither {copy.From} nor {copy.To} is in the namespace (/eos/…)"
-                ),
+                _ => throw new EosException(Errno.Invalid, $"neither {copy.From} nor {copy.To} is in the namespace"),
             }
         );
     }
@@ -288,7 +284,6 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
 
     private Stream Paced(Stream stream) => rules.Pacer is { } pacer ? new PacedStream(stream, pacer) : stream;
 
-    /// <summary>Returns the remote entry at a path, or null if it does not exist.</summary>
     private async Task<Entry?> StatOrNullAsync(string path, CancellationToken cancel)
     {
         try

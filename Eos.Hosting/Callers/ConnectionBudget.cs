@@ -91,7 +91,9 @@ internal sealed class ConnectionBudget(long max, ConnectionBudget? parent = null
     /// <param name="caller">The caller that is charged, or null for a rejected connection.</param>
     internal sealed class Lease(ConnectionBudget budget, string? caller, string? refusal) : IDisposable
     {
-        /// <summary>The error to send before closing after <see cref="RejectionLinger"/>, or null if accepted.</summary>
+        /// <summary>
+        /// The error to send before closing after <see cref="RejectionLinger"/>, or null if accepted.
+        /// </summary>
         public string? Rejection => refusal;
 
         /// <summary>Charges the connection to the authenticated user, or rejects it at that user's limit.</summary>

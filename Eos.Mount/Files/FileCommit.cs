@@ -51,7 +51,7 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
                 (isFirst, _isSendingInline) = (false, false);
                 at = await LocateAsync();
             },
-            isExcused: () => _isSendingInline // A data server may have rejected the data; a regular upload tries another.
+            isExcused: () => _isSendingInline // A regular upload can try another data server.
         );
     }
 

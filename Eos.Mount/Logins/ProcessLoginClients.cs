@@ -71,7 +71,9 @@ internal sealed class ProcessLoginClients(IReadOnlyList<Uri> nodes, string app, 
     /// <param name="Connection">The session's own connection, or null to use the anonymous one.</param>
     private sealed record Session(EosClient? Connection)
     {
-        /// <summary>The client, which stays alive while <see cref="StrongReference"/> or an open file references it.</summary>
+        /// <summary>
+        /// The client, which stays alive while <see cref="StrongReference"/> or an open file references it.
+        /// </summary>
         public WeakReference<EosClient> Client { get; } = new(null!);
 
         public EosClient? StrongReference { get; set; }

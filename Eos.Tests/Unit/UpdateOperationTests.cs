@@ -224,20 +224,19 @@ public class UpdateOperationTests
     }
 
     [Theory]
-    [InlineData("/eos/dev/s3/b/f")]
+    [InlineData("/eos/dev/b/f")]
     [InlineData("/eos/dev/link")]
     public void An_object_whose_bucket_policy_denies_reading_is_opened_write_only(string path)
     {
         const string policy = """
             {"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::b/*"}}
             """;
-        _eos.Must(h => new MakeDirectory(h, "/eos/dev/s3", false, 0x1ff));
-        _eos.Must(h => new MakeDirectory(h, "/eos/dev/s3/b", false, 0x1ff));
-        _eos.Must(h => new ChangeAttributes(h, "/eos/dev/s3/b", NoOptions.Add(BucketPolicy.Key, policy), "", false));
-        _eos.Put("/eos/dev/s3/b/f");
-        _eos.Must(h => new MakeLink(h, "/eos/dev/link", "/eos/dev/s3/b/f", false));
+        var bucket = new BucketInMemory();
+        bucket.Eos.Put("/eos/dev/b/f", BucketInMemory.Owner);
+        bucket.Eos.Must(h => new MakeLink(h, "/eos/dev/link", "/eos/dev/b/f", false));
+        bucket.Configure(BucketPolicy.Key, policy);
 
-        var opened = Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, path), 8));
+        var opened = Assert.IsType<Redirect>(bucket.Eos.Do(h => new OpenUpdate(h, path), BucketInMemory.Owner));
         Assert.True(SignedCapability.Peek(opened.Capability)!.IsWriteOnly);
     }
 

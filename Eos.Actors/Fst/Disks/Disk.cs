@@ -28,7 +28,9 @@ public interface IDisk
     /// <summary>Runs the disk's background maintenance. Called about once a second.</summary>
     internal void RunMaintenance() { }
 
-    /// <summary>Returns the number of committed replicas, or null until <see cref="RunMaintenance"/> has counted them.</summary>
+    /// <summary>
+    /// Returns the number of committed replicas, or null until <see cref="RunMaintenance"/> has counted them.
+    /// </summary>
     internal ulong? CountReplicas() => null;
 
     /// <summary>

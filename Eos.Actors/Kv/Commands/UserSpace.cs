@@ -59,7 +59,9 @@ internal sealed class UserSpace(KeySpace rows)
         DynamicClock = Math.Max(applied, now);
     }
 
-    /// <summary>Builds an array reply, or returns <see cref="TooLarge"/> once it exceeds <see cref="ReplyBudget"/>.</summary>
+    /// <summary>
+    /// Builds an array reply, or returns <see cref="TooLarge"/> once it exceeds <see cref="ReplyBudget"/>.
+    /// </summary>
     public Reply Array(IEnumerable<Reply> items)
     {
         var all = new List<Reply>();

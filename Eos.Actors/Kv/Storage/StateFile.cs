@@ -77,7 +77,9 @@ internal sealed class StateFile : IKvStore, IDisposable
     /// <summary>The log position up to which the file is known to be durable.</summary>
     public LogPosition DurablePosition => (Volatile.Read(ref _durable) ?? _opened).Position;
 
-    /// <summary>Whether writes after <see cref="DurablePosition"/> may be lost. If so, the file may only be closed.</summary>
+    /// <summary>
+    /// Whether writes after <see cref="DurablePosition"/> may be lost. If so, the file may only be closed.
+    /// </summary>
     public bool IsLost => Writer.IsLost;
 
     public bool IsClosed { get; private set; }

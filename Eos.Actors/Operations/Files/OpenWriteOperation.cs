@@ -37,19 +37,14 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return refused;
         if (path.IsRoot || request.Path.EndsWith('/'))
             return Refuse(Errno.IsADirectory, $"{request.Path}: is a directory");
-        if (request.Size > Facts.Settings.MaxFileSize)
-            return Refuse(
-                Errno.FileTooLarge,
-                $"{path}: {request.Size} bytes exceed the max file size of {Facts.Settings.MaxFileSize} bytes"
-            );
+        var max = Facts.Settings.MaxFileSize;
+        if (request.Size > max)
+            return Refuse(Errno.FileTooLarge, $"{path}: {request.Size} bytes exceed the max file size of {max} bytes");
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? ValidateTargetSize(options)) is { } contradiction)
             return Refuse(contradiction, path);
         if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
-            return Refuse(
-                Errno.NotSupported,
-                $"{path}: this object must be stored first and published in a separate step"
-            );
+            return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
         if (options.IsInjection)
@@ -145,12 +140,10 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         {
             if (Modified is not null)
                 return RedirectTo(path, directory.Record, opened, choice, options, null, null);
-            if (
-                await FireCreateEventAsync(place.Path.Child(path.Name), directory.Record, opened, options) is
-                { } failure
-            )
+            var real = place.Path.Child(path.Name);
+            if (await FireCreateEventAsync(real, directory.Record, opened, options) is { } failure)
                 return failure;
-            var client = await ClientOfAsync(Who, options, place.Path.Child(path.Name), directory.Record, writes: true);
+            var client = await ClientOfAsync(Who, options, real, directory.Record, writes: true);
             return RedirectTo(
                 path,
                 directory.Record,
@@ -275,11 +268,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
-        if (
-            request is not { Continues: true, Replaces: not null }
-            || Who.Uid == 0
-            || directory.DeepestQuotaNode is null
-        )
+        var continues = request is { Continues: true, Replaces: not null };
+        if (!continues || Who.Uid == 0 || directory.DeepestQuotaNode is null)
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));
         return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
@@ -325,11 +315,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (ChooseBeside(choice, wanted) is { IsEmpty: false } near)
             return (choice, near, null);
         if (request.Opening == Opening.Join && Facts.Format < Levels.ServerCopiesFormat)
-            return (
-                choice,
-                [],
-                new(Errno.CrossDevice, "the file cannot be placed on the filesystems that hold its parts")
-            );
+            return (choice, [], new(Errno.CrossDevice, "the file cannot be placed on the filesystems of its parts"));
         var (chosen, full) = Facts.PlaceUpload(wanted, [.. request.Excluded, .. Lost]);
         var bytesAreHere = isSmall || request.Supersedes.Length > 0;
         return (choice, ViewRules.WithNearestFirst(Facts.View(), chosen, Geotag, prefersOwn: bytesAreHere), full);

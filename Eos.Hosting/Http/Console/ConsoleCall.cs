@@ -12,7 +12,9 @@ namespace Eos.Host.Http;
 
 /// <summary>One request to a console route.</summary>
 /// <param name="Values">The validated parameter values.</param>
-/// <param name="RequestCredentials">The request's credentials without its cookie. A Kerberos ticket can be read only once.</param>
+/// <param name="RequestCredentials">
+/// The request's credentials without its cookie. A Kerberos ticket can be read only once.
+/// </param>
 /// <param name="Client">A client that acts as the caller.</param>
 internal sealed record ConsoleCall(
     HttpContext Http,

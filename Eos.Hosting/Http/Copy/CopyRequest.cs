@@ -7,7 +7,9 @@ namespace Eos.Host.Http;
 /// <summary>The headers of a third-party COPY.</summary>
 /// <param name="IsPull">Whether the remote server is the source.</param>
 /// <param name="Remote">The remote URL. Its query may hold a token, so keep it out of logs and errors.</param>
-/// <param name="ForwardedHeaders">Each <c>TransferHeaderName</c> as <c>Name</c>, to be sent only to the remote server.</param>
+/// <param name="ForwardedHeaders">
+/// Each <c>TransferHeaderName</c> as <c>Name</c>, to be sent only to the remote server.
+/// </param>
 /// <param name="Checksums">The checksums that the client expects.</param>
 /// <param name="RequiresChecksum">Whether the copy fails if the remote server reports no checksum.</param>
 internal sealed record CopyRequest(

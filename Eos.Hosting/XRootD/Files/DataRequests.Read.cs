@@ -6,13 +6,10 @@ namespace Eos.Host.XRootD;
 
 internal sealed partial class DataRequests
 {
-    /// <summary>The size of a <c>readv</c> response buffer, which holds the largest range and its header.</summary>
-    private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeaderLength;
+    private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeaderLength; // The largest readv range must fit.
 
-    /// <summary>The max batch of small ranges, so the client can process one batch while the next is read.</summary>
-    private const int VectorPart = 64 << 10;
+    private const int VectorPart = 64 << 10; // Limits a batch, so the client can process one while the next is read.
 
-    /// <param name="withSums">Whether to send a checksum with each page, as for <c>pgread</c>.</param>
     private async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
     {
         var file = Find(request.Handle);
@@ -84,10 +81,7 @@ internal sealed partial class DataRequests
                 if (read.Refusal is { } refusal)
                     return ToErrorReply(refusal);
                 if (read.Value < range.Length)
-                    return Reply.Error(
-                        RootError.Filesystem,
-                        $"the file ends before byte {range.Offset + range.Length}"
-                    );
+                    return Reply.Error(RootError.Filesystem, $"file ends before byte {range.Offset + range.Length}");
                 filled += range.Length;
             }
             await to.SendAsync(request.StreamId, Reply.Ok(buffer.AsMemory(0, filled)));
@@ -99,7 +93,6 @@ internal sealed partial class DataRequests
         }
     }
 
-    /// <summary>Fills the buffer from the file. Returns fewer bytes only at the end of the file.</summary>
     private static async Task<TransferOutcome<int>> FillAsync(
         ServedFile file,
         Memory<byte> into,
@@ -117,7 +110,7 @@ internal sealed partial class DataRequests
                 if (read.Refusal is not null)
                     return read;
                 if (read.Value == 0)
-                    break;
+                    break; // Only the end of the file leaves the buffer partly filled.
                 filled += read.Value;
             }
             return new TransferOutcome<int>(filled, null);

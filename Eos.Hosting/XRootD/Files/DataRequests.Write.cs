@@ -94,9 +94,8 @@ internal sealed partial class DataRequests
     /// <summary>Handles <c>writev</c>: a list of ranges, then their data, which the header's length excludes.</summary>
     private async Task<Reply> ReceiveVectorAsync(Request request, FrameReader bytes, CancellationToken cancel)
     {
-        // Without valid lengths, the start of the next request cannot be found.
         var ranges = FileRange.ParseAll(request.Payload.Span)
-            ?? throw new InvalidDataException(FileRange.InvalidListMessage);
+            ?? throw new InvalidDataException(FileRange.InvalidListMessage); // The next request cannot be located.
         var refusal = default(Reply);
         var written = new HashSet<OpenFile>(ReferenceEqualityComparer.Instance);
         foreach (var range in ranges)
@@ -171,8 +170,7 @@ internal sealed partial class DataRequests
         {
             for (var at = first; left > 0; )
             {
-                // Each chunk ends at a page boundary.
-                var max = Pages.LengthOf(at, ChunkLength - (int)(at % Pages.Size));
+                var max = Pages.LengthOf(at, ChunkLength - (int)(at % Pages.Size)); // Chunks end at page boundaries.
                 var packed = buffer.AsMemory(0, (int)Math.Min(left, max));
                 await bytes.ReadBytesAsync(packed);
                 left -= packed.Length;
@@ -200,7 +198,6 @@ internal sealed partial class DataRequests
             : Pages.CreateWriteResponse(request.StreamId, first, bad);
     }
 
-    /// <summary>Stores the data between the corrupt pages.</summary>
     private static async Task<TransferRefusal?> StoreAroundAsync(
         ServedFile file,
         long at,

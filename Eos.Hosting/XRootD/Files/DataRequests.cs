@@ -23,10 +23,8 @@ internal sealed partial class DataRequests(
     int firstHandle
 ) : IRootRequests
 {
-    /// <summary>The size of one read or write: a single block, which fits in the CPU cache.</summary>
-    private const int ChunkLength = BlockTable.UsualBlockSize;
+    private const int ChunkLength = BlockTable.UsualBlockSize; // One block per read or write fits in the CPU cache.
 
-    /// <summary>The open files, by handle.</summary>
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
     private int _lastHandle = unchecked(firstHandle - 1);
 
@@ -52,7 +50,7 @@ internal sealed partial class DataRequests(
                 "server"
             ),
             RequestCode.Attributes when request.Payload.Span is [] or [0, ..] => await AttributesAsync(request, cancel),
-            _ when IsNamespaceRequest(request) => RedirectToNamespace(request),
+            _ when IsNamespaceRequest(request) => RedirectToNamespace(request), // A checksum query after a copy is one.
             _ => Reply.Error(RootError.Unsupported, $"request {(int)request.Code} is not supported"),
         };
 
@@ -84,8 +82,7 @@ internal sealed partial class DataRequests(
         if (!_files.TryRemove(request.Handle, out var open))
             return Reply.Error(RootError.FileNotOpen, "close does not refer to an open file");
         var file = open.File;
-        // Once requested, the commit continues even if the client disconnects.
-        await file.LockAsync(CancellationToken.None);
+        await file.LockAsync(CancellationToken.None); // A requested commit continues even if the client disconnects.
         try
         {
             if (file.CopyJob is { IsDone: false })
@@ -163,7 +160,6 @@ internal sealed partial class DataRequests(
             ? length
             : throw new EosException(Errno.Invalid, "the length must not be negative");
 
-    /// <summary>Checks whether a request is for the namespace port, such as a checksum query after a copy.</summary>
     private static bool IsNamespaceRequest(Request request) =>
         request.Code
             is RequestCode.Query
@@ -182,10 +178,7 @@ internal sealed partial class DataRequests(
     private Reply RedirectToNamespace(Request request) =>
         session.Manager is var (host, port)
             ? session.Opened.Redirect(request, host, port)
-            : Reply.Error(
-                RootError.Unsupported,
-                "this port serves only file contents; send namespace requests to the port set by eos.root.port"
-            );
+            : Reply.Error(RootError.Unsupported, "this port serves only file data; use eos.root.port for the rest");
 
     private ServedFile Find(uint handle) =>
         _files.TryGetValue(handle, out var open)

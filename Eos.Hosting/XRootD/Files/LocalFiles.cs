@@ -14,8 +14,9 @@ namespace Eos.Host.XRootD;
 /// </summary>
 /// <remarks>
 /// After a lost connection, the XRootD client reopens such a file here without the details of the first open, so
-/// <see cref="DisconnectedLocalFiles"/> stores them. A restart loses them, which only <c>xrdcp</c> tolerates, since it transfers a
-/// small file in one request. Other clients get only read handles, once they are <see cref="PinnedReads">pinned</see>.
+/// <see cref="DisconnectedLocalFiles"/> stores them. A restart loses them, which only <c>xrdcp</c> tolerates, since it
+/// transfers a small file in one request. Other clients get only read handles, once they are
+/// <see cref="PinnedReads">pinned</see>.
 /// </remarks>
 /// <param name="node">Returns this node's data server, or null if it has none that can serve the session.</param>
 internal sealed class LocalFiles(RootSession session, DisconnectedLocalFiles disconnected, Func<LocalFiles.Node?> node)

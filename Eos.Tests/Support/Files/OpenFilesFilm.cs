@@ -194,7 +194,7 @@ internal sealed class OpenFilesFilm
             Opening.Handle,
             Opening.HandleAllOrNothing,
         ]);
-        var options = Chances.Chance(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions; // Small booking size.
+        var options = Chances.Chance(0.5) ? NoOptions.SetItem("eos.bookingsize", "100") : NoOptions;
         IRequest Open(Head h) =>
             (isRead, isWhole) switch
             {

@@ -133,9 +133,9 @@ public sealed class QuotaTests
     [Fact]
     public void A_full_home_is_reported_as_a_quota_of_the_directory_tree()
     {
-        Set("g=99", "v=1000", "i=1M");
+        Set("g=99", "v=10", "i=1M");
 
-        var refused = Assert.IsType<Refused>(_eos.Do(h => new OpenWrite(h, T + "/f", 2000, true, null), 3));
+        var refused = Assert.IsType<Refused>(_eos.Do(h => new OpenWrite(h, T + "/f", 20, true, null), 3));
 
         Assert.Contains("volume quota of this directory tree exceeded; delete files", refused.Text);
     }

@@ -84,7 +84,7 @@ public sealed class EffectRunnerTests : IDisposable
         Round(new Heartbeat(new Term(7), LogIndex.None, _runner.Now));
         await WaitForSent<Alive>();
         Round(new SnapshotChunk(new Term(7), snapshot, 0, bytes, Castagnoli.Compute(bytes) + 1, _runner.Now));
-        Assert.Contains("broken", Assert.Single(_notes));
+        Assert.Contains("failed its checksum", Assert.Single(_notes));
         Round(new SnapshotChunk(new Term(7), snapshot, 0, bytes, Castagnoli.Compute(bytes), _runner.Now));
         Assert.True((await WaitForSent<SnapshotProgress>()).Installed);
         Assert.Single(_notes);

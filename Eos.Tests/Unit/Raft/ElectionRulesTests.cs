@@ -41,7 +41,7 @@ public sealed class ElectionRulesTests
         var term = _member.State.Term;
         var asked = _member.Now;
         Assert.Contains(
-            "vetoes",
+            "vetoed",
             Assert.Single(_member.Receives(Third, new Vote(term, Granted: false, Veto: true)).OfType<Note>()).Text
         );
         _member.Receives(Second, new Vote(term, Granted: true, Veto: false));

@@ -108,7 +108,7 @@ public sealed class CopyTests : IAsyncLifetime
         var tls = new HttpTlsSettings(0, certificate.Pkcs12, OwnCertificate.Password, "");
         await using var port = await DataPort.StartAsync(_folder.Of("secure"), DataPort.Settings with { Tls = tls });
         using var client = await RootClient.OpenedAsync(port.RootPort, isSecure: true);
-        Assert.Equal("", client.AuthenticationMethods); // No authentication is offered; the capability authorizes the client.
+        Assert.Equal("", client.AuthenticationMethods); // The capability alone authorizes the client.
         var written = port.ToWrite(4);
         await client.AskAsync(Open, ForNew, PathOf(written));
         await client.AskAsync(Write, "00000000", "secret");
