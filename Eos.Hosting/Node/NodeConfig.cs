@@ -132,6 +132,8 @@ public static class NodeConfig
             akka {
               actor.provider = "Eos.Remoting.NodeRefProvider, Eos.Actors"
               actor.default-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
+              actor.internal-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
+              remote.default-remote-dispatcher.executor = "Eos.Host.WorkQueueExecutor, Eos.Hosting"
               scheduler.implementation = "Eos.Host.TicklessScheduler, Eos.Hosting"
               cluster.sharding.use-dispatcher = akka.actor.default-dispatcher
               cluster.roles = [{{string.Join(", ", options.Roles.Select(r => $"\"{r}\""))}}]
