@@ -21,6 +21,9 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
 
     private int _pollsWithRemoteLeader;
 
+    /// <summary>The configuration version and the members for which the leader last had nothing to do.</summary>
+    private (ulong Version, string Members)? _idleAt;
+
     /// <summary>Returns the voters and observers as last published by the leader.</summary>
     public async Task<ImmutableArray<string>> ReadAsync() =>
         [
@@ -89,8 +92,13 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     /// <summary>On the leader, takes the next step in turning candidates into voters.</summary>
     public async Task AdvanceAsync()
     {
-        if (await PublishAsync() is not { } status)
+        if (await DescribeAsync() is not { Leadership.Serves: true } status)
             return;
+        var current = (roster.Last.Version, Members: string.Join(' ', status.Membership.All));
+        if (current == _idleAt)
+            return;
+
+        await rows.SetAsync(Members, current.Members);
         var requests = new RejoinRequests(rows);
         if (await requests.ReadAsync() is [var damaged, ..])
         {
@@ -101,7 +109,11 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
 
         var candidates = await ReadCandidatesAsync();
         if (candidates.IsEmpty)
+        {
+            _idleAt = current;
             return;
+        }
+
         var upToDate = status
             .Replicas.Where(other => other.Standing == ReplicaStanding.UpToDate)
             .Select(other => other.Member)
