@@ -171,7 +171,7 @@ public static class AclText
     internal static Refusal InvalidRuleError(string part) =>
         new(
             Errno.Invalid,
-            $"'{part}' is not a valid ACL rule: use u:<id>:<flags>, g:, egroup:, k: or z:<flags>, with the flags rwxmiqcaAXpt, wo, !<flag>, +d and +u"
+            $"'{part}' is not a valid ACL rule: use u:<id>:<flags>, g:, egroup:, k: or z:<flags>, with the flags rwxmiqcaAXpt, wo, !<flag>, +d and +u; a user or group name must exist"
         );
 
     private static AclRule? ParseRule(string text, bool isUser) =>

@@ -170,8 +170,10 @@ internal sealed class ServerCertificate
             if (match is not null)
                 return "the chain is in the wrong order; the server's certificate must come first";
         }
-        return key.Contains(EncryptedKey, StringComparison.Ordinal)
-            ? "the private key is encrypted, and the password is wrong or the key is for another certificate"
-            : "the private key does not belong to the certificate";
+        if (!key.Contains(EncryptedKey, StringComparison.Ordinal))
+            return "the private key does not belong to the certificate";
+        return password.Length == 0
+            ? "the private key is encrypted; set eos.http.ssl.certificate.password"
+            : "the private key is encrypted, and the password is wrong or the key is for another certificate";
     }
 }

@@ -136,12 +136,10 @@ internal sealed class GroupMembers(GroupRows rows, IActorRef member, int maxVote
     }
 
     /// <summary>On the leader, stores the member list. Returns null on any other node.</summary>
-    public async Task<MemberStatus?> PublishAsync()
+    public async Task PublishAsync()
     {
-        if (await DescribeAsync() is not { Leadership.Serves: true } status)
-            return null;
-        await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
-        return status;
+        if (await DescribeAsync() is { Leadership.Serves: true } status)
+            await rows.SetAsync(Members, string.Join(' ', status.Membership.All));
     }
 
     /// <summary>Removes a member and adds it again. An observer that is not a candidate stays an observer.</summary>

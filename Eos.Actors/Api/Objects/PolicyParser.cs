@@ -42,7 +42,7 @@ internal static class PolicyParser
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            throw Malformed($"the policy is not valid JSON: {ErrorText.Of(error)}");
+            throw Malformed(ErrorText.Of(error));
         }
     }
 

@@ -130,7 +130,7 @@ internal sealed class HttpDialer : IDisposable
         if (cause?.InnerException is AuthenticationException untrusted)
             return new Refusal(
                 Errno.AccessDenied,
-                $"the TLS handshake failed (set SSL_CERT_FILE or SSL_CERT_DIR to trust another certificate authority): {ErrorText.Of(untrusted)}"
+                $"{ErrorText.Of(untrusted)} (for a private certificate authority, set SSL_CERT_FILE or SSL_CERT_DIR)"
             );
 
         // A server checks the client certificate after the handshake, and rejects it by closing the connection.
