@@ -102,6 +102,7 @@ public sealed class SalvageTests(ServiceInstance instance) : ServiceTest(instanc
         try
         {
             await Instance.WaitForOutputAsync("configstatus=off", $"fs ls -m {retired}");
+            Assert.True(space.IsKept(other, files[0]), "the copy is still on the other disk");
             Assert.Equal([$"moved {files[0].Id}"], await SalvageAsync(space, expected: 1));
             Assert.Equal([other], (await space.RecordAsync("f0")).Content.Locations.ToArray());
             Assert.Equal([$"lost {files[1].Id}"], await SalvageAsync(space, $" --gone {retired}"));

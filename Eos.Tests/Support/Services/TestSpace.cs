@@ -23,12 +23,16 @@ internal sealed class TestSpace(ServiceInstance eos, string name, bool hasPacks)
         foreach (var node in nodes)
             added.Add(await eos.AddFilesystemAsync(name, group, node, geotag, hasPacks));
         Filesystems.AddRange(added);
+
+        // A running startup sweep would set aside a replica that a test has copied, but not yet given its record.
         await Eventually.Is(
             () => eos.Client.FilesystemsAsync(),
-            all => all.Rows.Count(fs => fs.Active == Activity.Online && added.Contains(fs.Id)) == added.Count,
-            "the filesystems are online"
+            all => all.Rows.Count(fs => IsReady(fs) && added.Contains(fs.Id)) == added.Count,
+            "the filesystems are online and swept"
         );
         return [.. added];
+
+        static bool IsReady(FsView fs) => fs.Active == Activity.Online && !fs.Report.Health.IsSweeping;
     }
 
     /// <summary>Uploads a file and waits until every copy has its final name and record on disk.</summary>
