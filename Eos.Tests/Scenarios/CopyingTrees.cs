@@ -28,7 +28,12 @@ public sealed class CopyingTrees(ScenarioInstance instance) : Scenario(instance)
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         socket.Bind(new UnixDomainSocketEndPoint(Path.Combine(_tree, "socket")));
         File.CreateSymbolicLink(Path.Combine(_tree, "device"), "/dev/zero");
-        await Copies(Errno.NotSupported, "device: is a device", "socket: is a socket", "sub/pipe: is a named pipe");
+        await Copies(
+            Errno.NotSupported,
+            "device: skipped because it is a device",
+            "socket: skipped because it is a socket",
+            "sub/pipe: skipped because it is a named pipe"
+        );
     }
 
     [Fact]
