@@ -55,8 +55,13 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// </summary>
     public const int ServerCopiesFormat = 5;
 
+    /// <summary>
+    /// The first format with mirrors that follow accounts, reserved account ids, and webhook delivery by target.
+    /// </summary>
+    public const int TakeoverFormat = 6;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
-    public static Levels Current { get; } = Parse("messages 1..3, formats 3..5")!;
+    public static Levels Current { get; } = Parse("messages 1..3, formats 3..6")!;
 
     /// <summary>The first format with short index rows and compressed pages and snapshots.</summary>
     public const int CompactMetadata = 4;

@@ -74,7 +74,7 @@ public sealed class EarlierFolderTests
         await StoresSmallFilesAsync(node, line, "before", hasPacks: format == 4);
         Assert.Equal($"{Math.Max(format, 3)}\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
         Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
-        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "5\n", "it has format 5");
+        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "6\n", "it has format 6");
         await StoresSmallFilesAsync(node, line, "after", hasPacks: true);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
