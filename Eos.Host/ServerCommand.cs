@@ -50,6 +50,8 @@ internal static class ServerCommand
         }
         catch (Exception e)
         {
+            if (ErrorText.IsInternal(e))
+                Console.Error.WriteLine(e); // The node's log may not be open, and a bug report needs the details.
             return Report(Errno.InputOutput, $"{prefix}: {ErrorText.Of(e)}");
         }
     }

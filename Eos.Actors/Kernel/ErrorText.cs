@@ -1,18 +1,26 @@
+using System.ComponentModel;
 using System.Net.Mail;
 using System.Net.Sockets;
 using System.Net.WebSockets;
+using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Xml;
+using Akka.Actor;
+using Akka.Configuration;
+using Microsoft.Data.Sqlite;
 
 namespace Eos.Kernel;
 
-/// <summary>Words the exceptions of .NET for users, in the style of Eos's own errors.</summary>
+/// <summary>Words the exceptions of .NET and of libraries for users, in the style of Eos's own errors.</summary>
 internal static class ErrorText
 {
+    private const string InternalPrefix = "internal error (";
+    private const string TimedOut = "the operation timed out";
+
     /// <summary>.NET reports why it rejected a certificate only as an identifier within the message.</summary>
     private static readonly (string Marker, string Text)[] CertificateErrors =
     [
@@ -31,7 +39,10 @@ internal static class ErrorText
         error switch
         {
             SocketException socket => new SocketException((int)socket.SocketErrorCode).Message,
-            _ when !IsFromRuntime(error) => error.Message,
+            Win32Exception system when !IsFromEos(error) => Marshal.GetPInvokeErrorMessage(system.NativeErrorCode),
+            NullReferenceException or IndexOutOfRangeException or InvalidCastException => InternalError(error),
+            AskTimeoutException => TimedOut,
+            _ when IsFromEos(error) => error.Message,
             AuthenticationException => OfTls(error),
             HttpRequestException
             or WebSocketException
@@ -42,12 +53,50 @@ internal static class ErrorText
                 knownPath
             ),
             IOException when error.Source == "System.Net.Security" => "the TLS connection was closed or broken",
-            _ => OfFile(error, knownPath) ?? OfHttp(error) ?? OfContent(error) ?? error.Message,
+            _ => OfFile(error, knownPath) ?? OfHttp(error) ?? OfContent(error) ?? OfOther(error, knownPath),
         };
 
+    /// <summary>Checks whether <see cref="Of"/> gives no reason, so that the caller should log the exception.</summary>
+    public static bool IsInternal(Exception error) => Of(error).StartsWith(InternalPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns the reason why the HOCON parser rejected a text, without quoting any of its values.</summary>
+    public static string OfHocon(Exception error)
+    {
+        if (error.Message.Split("Unresolved substitution:") is [_, var name])
+            return $"the substitution '{name.Trim()}' is neither an environment variable nor a key in the file";
+
+        return error.Message.Contains("escape code", StringComparison.Ordinal)
+            ? @"a quoted value has an invalid escape sequence; write a backslash as \\"
+            : "the syntax is not valid; a value with any of : = # $ ! ? @ * & + needs double quotes";
+    }
+
     /// <summary>Eos also throws the exception types of .NET, so the type does not tell who wrote the text.</summary>
-    private static bool IsFromRuntime(Exception error) =>
-        error.GetType().Namespace?.Split('.')[0] != "Eos" && error.Source?.Split('.')[0] is "System" or "Microsoft";
+    private static bool IsFromEos(Exception error) =>
+        error.GetType().Namespace?.Split('.')[0] == "Eos" || error.Source?.Split('.', '-')[0] is null or "Eos" or "eos";
+
+    private static string InternalError(Exception error) => $"{InternalPrefix}{error.GetType().Name})";
+
+    private static string OfOther(Exception error, string? knownPath) =>
+        error switch
+        {
+            SqliteException sqlite => SqliteErrors.Describe(sqlite.SqliteExtendedErrorCode) ?? InternalError(error),
+            TimeoutException or OperationCanceledException { InnerException: TimeoutException } => TimedOut,
+            OperationCanceledException => "the operation timed out or was canceled",
+            ConfigurationException => error.Message, // Only Akka's text names the akka.* key that is wrong.
+            _ when WasNotThrownByAuthor(error) => error.Message,
+            { InnerException: { } cause } => Of(cause, knownPath),
+            SmtpException smtp => $"the mail server answered with status {(int)smtp.StatusCode}",
+            InvalidDataException => "the data is damaged or has the wrong format",
+            IOException => "the data could not be read or written completely",
+            OverflowException => "a number is out of range",
+            ArgumentException => "a value is not valid",
+            _ when error.Source!.StartsWith("BouncyCastle", StringComparison.Ordinal) => "the key or data is damaged",
+            _ => InternalError(error),
+        };
+
+    /// <summary>An exception that Eos stores in a task is first thrown by <c>await</c>, and so by .NET.</summary>
+    private static bool WasNotThrownByAuthor(Exception error) =>
+        error is not AggregateException && error.TargetSite?.DeclaringType == typeof(ExceptionDispatchInfo);
 
     private static string? OfFile(Exception error, string? knownPath)
     {

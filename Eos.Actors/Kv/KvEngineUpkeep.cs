@@ -34,7 +34,7 @@ public sealed partial class KvEngine
                 if (verdict.Trouble is not null)
                     _scrub.Restart(); // The scrub reports the damage to the member.
             },
-            e => found(new StateVerdict(Opened, "", 0, e.Message))
+            e => found(new StateVerdict(Opened, "", 0, ErrorText.Of(e)))
         );
 
     /// <summary>
@@ -49,13 +49,13 @@ public sealed partial class KvEngine
                     RunLongRead(() => StateMaintenance.Copy(_file, folder, _settings, () => _worker.IsClosing)).Info(),
                     null
                 ),
-            e => done(null, e.Message)
+            e => done(null, ErrorText.Of(e))
         );
 
     /// <summary>Writes a checkpoint with a filtered configuration.</summary>
     internal void Extract(string folder, ConfigurationFilter filter, Action<SnapshotInfo?, string?> done)
     {
-        AfterWriting(() => done(RunLongRead(Write).Info(), null), e => done(null, e.Message));
+        AfterWriting(() => done(RunLongRead(Write).Info(), null), e => done(null, ErrorText.Of(e)));
 
         StateMark Write() =>
             StateExtract.Write(_file, folder, _origin.Cluster, filter, _settings, () => _worker.IsClosing);

@@ -62,7 +62,9 @@ internal sealed class EffectRunner
 
     /// <summary>The current disk error or the reason for a state rebuild, or an empty string.</summary>
     public string Trouble =>
-        (_logError ?? _stateError ?? _spaceError ?? _snapshotError)?.Message ?? _files.Rebuild?.Describe(State) ?? "";
+        (_logError ?? _stateError ?? _spaceError ?? _snapshotError) is { } error
+            ? ErrorText.Of(error)
+            : _files.Rebuild?.Describe(State) ?? "";
 
     /// <summary>Whether messages or committed entries are waiting for the next tick.</summary>
     public bool HasDeferredWork => Outbox.HasDeferred || _applier.HasDeferred;
@@ -272,7 +274,7 @@ internal sealed class EffectRunner
                 _note(h.Trouble is null ? "disk space is available again" : h.Trouble.Message);
                 break;
             case Upcalls.StateFailed f:
-                throw new InvalidOperationException($"the state machine cannot continue: {f.Why.Message}", f.Why);
+                throw new InvalidOperationException($"the state machine cannot continue: {ErrorText.Of(f.Why)}", f.Why);
             case Upcalls.StatePersisted k:
                 Input(new SnapshotMade(Now, k.Snapshot, _files.Retention.RecordSnapshot(k.Snapshot.Position.Index)));
                 break;

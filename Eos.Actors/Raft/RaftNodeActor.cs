@@ -270,7 +270,7 @@ internal sealed partial class RaftNodeActor : ReceiveActor, IWithTimers
         if (_closed)
             return;
         _log.Error(why, "{0}: the member is stopping: {1}", _dependencies.Self, why.Message);
-        _ = Close($"the member has stopped: {why.Message}");
+        _ = Close($"the member has stopped: {ErrorText.Of(why)}");
         _stopped(why);
     }
 

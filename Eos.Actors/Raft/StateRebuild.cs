@@ -1,3 +1,5 @@
+using Eos.Kernel;
+
 namespace Eos.Raft;
 
 /// <summary>
@@ -24,4 +26,4 @@ internal sealed class StateDivergedException(LogIndex index)
     );
 
 /// <summary>Indicates that a member stopped because of a damaged file. The next start tries to repair it.</summary>
-internal sealed class MemberDamagedException(Exception cause) : InvalidOperationException(cause.Message, cause);
+internal sealed class MemberDamagedException(Exception cause) : InvalidOperationException(ErrorText.Of(cause), cause);

@@ -64,7 +64,7 @@ internal static class KeyFile
         }
         catch (Exception e)
         {
-            throw new ConfigurationException($"{path} is not a valid key file: {e.Message.ReplaceLineEndings(" ")}", e);
+            throw new ConfigurationException($"{path} is not a valid key file: {ErrorText.OfHocon(e)}", e);
         }
     }
 

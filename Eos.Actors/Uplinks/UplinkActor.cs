@@ -83,7 +83,7 @@ internal sealed class UplinkActor : ReceiveActor, IWithTimers
     protected override void PreStart() => Self.Tell(new Tick());
 
     /// <summary>Restarts the node, since a new actor cannot continue this incarnation's change numbers.</summary>
-    protected override void PostRestart(Exception reason) => Restart($"the uplink failed: {reason.Message}");
+    protected override void PostRestart(Exception reason) => Restart($"the uplink failed: {ErrorText.Of(reason)}");
 
     private void HandleTick()
     {

@@ -95,7 +95,7 @@ internal static class WorkflowNotifier
         }
         catch (InvalidDataException malformed)
         {
-            throw new IOException($"the gRPC response is malformed: {malformed.Message}");
+            throw new IOException($"the gRPC response is malformed: {ErrorText.Of(malformed)}");
         }
     }
 

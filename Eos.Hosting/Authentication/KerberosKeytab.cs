@@ -13,6 +13,9 @@ internal sealed record KerberosKeytab(string Path, string Principal)
 {
     private const int MaxNameLength = 256;
 
+    /// <summary>The first error code of libkrb5. Offsets below 128 are the error codes of RFC 4120.</summary>
+    private const int ErrorBase = -1765328384;
+
     /// <param name="principal">The node's principal, or empty to use the first in the file.</param>
     /// <exception cref="InvalidDataException">Kerberos is not installed, or the file has no key.</exception>
     public static KerberosKeytab Open(string path, string principal)
@@ -135,7 +138,20 @@ internal sealed record KerberosKeytab(string Path, string Principal)
                 throw new CredentialException(TextOf(error));
         }
 
-        private string TextOf(int error)
+        private string TextOf(int error) =>
+            ((long)error - ErrorBase) switch
+            {
+                31 or 41 => "the Kerberos ticket is damaged, or does not match the node's keytab",
+                32 => "the Kerberos ticket has expired; run kinit",
+                33 or 37 =>
+                    "the Kerberos ticket is not valid at this time; check the clocks of the client and the node",
+                34 => "the Kerberos request has already been used",
+                35 or 44 or 45 => "the node's keytab has no key for this Kerberos ticket",
+                181 or 182 => "the keytab has no entry for the principal",
+                _ => LibraryTextOf(error),
+            };
+
+        private string LibraryTextOf(int error)
         {
             var message = Krb5.ErrorMessage(_context, error);
             var text = Marshal.PtrToStringUTF8(message) ?? $"error {error}";

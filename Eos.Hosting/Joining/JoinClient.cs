@@ -30,7 +30,7 @@ internal static class JoinClient
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            throw Unreachable(token, e is SocketException ? e : new TimeoutException());
+            throw Unreachable(token, e is SocketException ? e : new TimeoutException("the connection timed out"));
         }
     }
 

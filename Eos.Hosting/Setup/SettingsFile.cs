@@ -45,10 +45,7 @@ internal sealed partial class SettingsFile
         }
         catch (Exception e) // The parser throws various exception types.
         {
-            var hint = e.Message.Contains("substitution", StringComparison.OrdinalIgnoreCase)
-                ? "; it is neither an environment variable nor a key in the file"
-                : "; a value with any of : = # $ ! ? @ * & + needs double quotes";
-            throw new ConfigurationException($"{path} cannot be read: {e.Message.ReplaceLineEndings(" ")}{hint}", e);
+            throw new ConfigurationException($"{path} cannot be read: {ErrorText.OfHocon(e)}", e);
         }
     }
 

@@ -17,6 +17,7 @@ using Eos.Kernel;
 using Eos.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Eos.Tests.Unit;
 
@@ -53,6 +54,57 @@ public sealed class ErrorTextTests : IDisposable
         Assert.Equal("own", TextOf(() => throw new EosException(Errno.Invalid, "own")));
         Assert.Equal("own", TextOf(() => throw new IOException("own", (int)Errno.NoSpace)));
         Assert.Equal("own", TextOf(() => throw new FormatException("own")));
+    }
+
+    [Fact]
+    public async Task A_message_that_Eos_stored_in_a_task_is_unchanged()
+    {
+        var error = await Assert.ThrowsAsync<IOException>(() => Task.FromException(new IOException("own")));
+
+        Assert.Equal("own", ErrorText.Of(error));
+    }
+
+    [Fact]
+    public void An_unknown_exception_of_a_library_gives_only_its_type()
+    {
+        var error = Record.Exception(() => new Queue<int>().Dequeue())!;
+
+        Assert.Equal("internal error (InvalidOperationException)", ErrorText.Of(error));
+        Assert.True(ErrorText.IsInternal(error));
+        Assert.False(ErrorText.IsInternal(new IOException("own")));
+    }
+
+    [Fact]
+    public void A_HOCON_error_names_an_unresolved_substitution_but_no_value()
+    {
+        Assert.Contains("'missing' is neither", HoconError("a = ${missing}"));
+        Assert.Equal(
+            @"a quoted value has an invalid escape sequence; write a backslash as \\",
+            HoconError("a = \"se\\cret\"")
+        );
+
+        static string HoconError(string text) =>
+            ErrorText.OfHocon(Record.Exception(() => ConfigurationFactory.ParseString(text))!);
+    }
+
+    [Theory]
+    [InlineData(13, "the disk is full")]
+    [InlineData(11, "the database is corrupt")]
+    [InlineData(778, "the disk reported an I/O error")]
+    [InlineData(522, "the database is truncated")]
+    [InlineData(1, null)]
+    public void An_SQLite_error_is_worded_by_its_code(int code, string? text) =>
+        Assert.Equal(text, SqliteErrors.Describe(code));
+
+    [Fact]
+    public void A_failed_single_sign_on_hides_the_text_of_the_library()
+    {
+        Assert.Contains("has expired", SingleSignOn.Describe(new SecurityTokenExpiredException("IDX10223")));
+        Assert.DoesNotContain("IDX", SingleSignOn.Describe(new SecurityTokenException("IDX10000")));
+        Assert.Equal(
+            "the provider answered with 'access_denied'",
+            SingleSignOn.Describe(new IOException("text") { Data = { ["error"] = "access_denied" } })
+        );
     }
 
     [Fact]

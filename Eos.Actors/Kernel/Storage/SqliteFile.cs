@@ -55,7 +55,11 @@ public sealed class SqliteFile : IDisposable
         if (code != raw.SQLITE_OK)
         {
             handle?.Dispose();
-            throw new SqliteFailure(path, code, raw.sqlite3_errstr(code).utf8_to_string());
+            throw new SqliteFailure(
+                path,
+                code,
+                SqliteErrors.Describe(code) ?? raw.sqlite3_errstr(code).utf8_to_string()
+            );
         }
         raw.sqlite3_extended_result_codes(handle, 1);
         raw.sqlite3_busy_timeout(handle, (int)timeout.TotalMilliseconds);
@@ -176,7 +180,7 @@ public sealed class SqliteFile : IDisposable
     internal SqliteFailure Failure(int code) =>
         code == ChecksumVfs.ChecksumMismatch
             ? new(Path, code, "a page has a wrong checksum")
-            : new(Path, code, raw.sqlite3_errmsg(_handle).utf8_to_string());
+            : new(Path, code, SqliteErrors.Describe(code) ?? raw.sqlite3_errmsg(_handle).utf8_to_string());
 
     public void Dispose()
     {

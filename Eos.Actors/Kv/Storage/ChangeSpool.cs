@@ -1,3 +1,5 @@
+using Eos.Kernel;
+
 namespace Eos.Kv;
 
 /// <summary>
@@ -46,7 +48,7 @@ internal sealed class ChangeSpool(string path) : IDisposable
     public IEnumerable<ChangedRow> Read()
     {
         if (_error is { } error)
-            throw new IOException(error.Message, error);
+            throw new IOException(ErrorText.Of(error), error);
         var end = Volatile.Read(ref _written);
         if (_read == end)
             yield break;

@@ -73,7 +73,7 @@ public static class GroupRestore
         }
         catch (Exception e) when (e is SqliteFailure or IOException or UnauthorizedAccessException)
         {
-            throw new EosException(ToErrno(e), $"{order.Folder} can't be written: {e.Message}");
+            throw new EosException(ToErrno(e), $"{order.Folder} can't be written: {ErrorText.Of(e)}");
         }
         finally
         {

@@ -21,7 +21,7 @@ internal sealed class SnapshotErrors(string file, IStateMachineOwner owner, Time
         {
             if (_failedAt is null)
                 owner.Snapshots(
-                    new IOException($"a snapshot could not be stored or read next to {file}: {e.Message}", e)
+                    new IOException($"a snapshot could not be stored or read next to {file}: {ErrorText.Of(e)}", e)
                 );
             _failedAt = Stopwatch.GetTimestamp();
             return;

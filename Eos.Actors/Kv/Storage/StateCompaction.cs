@@ -43,7 +43,7 @@ internal sealed class StateCompaction : IDisposable
     }
 
     public static string Describe(string file, Exception error) =>
-        $"{file} could not be compacted and was left as it was: {error.Message}";
+        $"{file} could not be compacted and was left as it was: {ErrorText.Of(error)}";
 
     /// <summary>Makes a copy that lacks only the latest changes. This reads the whole file.</summary>
     public static StateCompaction Prepare(string file, StateSettings settings, StateWriter writer, Func<bool> isClosing)

@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Eos.Host.Http;
 
@@ -113,6 +114,24 @@ internal sealed class SingleSignOn : IDisposable
         _http.Dispose();
     }
 
+    /// <summary>Words a failure of the handler for users. Its own text is for developers, and is only logged.</summary>
+    internal static string Describe(Exception? failure) =>
+        failure switch
+        {
+            EosException => failure.Message,
+            _ when failure?.Data["error"] is string { Length: > 0 } code => $"the provider answered with '{code}'",
+            SecurityTokenExpiredException
+            or SecurityTokenNotYetValidException
+            or SecurityTokenInvalidLifetimeException =>
+                "the provider's token has expired or is not valid yet; check the node's clock",
+            SecurityTokenInvalidAudienceException => "the provider's token was issued for another client",
+            SecurityTokenInvalidIssuerException => "the token was not issued by the configured provider",
+            SecurityTokenInvalidSignatureException => "the token is not signed by a key of the provider",
+            AuthenticationFailureException or OpenIdConnectProtocolInvalidNonceException =>
+                "the login was denied, has expired, or was started in another browser or on another node; try again",
+            _ => "the identity provider is unreachable or sent an invalid response: see the node's log",
+        };
+
     private static EosException Failed(string why) =>
         new(Errno.AccessDenied, $"single sign-on failed: {PlainText.OneLine(why)}");
 
@@ -143,7 +162,11 @@ internal sealed class SingleSignOn : IDisposable
             options.Scope.Add(scope);
         foreach (var cookie in new[] { options.CorrelationCookie, options.NonceCookie })
             (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
-        options.Events.OnRemoteFailure = context => throw Failed(context.Failure?.Message ?? "");
+        options.Events.OnRemoteFailure = context =>
+        {
+            _log.LogWarning("single sign-on failed: {Text}", PlainText.OneLine(context.Failure?.Message ?? ""));
+            throw Failed(Describe(context.Failure));
+        };
         options.Events.OnTicketReceived = context =>
         {
             context.HttpContext.Items[Scheme] = context;

@@ -50,7 +50,10 @@ internal sealed class ProtobufFields(FieldReader reader)
         }
         catch (InvalidDataException damage)
         {
-            throw new EosException(Errno.Invalid, $"the command is not a valid protobuf message: {damage.Message}");
+            throw new EosException(
+                Errno.Invalid,
+                $"the command is not a valid protobuf message: {ErrorText.Of(damage)}"
+            );
         }
     }
 }

@@ -49,7 +49,7 @@ public sealed class KerberosLoginTests : IAsyncLifetime
         using var other = await RootClient.OpenedAsync(Port);
         Assert.Equal("&P=krb5,host/localhost@EOS.TEST&P=unix&P=host", other.AuthenticationMethods);
         var replayed = await other.AskAsync(Auth, "", credentials);
-        Assert.Equal((Refused, "Request is a replay"), (replayed.Number, replayed.Message));
+        Assert.Equal((Refused, "the Kerberos request has already been used"), (replayed.Number, replayed.Message));
         credentials[^1] ^= 1;
         Assert.Equal(Refused, (await other.AskAsync(Auth, "", credentials)).Number);
         Assert.Equal(Refused, (await other.AskAsync(Auth, "", credentials[..100])).Number);
