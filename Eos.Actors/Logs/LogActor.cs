@@ -25,7 +25,7 @@ public sealed class LogActor : ReceiveActor
         _state = LogState.Create(ToSeverity(LogLevels.AtStart(Context.System)));
         Receive<LogEvent>(e =>
         {
-            var line = LineOf(e);
+            var line = LineOf(ConnectionFailures.Shorten(e));
             if (!LogRules.IsNoise(line.Source, e.Message.ToString() ?? ""))
                 _state = _state.Add(line, settings.Lines);
         });

@@ -31,6 +31,9 @@ public sealed class NodeLogger : DefaultLogger
             case LogEvent e
                 when e.LogLevel() > LogLevel.DebugLevel && LogRules.IsNoise(e.LogSource, e.Message.ToString() ?? ""):
                 return true;
+            case LogEvent e:
+                var shortened = ConnectionFailures.Shorten(e);
+                return shortened.LogLevel() < _minLevel || base.Receive(shortened);
             default:
                 return base.Receive(message);
         }
