@@ -382,10 +382,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
-            throw new EosException(
-                Errno.NoNetwork,
-                "no gateway answered in time: the gateway is unreachable, or is waiting for an unresponsive mount that holds the file"
-            );
+            throw new EosException(Errno.NoNetwork, GatewayLink.DescribeTimeout(link));
         }
     }
 }

@@ -101,10 +101,25 @@ public class SilenceTests
     }
 
     [Fact]
-    public async Task A_timeout_names_an_unresponsive_mount_as_a_possible_cause()
+    public async Task A_timeout_without_any_reply_points_to_the_node_and_its_address()
     {
         await using var link = Link(new UnresponsiveTransport(null));
         await using var client = new EosClient(link, Claim.Nobody, TimeSpan.FromMilliseconds(10));
+
+        var error = await Assert.ThrowsAsync<EosException>(() => client.MakeDirectoryAsync("/a").WaitAsync(Limit));
+
+        Assert.Equal(Errno.NoNetwork, error.Why);
+        Assert.Matches("^no gateway answered in time: check that the node is running", error.Message);
+    }
+
+    [Fact]
+    public async Task A_timeout_of_a_reachable_gateway_names_an_unresponsive_mount_as_a_possible_cause()
+    {
+        var transport = new UnresponsiveTransport(null) { Answers = true };
+        await using var link = Link(transport);
+        await using var client = new EosClient(link, Claim.Nobody, TimeSpan.FromMilliseconds(10));
+        await client.WithoutTimeout().MakeDirectoryAsync("/b").WaitAsync(Limit);
+        transport.Answers = false;
 
         var error = await Assert.ThrowsAsync<EosException>(() => client.MakeDirectoryAsync("/a").WaitAsync(Limit));
 

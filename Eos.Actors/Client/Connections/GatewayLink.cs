@@ -48,11 +48,26 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         }
     }
 
+    private bool IsAnswering
+    {
+        get
+        {
+            lock (_gate)
+                return _silence.HasRecentReply;
+        }
+    }
+
     /// <inheritdoc cref="IGatewayTransport.ConnectAsync"/>
     internal ValueTask<Stream> ConnectAsync(DnsEndPoint dataPort, CancellationToken cancel) =>
         _transport.ConnectAsync(dataPort, cancel);
 
     public void Notify(string text) => Notices?.Invoke(text);
+
+    /// <summary>Explains a timeout. A gateway that still answers pings is reachable, so it must be waiting.</summary>
+    internal static string DescribeTimeout(IGatewayLink link) =>
+        link is GatewayLink { IsAnswering: false }
+            ? "no gateway answered in time: check that the node is running, and that its address and port are correct"
+            : "no gateway answered in time: the gateway is busy, or is waiting for another node or for an unresponsive mount that holds the file";
 
     /// <summary>Creates a link that sends directly to a gateway actor.</summary>
     public static GatewayLink To(IActorRefFactory home, IActorRef gateway, ClientSettings settings) =>
@@ -105,7 +120,7 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
     {
         lock (_gate)
         {
-            _silence.RecordActivity();
+            _silence.RecordReply();
             _pending.Receive(reply);
         }
     }

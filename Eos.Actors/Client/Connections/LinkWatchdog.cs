@@ -20,12 +20,23 @@ internal sealed class LinkWatchdog(
     public static readonly TimeSpan DiagnoseAfter = TimeSpan.FromMilliseconds(1200);
     private static readonly TimeSpan DiagnoseEvery = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DiagnosisTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxReplyAge = TimeSpan.FromSeconds(5);
 
     private Instant _lastActivity = clock.Now;
+    private Instant? _lastReply;
     private Instant _nextDiagnosis;
     private bool _hasPinged;
     private bool _isDiagnosing;
     private string _lastText = "";
+
+    /// <summary>Whether a gateway has replied to a request or a ping in the last few seconds.</summary>
+    public bool HasRecentReply => _lastReply is { } last && clock.Now < last + MaxReplyAge;
+
+    public void RecordReply()
+    {
+        RecordActivity();
+        _lastReply = _lastActivity;
+    }
 
     /// <summary>Resets the silence timer when a reply arrives, or when a request is sent on an idle link.</summary>
     public void RecordActivity()
