@@ -90,12 +90,7 @@ public class SettingsTests
                 .Any(error => error.Contains($"{setting.Key} must be", StringComparison.Ordinal))
         );
         Assert.True(outside.Count > 100);
-
-        // These two maximums are only advice: released nodes start with larger values.
-        Assert.Equal(
-            ["eos.namespace.orders-per-tick = 10001", "eos.fst.leave-timeout = 5s"],
-            accepted.Select(setting => $"{setting.Key} = {setting.Value}").ToArray()
-        );
+        Assert.Empty(accepted);
     }
 
     /// <summary>Returns the keys of the reference configuration, and whether each has a comment above it.</summary>

@@ -250,7 +250,10 @@ public static class OpenRules
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 
-    /// <summary>Replies to a commit whose open has ended, by this same commit or otherwise.</summary>
+    /// <summary>
+    /// Handles a commit for an upload that is no longer open. A retry of a successful commit is acknowledged again; any
+    /// other commit is rejected.
+    /// </summary>
     private static Decision ReplyWithoutOpen(DirectoryState s, FstProtocol.CommitFile c)
     {
         if (!WasCommitted(s, c))
