@@ -26,21 +26,21 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
         Sys.EventStream.Subscribe(faults.Ref, typeof(Akka.Event.Error));
         foreach (var seed in Seeds.Range(RunCount, first: 0))
         {
-            var film = new PagedDirectoryRun(Sys, seed);
+            var scenario = new PagedDirectoryRun(Sys, seed);
             try
             {
-                await film.Run();
+                await scenario.Run();
             }
             catch (Exception e)
             {
                 var fault = faults.IsEmpty ? "" : (await faults.Next<Akka.Event.Error>()).ToString();
                 throw new InvalidOperationException(
-                    $"replay with EOS_SEED={seed}: step {film.Steps}: {fault} {e.Message}",
+                    $"replay with EOS_SEED={seed}: step {scenario.Steps}: {fault} {e.Message}",
                     e
                 );
             }
-            deaths = deaths + film.Crashes;
-            reads = reads + film.Reads;
+            deaths = deaths + scenario.Crashes;
+            reads = reads + scenario.Reads;
         }
         // With too few crashes and page reads, the runs would prove nothing.
         Assert.True(deaths > 2 * RunCount && reads > 20 * RunCount, $"{deaths} deaths, {reads} pages read");

@@ -36,7 +36,7 @@ public class FencingSimulation
         for (ulong seed = 1; seed <= 100; seed++)
             if (Record.Exception(() => RunSimulation(seed, (DisabledSafetyRule)forgotten)) is Violation)
                 return;
-        Assert.Fail($"a hundred films without {(DisabledSafetyRule)forgotten} showed no violation");
+        Assert.Fail($"a hundred runs without {(DisabledSafetyRule)forgotten} showed no violation");
     }
 
     private static Writers RunSimulation(ulong seed, DisabledSafetyRule forgotten) =>

@@ -11,9 +11,9 @@ public class OpenFilesSimulation
         var services = new HashSet<string>();
         for (var seed = 3ul; seed <= 32; seed++) // Only the last seed drains a group.
         {
-            var film = OpenFilesFilm.Show(seed);
-            commits += film.Model.Commits;
-            services.UnionWith(film.World.Work.Select(kind => kind.Split(' ')[0]));
+            var simulation = OpenFilesRun.Execute(seed);
+            commits += simulation.Model.Commits;
+            services.UnionWith(simulation.World.Work.Select(kind => kind.Split(' ')[0]));
         }
 
         Assert.InRange(commits, 300, int.MaxValue);
@@ -28,7 +28,7 @@ public class OpenFilesSimulation
     [InlineData(2509ul)] // A write begins while the draft is being committed for another writer.
     [InlineData(2585ul)] // A crash leaves a copy beside an item; the file is deleted before the sweep.
     public void Seeds_that_hit_rare_races_run_without_a_violation(ulong seed) =>
-        Assert.NotEqual(0, OpenFilesFilm.Show(seed).Model.Commits);
+        Assert.NotEqual(0, OpenFilesRun.Execute(seed).Model.Commits);
 
     [Fact]
     public void The_same_seed_produces_the_same_trace()
@@ -38,6 +38,6 @@ public class OpenFilesSimulation
 
         // Open ids are cut off because an update gives its later opens random ids.
         static List<string> Tell(ulong seed) =>
-            [.. OpenFilesFilm.Show(seed).World.TraceLines.Select(line => line.Split(" of open ")[0])];
+            [.. OpenFilesRun.Execute(seed).World.TraceLines.Select(line => line.Split(" of open ")[0])];
     }
 }

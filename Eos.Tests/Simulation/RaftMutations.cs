@@ -253,10 +253,10 @@ public class RaftMutations
     public void The_simulator_detects_a_disabled_safety_rule(string mutation)
     {
         var type = typeof(RaftMutations).GetNestedType(mutation, System.Reflection.BindingFlags.NonPublic)!;
-        var film = Double().CreateScenario;
-        var seeds = film == RaftScenario.Of ? RaftSimulation.Seeds : RaftSimulation.SeedsPerScenario;
-        var noticed = RaftScenarios.Run(RaftScenarios.Seeds(1, seeds), rules: Double, of: film);
-        Assert.True(noticed is not null, $"{mutation}: {seeds} films without a violation");
+        var scenario = Double().CreateScenario;
+        var seeds = scenario == RaftScenario.Of ? RaftSimulation.Seeds : RaftSimulation.SeedsPerScenario;
+        var noticed = RaftScenarios.Run(RaftScenarios.Seeds(1, seeds), rules: Double, of: scenario);
+        Assert.True(noticed is not null, $"{mutation}: {seeds} runs without a violation");
         Assert.True(noticed.Error is Violation, noticed.ToString());
 
         Rules Double() => (Rules)Activator.CreateInstance(type, nonPublic: true)!;

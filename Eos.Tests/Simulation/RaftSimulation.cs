@@ -30,7 +30,7 @@ public class RaftSimulation
             .Select(f => f.Run().Clients.Answered)
             .Order()
             .ToList();
-        Assert.True(answered[10] > 100, $"median of answered operations in a film: {answered[10]}");
+        Assert.True(answered[10] > 100, $"median of answered operations in a run: {answered[10]}");
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public class ServiceMutations(ITestOutputHelper output)
     {
         for (var seed = firstSeed; seed <= firstSeed + MaxSeeds; seed += 4)
         {
-            var violation = Record.Exception(() => OpenFilesFilm.Show(seed, tamper)) as Violation;
+            var violation = Record.Exception(() => OpenFilesRun.Execute(seed, tamper)) as Violation;
             var headline = violation?.Message.Split('\n')[0];
             if (headline?.Contains(fault, StringComparison.Ordinal) == true)
             {

@@ -27,9 +27,9 @@ internal static class ChaosCommand
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
         if (args is ["--sim", "--files", "--seeds", var range] && Raft.SimChaos.Range(range) is var (first, last))
-            return Files.FileFilms.Show(first, last, TimeSpan.FromDays(365));
+            return Files.OpenFilesRuns.Execute(first, last, TimeSpan.FromDays(365));
         if (args is ["--sim", "--files", ..] && MinutesOf(args.ElementAtOrDefault(2)) is { } simulated)
-            return Files.FileFilms.Show(1, ulong.MaxValue, simulated);
+            return Files.OpenFilesRuns.Execute(1, ulong.MaxValue, simulated);
         if (args is ["--files", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } real)
             return await FileChaos.RunAsync(real, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--services", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } tended)

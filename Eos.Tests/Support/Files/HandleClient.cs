@@ -22,30 +22,30 @@ internal sealed class HandleClient : SimClient
     /// <summary>Whether data loss is allowed: after an error, damage to the draft, or a reboot.</summary>
     private bool _mayLoseData;
 
-    public HandleClient(OpenFilesFilm film, Redirect redirect, string name)
-        : base(film, redirect, name)
+    public HandleClient(OpenFilesRun simulation, Redirect redirect, string name)
+        : base(simulation, redirect, name)
     {
-        _replaces = film.Model.Files.GetValueOrDefault(Capability.Path);
+        _replaces = simulation.Model.Files.GetValueOrDefault(Capability.Path);
         _writer = new ModelWriter(name) { File = Capability.Updates is null ? null : _replaces };
         _seen = _writer.File?.Writers.Count ?? 0;
         _boot = Node.Disk.Boot;
-        film.Model.Expired += CheckIsNotWriting;
-        film.World.Reopened += (capability, open) =>
+        simulation.Model.Expired += CheckIsNotWriting;
+        simulation.World.Reopened += (capability, open) =>
         {
             if (capability == Text)
-                film.Model.Expect(open, _writer);
+                simulation.Model.Expect(open, _writer);
         };
     }
 
     private bool IsAllOrNothing => Capability.Handle!.IsAllOrNothing;
 
-    private bool HasItsFile => _writer.File is null || Film.Model.Has(_writer.File);
+    private bool HasItsFile => _writer.File is null || Simulation.Model.Has(_writer.File);
 
     private bool IsOvertaken => _writer.File?.Writers.Skip(_seen).Any(other => other != _writer) == true;
 
     public override async Task OpenAsync()
     {
-        Film.Model.Expect(Capability.Open, _writer);
+        Simulation.Model.Expect(Capability.Open, _writer);
         (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: false, default);
         CheckResult(
             $"opens {Capability.Path} at {Node.Id} {(Capability.Updates is null ? "anew" : "to update")}",
@@ -57,10 +57,10 @@ internal sealed class HandleClient : SimClient
     public override Task StepAsync()
     {
         if (Process.IsDead || _handle is null)
-            return Film.Chances.Chance(0.7) ? ComeBackAsync() : EndAsync();
-        return Film.Chances.Below(100) switch
+            return Simulation.Chances.Chance(0.7) ? ComeBackAsync() : EndAsync();
+        return Simulation.Chances.Below(100) switch
         {
-            < 50 => ChangeAsync(Film.SomeChange()),
+            < 50 => ChangeAsync(Simulation.SomeChange()),
             < 52 => GrowAbsurdlyAsync(),
             < 62 => ReadAsync(),
             < 77 => CommitAsync(closes: false),
@@ -81,7 +81,8 @@ internal sealed class HandleClient : SimClient
     public void CheckIsKept()
     {
         var isGone = _handle is null || Process.IsDead;
-        var hasLostName = _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
+        var hasLostName =
+            _writer.File is null && Simulation.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
         _mayLoseData |= _boot != Node.Disk.Boot || (isGone && (!HasItsFile || IsOvertaken || hasLostName));
         Assert.False(
             isGone && !_mayLoseData && !IsAllOrNothing && _writer.Stored < _writer.Changes.Count,
@@ -91,7 +92,7 @@ internal sealed class HandleClient : SimClient
 
     /// <summary>Allows data loss if another file has held the name, since that file may have won.</summary>
     public void NoteNames() =>
-        _mayLoseData |= _writer.File is null && Film.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
+        _mayLoseData |= _writer.File is null && Simulation.Model.Files.GetValueOrDefault(Capability.Path) != _replaces;
 
     /// <summary>Asserts that LRU spares a file with writes that were acknowledged before its job began.</summary>
     private void CheckIsNotWriting(ModelFile expired, FsId[] places, Instant jobBegun)
@@ -116,7 +117,7 @@ internal sealed class HandleClient : SimClient
                 : _handle.SetLengthAsync(change.At, default)
         );
         CheckResult($"{change}", refusal);
-        _changed = Film.World.Eos.Now;
+        _changed = Simulation.World.Eos.Now;
         if (refusal is null && stored < _writer.Stored && _writer.Stored == _writer.Changes.Count)
             MarkDraftCommitted(); // The change waited for another writer's commit of the draft.
         if (refusal is null)
@@ -127,7 +128,7 @@ internal sealed class HandleClient : SimClient
 
     private async Task GrowAbsurdlyAsync()
     {
-        var refusal = await _handle!.SetLengthAsync(long.MaxValue - Film.Chances.Below(1000), default);
+        var refusal = await _handle!.SetLengthAsync(long.MaxValue - Simulation.Chances.Below(1000), default);
         Note("grows absurdly", refusal);
         var isTold = refusal?.Why == Errno.FileTooLarge || (refusal is not null && IsJustified(refusal));
         Assert.True(isTold, $"{this} is not told that no file is so large");
@@ -174,9 +175,9 @@ internal sealed class HandleClient : SimClient
 
     private Task FlipDraftAsync()
     {
-        if (Film.Damages && Node.Disk.Flip($"{SimDisk.Root}/.eosdrafts/{Draft.NameOf(Capability.Open)}"))
+        if (Simulation.Damages && Node.Disk.Flip($"{SimDisk.Root}/.eosdrafts/{Draft.NameOf(Capability.Open)}"))
         {
-            _mayLoseData = Film.HasDamagedDraft = true;
+            _mayLoseData = Simulation.HasDamagedDraft = true;
             Note("has a byte of its draft flipped", null);
         }
         return Task.CompletedTask;
@@ -196,7 +197,7 @@ internal sealed class HandleClient : SimClient
         Process = Node.Process;
         (_handle, var refusal) = await Process.Handles.OpenAsync(Text, isAgain: true, default);
         Note("comes back", refusal);
-        _changed = Film.World.Eos.Now;
+        _changed = Simulation.World.Eos.Now;
         IsOver = refusal is { Why: not Errno.TryAgain };
         if (_handle is null)
             return;
@@ -217,10 +218,10 @@ internal sealed class HandleClient : SimClient
 
     /// <summary>Checks whether an error is justified, as by overwriting another handle's damaged draft.</summary>
     private bool IsJustified(TransferRefusal refusal) =>
-        !Film.IsFaultFree
+        !Simulation.IsFaultFree
         || !HasItsFile
         || _mayLoseData
-        || (Film.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal));
+        || (Simulation.HasDamagedDraft && refusal.Text.EndsWith("damaged on disk", StringComparison.Ordinal));
 
     private void CheckResult(string deed, TransferRefusal? refusal)
     {

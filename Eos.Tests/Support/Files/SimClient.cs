@@ -6,20 +6,20 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>A simulated client with one open file, on the server to which the gateway redirected it.</summary>
-internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string name)
+internal abstract class SimClient(OpenFilesRun simulation, Redirect redirect, string name)
 {
     /// <summary>Whether the client no longer has the file open.</summary>
     public bool IsOver { get; protected set; }
 
-    protected OpenFilesFilm Film => film;
+    protected OpenFilesRun Simulation => simulation;
 
     protected string Text => redirect.Capability;
 
     protected Capability Capability { get; } = SignedCapability.Peek(redirect.Capability)!;
 
-    protected SimNode Node => film.World[Capability.Places[0].Fs];
+    protected SimNode Node => simulation.World[Capability.Places[0].Fs];
 
-    protected SimProcess Process { get; set; } = film.World[redirect.Locations[0]].Process;
+    protected SimProcess Process { get; set; } = simulation.World[redirect.Locations[0]].Process;
 
     public abstract Task OpenAsync();
 
@@ -32,7 +32,7 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
     public override string ToString() => name;
 
     protected void Note(string deed, TransferRefusal? refusal) =>
-        film.World.Note($"{name} {deed}{(refusal is null ? "" : $": {refusal.Why}, {refusal.Text}")}");
+        simulation.World.Note($"{name} {deed}{(refusal is null ? "" : $": {refusal.Why}, {refusal.Text}")}");
 
     /// <summary>Reads from an offset to the end of the file, in pieces of random size.</summary>
     protected async Task<TransferOutcome<byte[]>> ReadAsync(
@@ -44,7 +44,7 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
         var all = new byte[length - from + 1];
         for (var done = 0; ; )
         {
-            var max = film.Chances.Chance(0.5) ? all.Length : 1 + film.Chances.Below(all.Length);
+            var max = simulation.Chances.Chance(0.5) ? all.Length : 1 + simulation.Chances.Below(all.Length);
             var (count, refusal) = await read(
                 all.AsMemory(done, Math.Min(max, all.Length - done)),
                 from + done,
@@ -58,11 +58,11 @@ internal abstract class SimClient(OpenFilesFilm film, Redirect redirect, string 
 }
 
 /// <summary>Reads one version of a file over many steps. It must get that version's bytes or an error.</summary>
-internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, string name)
-    : SimClient(film, redirect, name)
+internal sealed class ReadingClient(OpenFilesRun simulation, Redirect redirect, string name)
+    : SimClient(simulation, redirect, name)
 {
-    private readonly int _troubles = film.FaultCount;
-    private readonly bool _wasCalm = film.IsFaultFree;
+    private readonly int _troubles = simulation.FaultCount;
+    private readonly bool _wasCalm = simulation.IsFaultFree;
     private FileReader _file = null!;
 
     public override async Task OpenAsync()
@@ -76,8 +76,8 @@ internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, strin
 
     public override async Task StepAsync()
     {
-        var expected = Film.Model.BytesOf(_file.Record.Open);
-        var from = Film.Chances.Chance(0.5) ? 0 : Film.Chances.Below(expected.Length + 1);
+        var expected = Simulation.Model.BytesOf(_file.Record.Open);
+        var from = Simulation.Chances.Chance(0.5) ? 0 : Simulation.Chances.Below(expected.Length + 1);
         var (bytes, refusal) = await ReadAsync(_file.ReadAsync, from, expected.Length);
         CheckResult($"reads from {from}", refusal);
         var wanted = expected.AsSpan(from);
@@ -85,7 +85,7 @@ internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, strin
             refusal is null ? wanted.SequenceEqual(bytes) : wanted.StartsWith(bytes),
             $"{this} has read other bytes than its version has"
         );
-        if (refusal is not null || Film.Chances.Chance(0.4))
+        if (refusal is not null || Simulation.Chances.Chance(0.4))
             await EndAsync();
     }
 
@@ -98,8 +98,8 @@ internal sealed class ReadingClient(OpenFilesFilm film, Redirect redirect, strin
     private void CheckResult(string deed, TransferRefusal? refusal)
     {
         Note(deed, refusal);
-        var isCurrent = Film.Model.Files.Values.Any(file => file.Version == Capability.Open);
-        var isCalm = _wasCalm && _troubles == Film.FaultCount;
+        var isCurrent = Simulation.Model.Files.Values.Any(file => file.Version == Capability.Open);
+        var isCalm = _wasCalm && _troubles == Simulation.FaultCount;
         Assert.False(refusal is not null && isCurrent && isCalm, $"{this} is refused though nothing fails");
     }
 }

@@ -7,16 +7,16 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Tests.Support.Files;
 
 /// <summary>Uploads a whole file sequentially. Some uploads declare a wrong size or checksum.</summary>
-internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, string name)
-    : SimClient(film, redirect, name)
+internal sealed class UploadingClient(OpenFilesRun simulation, Redirect redirect, string name)
+    : SimClient(simulation, redirect, name)
 {
     private readonly ModelWriter _writer = new(name);
-    private readonly bool _lies = film.Chances.Chance(0.1);
+    private readonly bool _lies = simulation.Chances.Chance(0.1);
     private FileWriter _file = null!;
 
     public override async Task OpenAsync()
     {
-        var lie = Film.Chances.Chance(0.5)
+        var lie = Simulation.Chances.Chance(0.5)
             ? new UploadChecks(3_000_001, [])
             : new UploadChecks(null, [new Checksum(ChecksumType.Adler32, "ffffffff")]);
         var admission = Process.Server.Admit(Text, CapabilityOperation.Write, null).Value!;
@@ -33,12 +33,12 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
 
     public override async Task StepAsync()
     {
-        if (Film.Chances.Chance(0.4))
+        if (Simulation.Chances.Chance(0.4))
         {
             await EndAsync();
             return;
         }
-        var change = new FileChange((int)_file.Length, Film.SomeBytes());
+        var change = new FileChange((int)_file.Length, Simulation.SomeBytes());
         var refusal = await _file.WriteAsync(change.At, new ReadOnlySequence<byte>(change.Bytes!.Value), default);
         Note($"{change}", refusal);
         if (refusal is null)
@@ -50,7 +50,7 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
     public override async Task EndAsync()
     {
         if (!_lies)
-            Film.Model.Expect(Capability.Open, _writer);
+            Simulation.Model.Expect(Capability.Open, _writer);
         var (_, refusal) = await _file.CloseAsync(default);
         Note("closes", refusal);
         Assert.True(refusal is not null || _writer.File is not null, $"{this} is told of a commit that is none");
@@ -65,8 +65,8 @@ internal sealed class UploadingClient(OpenFilesFilm film, Redirect redirect, str
 }
 
 /// <summary>Updates a file in place without a draft. Continues after an error, as careless programs do.</summary>
-internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, string name)
-    : SimClient(film, redirect, name)
+internal sealed class UpdatingClient(OpenFilesRun simulation, Redirect redirect, string name)
+    : SimClient(simulation, redirect, name)
 {
     private readonly ModelWriter _writer = new(name);
     private FileUpdater _file = null!;
@@ -82,9 +82,9 @@ internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, stri
     }
 
     public override Task StepAsync() =>
-        Film.Chances.Below(100) switch
+        Simulation.Chances.Below(100) switch
         {
-            < 55 => ChangeAsync(Film.SomeChange()),
+            < 55 => ChangeAsync(Simulation.SomeChange()),
             < 75 => CommitAsync("syncs", () => _file.SyncAsync(default)),
             < 95 => EndAsync(),
             _ => LetGoAsync(),
@@ -111,7 +111,7 @@ internal sealed class UpdatingClient(OpenFilesFilm film, Redirect redirect, stri
     private async Task CommitAsync(string deed, Func<Task<TransferRefusal?>> commit)
     {
         if (_failure is null)
-            Film.Model.Expect(_writer.Next ?? Capability.Open, _writer);
+            Simulation.Model.Expect(_writer.Next ?? Capability.Open, _writer);
         var refusal = await commit();
         CheckResult(deed, refusal);
         if (refusal is not null)

@@ -46,7 +46,7 @@ internal static class LeaderLoss
     private static List<TimeSpan> MeasureGroup(ulong seed, RaftSettings settings, bool asked)
     {
         // Keep the log short, because the simulated disk scans all of it.
-        var film = new RaftScenario(
+        var scenario = new RaftScenario(
             seed,
             FaultProfile.Users,
             Voters: 3,
@@ -58,7 +58,7 @@ internal static class LeaderLoss
             },
             Late: 0
         );
-        var world = new World(film, new Rules());
+        var world = new World(scenario, new Rules());
         world.Clients.Start(TimeSpan.MaxValue);
         var times = new List<TimeSpan>();
         var leader = Await(world);

@@ -32,15 +32,15 @@ internal static class RaftScenarios
                     all.Stop();
                 if (all.IsStopped)
                     return;
-                var film = (of ?? RaftScenario.Of)(seed);
+                var scenario = (of ?? RaftScenario.Of)(seed);
                 try
                 {
-                    film.Run(rules?.Invoke());
+                    scenario.Run(rules?.Invoke());
                     done?.Invoke(Interlocked.Increment(ref shown));
                 }
                 catch (Exception e)
                 {
-                    Interlocked.CompareExchange(ref first, new Failure(film, e), null);
+                    Interlocked.CompareExchange(ref first, new Failure(scenario, e), null);
                     all.Stop();
                 }
             }

@@ -5,19 +5,19 @@ namespace Eos.Tests.Support.Raft;
 /// <summary>A single-threaded simulation of a Raft group, with virtual time, network, disks and clocks.</summary>
 internal sealed class World
 {
-    public World(RaftScenario film, Rules rules)
+    public World(RaftScenario scenario, Rules rules)
     {
-        Scenario = film;
+        Scenario = scenario;
         Rules = rules;
-        Settings = film.Settings;
-        Random = new SimRandom(film.Seed);
+        Settings = scenario.Settings;
+        Random = new SimRandom(scenario.Seed);
         Safety = new Safety(this);
-        Clients = film.Users?.Invoke(this) ?? new Clients(this);
+        Clients = scenario.Users?.Invoke(this) ?? new Clients(this);
         Net = new Net(this);
         Nemesis = new Nemesis(this);
         var ids = Enumerable.Range(1, RaftScenario.Members).Select(i => new MemberId("m" + i)).ToList();
         foreach (var id in ids)
-            Members.Add(new SimMember(this, id, film.Founders(ids), (Random.Unit() - 0.5) * 2 * film.Drift));
+            Members.Add(new SimMember(this, id, scenario.Founders(ids), (Random.Unit() - 0.5) * 2 * scenario.Drift));
     }
 
     public RaftScenario Scenario { get; }

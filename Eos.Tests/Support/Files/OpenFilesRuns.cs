@@ -4,12 +4,12 @@ using Eos.Tests.Support.Raft;
 namespace Eos.Tests.Support.Files;
 
 /// <summary><c>./eos chaos --sim --files</c>: runs the open files simulation on all processors.</summary>
-internal static class FileFilms
+internal static class OpenFilesRuns
 {
     private const int MaxViolations = 20;
 
     /// <summary>Runs a range of seeds and prints those that fail. For a single seed, prints the whole trace.</summary>
-    public static int Show(ulong first, ulong last, TimeSpan time)
+    public static int Execute(ulong first, ulong last, TimeSpan time)
     {
         var end = DateTime.UtcNow + time;
         var shown = 0L;
@@ -25,7 +25,7 @@ internal static class FileFilms
             {
                 try
                 {
-                    foreach (var kind in OpenFilesFilm.Show(seed).World.Work)
+                    foreach (var kind in OpenFilesRun.Execute(seed).World.Work)
                         work.AddOrUpdate(kind, 1, (_, count) => count + 1);
                 }
                 catch (Violation violation)

@@ -12,7 +12,7 @@ namespace Eos.Tests.Support.Files;
 /// concurrently, while disks, links and servers fail. <see cref="FileModel"/> is checked after each step. Even seeds
 /// run all services, and multiples of four use two groups.
 /// </summary>
-internal sealed class OpenFilesFilm
+internal sealed class OpenFilesRun
 {
     private const int Steps = 120;
     private const int Block = BlockTable.UsualBlockSize;
@@ -28,7 +28,7 @@ internal sealed class OpenFilesFilm
     private readonly int _blocks;
     private int _step;
 
-    private OpenFilesFilm(ulong seed, Func<object, object> tamper)
+    private OpenFilesRun(ulong seed, Func<object, object> tamper)
     {
         Chances = new SimRandom(seed);
         World = new SimServers(Chances, SimNode.GroupSize * (seed % 4 == 0 ? 2 : 1), hasServices: seed % 2 == 0)
@@ -59,19 +59,19 @@ internal sealed class OpenFilesFilm
 
     /// <param name="tamper">See <see cref="SimServers.Tamper"/>.</param>
     /// <exception cref="Violation">A check failed. The message has the seed, the step and the trace.</exception>
-    public static OpenFilesFilm Show(ulong seed, Func<object, object>? tamper = null)
+    public static OpenFilesRun Execute(ulong seed, Func<object, object>? tamper = null)
     {
-        var film = new OpenFilesFilm(seed, tamper ?? (message => message));
+        var simulation = new OpenFilesRun(seed, tamper ?? (message => message));
         try
         {
-            film.World.Loop.Run(film.RunAsync);
-            return film;
+            simulation.World.Loop.Run(simulation.RunAsync);
+            return simulation;
         }
         catch (Exception fault)
         {
-            var story = string.Join('\n', film.World.TraceLines);
+            var story = string.Join('\n', simulation.World.TraceLines);
             var what = fault is Xunit.Sdk.XunitException ? fault.Message : fault.ToString();
-            throw new Violation($"seed {seed}, step {film._step}: {what}\n{story}");
+            throw new Violation($"seed {seed}, step {simulation._step}: {what}\n{story}");
         }
     }
 
