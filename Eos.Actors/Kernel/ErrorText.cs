@@ -91,6 +91,8 @@ internal static class ErrorText
             OverflowException => "a number is out of range",
             ArgumentException => "a value is not valid",
             _ when error.Source!.StartsWith("BouncyCastle", StringComparison.Ordinal) => "the key or data is damaged",
+            // The AWS SDK reports client errors, such as missing credentials, only as text.
+            _ when error.Source!.StartsWith("AWSSDK", StringComparison.Ordinal) => error.Message,
             _ => InternalError(error),
         };
 

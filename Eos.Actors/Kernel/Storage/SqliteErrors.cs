@@ -10,7 +10,6 @@ internal static class SqliteErrors
     public static string? Describe(int code) =>
         (code & 0xff) switch
         {
-            _ when code == ChecksumVfs.ChecksumMismatch => "a page does not match its checksum",
             _ when code == raw.SQLITE_IOERR_SHORT_READ => "the database is truncated",
             raw.SQLITE_BUSY or raw.SQLITE_LOCKED => "the database is locked by another process or connection",
             raw.SQLITE_FULL => "the disk is full",
