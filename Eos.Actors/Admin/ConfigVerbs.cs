@@ -166,7 +166,7 @@ internal static class ConfigVerbs
                     ConfigText.Write(now),
                     f.Now
                 ),
-            "success: the configuration has been reset; the former one is among the backups"
+            "success: the configuration has been reset; the previous one was saved as a backup"
         );
 
     private static AdminVerdict ChangeLog(AdminFacts f)

@@ -72,7 +72,7 @@ internal static class NsVerbs
             return Refuse(Errno.Invalid, "ns cache set -d takes a number from 16 to 100000000");
         return Broadcast(
             new UpkeepProtocol.Remember(max),
-            $"success: gateways cache at most {max} directories, until they restart,"
+            $"success: limited the gateway cache to {max} directories until the next restart"
         );
     }
 

@@ -46,12 +46,14 @@ internal sealed class QdbMemberCommands(NodeNames names, GroupMembers members)
         )
             throw new EosException(Errno.Invalid, $"'{member}' is not a valid host:port");
         if (now.Voters.Contains(member))
-            return $"{member} votes already";
+            return $"{member} is already a voter";
         if (!staysObserver)
             await members.NominateAsync(member.Value);
         else if (!now.Knows(member))
             await members.ChangeAsync(Change.AddObserver, member);
-        return staysObserver ? $"{member} is an observer" : $"{member} is added, and votes when that helps";
+        return staysObserver
+            ? $"{member} is an observer"
+            : $"added {member}; it becomes a voter when that gives an odd number of voters, up to eos.qdb.voters";
     }
 
     private async Task<string> ChangeAsync(string verb, MemberId member, MemberStatus status)
@@ -66,9 +68,9 @@ internal sealed class QdbMemberCommands(NodeNames names, GroupMembers members)
             throw new EosException(Errno.Busy, $"{member} is the leader: run 'eos qdb lead' with another member first");
         var (change, isDue, text) = verb switch
         {
-            "promote" => (Change.Promote, !now.Voters.Contains(member), "votes"),
+            "promote" => (Change.Promote, !now.Voters.Contains(member), "is a voter"),
             "demote" => (Change.Demote, now.Voters.Contains(member), "is an observer"),
-            _ => (Change.Remove, true, "is no member any more"),
+            _ => (Change.Remove, true, "is no longer a member"),
         };
         if (change != Change.Promote)
             await members.WithdrawAsync(member.Value);
@@ -87,7 +89,7 @@ internal sealed class QdbMemberCommands(NodeNames names, GroupMembers members)
         for (var looks = 0; looks < MaxLeaderPolls; looks++)
         {
             if (await members.DescribeAsync() is { Leadership.Serves: true })
-                return Success($"{names.Self.Address} leads");
+                return Success($"{names.Self.Address} is the leader");
             await timer.WaitForNextTickAsync();
         }
         throw new EosException(

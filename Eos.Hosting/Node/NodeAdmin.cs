@@ -208,9 +208,9 @@ internal sealed class NodeAdmin
             lines.AddRange((await root.AdministerAsync("fs", "retire", [$"{fs.Id}"], [new("dead", "")], _ended)).Lines);
         await Backups.DeleteStatusAsync(_rows, node);
         await root.AdministerAsync("node", "forget", [node.Address], null, _ended);
-        var done = $"success: {node.Name} is given up.";
+        var done = $"success: {node.Name} has been removed from the instance.";
         return AcceptsJoins
-            ? await TokenAsync([.. lines, $"{done} Its successor joins by 'eos server --join' with this token:"])
+            ? await TokenAsync([.. lines, $"{done} To add its replacement, run 'eos server --join' with this token:"])
             : new Answer(Self.Address, [], [.. lines, done]);
     }
 

@@ -43,7 +43,7 @@ internal sealed class FsCloneOperation(
                 : $"error: {queued.File.Path}: the master did not respond"
         );
         if (isLast && isQueued && (jobs.Count > 0 || Request.From != 0))
-            Lines.Add("info: 'eos service queue clone' lists the jobs until they have ended");
+            Lines.Add("info: 'eos service queue clone' lists the unfinished jobs");
     }
 }
 
@@ -196,7 +196,7 @@ internal sealed class FsResyncOperation(
         if (bad.Count > 0)
             Lines.Add($"info: missing or wrong on fs={Fs}: {bad.Count}; {await QueueRepairsAsync(bad)}");
         if (results.Count(result => !result.IsDone) is > 0 and var unknown)
-            Lines.Add($"info: without a result from fs={Fs}: {unknown}; repeat the command to be sure");
+            Lines.Add($"info: fs={Fs} returned no result for {unknown} file(s); run the command again");
     }
 
     /// <summary>Queues repair jobs, and returns a message that says how the files will be repaired.</summary>
@@ -204,7 +204,7 @@ internal sealed class FsResyncOperation(
     {
         var change = new RunnerProtocol.ChangeJobs(RunnerProtocol.Repair, [.. files.Select(RepairOf)], []);
         return await RunnerProtocol.SendAsync(Context, change, Facts.Settings.NodePatience)
-            ? "'eos service queue repair' lists the jobs until they have ended"
+            ? "'eos service queue repair' lists the unfinished jobs"
             : "the filesystem tries to repair them";
     }
 }

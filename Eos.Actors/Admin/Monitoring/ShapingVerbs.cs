@@ -72,7 +72,7 @@ internal static class ShapingVerbs
             revision = revision.And(IoConfiguration.Section, $"{IoConfiguration.Shaping}.{option}", value);
         }
 
-        return Change(_ => revision, "success: changed the configuration of shaping");
+        return Change(_ => revision, "success: changed the shaping configuration");
     }
 
     private static string? UnsupportedReason(string option) =>

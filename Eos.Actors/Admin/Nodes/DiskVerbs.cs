@@ -30,7 +30,7 @@ internal static class DiskVerbs
         var status = isOnline && !f.Has("dead") ? "drain" : "draindead";
         return Change(
             _ => FsKeys.Set(fs, FsConfiguration.StatusKey, status).With(id, DrainStatus.RetiresKey, 1),
-            $"success: filesystem {id} is set to {status}, and is removed when its files are elsewhere"
+            $"success: filesystem {id} is set to {status} and will be removed once its files have been moved"
         );
     }
 

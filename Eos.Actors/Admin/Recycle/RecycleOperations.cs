@@ -281,7 +281,7 @@ internal sealed class RecycleProjectOperation(AdminFacts admin, OperationFacts f
         return new Report(
             Op,
             [AdminRecord.Empty.Add("path", path.ToString()).Add("recycleid", id)],
-            [$"success: recycle project {id} of {path} has the bin {bin}"]
+            [$"success: recycle project {id} of {path} uses the bin {bin}"]
         );
     }
 

@@ -121,7 +121,7 @@ internal static class RestartVerbs
         var forgotten = RevisionOf(RosterState.Forget(info), $"forget node {info.Name} ({info.Address})");
         return new Amend(
             forgotten.And(NodeDrain.Section, info.Address, null),
-            Say($"success: no command waits for {info.Name} any more")
+            Say($"success: commands no longer wait for {info.Name}")
         );
     }
 }

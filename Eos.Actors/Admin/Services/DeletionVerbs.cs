@@ -52,8 +52,8 @@ internal static class DeletionVerbs
             return Refuse(Errno.TryAgain, "the node is still starting; try again in a moment");
 
         var text = FindDisagreement(pause) is { } clocks
-            ? $"success: automatic deletion is released, but nothing expires while {clocks}"
-            : "success: automatic deletion is released";
+            ? $"success: automatic deletion has resumed, but nothing expires while {clocks}"
+            : "success: automatic deletion has resumed";
         return Look(DeletionRows.Prefix, rows => Change(_ => DeletionRows.Release(rows, pause.Restores), text));
     }
 

@@ -121,6 +121,6 @@ internal sealed class ReleaseOperation(AdminFacts admin, string[] services, Oper
                 return new Unknown(Op, "the master did not respond");
         }
 
-        return new Report(Op, [], [$"success: gave up the running jobs of {string.Join(", ", services)}"]);
+        return new Report(Op, [], [$"success: canceled the running jobs of {string.Join(", ", services)}"]);
     }
 }

@@ -44,7 +44,7 @@ internal static class ServiceVerbs
             return Refuse(Errno.Invalid, $"'{setting}' is not of the form KEY=VALUE");
         if (ServiceKeys.Check(service, key, value) is { } bad)
             return Refuse(bad.Why, bad.Text);
-        return Change(now => ServiceKeys.Set(now, service, key, value), $"success: {service} has {key}={value}");
+        return Change(now => ServiceKeys.Set(now, service, key, value), $"success: set {key}={value} for {service}");
     }
 
     public static AdminRecord RecordOf(JobNote note, string type) =>

@@ -145,7 +145,7 @@ public sealed class GrabVersionOperation(
         var ((_, kept), end) = await LookAtAsync(versions.Child(version), Op);
         if (end is not null)
             return end;
-        var report = new Report(Op, [], [$"success: version {version} is {path} now"]);
+        var report = new Report(Op, [], [$"success: restored version {version} as {path}"]);
         if (kept.Earlier is DirectoryProtocol.Done)
             return report;
         if (kept.Entry is not FileEntry file)

@@ -194,7 +194,7 @@ internal static class RecycleCommand
                         session.Client.ChangeAttributesOfTreeAsync(other, [], Attribute, take: take, cancel: cancel)
                     );
                     if (code == 0)
-                        session.Out.WriteLine($"success: what is removed below {other} is removed");
+                        session.Out.WriteLine($"success: deletions below {other} no longer go to the recycle bin");
                 }
                 return code;
             }

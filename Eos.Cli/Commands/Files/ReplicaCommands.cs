@@ -273,7 +273,7 @@ internal static class ReplicaCommands
         foreach (var line in Lines(work))
             session.Out.WriteLine(line);
         foreach (var job in work.Select(one => one.Job).OfType<string>().Distinct())
-            session.Out.WriteLine($"info: not done yet; 'eos service queue {job}' lists the job until it has ended");
+            session.Out.WriteLine($"info: not done yet; 'eos service queue {job}' lists the job until it finishes");
         foreach (var one in work.Where(one => one.Unfinished is not null))
             session.Out.WriteLine($"info: not done on fsid={one.Fs}: {one.Unfinished}");
     }

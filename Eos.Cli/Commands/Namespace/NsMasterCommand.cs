@@ -37,8 +37,8 @@ internal static class NsMasterCommand
                     var moved = await session.Client.MoveMasterAsync(to, cancel);
                     session.Out.WriteLine(
                         moved.WasThere
-                            ? $"success: {to} is the master already"
-                            : $"success: the master has stepped down, {to} is master now"
+                            ? $"success: {to} is already the master"
+                            : $"success: the master has stepped down; {to} is now the master"
                     );
                 }
                 else if (parsed.GetValue(clear))

@@ -33,7 +33,7 @@ internal static class TreeCommand
             async (parsed, cancel) =>
             {
                 var path = await AddAsync(session, parsed.GetValue(directory)!, cancel);
-                Reports.WriteLines(session.Out, [$"success: {path} is a tree with a feed"]);
+                Reports.WriteLines(session.Out, [$"success: {path} now has a change feed"]);
                 return 0;
             }
         );

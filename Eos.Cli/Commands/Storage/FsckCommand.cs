@@ -188,7 +188,7 @@ internal static class FsckCommand
                     .CountAsync(cancel);
                 session.Out.WriteLine($"success: scheduled the deletion of {count} orphans");
                 if (count > 0)
-                    session.Out.WriteLine("info: 'eos service queue fsck' lists the jobs until they have ended");
+                    session.Out.WriteLine("info: 'eos service queue fsck' lists the unfinished jobs");
                 return 0;
             }
         );

@@ -61,7 +61,7 @@ internal static class ConsoleLogins
         var user = await accounts.CheckPasswordAsync(http, status.Records[0]["user"]!, call["password"]);
         user = await accounts.ChangePasswordAsync(http, user, call["replacement"]);
         http.Response.Cookies.Append(Cookie, await accounts.BeginSessionAsync(http, user), OptionsOf(http));
-        await call.SendMessageAsync("success: the password is changed, and your other logins have ended");
+        await call.SendMessageAsync("success: changed the password and logged out your other sessions");
     }
 
     /// <summary>Handles the start and the callback of a single sign-on. Errors are shown on the start page.</summary>

@@ -178,7 +178,7 @@ public sealed class EmbeddedNodeTests : IDisposable
             "hello",
             await ReadTextAsync(four.Files.WithoutTimeout(), "/eos/dev/file").WaitAsync(3 * Eventually.Timeout)
         );
-        Assert.EndsWith("one is given up.", await RunAsync(four.Files, "node replace one"));
+        Assert.EndsWith("one has been removed from the instance.", await RunAsync(four.Files, "node replace one"));
         await Eventually.Is(
             () => RunAsync(four.Files, "qdb ls -m"),
             members => Regex.Count(members, "role=(voter|leader)") == 3 && !members.Contains("name=one"),

@@ -49,7 +49,7 @@ public sealed class WaitingCommandTests(ServiceInstance instance) : ServiceTest(
         File.Delete(lost);
 
         Assert.EndsWith(
-            $"info: missing or wrong on fs={fs}: 1; 'eos service queue repair' lists the jobs until they have ended\n",
+            $"info: missing or wrong on fs={fs}: 1; 'eos service queue repair' lists the unfinished jobs\n",
             await MustAsync($"fs boot {fs} --syncmgm")
         );
         await Eventually.True(() => File.Exists(lost), "the replica is made again");

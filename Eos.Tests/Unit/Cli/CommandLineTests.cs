@@ -261,9 +261,9 @@ public partial class CommandLineTests
         Assert.Equal("success: cleaned the master log\n", run.Output);
         Assert.Equal(22, await run.Line("ns", "master", "node2", "--disable"));
         Assert.Equal(0, await run.Line("ns", "master", "node2"));
-        Assert.Equal("success: the master has stepped down, node2 is master now\n", run.Output);
+        Assert.Equal("success: the master has stepped down; node2 is now the master\n", run.Output);
         Assert.Equal(0, await run.Line("ns", "master", "node1"));
-        Assert.Equal("success: node1 is the master already\n", run.Output);
+        Assert.Equal("success: node1 is already the master\n", run.Output);
         Assert.Equal(0, await run.Line("ns", "stat", "-m"));
         Assert.StartsWith("uid=all gid=all ns.total.files=", run.Output);
         Assert.EndsWith(

@@ -58,7 +58,7 @@ public sealed class FsAdminCommandTests
         };
         Assert.Equal(
             "success: scheduled replication from source fs=1 => target fs=2 path=/eos/dev/a\n"
-                + "info: 'eos service queue clone' lists the jobs until they have ended",
+                + "info: 'eos service queue clone' lists the unfinished jobs",
             Lines("fs clone 1 2")
         );
         var job = Assert.Single(queued);
