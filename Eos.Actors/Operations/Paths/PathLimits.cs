@@ -56,6 +56,7 @@ public sealed class PathLimits(VirtualIdentity who, int publicAccessLevel)
             DirectoryProtocol.Lookup x => Look(directory.Child(x.Name)),
             DirectoryProtocol.MakeChild x => ChangeDirectory(directory.Child(x.Name)),
             DirectoryProtocol.RemoveFile x => RemoveFile(directory.Child(x.Name)),
+            KeyCommands.AlterKey { Change.Action: KeyAction.Remove } x => RemoveFile(directory.Child(x.Name)),
             DirectoryProtocol.IFileCommand x => ChangeFile(directory.Child(x.Name)),
             _ => Open(directory),
         };
