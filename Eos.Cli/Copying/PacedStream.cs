@@ -5,6 +5,9 @@ namespace Eos.Cli.Copying;
 /// <summary>A one-way stream wrapper that limits the transfer rate. It is seekable if the inner stream is.</summary>
 internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
 {
+    /// <summary>The max number of bytes per read, which bounds the wait that follows it.</summary>
+    public int MaxRead { get; init; } = int.MaxValue;
+
     public override bool CanRead => inner.CanRead;
     public override bool CanWrite => inner.CanWrite;
     public override bool CanSeek => inner.CanSeek;
@@ -18,7 +21,7 @@ internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var read = await inner.ReadAsync(buffer, cancellationToken);
+        var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MaxRead)], cancellationToken);
         await pacer.WentAsync(read, cancellationToken);
         return read;
     }

@@ -12,13 +12,15 @@ internal sealed class CheckedStream(
     long length,
     Func<long, Memory<byte>, CancellationToken, ValueTask<int>> read,
     Action close
-) : Stream, IObjectStream
+) : Stream
 {
     private ChecksumStream? _sum;
     private long _position;
+    private bool _hasEnded;
     private bool _isClosed;
 
-    public ImmutableSortedDictionary<string, string> Attributes { get; init; } = Gateway.GatewayProtocol.NoOptions;
+    /// <inheritdoc cref="SyncEntry.ObjectMetadata"/>
+    public ImmutableSortedDictionary<string, string> Metadata { get; init; } = Gateway.GatewayProtocol.NoOptions;
 
     /// <summary>The checksum that the server reported.</summary>
     public Checksum Expected { get; init; } = Checksum.None;
@@ -43,10 +45,10 @@ internal sealed class CheckedStream(
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         var wanted = buffer[..(int)Math.Min(buffer.Length, length - _position)];
-        if (wanted.IsEmpty)
+        if (buffer.IsEmpty || _hasEnded)
             return 0;
-        var count = await read(_position, wanted, cancellationToken);
-        if (count == 0)
+        var count = length == 0 ? 0 : await read(_position, wanted, cancellationToken);
+        if (count == 0 && length > 0)
             throw new EosException(
                 Errno.TryAgain,
                 $"{path}: unexpected end of file after {_position} of {length} bytes"
@@ -55,6 +57,7 @@ internal sealed class CheckedStream(
             (_sum ??= ChecksumStream.Create(Expected.Type)).Append(wanted.Span[..count]);
         if ((_position += count) < length)
             return count;
+        _hasEnded = true;
         await BeforeEnd();
         return _sum is null || _sum.FinishValue() == Expected
             ? count
@@ -87,6 +90,9 @@ internal sealed class CheckedStream(
         base.Dispose(disposing);
     }
 }
+
+/// <summary>Signals that a download can be verified only by reading the file once more.</summary>
+internal sealed class UnverifiedException(string path) : EosException(Errno.TryAgain, $"{path}: could not be verified");
 
 /// <summary>Creates entries with a default owner and mode, for sources that have neither.</summary>
 internal sealed record DefaultEntryFactory(Api.Owner Owner, bool ArePublic)

@@ -9,31 +9,28 @@ namespace Eos.Cli.Sync;
 
 /// <summary>A directory in Eos, used as the source or target of a sync.</summary>
 /// <param name="self">The directory's own entry, or null for the parent of the synced tree.</param>
-internal sealed class EosDirectory(EosClient client, string path, Owner? creator, SyncEntry? self = null)
-    : ISyncDirectory
+internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = null) : ISyncDirectory
 {
     /// <summary>The prefix that replaces <c>user.</c> in attributes that would otherwise take effect in Eos.</summary>
     private const string ImportedPrefix = "user.imported.";
 
     private const uint ModeMask = 0x3ff,
-        OwnerOnly = 0x1c0,
-        GroupAndOthers = 0x3f,
-        GroupRead = 0x20,
-        OthersRead = 0x4;
+        Readers = 0x24;
 
-    private static readonly string[] AclKeys = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
+    private readonly EosClient _client = tree.Client;
 
-    public Owner? Creator => creator;
+    public Owner? Creator => tree.Creator;
 
     public string PathOf(string name) => name.Length == 0 ? path : RemotePath.Join(path, name);
 
+    /// <summary>Lists the visible entries and the S3 keys with escaped names, but no versions or uploads.</summary>
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
         var entries = new List<SyncEntry>();
         await foreach (
-            var page in client
+            var page in _client
                 .ListAsync(path, detailed: true, cancel)
-                .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
+                .Where(entry => EntryRoles.OfName(entry.Name).HasKey())
                 .Chunk(32)
         )
             entries.AddRange(await Task.WhenAll(page.Select(entry => DescribeAsync(entry, cancel))));
@@ -41,7 +38,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
     }
 
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) =>
-        await client.AskAsync<IFinal>(
+        await _client.AskAsync<IFinal>(
             head => new MountProtocol.Look(head, PathOf(name), default),
             cancel,
             Errno.NoEntry
@@ -51,13 +48,18 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             : null;
 
     public ISyncDirectory Open(SyncEntry directory) =>
-        new EosDirectory(client, PathOf(directory.Name), creator, directory);
+        path == tree.Buckets
+            ? new BucketDirectory(tree, PathOf(directory), directory, "", OpenFolder(directory), directory)
+            : OpenFolder(directory);
+
+    /// <summary>Opens a subdirectory as files, even if it is a bucket.</summary>
+    public EosDirectory OpenFolder(SyncEntry directory) => new(tree, PathOf(directory), directory);
 
     public async Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel)
     {
-        var bytes = file.Size == 0 ? Stream.Null : await client.OpenReadAsync(PathOf(file.Name), cancel);
+        var bytes = file.Size == 0 ? Stream.Null : await _client.OpenReadAsync(PathOf(file), cancel);
         if (
-            await DescribeAsync(file.Name, cancel) is { } now
+            await DescribeAsync(file.StoredName ?? file.Name, cancel) is { } now
             && (now.Size, now.Modified, now.Checksum) == (file.Size, file.Modified, file.Checksum)
         )
             return bytes;
@@ -66,56 +68,67 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         throw new EosException(Errno.TryAgain, $"{PathOf(file.Name)}: has changed while it was copied");
     }
 
-    /// <summary>Returns the properties to store. A directory with EOS permissions keeps its owner and mode.</summary>
     public SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing) =>
         wanted.Kind switch
         {
-            LocalKind.Directory when existing is { HasPosixRules: false } => existing with
+            LocalKind.Directory when existing is { KeepsPermissions: true } => existing with
             {
-                Modified = wanted.Modified,
+                Modified =
+                    path != tree.Buckets && (Creator ?? existing.Owner).Uid == existing.Owner.Uid
+                        ? wanted.Modified
+                        : existing.Modified,
             },
             LocalKind.File => wanted with { HasPosixRules = FileImport.NeedsOwnMode(wanted.Mode, wanted.Attributes) },
             _ => wanted,
         };
 
+    /// <summary>Checks the rules that apply beside an entry's mode, unless only its owner can use it.</summary>
     public string? FindWidening(SyncEntry entry)
     {
-        const uint readers = GroupRead | OthersRead;
-        var (isDirectory, allowed) = (entry.Kind == LocalKind.Directory, entry.Mode & readers);
-        if (
-            self is null
-            || entry.HasDefaultOwnership
-            || (!isDirectory && (entry.Kind != LocalKind.File || (entry.Mode & GroupAndOthers) == 0))
-        )
+        var isOpenFile = entry.Kind == LocalKind.File && (entry.Mode & SyncAccess.GroupAndOthers) != 0;
+        if (self is null || entry.HasDefaultOwnership || !(isOpenFile || entry.IsDirectory))
             return null;
-        if (self.HasOtherReaders && (allowed != readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey)))
+        if (
+            self.HasOtherReaders
+            && ((entry.Mode & Readers) != Readers || entry.Attributes.ContainsKey(PosixAcl.AccessKey))
+        )
             return $"the ACL of {path} would let other users read it";
-        var ignoresMode = isDirectory || !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
-        return !self.HasPosixRules && ignoresMode && (self.Mode & readers & ~allowed) > 0
+        var ignoresMode = isOpenFile && !self.HasPosixRules && !FileImport.NeedsOwnMode(entry.Mode, entry.Attributes);
+        return ignoresMode && (self.Mode & Readers & ~entry.Mode) != 0
             ? $"the mode of {path} would let other users read it"
             : null;
     }
 
-    public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
+    public async Task<bool> IsReadableAsync(SyncEntry entry, CancellationToken cancel)
     {
-        var at = PathOf(file.Name);
-        if (!EntryRoles.OfName(file.Name).IsListed()) // An upload would accept some reserved names and hide the file.
-            throw new EosException(Errno.Invalid, $"{at}: skipped because its name is reserved");
+        if (entry.Size == 0 || entry.IsOnlyOnTape)
+            return true;
 
-        var ofObject = (bytes as IObjectStream)?.Attributes ?? NoOptions;
-        var options = new PutOptions(file.Size)
+        var found = await _client.InfoAsync(PathOf(entry), cancel);
+        if (found is FileInformation { File.IsHardLink: true })
+            found = await _client.InfoAsync(await EosTree.FindRealPathAsync(_client, PathOf(entry), cancel), cancel);
+        return found is FileInformation file && file.GoodCopies >= file.File.Content.Layout.Needed;
+    }
+
+    /// <summary>Returns the options of an upload that stores a file with its properties.</summary>
+    public PutOptions OptionsFor(SyncEntry file) =>
+        new(file.Size)
         {
             Import = new FileImport(
-                creator is null ? file.Owner : null,
+                Creator is null ? file.Owner : null,
                 file.Mode,
                 file.Modified,
                 ToStored(file.Attributes)
-                    .SetItems(ofObject.Where(one => creator is null || one.Key != ObjectAttributes.ETag))
+                    .SetItems(file.ObjectMetadata.Where(one => Creator is null || one.Key != ObjectAttributes.ETag))
             ),
         };
+
+    public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
+    {
+        var (at, options) = (PathOfNew(file), OptionsFor(file));
         if (file.Size is 0 or > SmallBytes)
         {
-            await client.PutAsync(at, bytes, options, cancel: cancel);
+            await _client.PutAsync(at, bytes, options, cancel: cancel);
             return;
         }
 
@@ -124,27 +137,36 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         try
         {
             if (
-                await client.AskAsync<IFinal>(head => options.ToRequest(head, at) with { Bytes = all }, cancel)
+                await _client.AskAsync<IFinal>(head => options.ToRequest(head, at) with { Bytes = all }, cancel)
                 is Redirect elsewhere
             )
-                await client.DataPorts.PutAsync(elsewhere, new MemoryStream(all), file.Size, null, cancel);
+                await _client.DataPorts.PutAsync(elsewhere, new MemoryStream(all), file.Size, null, cancel);
         }
         catch (Exception failure)
             when (failure is TransferFault or EosException { Why: Errno.TryAgain or Errno.InputOutput or Errno.NoSpace }
             )
         {
             // This call tries other data servers.
-            await client.PutAsync(at, new MemoryStream(all), options, cancel: cancel);
+            await _client.PutAsync(at, new MemoryStream(all), options, cancel: cancel);
         }
     }
 
     public async Task CreateAsync(SyncEntry entry, CancellationToken cancel)
     {
-        var at = PathOf(entry.Name);
+        var at = PathOfNew(entry);
+        if (entry.IsDirectory && path == tree.Buckets)
+        {
+            await BucketDirectory.CreateBucketAsync(tree, at, entry, cancel);
+            return;
+        }
+
         IRequest Request(Head head) =>
             entry.Kind switch
             {
-                LocalKind.Directory => new MakeDirectory(head, at, Parents: false, OwnerOnly) { IsPosix = true },
+                LocalKind.Directory => new MakeDirectory(head, at, Parents: false, SyncEntry.UnfinishedMode)
+                {
+                    IsPosix = true,
+                },
                 LocalKind.Link => new MakeLink(head, at, entry.Target, Replace: false) { IsLiteral = true },
                 _ => new TouchFile(head, at, Placed: true, Truncate: false)
                 {
@@ -153,18 +175,18 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 },
             };
 
-        await client.AskAsync<IFinal>(Request, cancel);
+        await _client.AskAsync<IFinal>(Request, cancel);
     }
 
     public Task LinkAsync(string name, string first, CancellationToken cancel) =>
-        client.AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, first, PathOf(name)), cancel);
+        _client.AskAsync<Done>(head => new MountProtocol.MakeHardLink(head, first, PathOf(name)), cancel);
 
     public async Task SetAsync(SyncEntry wanted, SyncEntry existing, CancellationToken cancel)
     {
-        var at = PathOf(wanted.Name);
+        var at = PathOf(existing);
         var (attributes, before) = (ToStored(wanted.Attributes), ToStored(existing.Attributes));
         if (wanted.Owner != existing.Owner)
-            await client.ChangeOwnerAsync(
+            await _client.ChangeOwnerAsync(
                 at,
                 $"{wanted.Owner.Uid}",
                 $"{wanted.Owner.Gid}",
@@ -172,14 +194,14 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 cancel
             );
         foreach (var key in before.Keys.Except(attributes.Keys))
-            await client.RemoveAttributeAsync(at, key, cancel);
+            await _client.RemoveAttributeAsync(at, key, cancel);
         if (attributes.Except(before).ToList() is [_, ..] changed)
-            await client.SetAttributesAsync(at, changed, cancel: cancel);
+            await _client.SetAttributesAsync(at, changed, cancel: cancel);
         if (
             wanted.Kind != LocalKind.Link
             && (wanted.Mode != existing.Mode || (wanted.Owner != existing.Owner && wanted.Mode > ModeMask))
         )
-            await client.AskAsync<Done>(
+            await _client.AskAsync<Done>(
                 head => new ChangeMode(head, at, wanted.Mode & ModeMask)
                 {
                     SetIds = (wanted.Mode & SetIds.Both) | SetIds.Exact,
@@ -187,13 +209,22 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
                 cancel
             );
         if (wanted.Modified != existing.Modified)
-            await client.AskAsync<Done>(head => new MountProtocol.ChangeTimes(head, at, null, wanted.Modified), cancel);
+            await _client.AskAsync<Done>(
+                head => new MountProtocol.ChangeTimes(head, at, null, wanted.Modified),
+                cancel
+            );
     }
+
+    public Task RenameAsync(string from, string to, CancellationToken cancel) =>
+        _client.AskAsync<IFinal>(
+            head => new Rename(head, PathOf(from), PathOf(to), Overwrite: true) { IsExact = true },
+            cancel
+        );
 
     public Task RemoveAsync(SyncEntry entry, CancellationToken cancel) =>
         entry.Kind == LocalKind.Directory
-            ? client.AskAsync<Done>(head => new RemoveDirectory(head, PathOf(entry.Name)) { IsRecycled = true }, cancel)
-            : client.RemoveAsync(PathOf(entry.Name), cancel: cancel);
+            ? _client.AskAsync<Done>(head => new RemoveDirectory(head, PathOf(entry)) { IsRecycled = true }, cancel)
+            : _client.RemoveAsync(PathOf(entry), cancel: cancel);
 
     /// <summary>Does nothing, because each change is durable once it is acknowledged.</summary>
     public void Flush() { }
@@ -233,6 +264,14 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         return PosixAcl.Of(stored, mode) is { } acl ? attributes.Add(PosixAcl.AccessKey, $"{acl}") : attributes;
     }
 
+    private string PathOf(SyncEntry entry) => PathOf(entry.StoredName ?? entry.Name);
+
+    /// <summary>Rejects reserved names, some of which a node would accept and then hide.</summary>
+    private string PathOfNew(SyncEntry entry) =>
+        EntryRoles.OfName(entry.Name).IsListed()
+            ? PathOf(entry.Name)
+            : throw new EosException(Errno.Invalid, $"{PathOf(entry.Name)}: skipped because its name is reserved");
+
     private async Task<SyncEntry> DescribeAsync(Entry entry, CancellationToken cancel)
     {
         var kind = entry.Kind switch
@@ -243,7 +282,7 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         };
         var (mode, owner, times, isExtended) = entry.Attributes;
         var described = new SyncEntry(
-            entry.Name,
+            EntryRoles.VisibleName(entry.Name),
             kind,
             kind == LocalKind.File ? entry.Size : 0,
             times.Modified,
@@ -251,6 +290,8 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             owner
         )
         {
+            StoredName = EntryRoles.OfName(entry.Name).IsListed() ? null : entry.Name,
+            IsOnlyOnTape = entry is { IsOnTape: true, Replicas: 0 },
             Target = entry.Target,
             Device = entry.Special.Device,
             Checksum = entry.Checksum,
@@ -263,8 +304,9 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         {
             var stored =
                 isExtended && kind != LocalKind.Link
-                    ? await client.AttributesAsync(PathOf(entry.Name), cancel)
+                    ? await _client.AttributesAsync(PathOf(entry.Name), cancel)
                     : NoOptions;
+            var rules = new EosRules(await tree.WithLinkedAttributesAsync(stored, cancel), owner);
             var isPosix =
                 stored.ContainsKey(AttributeKeys.Permissions)
                 || (kind != LocalKind.Directory && self is { HasPosixRules: true });
@@ -272,10 +314,17 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
             {
                 Attributes = FromStored(stored, mode),
                 HasPosixRules = isPosix,
-                HasOtherReaders = AclKeys
-                    .SelectMany(key => stored.GetValueOrDefault(key, "").Split(','))
-                    .Any(rule => GrantsRead(rule) && !rule.StartsWith($"u:{owner.Uid}:", StringComparison.Ordinal)),
-                WideningReason = FindWideningOutside(described, stored, isPosix),
+                KeepsPermissions =
+                    described.IsDirectory
+                    && (
+                        !isPosix
+                        || path == tree.Buckets
+                        || rules.EnforcesQuota
+                        || tree.Homes.Contains(PathOf(entry.Name))
+                    ),
+                HasOtherReaders = rules.GrantRead || (described.IsDirectory && self is { IsSharedByBucket: true }),
+                IsSharedByBucket = rules.BucketGrantsRead || self is { IsSharedByBucket: true },
+                WideningReason = FindWideningOutside(described, rules, isPosix),
             };
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
@@ -284,26 +333,17 @@ internal sealed class EosDirectory(EosClient client, string path, Owner? creator
         }
     }
 
-    private static bool GrantsRead(string rule) =>
-        rule.Split(':')[^1].Replace("!r", "", StringComparison.Ordinal).Contains('r', StringComparison.Ordinal);
-
     /// <summary>Returns why a copy outside Eos, where only modes and POSIX ACLs apply, would be less private.</summary>
-    private string? FindWideningOutside(SyncEntry entry, ImmutableSortedDictionary<string, string> stored, bool isPosix)
+    private string? FindWideningOutside(SyncEntry entry, EosRules rules, bool isPosix)
     {
-        if (
-            AclKeys.Any(key =>
-                stored.GetValueOrDefault(key, "").Contains("!r", StringComparison.Ordinal)
-                || stored.GetValueOrDefault(key, "").Contains("!x", StringComparison.Ordinal)
-            )
-        )
+        if (rules.DenyRead)
             return "its ACL has deny rules that a copy would lose";
+        if (rules.BucketDeniesRead && (entry.Mode & SyncAccess.GroupAndOthers) != 0)
+            return "its bucket policy has deny rules that a copy would lose";
 
         // Any user who can enter a local directory can read its files as their modes allow.
         var entering = (self?.Mode ?? 0) << 2;
-        return
-            !isPosix
-            && entry.Kind == LocalKind.File
-            && (entry.Mode & entering & ~self?.Mode & (GroupRead | OthersRead)) > 0
+        return !isPosix && entry.Kind == LocalKind.File && (entry.Mode & entering & ~self?.Mode & Readers) > 0
             ? "its mode allows readers that its directory excludes"
             : null;
     }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Eos.Api;
 
 namespace Eos.Cli.Sync;
@@ -20,17 +19,14 @@ internal interface ISyncSource : IDisposable
     Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel);
 }
 
-/// <summary>The data stream of an S3 object, with the attributes that a listing does not include.</summary>
-internal interface IObjectStream
-{
-    ImmutableSortedDictionary<string, string> Attributes { get; }
-}
-
 /// <summary>An open directory that can be the source or the target of a sync.</summary>
 internal interface ISyncDirectory : ISyncSource
 {
     /// <summary>The owner of all created entries, or null if any owner can be set.</summary>
     Owner? Creator { get; }
+
+    /// <summary>Whether the directory is in a bucket, where files are stored as S3 objects.</summary>
+    bool HoldsKeys => false;
 
     ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
 
@@ -43,10 +39,13 @@ internal interface ISyncDirectory : ISyncSource
     /// <summary>Returns why a copy of the entry in this directory would be open to more users, or null.</summary>
     string? FindWidening(SyncEntry entry) => null;
 
+    /// <summary>Returns false if the contents of an entry are known to be lost or unavailable.</summary>
+    Task<bool> IsReadableAsync(SyncEntry entry, CancellationToken cancel) => Task.FromResult(true);
+
     /// <summary>Writes a file atomically with its properties, replacing any existing file.</summary>
     Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel);
 
-    /// <summary>Creates a non-regular file without its properties. A directory is private to its creator.</summary>
+    /// <summary>Creates a non-regular file without its properties. A directory is marked as unfinished.</summary>
     Task CreateAsync(SyncEntry entry, CancellationToken cancel);
 
     /// <param name="first">The path of the existing file, as returned by <see cref="PathOf"/>.</param>
@@ -54,6 +53,17 @@ internal interface ISyncDirectory : ISyncSource
 
     /// <summary>Updates the properties that differ between the wanted and the existing entry.</summary>
     Task SetAsync(SyncEntry wanted, SyncEntry existing, CancellationToken cancel);
+
+    /// <summary>Gives the owner full access to a subdirectory, so that a non-root user can change it.</summary>
+    Task UnlockAsync(SyncEntry directory, CancellationToken cancel) =>
+        Creator?.Uid == directory.Owner.Uid
+        && directory.WithMode(directory.Mode | 0x1c0) is var open
+        && open.Mode != directory.Mode
+            ? SetAsync(open, directory, cancel)
+            : Task.CompletedTask;
+
+    /// <summary>Renames an entry that is not a directory, replacing any entry of the new name.</summary>
+    Task RenameAsync(string from, string to, CancellationToken cancel);
 
     /// <summary>Removes an entry. A directory must be empty.</summary>
     Task RemoveAsync(SyncEntry entry, CancellationToken cancel);

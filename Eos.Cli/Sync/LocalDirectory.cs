@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Client;
@@ -60,11 +58,9 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
 
     public SyncEntry Adapt(SyncEntry wanted, SyncEntry? existing) => wanted;
 
-    /// <summary>Writes via a temporary name derived from the file's, so a rerun replaces any leftover.</summary>
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
-        var temporary =
-            $".eos-sync-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file.Name)))[..16]}";
+        var temporary = SyncRule.TemporaryName(file.Name);
         _hasChanged = true;
         if (At(temporary).Describe(temporary) is not null)
             At(temporary).Remove(isDirectory: false);
@@ -113,6 +109,9 @@ internal sealed class LocalDirectory(SafeFileHandle descriptor, string path) : I
 
         static string NameOf(string key) => AclAttributes.NameOf(key) ?? NameBytes.FromKey(key);
     }
+
+    public Task RenameAsync(string from, string to, CancellationToken cancel) =>
+        ChangeAsync(() => At(from).RenameTo(At(to)));
 
     public Task RemoveAsync(SyncEntry entry, CancellationToken cancel) =>
         ChangeAsync(() => At(entry.Name).Remove(entry.Kind == LocalKind.Directory));

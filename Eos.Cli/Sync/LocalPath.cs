@@ -24,8 +24,6 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         CreateNewForWrite = 0xc1,
         MaxAttributeSize = 64 << 10;
 
-    private const uint OwnerOnly = 0x1c0;
-
     private static readonly bool IsArm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
 
     private static readonly int NoFollow = IsArm ? 0x8000 : 0x20000,
@@ -75,23 +73,32 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         Check(result);
         var (links, mode, inode, size) = (U32(16), BitConverter.ToUInt16(status, 28), U64(32), U64(40));
         var (kind, major, minor) = ((LocalKind)(mode >> 12), U32(128), U32(132));
-        var modified = new Instant(((long)U64(112) * 1_000_000_000) + U32(120));
         return new SyncEntry(
             name,
             kind,
             kind == LocalKind.File ? size : 0,
-            modified,
+            TimeAt(112),
             mode & SyncEntry.Permissions,
             new(U32(20), U32(24))
         )
         {
+            Changed = TimeAt(96),
             Device = (minor & 0xff) | (major << 8) | ((minor & ~0xffu) << 12),
             HardLinkId = kind == LocalKind.File && links > 1 ? (U64(136), inode) : null,
         };
 
+        Instant TimeAt(int at) => new(((long)U64(at) * 1_000_000_000) + U32(at + 8));
+
         uint U32(int at) => BitConverter.ToUInt32(status, at);
 
         ulong U64(int at) => BitConverter.ToUInt64(status, at);
+    }
+
+    /// <summary>Returns the path of this directory without symbolic links.</summary>
+    public string FindRealPath()
+    {
+        using var directory = Child(".").OpenDirectory();
+        return Of(directory, text).ReadLink();
     }
 
     public string ReadLink()
@@ -145,7 +152,7 @@ internal readonly partial struct LocalPath(byte[] bytes, string text)
         Check(
             entry.Kind switch
             {
-                LocalKind.Directory => mkdir(bytes, OwnerOnly),
+                LocalKind.Directory => mkdir(bytes, SyncEntry.UnfinishedMode),
                 LocalKind.Link => symlink(Terminated(entry.Target), bytes),
                 _ => mknod(bytes, (uint)entry.Kind << 12, entry.Device),
             }

@@ -1,263 +1,174 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Runtime.CompilerServices;
 using Amazon.Runtime;
-using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Eos.Api;
 using Eos.Kernel;
-using ObjectAttributes = Eos.Api.ObjectAttributes;
 
 namespace Eos.Cli.Sync;
 
 /// <summary>A sync source that presents the keys under a prefix of an S3 bucket as a directory.</summary>
 /// <param name="prefix">The key prefix, which is empty or ends with a slash.</param>
-internal sealed class S3Directory(AmazonS3Client client, string bucket, string prefix, DefaultEntryFactory entryFactory)
-    : ISyncSource
+internal sealed class S3Directory(S3Bucket bucket, string prefix, DefaultEntryFactory entryFactory) : ISyncSource
 {
-    public const string Scheme = "s3://";
+    private const int ParallelProbes = 16,
+        ProbeSize = 50;
 
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
+    private readonly ConcurrentDictionary<string, ListedObject> _objects = [];
 
-    /// <summary>The ETags from the listing, which each download must match.</summary>
-    private readonly ConcurrentDictionary<string, string> _etags = [];
+    /// <summary>The path of the keys below the directory of all buckets, if the server is an Eos instance.</summary>
+    public string PathInBuckets => $"{bucket.Name}/{prefix}";
 
     private bool OwnsClient { get; init; }
 
-    /// <summary>Opens a URL as the entry with the empty name. Credentials never come from a metadata service.</summary>
-    public static S3Directory Connect(string url, string? endpoint, DefaultEntryFactory bare)
+    private bool IsTop { get; init; }
+
+    /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's prefix.</summary>
+    public static S3Directory Connect(string url, string? endpoint, DefaultEntryFactory entryFactory)
     {
-        endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
-        if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))
-            throw new EosException(
-                Errno.Invalid,
-                $"{url}: specify --endpoint or AWS_ENDPOINT_URL, such as https://s3.example.org"
-            );
-        if (url[Scheme.Length..].Split('/', 2) is not [{ Length: > 0 } bucket, .. var rest])
+        if (url[S3Bucket.Scheme.Length..].Split('/', 2) is not [{ Length: > 0 } name, .. var rest])
             throw new EosException(Errno.Invalid, $"{url}: the URL has no bucket name");
-        var config = new AmazonS3Config
-        {
-            ServiceURL = endpoint,
-            AuthenticationRegion = Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION") ?? "us-east-1",
-            ForcePathStyle = true,
-            DefaultConfigurationMode = DefaultConfigurationMode.Standard,
-            Timeout = ReadTimeout,
-        };
         var prefix = rest is [{ Length: > 0 } given] ? given.TrimEnd('/') + "/" : "";
-        return new(new AmazonS3Client(FindCredentials(), config), bucket, prefix, bare) { OwnsClient = true };
+        return new(new S3Bucket(S3Profile.Connect(url, endpoint), name), prefix, entryFactory) { OwnsClient = true };
     }
 
-    public string PathOf(string name) => $"{Scheme}{bucket}/{prefix}{name}";
+    public string PathOf(string name) => bucket.UrlOf(prefix + name);
 
     public Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) =>
         Task.FromResult<SyncEntry?>(entryFactory.Directory(name));
 
     public ISyncSource Open(SyncEntry directory) =>
-        new S3Directory(
-            client,
-            bucket,
-            directory.Name.Length == 0 ? prefix : $"{prefix}{directory.Name}/",
-            entryFactory
-        );
+        new S3Directory(bucket, OwnsClient ? prefix : $"{prefix}{directory.Name}/", entryFactory)
+        {
+            IsTop = OwnsClient,
+        };
 
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
-        var (folders, objects) = (new List<string>(), new List<(string Name, S3Object Object)>());
-        var request = new ListObjectsV2Request
+        var (folders, entries) = (new HashSet<string>(), new List<SyncEntry>());
+        await foreach (var page in ListAsync(prefix, null, cancel))
         {
-            BucketName = bucket,
-            Prefix = prefix,
-            Delimiter = "/",
-            Encoding = EncodingType.Url,
-        };
-        do
+            folders.UnionWith(page.Folders);
+            foreach (var (name, one) in page.Objects.Where(one => !_objects.ContainsKey(one.Name)))
+            {
+                _objects[name] = new ListedObject(bucket, prefix + name, one.Size!.Value, one.ETag);
+                entries.Add(
+                    entryFactory.File(name, one.Size.Value, one.LastModified?.ToUniversalTime() ?? DateTime.UnixEpoch)
+                );
+            }
+        }
+
+        foreach (var names in folders.Chunk(ParallelProbes))
         {
-            var page = await CallAsync("", () => client.ListObjectsV2Async(request, cancel), cancel);
-            folders.AddRange((page.CommonPrefixes ?? []).Select(folder => NameOf(folder)[..^1]));
-            objects.AddRange((page.S3Objects ?? []).Select(one => (NameOf(one.Key), one)));
-            request.ContinuationToken =
-                page.IsTruncated == true
-                    ? page.NextContinuationToken
-                        ?? throw new EosException(Errno.BadMessage, $"{PathOf("")}: the listing is truncated")
-                    : null;
+            var found = await Task.WhenAll(names.Select(name => MayHaveKeysAsync($"{prefix}{name}/", cancel)));
+            entries.AddRange(names.Where((_, index) => found[index]).Select(entryFactory.Directory));
+        }
 
-            string NameOf(string key) =>
-                (page.Encoding == EncodingType.Url ? WebUtility.UrlDecode(key) : key)[prefix.Length..];
-        } while (request.ContinuationToken is not null);
-
-        if (prefix.Length > 0 && folders.Count + objects.Count == 0)
-            throw new EosException(Errno.NoEntry, $"{PathOf("")}: no key has this prefix");
-        var taken = folders.ToHashSet();
-        objects.ForEach(one => _etags[one.Name] = one.Object.ETag);
-        return
-        [
-            .. folders
-                .Distinct()
-                .Select(name => RejectInvalidName(name, isTaken: false) ?? entryFactory.Directory(name)),
-            .. from one in objects
-            where one is not { Name: "", Object.Size: 0 }
-            select RejectInvalidName(one.Name, taken.Contains(one.Name))
-                ?? entryFactory.File(
-                    one.Name,
-                    one.Object.Size ?? 0,
-                    one.Object.LastModified?.ToUniversalTime() ?? DateTime.UnixEpoch
-                ),
-        ];
+        return IsTop && prefix.Length > 0 && entries.Count == 0
+            ? throw new EosException(Errno.NoEntry, $"{PathOf("")}: no key has this prefix")
+            : entries;
     }
 
-    public async Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel)
-    {
-        var key = prefix + file.Name;
-        var response = await CallAsync(
-            file.Name,
-            () =>
-                client.GetObjectAsync(
-                    new()
-                    {
-                        BucketName = bucket,
-                        Key = key,
-                        EtagToMatch = _etags[file.Name],
-                    },
-                    cancel
-                ),
-            cancel
-        );
-        try
-        {
-            var tags =
-                response.TagCount > 0
-                    ? (
-                        await CallAsync(
-                            file.Name,
-                            () => client.GetObjectTaggingAsync(new() { BucketName = bucket, Key = key }, cancel),
-                            cancel
-                        )
-                    ).Tagging
-                    : null;
-            return new CheckedStream(PathOf(file.Name), (long)file.Size, ReadSomeAsync, response.Dispose)
-            {
-                Attributes = Gateway.GatewayProtocol.NoOptions.SetItems(
-                    AttributesOf(response, tags ?? []).Where(one => !string.IsNullOrEmpty(one.Value))
-                ),
-            };
-        }
-        catch
-        {
-            response.Dispose();
-            throw;
-        }
+    public Task<Stream> ReadAsync(SyncEntry file, CancellationToken cancel) => _objects[file.Name].ReadAsync(cancel);
 
-        async ValueTask<int> ReadSomeAsync(long offset, Memory<byte> into, CancellationToken stop)
+    /// <summary>Returns the server's extended request id, in which Eos identifies the bucket.</summary>
+    public async Task<string?> ReadFingerprintAsync(CancellationToken cancel)
+    {
+        var request = new ListObjectsV2Request
         {
-            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            limit.CancelAfter(ReadTimeout);
-            return await CallAsync(
-                file.Name,
-                () => response.ResponseStream.ReadAsync(into, limit.Token).AsTask(),
-                stop
+            BucketName = bucket.Name,
+            Prefix = prefix,
+            Delimiter = "/",
+            MaxKeys = ProbeSize,
+        };
+        string? fingerprint = null;
+        bucket.Client.AfterResponseEvent += Observe;
+        await bucket.CallAsync(prefix, () => bucket.Client.ListObjectsV2Async(request, cancel), cancel);
+        bucket.Client.AfterResponseEvent -= Observe;
+        return fingerprint;
+
+        void Observe(object sender, ResponseEventArgs response) =>
+            (response as WebServiceResponseEventArgs)?.ResponseHeaders.TryGetValue(
+                Api.ObjectNames.FingerprintHeader,
+                out fingerprint
             );
-        }
     }
 
     public void Dispose()
     {
         if (OwnsClient)
-            client.Dispose();
+            bucket.Client.Dispose();
     }
 
-    private static string? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
-
-    private static AWSCredentials FindCredentials()
-    {
-        if ((Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY")) is ({ } id, { } secret))
-            return Variable("AWS_SESSION_TOKEN") is { } token
-                ? new SessionAWSCredentials(id, secret, token)
-                : new BasicAWSCredentials(id, secret);
-        var name = Variable("AWS_PROFILE");
-        if (
-            new SharedCredentialsFile(Variable("AWS_SHARED_CREDENTIALS_FILE")).TryGetProfile(
-                name ?? "default",
-                out var profile
-            ) && profile.Options is { AccessKey: { } key, SecretKey: { } hidden } options
-        )
-            return options.Token is { } session
-                ? new SessionAWSCredentials(key, hidden, session)
-                : new BasicAWSCredentials(key, hidden);
-        return name is null
-            ? new AnonymousAWSCredentials()
-            : throw new EosException(Errno.AccessDenied, $"the profile '{name}' has no access key");
-    }
-
-    private static Dictionary<string, string> AttributesOf(GetObjectResponse response, List<Tag> tags)
-    {
-        string[] headers =
-        [
-            "Content-Type",
-            "Cache-Control",
-            "Content-Disposition",
-            "Content-Encoding",
-            "Content-Language",
-        ];
-        var attributes = headers.ToDictionary(
-            name => ObjectAttributes.Header + name.ToLowerInvariant(),
-            name => response.Headers[name]
-        );
-        foreach (var name in response.Metadata.Keys)
-            attributes[ObjectAttributes.Header + name.ToLowerInvariant()] = response.Metadata[name];
-        attributes[ObjectAttributes.Header + "expires"] = response.ExpiresString;
-        attributes[ObjectAttributes.ETag] = response.ETag.Trim('"');
-        attributes[ObjectAttributes.Tags] = string.Join(
-            '&',
-            tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}")
-        );
-        return attributes;
-    }
-
-    /// <summary>Returns a failed entry if the name cannot be used for a file or directory, otherwise null.</summary>
-    private SyncEntry? RejectInvalidName(string name, bool isTaken) =>
-        isTaken || name is "" or "." or ".." || name.Contains('\0', StringComparison.Ordinal)
-            ? DefaultEntryFactory.Failed(
-                name,
-                new EosException(
-                    Errno.Invalid,
-                    $"{PathOf(name)}: skipped because "
-                        + (isTaken ? "a directory has the same name" : "its name is not a valid file name")
-                )
-            )
-            : null;
-
-    private async Task<T> CallAsync<T>(string name, Func<Task<T>> request, CancellationToken cancel)
+    /// <summary>Detects the folders that versioned buckets go on listing after all their keys were deleted.</summary>
+    private async Task<bool> MayHaveKeysAsync(string folder, CancellationToken cancel)
     {
         try
         {
-            return await request();
-        }
-        catch (AmazonServiceException refusal)
-        {
-            var why = refusal.StatusCode switch
+            await foreach (var page in ListAsync(folder, ProbeSize, cancel))
             {
-                HttpStatusCode.NotFound => Errno.NoEntry,
-                HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized => Errno.AccessDenied,
-                HttpStatusCode.PreconditionFailed => Errno.TryAgain,
-                _ => Errno.InputOutput,
-            };
-            throw new EosException(
-                why,
-                $"{PathOf(name)}: {(why == Errno.TryAgain ? "has changed while it was copied" : refusal.Message)}"
-            );
+                if (page.Objects.Count > 0)
+                    return true;
+                foreach (var name in page.Folders)
+                {
+                    if (await MayHaveKeysAsync($"{folder}{name}/", cancel))
+                        return true;
+                }
+            }
+
+            return false;
         }
-        catch (Exception failure)
-            when (failure
-                    is AmazonClientException
-                        or HttpRequestException
-                        or IOException
-                        or TimeoutException
-                        or OperationCanceledException
-                && !cancel.IsCancellationRequested
-            )
+        catch (EosException)
         {
-            throw new EosException(Errno.InputOutput, $"{PathOf(name)}: {ErrorText.Of(failure)}");
+            return true; // The folder's own listing reports the error.
         }
+    }
+
+    /// <summary>Lists the names in a folder page by page. Throws if a page is inconsistent with the request.</summary>
+    private async IAsyncEnumerable<(List<string> Folders, List<(string Name, S3Object Object)> Objects)> ListAsync(
+        string folder,
+        int? pageSize,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
+    {
+        var tokens = new HashSet<string>();
+        var request = new ListObjectsV2Request
+        {
+            BucketName = bucket.Name,
+            Prefix = folder,
+            Delimiter = "/",
+            Encoding = EncodingType.Url,
+            MaxKeys = pageSize,
+        };
+        do
+        {
+            var page = await bucket.CallAsync(folder, () => bucket.Client.ListObjectsV2Async(request, cancel), cancel);
+            var next = page.IsTruncated == true ? page.NextContinuationToken : null;
+            if (page.IsTruncated != false && (string.IsNullOrEmpty(next) || !tokens.Add(next)))
+                throw Invalid("is incomplete");
+            if (page.S3Objects?.Exists(one => one.Size is null or < 0) == true)
+                throw Invalid("has an object without a size");
+
+            request.ContinuationToken = next;
+            yield return (
+                [.. (page.CommonPrefixes ?? []).Select(key => NameOf(key, "/"))],
+                [.. (page.S3Objects ?? []).Select(one => (NameOf(one.Key, ""), one))]
+            );
+
+            string NameOf(string? listed, string suffix)
+            {
+                var key = (page.Encoding == EncodingType.Url ? WebUtility.UrlDecode(listed) : listed) ?? "";
+                return
+                    key.StartsWith(folder, StringComparison.Ordinal)
+                    && key[folder.Length..].Split('/')[0] is var name
+                    && key == folder + name + suffix
+                    ? name
+                    : throw Invalid($"has the key '{key}', which does not belong there");
+            }
+        } while (request.ContinuationToken is not null);
+
+        EosException Invalid(string what) =>
+            new(Errno.BadMessage, $"{bucket.UrlOf(folder)}: the server's listing {what}");
     }
 }

@@ -11,6 +11,18 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
 {
     public const uint Permissions = 0xfff;
 
+    /// <summary>
+    /// The mode of a new directory until its contents are complete: 0700, with the sticky bit to tell it from a directory
+    /// that a user has made private.
+    /// </summary>
+    public const uint UnfinishedMode = 0x3c0;
+
+    /// <summary>The name under which Eos stores an S3 key that is not usable as a file name; otherwise null.</summary>
+    public string? StoredName { get; init; }
+
+    /// <summary>The time of the last change to the inode. Only set for local entries.</summary>
+    public Instant Changed { get; init; }
+
     /// <summary>The target of a symbolic link.</summary>
     public string Target { get; init; } = "";
 
@@ -26,6 +38,17 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>The checksum that Eos has recorded for the file, if any.</summary>
     public Checksum Checksum { get; init; } = Checksum.None;
 
+    /// <summary>The S3 headers, tags and ETag to store with the file. A listing does not include them.</summary>
+    public ImmutableSortedDictionary<string, string> ObjectMetadata { get; init; } = Gateway.GatewayProtocol.NoOptions;
+
+    public bool IsOnlyOnTape { get; init; }
+
+    /// <summary>Whether this is a marker that stands for an empty directory, and has no file in the source.</summary>
+    public bool IsEmptyDirectory { get; init; }
+
+    /// <summary>Whether no sync changes the directory's permissions: a home, a team's, or one with EOS rules.</summary>
+    public bool KeepsPermissions { get; init; }
+
     /// <summary>Whether the entry's own mode controls access. False if EOS directory permissions apply.</summary>
     public bool HasPosixRules { get; init; } = true;
 
@@ -35,11 +58,35 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>The reason why a copy would be accessible to more users, or null if it would not.</summary>
     public string? WideningReason { get; init; }
 
-    /// <summary>Whether the EOS ACL of a directory grants read access to users other than the owner.</summary>
+    /// <summary>Whether an EOS ACL or a bucket setting lets users other than the owner read a directory.</summary>
     public bool HasOtherReaders { get; init; }
+
+    /// <summary>Whether the policy or ACL of a bucket at or above the entry lets others read.</summary>
+    public bool IsSharedByBucket { get; init; }
 
     /// <summary>The error that prevented reading the entry's metadata, or null.</summary>
     public EosException? Failure { get; init; }
+
+    public bool IsDirectory => Kind == LocalKind.Directory;
+
+    public bool MayBeDirectory => Kind is LocalKind.Directory or LocalKind.Unknown;
+
+    public bool IsUnfinished => IsDirectory && (Mode & ~SetIds.Both) == UnfinishedMode;
+
+    /// <summary>Whether the entry is an S3 object whose key ends with a slash.</summary>
+    public bool IsMarker => Name.Length == 0 && !IsDirectory;
+
+    /// <summary>Returns the object that represents this directory in a bucket while it is empty.</summary>
+    public SyncEntry ToFolderMarker() =>
+        new("", LocalKind.File, 0, Modified, Mode & 0x1b6, Owner)
+        {
+            HasDefaultOwnership = true,
+            IsEmptyDirectory = true,
+        };
+
+    public bool HasAccessOf(SyncEntry other) =>
+        (Mode, Owner, Attributes.GetValueOrDefault(PosixAcl.AccessKey))
+        == (other.Mode, other.Owner, other.Attributes.GetValueOrDefault(PosixAcl.AccessKey));
 
     public bool HasAttributesOf(SyncEntry other) => Attributes.SequenceEqual(other.Attributes);
 

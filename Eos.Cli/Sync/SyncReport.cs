@@ -5,7 +5,7 @@ namespace Eos.Cli.Sync;
 
 /// <summary>Counts and prints the changes, failures and progress of a sync. Safe for concurrent use.</summary>
 /// <param name="listsChanges">Whether to print a line for each change.</param>
-internal sealed class SyncReport(Session session, bool listsChanges) : IDisposable
+internal sealed class SyncReport(Session session, bool listsChanges, bool isDryRun) : IDisposable
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(100);
 
@@ -26,7 +26,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
         $"{Count(SyncAction.Create)} created, {Count(SyncAction.Replace)} replaced, "
         + $"{Count(SyncAction.Update)} updated, {Count(SyncAction.Remove)} removed, "
         + $"{Count(SyncAction.None)} unchanged, {_failures} failed; "
-        + $"{HumanSize.WithUnit((long)_bytes, isBinary: false)} copied";
+        + $"{HumanSize.WithUnit((long)_bytes, isBinary: false)} {(isDryRun ? "to copy" : "copied")}";
 
     public void Record(SyncAction action, string path, ulong bytes)
     {
@@ -54,7 +54,16 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
         }
     }
 
-    public void PrintSummary()
+    public void Warn(string text)
+    {
+        lock (_lock)
+        {
+            _progress.Clear();
+            session.Terminal.Error.WriteLine($"warning: {PlainText.OneLine(text)}");
+        }
+    }
+
+    public void PrintSummary(int exitCode)
     {
         _progress.Clear();
         var record = new Pairs()
@@ -68,7 +77,7 @@ internal sealed class SyncReport(Session session, bool listsChanges) : IDisposab
         session.Out.WriteLine(
             session.Options.Form switch
             {
-                Form.Json => Pairs.Envelope([.. _changes, record], (int)FirstErrno),
+                Form.Json => Pairs.Envelope([.. _changes, record], exitCode),
                 Form.Monitoring => record.Line(),
                 _ => Summary,
             }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Eos.Api;
 using Eos.Cli.Copying;
 
@@ -27,7 +29,6 @@ internal static class SyncRule
         var isOther =
             (wanted.Kind, wanted.Target, wanted.Device, wanted.Size)
                 != (existing.Kind, existing.Target, existing.Device, existing.Size)
-            || (wanted.HardLinkId is null && existing.HardLinkId is not null)
             || (
                 wanted.Kind == LocalKind.File
                 && (
@@ -43,6 +44,10 @@ internal static class SyncRule
             ? SyncAction.None
             : SyncAction.Update;
     }
+
+    /// <summary>Returns the name under which an entry is prepared. A later run finds any leftover by it.</summary>
+    public static string TemporaryName(string name) =>
+        $".eos-sync-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..16]}";
 
     /// <summary>Adapts an entry for a user who cannot set owners. A changed group gets no more than "other".</summary>
     /// <param name="owner">The current or future owner in the target.</param>

@@ -1,46 +1,63 @@
+using System.Collections.Immutable;
 using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>A directory on an XRootD server, used as the source of a sync.</summary>
-/// <param name="query">The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.</param>
-internal sealed class XRootDDirectory(string url, string query, DefaultEntryFactory entryFactory) : ISyncSource
+/// <summary>A directory on an XRootD server or cluster, used as the source of a sync.</summary>
+internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path, XRootDDirectory? parent) : ISyncSource
 {
     private const int ParallelStats = 16;
 
+    /// <summary>The ids and mtimes of this directory and those above it, which are known after the listing.</summary>
+    private ImmutableHashSet<(ulong Id, long Modified)> _ancestors = parent?._ancestors ?? [];
+
+    /// <summary>The data servers seen so far. One that leaves the cluster during the sync must cause an error.</summary>
+    private ImmutableHashSet<string> _dataServers = parent?._dataServers ?? [];
+
+    public string Path => path;
+
     private static XRootDLibrary Library => XRootDLibrary.Instance;
+
+    private bool IsTop => parent is { HasParent: false };
+
+    private bool HasParent => parent is not null;
 
     public static bool IsUrl(string typed) => typed.Split("://") is ["root" or "roots" or "xroot" or "xroots", _, ..];
 
     /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's directory.</summary>
-    public static XRootDDirectory Connect(string typed, DefaultEntryFactory bare)
+    public static XRootDDirectory Connect(string typed, DefaultEntryFactory entryFactory)
     {
         var mark = typed.IndexOf('?', StringComparison.Ordinal) is >= 0 and var at ? at : typed.Length;
-        return typed[..mark].Split('/', 5) is [var scheme, "", { Length: > 0 } host, "", var path]
-            ? new($"{scheme}//{host}//{path.Trim('/')}", typed[mark..], bare)
+        return typed[..mark].Split('/', 5) is [var scheme, "", { Length: > 0 } host, "", var top]
+            ? new(new Server(scheme, host, typed[mark..], entryFactory), $"/{top.Trim('/')}", null)
             : throw new EosException(Errno.Invalid, $"{typed[..mark]}: expected a URL of the form root://HOST//PATH");
     }
 
-    public string PathOf(string name) => name.Length == 0 || url.EndsWith('/') ? url + name : $"{url}/{name}";
+    public string PathOf(string name) => server.UrlOf(Join(name));
 
-    public ISyncSource Open(SyncEntry directory) => new XRootDDirectory(PathOf(directory.Name), query, entryFactory);
+    public ISyncSource Open(SyncEntry directory) => new XRootDDirectory(server, Join(directory.Name), this);
 
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel)
     {
         if (name.Contains('?', StringComparison.Ordinal))
             throw new EosException(Errno.Invalid, $"{PathOf(name)}: skipped because its name cannot be used in a URL");
-        var (isDirectory, size, modified) = await CallAsync(name, Library.Stat, cancel);
-        return isDirectory ? entryFactory.Directory(name) : entryFactory.File(name, size, modified);
+        var (isDirectory, size, modified, _) = await CallAsync(name, Library.Stat, cancel);
+        return isDirectory ? server.Entries.Directory(name) : server.Entries.File(name, size, modified);
+    }
+
+    /// <summary>Returns the directory's id and its modification time in seconds.</summary>
+    public async Task<(ulong Id, long Modified)> IdentifyAsync(CancellationToken cancel)
+    {
+        var status = await CallAsync("", Library.Stat, cancel);
+        return (status.Id, status.Modified.ToUnixTimeSeconds());
     }
 
     public async Task<List<SyncEntry>> ListAsync(CancellationToken cancel)
     {
+        await RejectCycleAsync(cancel);
         var entries = new List<SyncEntry>();
         foreach (
-            var names in (await CallAsync("", Library.List, cancel))
-                .Distinct()
-                .Order(StringComparer.Ordinal)
-                .Chunk(ParallelStats)
+            var names in (await CallAsync("", ListNames, cancel)).Order(StringComparer.Ordinal).Chunk(ParallelStats)
         )
             entries.AddRange(await Task.WhenAll(names.Select(TryAsync)));
         return entries;
@@ -89,15 +106,81 @@ internal sealed class XRootDDirectory(string url, string query, DefaultEntryFact
 
     public void Dispose() { }
 
+    private string Join(string name) => name.Length == 0 ? path : RemotePath.Join(path, name);
+
+    /// <summary>Detects a symbolic link to an ancestor, which a server presents as an ordinary directory.</summary>
+    private async Task RejectCycleAsync(CancellationToken cancel)
+    {
+        for (var above = path; IsTop && above != "/"; )
+        {
+            try
+            {
+                above = RemotePath.Parent(above);
+                _ancestors = _ancestors.Add(await new XRootDDirectory(server, above, null).IdentifyAsync(cancel));
+            }
+            catch (EosException)
+            {
+                break; // The server does not export this directory.
+            }
+        }
+
+        var own = await IdentifyAsync(cancel);
+        if (!IsTop && own.Id != 0 && _ancestors.Contains(own))
+            throw new EosException(Errno.Loop, $"{PathOf("")}: skipped because it is a link to a directory above it");
+        _ancestors = _ancestors.Add(own);
+    }
+
+    /// <summary>Lists the directory on every data server, because a redirector lists only one of them.</summary>
+    private HashSet<string> ListNames(string url)
+    {
+        if (server.Locator.Value is not { } locator)
+            return [.. Library.List(url)];
+
+        HashSet<string>? names = null;
+        foreach (var address in _dataServers = _dataServers.Union(locator.Locate(path + server.Query)))
+        {
+            try
+            {
+                var found = Library.List(server.UrlOf(path, address) + server.Query);
+                (names ??= []).UnionWith(found);
+            }
+            catch (EosException failure) when (failure.Why != Errno.NoEntry)
+            {
+                throw new EosException(failure.Why, $"on the data server {address}: {failure.Message}");
+            }
+            catch (EosException)
+            {
+                // This server has no file in the directory.
+            }
+        }
+
+        return names ?? throw new EosException(Errno.NoEntry, "no data server has this directory");
+    }
+
     private async Task<T> CallAsync<T>(string name, Func<string, T> call, CancellationToken cancel)
     {
         try
         {
-            return await Task.Run(() => call(PathOf(name) + query), cancel).WaitAsync(cancel);
+            return await Task.Run(() => call(PathOf(name) + server.Query), cancel).WaitAsync(cancel);
         }
         catch (EosException failure)
         {
             throw new EosException(failure.Why, $"{PathOf(name)}: {failure.Message}");
         }
+    }
+
+    /// <summary>The server that the URL names.</summary>
+    /// <param name="Host">The host and port, after an optional <c>USER@</c>.</param>
+    /// <param name="Query">The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.</param>
+    internal sealed record Server(string Scheme, string Host, string Query, DefaultEntryFactory Entries)
+    {
+        /// <summary>The locator if the server is a redirector; otherwise null.</summary>
+        public Lazy<XRootDLocator?> Locator { get; } =
+            new(() =>
+                new XRootDLocator($"{Scheme}//{Host}/{Query}") is var locator && locator.IsRedirector() ? locator : null
+            );
+
+        public string UrlOf(string path, string? address = null) =>
+            $"{Scheme}//{(address is null ? Host : Host[..(Host.LastIndexOf('@') + 1)] + address)}/{path}";
     }
 }

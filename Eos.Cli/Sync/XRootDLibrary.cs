@@ -40,10 +40,11 @@ internal sealed unsafe partial class XRootDLibrary
 
     public static XRootDLibrary Instance => Loaded.Value;
 
-    /// <summary>Returns the type, size and mtime, read from the <c>struct stat</c> of 64-bit Linux.</summary>
-    public (bool IsDirectory, long Size, DateTimeOffset Modified) Stat(string url)
+    /// <summary>Returns the type, size, mtime and id, read from the <c>struct stat</c> of 64-bit Linux.</summary>
+    public (bool IsDirectory, long Size, DateTimeOffset Modified, ulong Id) Stat(string url)
     {
-        const int sizeAt = 48,
+        const int idAt = 8,
+            sizeAt = 48,
             modifiedAt = 88;
         var (status, modeAt) = (new byte[256], RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 24 : 16);
         var stat = (delegate* unmanaged<byte*, byte*, int>)Export("4StatEPKcP4stat");
@@ -55,7 +56,8 @@ internal sealed unsafe partial class XRootDLibrary
         return (
             (LocalKind)(BitConverter.ToUInt16(status, modeAt) >> 12) == LocalKind.Directory,
             BitConverter.ToInt64(status, sizeAt),
-            DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status, modifiedAt))
+            DateTimeOffset.FromUnixTimeSeconds(BitConverter.ToInt64(status, modifiedAt)),
+            BitConverter.ToUInt64(status, idAt)
         );
     }
 

@@ -199,10 +199,10 @@ public sealed class ErrorTextTests : IDisposable
             _ => throw new InvalidOperationException("the report needs no connection"),
             new Names("/nonexistent", "/nonexistent")
         );
-        using var report = new SyncReport(session, listsChanges: false);
+        using var report = new SyncReport(session, listsChanges: false, isDryRun: false);
 
         report.Record(SyncAction.Create, "f", 4);
-        report.PrintSummary();
+        report.PrintSummary((int)report.FirstErrno);
 
         Assert.Contains("0 failed; 4 B copied", output.ToString());
     }

@@ -29,6 +29,13 @@ internal static class ObjectNames
     /// <summary>The max length of a key, in UTF-8 bytes.</summary>
     public const int MaxKeyLength = 1024;
 
+    /// <summary>The header that carries <see cref="FingerprintOf"/>. S3 clients treat its value as opaque.</summary>
+    public const string FingerprintHeader = "x-amz-id-2";
+
+    /// <summary>Returns a text that tells a bucket from those of the same name in other instances.</summary>
+    public static string FingerprintOf(DirectoryRecord bucket) =>
+        $"{bucket.Id.Value}-{bucket.Times.Born.Seconds}-{bucket.Times.Born.NanosecondOfSecond}";
+
     public static string BucketsOf(string instance) => $"/eos/{instance}/s3";
 
     public static bool IsPlain(string name) =>

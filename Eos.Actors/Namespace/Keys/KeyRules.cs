@@ -331,11 +331,11 @@ internal static class KeyRules
             .OrdersFor(c.Directory, file.File)
             .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));
 
-    /// <summary>Finds the caller's own unpublished upload. Publishing needs no rename or delete right.</summary>
+    /// <summary>Finds an unpublished upload of the caller, or any for root. Needs no rename or delete right.</summary>
     private static FileEntry? FindUpload(DirectoryState s, AlterKey c) =>
         c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
         && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload
-        && upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid
+        && (c.Call.Caller.IsRoot || upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid)
         && AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
         && RetentionRules.Validate(c.Call.Caller, Intent.Delete, upload.File) is null
             ? upload

@@ -23,7 +23,10 @@ internal static class SyncCommand
         {
             Description = "The target directory. It is created if it is missing.",
         };
-        var delete = new Option<bool>("--delete") { Description = "Remove entries that do not exist in the source." };
+        var delete = new Option<bool>("--delete")
+        {
+            Description = "After copying, remove entries that do not exist in the source.",
+        };
         var checksum = new Option<bool>("--checksum")
         {
             Description = "Compare files by checksum instead of modification time.",
@@ -32,7 +35,7 @@ internal static class SyncCommand
         var verbose = new Option<bool>("--verbose", "-v") { Description = "List each change." };
         var widen = new Option<bool>("--widen")
         {
-            Description = "Also copy entries that more users could access in the target than in the source.",
+            Description = "Allow copies that more users can access than their source, and open existing directories.",
         };
         var map = new Option<string>("--map")
         {
@@ -56,6 +59,26 @@ internal static class SyncCommand
             Description = "The owner of entries copied from S3 or XRootD (root only).",
             HelpName = "uid:gid",
         };
+        var exclude = new Option<string[]>("--exclude")
+        {
+            Description =
+                "Neither copy nor remove entries that match a pattern such as '*.tmp' or '/cache/'. Can be repeated.",
+            HelpName = "pattern",
+        };
+        var maxDelete = new Option<long?>("--max-delete")
+        {
+            Description = "Remove nothing, and fail, if --delete would remove more than this number of entries.",
+            HelpName = "n",
+        };
+        var bandwidth = new Option<string>("--bwlimit")
+        {
+            Description = "Limit the total rate, in bytes per second, such as 20M. A number without a unit means KiB.",
+            HelpName = "rate",
+        };
+        var exitCode = new Option<bool>("--exit-code")
+        {
+            Description = "With --dry-run, exit with 1 if anything would change.",
+        };
         var command = new Command("sync", Description)
         {
             source,
@@ -69,6 +92,10 @@ internal static class SyncCommand
             jobs,
             endpoint,
             owner,
+            exclude,
+            maxDelete,
+            bandwidth,
+            exitCode,
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -80,7 +107,7 @@ internal static class SyncCommand
                 var isForeign =
                     to.Kind == TransferPathKind.Remote
                     && (
-                        typed[0].StartsWith(S3Directory.Scheme, StringComparison.Ordinal)
+                        typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal)
                         || XRootDDirectory.IsUrl(typed[0])
                     );
                 var from = isForeign ? null : TransferPath.Parse(typed[0]);
@@ -104,46 +131,72 @@ internal static class SyncCommand
                     throw new EosException(Errno.NotSupported, "sync is supported only on Linux");
                 if (parsed.GetValue(jobs) is < 1 or > 256)
                     throw new EosException(Errno.Invalid, "--jobs must be between 1 and 256");
+                if (parsed.GetValue(maxDelete) is { } max && (max < 0 || !parsed.GetValue(delete)))
+                    throw new EosException(
+                        Errno.Invalid,
+                        "--max-delete requires --delete and a number that is not negative"
+                    );
+                if (parsed.GetValue(exitCode) && !parsed.GetValue(dryRun))
+                    throw new EosException(Errno.Invalid, "--exit-code requires --dry-run");
 
-                var options = new SyncOptions(parsed.GetValue(jobs), OwnerMap.Parse(ReadLines(parsed.GetValue(map))))
+                var owners = OwnerMap.Parse(ReadLines(parsed.GetValue(map)));
+                var options = new SyncOptions(parsed.GetValue(jobs), owners, new(parsed.GetValue(exclude) ?? []))
                 {
                     Deletes = parsed.GetValue(delete),
+                    MaxDelete = parsed.GetValue(maxDelete),
                     ComparesChecksums = parsed.GetValue(checksum),
                     IsDryRun = parsed.GetValue(dryRun),
                     Widens = parsed.GetValue(widen),
+                    SetsOwner = parsed.GetValue(owner) is not null,
+                    BytesPerSecond = ParseRate(parsed.GetValue(bandwidth)),
                 };
                 await RootUrl.RequireOwnAsync(session, isForeign ? typed[1..] : typed, cancel);
-                var creator = to.Kind == TransferPathKind.Remote ? await FindCreatorAsync(session, cancel) : null;
-                var sourceName = "";
-                using var sourceParent = from is null
-                    ? Connect(
-                        typed[0],
-                        parsed.GetValue(endpoint),
-                        new(OwnerOf(parsed.GetValue(owner), creator), options.Widens)
-                    )
-                    : OpenParent(session, from, null, out sourceName);
-                using var targetParent = OpenParent(session, to, creator, out var targetName);
-                using var report = new SyncReport(session, options.IsDryRun || parsed.GetValue(verbose));
+                var (isImport, sourceName, targetName) = (
+                    to.Kind == TransferPathKind.Remote,
+                    from?.Name ?? "",
+                    to.Name
+                );
+                using var targetParent = isImport
+                    ? await EosTree.OpenTargetAsync(session.Client, RemotePath.Parent(to.Path), cancel)
+                    : OpenLocalParent(to.Path, out targetName);
+                using var sourceParent =
+                    from is null
+                        ? Connect(
+                            typed[0],
+                            parsed.GetValue(endpoint),
+                            new(OwnerOf(parsed.GetValue(owner), targetParent.Creator), options.Widens)
+                        )
+                    : isImport ? OpenLocalParent(from.Path, out sourceName)
+                    : new EosDirectory(new EosTree(session.Client), RemotePath.Parent(from.Path));
+                var (remote, local) = isImport ? (to.Path, from?.Path) : (from!.Path, to.Path);
+                if (options.Deletes)
+                    await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options.Excludes, cancel);
+
+                using var report = new SyncReport(
+                    session,
+                    options.IsDryRun || parsed.GetValue(verbose),
+                    options.IsDryRun
+                );
                 using var run = new SyncRun(options, report);
                 await run.RunAsync(sourceParent, sourceName, targetParent, targetName, cancel);
                 targetParent.Flush();
-                if (
-                    to.Kind == TransferPathKind.Local
-                    && report.HasChanges
-                    && !options.IsDryRun
-                    && Directory.Exists(to.Path)
-                )
+                if (!isImport && report.HasChanges && !options.IsDryRun && Directory.Exists(to.Path))
                     LocalPath.Of(to.Path).Child(".").SyncFilesystem();
+
+                var differs = parsed.GetValue(exitCode) && report.HasChanges;
+                var code = report.FirstErrno == Errno.None && differs ? 1 : (int)report.FirstErrno;
                 if (!session.Options.Silent)
-                    report.PrintSummary();
-                return (int)report.FirstErrno;
+                    report.PrintSummary(code);
+                return code;
             }
         );
         return command;
     }
 
-    private static ISyncSource Connect(string url, string? endpoint, DefaultEntryFactory bare) =>
-        XRootDDirectory.IsUrl(url) ? XRootDDirectory.Connect(url, bare) : S3Directory.Connect(url, endpoint, bare);
+    private static ISyncSource Connect(string url, string? endpoint, DefaultEntryFactory entries) =>
+        XRootDDirectory.IsUrl(url)
+            ? XRootDDirectory.Connect(url, entries)
+            : S3Directory.Connect(url, endpoint, entries);
 
     /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
     private static Owner OwnerOf(string? given, Owner? creator) =>
@@ -172,33 +225,22 @@ internal static class SyncCommand
         }
     }
 
-    /// <summary>Returns the caller's uid and gid, or null if the caller is root.</summary>
-    private static async Task<Owner?> FindCreatorAsync(Session session, CancellationToken cancel)
+    /// <summary>Parses <c>--bwlimit</c>. A plain number is in KiB, as with rsync and rclone.</summary>
+    private static ulong ParseRate(string? text) =>
+        text is null
+            ? 0
+            : ByteCount.Parse(text is [.., >= '0' and <= '9'] ? $"{text}KiB" : text)
+                ?? throw new EosException(
+                    Errno.Invalid,
+                    $"--bwlimit must be a rate such as 500K or 20M, but is '{text}'"
+                );
+
+    /// <summary>Opens the directory that contains the root of a local tree, which may be a symbolic link.</summary>
+    private static ISyncDirectory OpenLocalParent(string typed, out string name)
     {
-        if (
-            Levels.RequireAccounts((int)(await session.Client.VersionAsync(cancel)).Format, "sync into Eos") is
-            { } early
-        )
-            throw early.ToException();
-
-        var who = (await session.Client.AdministerAsync("whoami", "", [], cancel: cancel)).Records[0];
-        return IdOf("uid") == 0 ? null : new Owner(IdOf("uid"), IdOf("gid"));
-
-        uint IdOf(string key) => uint.Parse(who[key]!, CultureInfo.InvariantCulture);
-    }
-
-    /// <summary>Opens the directory that contains the root of a tree. A local root may be a symbolic link.</summary>
-    private static ISyncDirectory OpenParent(Session session, TransferPath top, Owner? creator, out string name)
-    {
-        if (top.Kind == TransferPathKind.Remote)
-        {
-            name = top.Name;
-            return new EosDirectory(session.Client, RemotePath.Parent(top.Path), creator);
-        }
-
-        if (top.Path.Length == 0)
+        if (typed.Length == 0)
             throw new EosException(Errno.NoEntry, "the path must not be empty");
-        var path = Path.GetFullPath(top.Path);
+        var path = Path.GetFullPath(typed);
         name = Directory.Exists(path) ? "." : Path.GetFileName(path);
         return LocalDirectory.Open(name == "." ? path : Path.GetDirectoryName(path)!);
     }

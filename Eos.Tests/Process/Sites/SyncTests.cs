@@ -96,6 +96,89 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             """
         );
 
+    [FuseFact("setfacl")]
+    public Task Homes_and_team_directories_keep_their_permissions_and_no_existing_directory_is_opened() =>
+        eos.RunAsync(
+            """
+            mkdir -p in/d; echo text > in/d/f; eos user add ann --home $E/ann; eos team add lab ann --directory $E/lab
+            access() { getfacl -pn $B/ann $B/lab; }; before=$(access)
+            eos -r ann ann sync in $E/ann; eos sync in $E/ann --widen; eos -r ann ann sync in $E/lab; eos sync in $E/lab
+            mkdir all; cp -r in all/ann; eos sync all $E --widen; is "$before" "$(access)"
+            chmod 700 in; fails 'would let other users read' eos sync in $E/lab; chmod 755 in
+
+            mkdir -m 700 out; eos sync $E/ann/d out 2>&1 | grep 'warning: .*stays closed'; is 700 "$(stat -c %a out)"
+            eos sync in $E/t; chmod 700 $A/t/d; echo new > in/d/g
+            fails 'd: stays closed' eos sync in $E/t; is "700 new" "$(stat -c %a $B/t/d) $(cat $B/t/d/g)"
+            eos sync in $E/t --widen; is 755 "$(stat -c %a $B/t/d)"
+
+            chmod 750 in; chgrp 4001 in; eos mkdir $E/group; eos chmod 750 $E/group; eos chown 0:4002 $E/group
+            fails 'would let other users read' eos sync in $E/group
+            eos mkdir $E/rules $E/linked; eos attr set sys.acl=u:4005:rx $E/rules; eos attr link $E/rules $E/linked
+            fails 'because the ACL' eos sync in $E/linked/t
+            """
+        );
+
+    [FuseFact]
+    public Task A_directory_is_narrowed_before_its_files_arrive_and_removals_come_last() =>
+        eos.RunAsync(
+            """
+            mkdir in; echo old > in/old; eos sync in $E/t; eos sync $E/t out
+            rm in/old; chmod 700 in; echo secret > in/a; head -c 3000000 /dev/zero > in/large
+            for pair in "in $E/t $B/t" "$E/t out out"; do
+                set -- $pair; eos sync $1 $2 --delete --bwlimit 10K & soon test -e $3/a; kill -9 $!; wait $! || true
+                test -e $3/old; closed() { [ $(stat -c %a $1) = 700 ]; }; soon closed $3; test ! -e $3/large
+                eos sync $1 $2 --delete; is "a large" "$(ls -A $3 | xargs)"
+            done
+            """
+        );
+
+    [FuseFact]
+    public Task Removals_respect_exclusions_and_limits_and_refuse_a_wrong_source() =>
+        eos.RunAsync(
+            """
+            mkdir -p in/d in/cache disk/lost+found; touch in/{a,b.tmp,d/a,d/b.tmp,cache/a}; eos sync in $E/t
+            eos sync in $E/t --dry-run --exit-code --delete; rm -r in/d in/cache/a; touch in/new.tmp
+            code=0; eos sync in $E/t --dry-run --exit-code || code=$?; is 1 $code
+            fails 'would remove everything' eos sync disk $E/t --delete
+            fails '4 entries exceed --max-delete 3' eos sync in $E/t --delete --max-delete 3 --exclude new.tmp
+            eos sync in $E/t --delete --max-delete 1 --exclude '*.tmp' --exclude /cache/
+            is "a b.tmp cache cache/a d d/b.tmp" "$(cd $B/t; find * | sort | xargs)"
+
+            ln -s $A/t/cache link; fails overlap eos sync link $E/t --delete; fails overlap eos sync $E/t/cache $B/t --delete
+            fails overlap eos sync $A/t $E/t/new --delete; eos sync $A/t $E/other --delete
+            fails 'requires --dry-run' eos sync in $E/t --exit-code; fails 'must be a rate' eos sync in $E/t --bwlimit fast
+            """
+        );
+
+    [FuseFact("rsync")]
+    public Task Hard_links_follow_the_source_and_keep_their_names_and_versions() =>
+        eos.RunAsync(
+            """
+            both() { eos sync in $E/t; eos sync $E/t out; silent rsync -naHci in/ out/; silent rsync -naHci out/ in/; }
+            eos attr set sys.versioning=5 $E; mkdir in; echo one > in/a; both; echo second > in/a; echo own > in/own
+            for name in b c d; do ln in/a in/$name; done; both
+            cp -p in/a in/x; mv in/x in/c; ln -f in/c in/d; both; is 2 "$(stat -c %h out/a)"
+            echo third > in/a; both; eos find -f "$E/t/.sys.v#.a" | xargs -n1 eos cat | grep -x one
+
+            cp -al out snapshot; eos sync $E/t out | grep '^0 created, 0 replaced, 0 updated'
+            chmod 600 in/own; both; is 644 "$(stat -c %a snapshot/own)"
+
+            head -c 200000 /dev/zero > in/a; while :; do touch in/a; done & trap "kill $!" EXIT
+            fails 'has changed' eos sync in $E/t --bwlimit 100K; is "third third" "$(cat $B/t/a $B/t/b | xargs)"
+            """
+        );
+
+    [FuseFact]
+    public Task A_file_without_a_readable_replica_is_copied_again() =>
+        eos.RunAsync(
+            """
+            mkdir in; for name in known unknown; do { echo "$N-$name"; head -c 2000000 /dev/urandom; } > in/$name; done
+            eos sync in $E/t; find $ROOT/data -path '*/fst/*' -type f -size +1000k -exec grep -l "^$N-" {} + | xargs rm
+            lost() { ! eos cat $E/t/known > /dev/null && eos fileinfo $E/t/known | grep -q locations::lost; }; soon lost
+            eos sync in $E/t -v | grep -x "replace $E/t/known"; eos sync in $E/t --checksum; diff -r in $B/t
+            """
+        );
+
     [FuseFact]
     public Task A_file_is_replaced_in_a_directory_that_is_read_only_for_its_owner() =>
         eos.RunAsync(
@@ -134,6 +217,9 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos sync s3://old $E/t --owner 4001:4002; cmp large $A/t/d/large; is text "$(cat "$A/t/a b+c")"
             is "4001 700 4001 600" "$(stat -c '%u %a' $A/t/empty $A/t/f | xargs)"
             eos sync s3://old $E/t | grep '^0 created, 0 replaced, 0 updated, 0 removed'
+            eos sync s3://old $E/t --widen --owner 4003:4003 | grep ' 0 unchanged'
+            is "4003 755 4003 644" "$(stat -c '%u %a' $B/t/empty $B/t/f | xargs)"
+            fails overlap eos sync s3://old/d /eos/dev/s3/old --delete; s3 old/f
             eos sync s3://old/ /eos/dev/s3/new
             heads() { s3 $1/f -I | grep -i '^etag\|^x-amz-meta\|^content-type' | sort; }
             is "$(heads old)" "$(heads new)"; heads new | grep red; s3 'new/f?tagging=' | grep '<Value>v<'
@@ -171,8 +257,35 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "$(stat -c %Y old/t/d/large)" "$(stat -c %Y $A/t/d/large)"
             eos sync $url $E/t --checksum | grep '^0 created, 0 replaced, 0 updated, 0 removed'
             chmod 0 old/t/closed; rm old/t/none; fails "$url/closed" eos sync "$url?authz=secret" $E/t --delete
-            test -e $B/t/closed/f; test ! -e $B/t/none; [[ $said != *secret* ]]
+            test -e $B/t/closed/f; test -e $B/t/none; [[ $said != *secret* ]]
+            eos sync $url $E/t --delete --exclude closed; test -e $B/t/closed/f; test ! -e $B/t/none
+            ln -s .. old/t/d/up; ln -s .. old/t/up; fails 'link to a directory above' eos sync $url $E/t --exclude closed
+            is $A/t/d/large "$(find $A/t -name large)"
+            fails overlap eos sync root://$(eos status | grep -oPm1 ' root=\K\S+')/$E/t/d $E/t --delete
             fails 'errc=2' eos sync $url/missing $E/t --delete
+            """
+        );
+
+    [FuseFact("xrootd", "cmsd", "python3", "unshare")]
+    public Task All_data_servers_of_a_redirector_are_listed_and_one_that_fails_prevents_removals() =>
+        eos.RunAsync(
+            """
+            ports=($(python3 -c 'import socket; print(*[s.getsockname()[1] for s in [socket.create_server(("127.0.0.1", 0)) for _ in range(4)]])'))
+            mkdir -p 0/t/both 1/t/both 2/t/both 2/t/own; for f in 1/t/{a,both/a} 2/t/{b,both/b,own/b}; do echo $f > $f; done
+            pids=; trap 'kill -9 $pids' EXIT; chown -R 4001 .
+            for n in 0 1 2; do
+                printf '%s\n' "all.role $([ $n = 0 ] && echo manager || echo server)" "all.manager localhost:${ports[3]}" \
+                    "all.export /" "all.adminpath $L" "all.pidpath $L" "oss.localroot $L/$n" "cms.space min 1m 1m" \
+                    "xrd.port ${ports[n]} if exec xrootd" "cms.delay startup 1 lookup 1 servers 2" > conf$n
+                for daemon in cmsd xrootd; do
+                    unshare -u sh -c 'hostname localhost; exec "$@"' - setpriv --reuid 4001 --regid 4001 --clear-groups \
+                        $daemon -n n$n -I v4 -c conf$n > $daemon$n.log 2>&1 & pids+=" $!"
+                done
+            done
+            soon grep -q 'service enabled' cmsd0.log; url=root://localhost:${ports[0]}//t
+
+            eos sync $url $E/t --delete; is "a b both/a both/b own/b" "$(cd $B/t; find * -type f | sort | xargs)"
+            chmod 0 2/t/both; fails 'on the data server' eos sync $url $E/t --delete; test -e $B/t/both/b
             """
         );
 }

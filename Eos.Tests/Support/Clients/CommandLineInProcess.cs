@@ -17,7 +17,11 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout =
     public CommandLineInProcess(IEnumerable<string> places, string keytab, TimeSpan? timeout = null)
         : this(ClusterLink.To(places, keytab), timeout) { }
 
-    public async Task<Outcome> RunAsync(IReadOnlyList<string> args, string input = "")
+    public async Task<Outcome> RunAsync(
+        IReadOnlyList<string> args,
+        string input = "",
+        CancellationToken cancel = default
+    )
     {
         var output = new StringWriter { NewLine = "\n" };
         var error = new StringWriter { NewLine = "\n" };
@@ -31,7 +35,7 @@ internal sealed class CommandLineInProcess(GatewayLink link, TimeSpan? timeout =
         var code = await new CommandLine(session, args.FirstOrDefault()).RunAsync(
             ["-b", .. args],
             inShell: false,
-            CancellationToken.None
+            cancel
         );
         return new Outcome(code, output + Encoding.UTF8.GetString(raw.ToArray()), error.ToString());
     }

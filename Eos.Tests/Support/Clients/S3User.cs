@@ -7,7 +7,7 @@ namespace Eos.Tests.Support;
 
 /// <summary>The AWS SDK's S3 client with a user's key and with retries disabled.</summary>
 internal sealed class S3User(string place, AWSCredentials key)
-    : AmazonS3Client(
+    : Cli.Sync.ExactKeyS3Client(
         key,
         new AmazonS3Config
         {

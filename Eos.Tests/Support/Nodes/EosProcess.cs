@@ -111,8 +111,10 @@ internal sealed class EosProcess(string name = "node1") : IAsyncDisposable
     }
 
     /// <summary>Runs a CLI command in this process, with the node's keytab.</summary>
-    public Task<Outcome> CliAsync(params string[] args) =>
-        (_cli ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args);
+    public Task<Outcome> CliAsync(params string[] args) => CliAsync(args, CancellationToken.None);
+
+    public Task<Outcome> CliAsync(string[] args, CancellationToken cancel) =>
+        (_cli ??= new CommandLineInProcess([Status.Remoting], Keytab)).RunAsync(args, "", cancel);
 
     /// <summary>Runs a CLI command in a child process, which takes a second to start.</summary>
     public Task<Outcome> ProgramAsync(params string[] args) => Child.RunAsync("eos-cli.dll", args, Client);

@@ -78,6 +78,7 @@ internal static class KeyListings
             terms,
             new KeyRange(terms.After(marker), "", 0, WithVersions: false)
         );
+        call.SetHeader(ObjectNames.FingerprintHeader, ObjectNames.FingerprintOf(call.Bucket.Record));
         XElement?[] places = isSecond
             ?
             [

@@ -1,0 +1,210 @@
+using Amazon.Runtime;
+using Amazon.S3.Model;
+using Eos.Kernel;
+using ObjectAttributes = Eos.Api.ObjectAttributes;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>
+/// Downloads and verifies a listed object. The ETag of an unencrypted object is a digest of its contents. Where it may
+/// be something else, two downloads must agree instead.
+/// </summary>
+internal sealed class ListedObject(S3Bucket bucket, string key, long size, string? listedETag)
+{
+    private const int ParallelRequests = 16;
+
+    /// <summary>The MD5 of an earlier download that the ETag did not confirm.</summary>
+    private string? _firstMd5;
+
+    private string Url => bucket.UrlOf(key);
+
+    /// <exception cref="UnverifiedException">The object must be read again. The stream may throw this too.</exception>
+    public async Task<Stream> ReadAsync(CancellationToken cancel)
+    {
+        var response = await bucket.CallAsync(
+            key,
+            () => bucket.Client.GetObjectAsync(bucket.Name, key, cancel),
+            cancel
+        );
+        try
+        {
+            var etag = Normalize(response.ETag);
+            var encryption = response.ServerSideEncryptionMethod?.Value ?? "";
+            if (response.ContentLength > 0 && response.ContentLength != size)
+                throw new EosException(
+                    Errno.TryAgain,
+                    $"{Url}: the server sent {response.ContentLength} bytes, but had listed {size}"
+                );
+            if (encryption.Length == 0 && listedETag is not null && etag != Normalize(listedETag))
+                throw new EosException(Errno.TryAgain, $"{Url}: has changed while it was copied");
+
+            var count = _firstMd5 is null ? ObjectDigest.CountParts(etag) : null;
+            var known = count > 1 ? await FindPartsAsync(count.Value, cancel) : null;
+            var tags = response.TagCount > 0 ? await ReadTagsAsync(cancel) : [];
+            var isConclusive = encryption.Length == 0 && (count == 0 || known is not null);
+
+            // S3 clients compare an ETag without a part count with the MD5 of what they download.
+            var stored = ObjectDigest.CountParts(etag) > 0 ? etag : _firstMd5 ?? etag;
+            var digest = new ObjectDigest(known ?? (count > 0 ? ObjectDigest.GuessParts(size, count.Value) : []));
+            var bytes = new CheckedStream(
+                Url,
+                size,
+                async (_, into, stop) =>
+                {
+                    var read = await ReadSomeAsync(response, into, stop);
+                    digest.Append(into.Span[..read]);
+                    return read;
+                },
+                () =>
+                {
+                    Close(response);
+                    digest.Dispose();
+                }
+            )
+            {
+                Metadata = Gateway.GatewayProtocol.NoOptions.SetItems(
+                    AttributesOf(response, stored, tags).Where(one => !string.IsNullOrEmpty(one.Value))
+                ),
+                BeforeEnd = async () =>
+                {
+                    if (response.ContentLength <= 0 && await ReadSomeAsync(response, new byte[1], cancel) > 0)
+                        throw new EosException(
+                            Errno.TryAgain,
+                            $"{Url}: the server sent more than the {size} bytes it had listed"
+                        );
+                    Verify(digest, etag, isConclusive);
+                },
+            };
+            if (_firstMd5 is not null || (count is not null && !encryption.Contains("kms", StringComparison.Ordinal)))
+                return bytes;
+
+            // This ETag is not a digest, so the first download is not worth storing.
+            await using (bytes)
+            {
+                await bytes.CopyToAsync(Stream.Null, cancel);
+                _firstMd5 = digest.Md5;
+            }
+
+            throw new UnverifiedException(Url);
+        }
+        catch
+        {
+            Close(response);
+            throw;
+        }
+    }
+
+    private static void Close(GetObjectResponse response)
+    {
+        try
+        {
+            response.Dispose();
+        }
+        catch (AmazonClientException)
+        {
+            // The SDK compares the ETag at this point, even if it is not a digest or the download is partial.
+        }
+    }
+
+    private static string Normalize(string? etag) => (etag ?? "").Trim('"').ToLowerInvariant();
+
+    private static Dictionary<string, string> AttributesOf(GetObjectResponse response, string etag, List<Tag> tags)
+    {
+        string[] headers =
+        [
+            "Content-Type",
+            "Cache-Control",
+            "Content-Disposition",
+            "Content-Encoding",
+            "Content-Language",
+        ];
+        var attributes = headers.ToDictionary(
+            name => ObjectAttributes.Header + name.ToLowerInvariant(),
+            name => response.Headers[name]
+        );
+        foreach (var name in response.Metadata.Keys)
+            attributes[ObjectAttributes.Header + name.ToLowerInvariant()] = response.Metadata[name];
+        attributes[ObjectAttributes.Header + "expires"] = response.ExpiresString;
+        attributes[ObjectAttributes.ETag] = etag;
+        attributes[ObjectAttributes.Tags] = string.Join(
+            '&',
+            tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}")
+        );
+        return attributes;
+    }
+
+    private void Verify(ObjectDigest digest, string etag, bool isConclusive)
+    {
+        if (_firstMd5 is null ? digest.ETag == etag : digest.Md5 == _firstMd5)
+            return;
+        if (_firstMd5 is not null || isConclusive)
+            throw new EosException(
+                Errno.InputOutput,
+                $"{Url}: {(isConclusive ? "the data does not match its ETag" : "two downloads have different data")}"
+            );
+
+        _firstMd5 = digest.Md5;
+        throw new UnverifiedException(Url);
+    }
+
+    private async ValueTask<int> ReadSomeAsync(GetObjectResponse response, Memory<byte> into, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(S3Profile.Timeout);
+        return await bucket.CallAsync(
+            key,
+            async () =>
+            {
+                try
+                {
+                    return await response.ResponseStream.ReadAsync(into, limit.Token);
+                }
+                catch (AmazonClientException)
+                {
+                    return 0; // At the end of the data, the SDK makes the same comparison as in Close.
+                }
+            },
+            cancel
+        );
+    }
+
+    private async Task<List<Tag>> ReadTagsAsync(CancellationToken cancel)
+    {
+        var request = new GetObjectTaggingRequest { BucketName = bucket.Name, Key = key };
+        return (await bucket.CallAsync(key, () => bucket.Client.GetObjectTaggingAsync(request, cancel), cancel)).Tagging
+            ?? [];
+    }
+
+    /// <summary>Returns the sizes of the object's parts, or null if the server does not report them.</summary>
+    private async Task<long[]?> FindPartsAsync(int count, CancellationToken cancel)
+    {
+        var sizes = new List<long>();
+        try
+        {
+            foreach (var numbers in Enumerable.Range(1, count).Chunk(ParallelRequests))
+            {
+                var parts = await Task.WhenAll(numbers.Select(HeadAsync));
+                if (parts.Any(part => part.PartsCount != count))
+                    return null;
+                sizes.AddRange(parts.Select(part => part.ContentLength));
+            }
+        }
+        catch (EosException)
+        {
+            return null;
+        }
+
+        return sizes.Sum() == size ? [.. sizes] : null;
+
+        Task<GetObjectMetadataResponse> HeadAsync(int number)
+        {
+            var request = new GetObjectMetadataRequest
+            {
+                BucketName = bucket.Name,
+                Key = key,
+                PartNumber = number,
+            };
+            return bucket.CallAsync(key, () => bucket.Client.GetObjectMetadataAsync(request, cancel), cancel);
+        }
+    }
+}

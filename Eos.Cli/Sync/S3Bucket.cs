@@ -1,0 +1,58 @@
+using System.Net;
+using Amazon.Runtime;
+using Amazon.S3;
+using Eos.Kernel;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>A bucket on an S3 server. Translates the errors of its requests.</summary>
+internal sealed record S3Bucket(AmazonS3Client Client, string Name)
+{
+    public const string Scheme = "s3://";
+
+    private const string InvalidResponse = "the server's response is not valid";
+
+    public string UrlOf(string key) => $"{Scheme}{Name}/{key}";
+
+    public async Task<T> CallAsync<T>(string key, Func<Task<T>> request, CancellationToken cancel)
+    {
+        try
+        {
+            return await request();
+        }
+        catch (AmazonServiceException refusal)
+        {
+            var why = refusal.StatusCode switch
+            {
+                HttpStatusCode.NotFound => Errno.NoEntry,
+                HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized => Errno.AccessDenied,
+                _ => Errno.InputOutput,
+            };
+            var text =
+                refusal.StatusCode >= HttpStatusCode.Ambiguous ? refusal.Message
+                : refusal.InnerException is HttpRequestException or IOException ? ErrorText.Of(refusal.InnerException)
+                : InvalidResponse;
+            throw new EosException(why, $"{UrlOf(key)}: {text}");
+        }
+        catch (ProcessAWSCredentialException)
+        {
+            throw new EosException(
+                Errno.AccessDenied,
+                $"{UrlOf(key)}: the profile's credential_process returned no credentials"
+            );
+        }
+        catch (Exception failure)
+            when (failure
+                    is AmazonClientException
+                        or HttpRequestException
+                        or IOException
+                        or TimeoutException
+                        or OperationCanceledException
+                && !cancel.IsCancellationRequested
+            )
+        {
+            var text = failure is AmazonClientException ? InvalidResponse : ErrorText.Of(failure);
+            throw new EosException(Errno.InputOutput, $"{UrlOf(key)}: {text}");
+        }
+    }
+}

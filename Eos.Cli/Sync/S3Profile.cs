@@ -1,0 +1,62 @@
+using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
+using Amazon.S3;
+using Eos.Kernel;
+
+namespace Eos.Cli.Sync;
+
+/// <summary>Configures an S3 client from the AWS variables and profile. It never asks a metadata service.</summary>
+internal static class S3Profile
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
+
+    public static AmazonS3Client Connect(string url, string? endpoint)
+    {
+        endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
+        if (!Uri.TryCreate(endpoint, UriKind.Absolute, out var parsed) || parsed.Scheme is not ("http" or "https"))
+            throw new EosException(
+                Errno.Invalid,
+                $"{url}: specify --endpoint or AWS_ENDPOINT_URL, such as https://s3.example.org"
+            );
+
+        var name = Variable("AWS_PROFILE");
+        var file = new SharedCredentialsFile(Variable("AWS_SHARED_CREDENTIALS_FILE"));
+        var profile = file.TryGetProfile(name ?? "default", out var found) ? found : null;
+        var config = new AmazonS3Config
+        {
+            ServiceURL = endpoint,
+            AuthenticationRegion = Variable("AWS_REGION")
+                ?? Variable("AWS_DEFAULT_REGION")
+                ?? profile?.Region?.SystemName
+                ?? "us-east-1",
+            ForcePathStyle = true,
+            DefaultConfigurationMode = DefaultConfigurationMode.Standard,
+            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+            Timeout = Timeout,
+        };
+        return new ExactKeyS3Client(FindCredentials(name, profile?.Options), config);
+    }
+
+    private static string? Variable(string name) =>
+        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+
+    private static AWSCredentials FindCredentials(string? name, CredentialProfileOptions? profile)
+    {
+        if ((Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY")) is ({ } id, { } secret))
+            return KeyOf(id, secret, Variable("AWS_SESSION_TOKEN"));
+        var needsService = (profile?.RoleArn ?? profile?.SsoSession ?? profile?.SsoStartUrl) is not null;
+        return profile switch
+        {
+            { AccessKey: { } key, SecretKey: { } hidden } => KeyOf(key, hidden, profile.Token),
+            { CredentialProcess: { } command } => new ProcessAWSCredentials(command),
+            _ when name is null && !needsService => new AnonymousAWSCredentials(),
+            _ => throw new EosException(
+                Errno.AccessDenied,
+                $"the profile '{name ?? "default"}' has no access key or credential_process; for other profiles, use 'aws configure export-credentials'"
+            ),
+        };
+
+        static AWSCredentials KeyOf(string id, string secret, string? token) =>
+            token is null ? new BasicAWSCredentials(id, secret) : new SessionAWSCredentials(id, secret, token);
+    }
+}
