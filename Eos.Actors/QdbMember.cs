@@ -110,7 +110,9 @@ public static class QdbMember
                 why => stopped(NoteDamage(why, files, check))
             )
             .ConfigureAwait(false);
-        KvGroup.Get(system).Serve((self, member), qdb.Members);
+
+        // If this member was removed, the node may know the rest of the group only from its log.
+        KvGroup.Get(system).Serve((self, member), qdb.Members.Union(opened.Start.Membership.All));
         return new Started(member, machine!, place, [.. qdb.Members.DefaultIfEmpty(self).Select(m => m.Value)]);
     }
 

@@ -78,6 +78,7 @@ internal sealed record LeaderRoute(
             }
             : this with
             {
+                Members = With(leader.Value),
                 Leader = leader,
                 Hints = 0,
                 ConfirmedLeader = leader,
@@ -86,7 +87,18 @@ internal sealed record LeaderRoute(
 
     /// <summary>Records that a member has answered a request, which confirms it as the leader.</summary>
     public LeaderRoute OnResponse(MemberId by) =>
-        Leader == by && Hints == 0 && Waits == 0 ? this : this with { Leader = by, Hints = 0, Waits = 0 };
+        Leader == by && Hints == 0 && Waits == 0
+            ? this
+            : this with
+            {
+                Members = With(by),
+                Leader = by,
+                Hints = 0,
+                Waits = 0,
+            };
+
+    /// <summary>Adds a leader to the members. If the local member is removed, no other may be configured.</summary>
+    private ImmutableArray<MemberId> With(MemberId leader) => Members.Contains(leader) ? Members : Members.Add(leader);
 
     /// <summary>Advances to the next member, skipping the one that was just tried.</summary>
     private LeaderRoute NextAfter(MemberId asked)

@@ -87,6 +87,15 @@ public class LeaderRouteTests
     }
 
     [Fact]
+    public void A_removed_founder_falls_back_to_the_last_leader_that_it_knew()
+    {
+        var route = (_own with { Members = [A] }).OnLeaderReported(B).OnLeaderReported(null);
+        for (var i = 0; i < 1000 && route.Target == A; i++)
+            (route, _) = route.OnRejected(A, null);
+        Assert.Equal(B, route.Target);
+    }
+
+    [Fact]
     public void An_overloaded_leader_is_retried() =>
         Assert.Equal((_route.OnLeaderReported(B), false), _route.OnLeaderReported(B).OnRejected(B, null));
 
