@@ -22,6 +22,7 @@ public class InterruptedUpdateSimulation
         ClientCloses,
         NodeStops,
         NodeIsKilled,
+        ClientReconnects,
     }
 
     [Theory]
@@ -51,6 +52,34 @@ public class InterruptedUpdateSimulation
         }
     }
 
+    [Theory]
+    [InlineData("replica", 2, false)]
+    [InlineData("replica", 2, true)]
+    [InlineData("rs:2+2", 4, false)]
+    [InlineData("rs:2+2", 4, true)]
+    public void After_an_error_an_all_or_nothing_file_closes_successfully_only_if_it_is_stored(
+        string layout,
+        int stripes,
+        bool replaces
+    )
+    {
+        for (var step = 0; step < Steps; step++)
+        {
+            var world = new SimServers(new SimRandom((ulong)step + 1), SimNode.GroupSize);
+            var update = new Update(world, layout, stripes);
+            world.Loop.Run(() => update.RunAllOrNothingAsync(replaces, step));
+        }
+    }
+
+    [Theory]
+    [InlineData("replica", 2)]
+    [InlineData("rs:2+2", 4)]
+    public void After_a_permanent_commit_error_sync_close_and_a_reconnect_all_fail(string layout, int stripes)
+    {
+        var world = new SimServers(new SimRandom(1), SimNode.GroupSize);
+        world.Loop.Run(new Update(world, layout, stripes).RunOnRemovedFileAsync);
+    }
+
     private sealed class Update
     {
         private const string Folder = "/eos/dev/d";
@@ -59,6 +88,7 @@ public class InterruptedUpdateSimulation
 
         private readonly SimServers _world;
         private readonly FileModel _model;
+        private string _capability = "";
 
         public Update(SimServers world, string layout, int stripes)
         {
@@ -74,12 +104,7 @@ public class InterruptedUpdateSimulation
 
         public async Task RunAsync(bool replaces, int failingStep, Ending ending)
         {
-            await _world.Loop.PauseAsync(TimeSpan.FromSeconds(1));
-            var creator = new ModelWriter("creator");
-            var (created, _) = await OpenAsync(creator, replaces: true);
-            await ChangeAsync(created, creator, new FileChange(0, Old));
-            Assert.Null(await created.CloseAsync(default));
-
+            await CreateAsync();
             var writer = new ModelWriter("writer");
             var (handle, node) = await OpenAsync(writer, replaces);
             var failure = await WriteUntilFailureAsync(handle, writer, node.Process, failingStep);
@@ -89,6 +114,8 @@ public class InterruptedUpdateSimulation
                 Assert.Equal(failure, await handle.CloseAsync(default));
             if (ending == Ending.NodeStops)
                 await node.Process.Handles.DisconnectAsync(handle);
+            if (ending == Ending.ClientReconnects && await ReconnectAndCloseAsync(handle, node.Process) is null)
+                Assert.Equal(writer.Changes.Count, writer.Stored);
 
             node.Kill();
             _world.LossProbability = 0;
@@ -98,6 +125,63 @@ public class InterruptedUpdateSimulation
             _model.Check([Path]);
             if (failure is null || ending != Ending.ClientCloses)
                 Assert.Equal(FileChange.Apply(replaces ? [] : Old, writer.Changes), _model.Files[Path].Bytes);
+        }
+
+        public async Task RunAllOrNothingAsync(bool replaces, int failingStep)
+        {
+            await CreateAsync();
+            var writer = new ModelWriter("writer");
+            var (handle, node) = await OpenAsync(writer, replaces, Opening.HandleAllOrNothing);
+            var failure = default(TransferRefusal);
+            for (var step = 0; step < Steps && failure is null; step++)
+            {
+                node.Process.HasLostGateway |= step == failingStep;
+                if ((step + 1) % StepsPerSync != 0)
+                    await ChangeAsync(handle, writer, RandomChange());
+                else
+                    failure = await handle.SyncAsync(default);
+            }
+
+            // A sync commits an update, but only the close commits a new file.
+            Assert.Equal(replaces, failure is null);
+            var closed = await ReconnectAndCloseAsync(handle, node.Process);
+            Assert.Equal(replaces, closed is null);
+            Assert.Equal(replaces, writer.Stored == writer.Changes.Count);
+            _model.Check([Path]);
+        }
+
+        public async Task RunOnRemovedFileAsync()
+        {
+            await CreateAsync();
+            var writer = new ModelWriter("writer");
+            var (handle, node) = await OpenAsync(writer, replaces: false);
+            await ChangeAsync(handle, writer, RandomChange());
+            _world.Eos.Must(h => new RemoveFile(h, Path));
+
+            var failure = await handle.SyncAsync(default);
+            Assert.Equal(Errno.Stale, failure?.Why);
+            Assert.Equal(failure, await handle.SyncAsync(default));
+            Assert.Equal(failure, await handle.CloseAsync(default));
+            Assert.NotNull(await ReconnectAndCloseAsync(handle, node.Process));
+        }
+
+        private async Task CreateAsync()
+        {
+            await _world.Loop.PauseAsync(TimeSpan.FromSeconds(1));
+            var creator = new ModelWriter("creator");
+            var (created, _) = await OpenAsync(creator, replaces: true);
+            await ChangeAsync(created, creator, new FileChange(0, Old));
+            Assert.Null(await created.CloseAsync(default));
+        }
+
+        /// <summary>Returns the error of the reopen or the close, or null if both succeed.</summary>
+        private async Task<TransferRefusal?> ReconnectAndCloseAsync(WriteHandle handle, SimProcess process)
+        {
+            await process.Handles.DisconnectAsync(handle);
+            process.HasLostGateway = false;
+            _world.LossProbability = 0;
+            var (again, refusal) = await process.Handles.OpenAsync(_capability, isAgain: true, default);
+            return refusal ?? await again!.CloseAsync(default);
         }
 
         /// <summary>Returns the error of the first failed sync, or null if all syncs succeed.</summary>
@@ -143,13 +227,18 @@ public class InterruptedUpdateSimulation
             return _world.Chances.Chance(0.2) ? new(at, null) : new(at, HttpFiles.Bytes(at, 100));
         }
 
-        private async Task<(WriteHandle Handle, SimNode Node)> OpenAsync(ModelWriter writer, bool replaces)
+        private async Task<(WriteHandle Handle, SimNode Node)> OpenAsync(
+            ModelWriter writer,
+            bool replaces,
+            Opening opening = Opening.Handle
+        )
         {
             IRequest Open(Head h) =>
                 replaces
-                    ? new OpenWrite(h, Path, null, true, null) { Opening = Opening.Handle }
-                    : new OpenUpdate(h, Path) { Opening = Opening.Handle };
+                    ? new OpenWrite(h, Path, null, true, null) { Opening = opening }
+                    : new OpenUpdate(h, Path) { Opening = opening };
             var redirect = Assert.IsType<Redirect>(_world.Ask(Open));
+            _capability = redirect.Capability;
             _model.Expect(redirect.Open, writer);
             _world.Reopened += (capability, open) =>
             {

@@ -47,8 +47,9 @@ internal sealed class UpdateHandle(
     public override Task<TransferRefusal?> ConfirmAsync(bool isComplete) =>
         Length == announced && isComplete ? SyncAsync(CancellationToken.None) : Accepted;
 
+    /// <summary>A started commit continues if the client disconnects, as it may resume with this handle.</summary>
     public override async Task<TransferRefusal?> SyncAsync(CancellationToken cancel) =>
-        Failure ??= await Lease.CheckCommitAllowedAsync() ?? await updater.SyncAsync(cancel);
+        Failure ??= await Lease.CheckCommitAllowedAsync() ?? await updater.SyncAsync(CancellationToken.None);
 
     protected override Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel) =>
         updater.CloseAsync(cancel);

@@ -48,16 +48,11 @@ internal sealed class UploadHandle(
         _hasWritten = true;
         if (Failure is not null)
             return Failure;
-        if (at > Length)
-            return (_outOfOrder ??= new OutOfOrderBuffer(Shelf, Capability.Open)).Add(at, bytes);
-        var known = (int)Math.Min(Length - at, bytes.Length);
-        if (known > 0 && at + known > _resumedAt)
-            return new TransferRefusal(
-                Errno.NotSupported,
-                $"byte {at} was already received: a whole-file upload must be written in order"
-            );
-        return await StoreAsync(bytes[known..], cancel)
-            ?? (_outOfOrder is null ? null : await _outOfOrder.DrainAsync(Length, more => StoreAsync(more, cancel)));
+        if (Stored is null)
+            return Failure = await AppendOrBufferAsync(at, bytes, cancel);
+        return at + bytes.Length > Length
+            ? new TransferRefusal(Errno.Invalid, $"received more than the announced {_announced} bytes")
+            : RejectRewrite(at, bytes.Length);
     }
 
     public override async Task<TransferOutcome<long>> ReceiveAsync(long at, PipeReader source, CancellationToken cancel)
@@ -119,12 +114,26 @@ internal sealed class UploadHandle(
         return writer.DisposeAsync();
     }
 
-    private async Task<TransferRefusal?> StoreAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel)
+    private async Task<TransferRefusal?> AppendOrBufferAsync(
+        long at,
+        ReadOnlyMemory<byte> bytes,
+        CancellationToken cancel
+    )
     {
-        if (bytes.IsEmpty)
-            return null;
-        if (Stored is not null)
-            return new TransferRefusal(Errno.Invalid, $"received more than the announced {_announced} bytes");
-        return Failure = await writer.WriteAsync(Length, new ReadOnlySequence<byte>(bytes), cancel);
+        if (at > Length)
+            return (_outOfOrder ??= new OutOfOrderBuffer(Shelf, Capability.Open)).Add(at, bytes);
+        var known = (int)Math.Min(Length - at, bytes.Length);
+        return RejectRewrite(at, known)
+            ?? await StoreAsync(bytes[known..], cancel)
+            ?? (_outOfOrder is null ? null : await _outOfOrder.DrainAsync(Length, more => StoreAsync(more, cancel)));
     }
+
+    /// <summary>Rejects bytes that were received before, unless they are resent after a reconnect.</summary>
+    private TransferRefusal? RejectRewrite(long at, int count) =>
+        count > 0 && at + count > _resumedAt
+            ? new(Errno.NotSupported, $"byte {at} was already received: a whole-file upload must be written in order")
+            : null;
+
+    private async Task<TransferRefusal?> StoreAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
+        bytes.IsEmpty ? null : await writer.WriteAsync(Length, new ReadOnlySequence<byte>(bytes), cancel);
 }

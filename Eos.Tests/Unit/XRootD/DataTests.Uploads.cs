@@ -52,6 +52,30 @@ public sealed partial class DataTests
         Assert.Equal("some bytes", await _port.Client.GetStringAsync(DataPort.Url(_port.ToRead(written))));
     }
 
+    [Theory]
+    [InlineData(5)]
+    [InlineData(6)]
+    public async Task A_write_beyond_a_committed_upload_is_not_acknowledged(int offset)
+    {
+        await _client.AskAsync(Open, ForNew, PathOf(_port.ToWrite(15)) + "&oss.asize=5");
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "bytes")).Status);
+        Assert.Equal(
+            "received more than the announced 5 bytes",
+            (await _client.AskAsync(Write, At(0, offset), "more")).Message
+        );
+    }
+
+    [Fact]
+    public async Task After_a_rejected_rewrite_an_upload_fails_its_sync_and_its_close()
+    {
+        await OpenAsync(ForNew, _port.ToWrite(15));
+        Assert.Equal(RootAnswer.Ok, (await _client.AskAsync(Write, At(0, 0), "bytes")).Status);
+        Assert.Equal(RootAnswer.Error, (await _client.AskAsync(Write, At(0, 1), "x")).Status);
+        Assert.Equal(RootAnswer.Error, (await _client.AskAsync(Sync, "00000000")).Status);
+        Assert.Equal(RootAnswer.Error, (await _client.AskAsync(Close, "00000000")).Status);
+        Assert.Empty(_port.Gate.Committed);
+    }
+
     [Fact]
     public async Task An_upload_that_received_none_of_its_announced_bytes_is_not_stored_as_empty()
     {
