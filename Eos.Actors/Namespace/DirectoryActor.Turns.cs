@@ -147,10 +147,7 @@ public sealed partial class DirectoryActor
             state = before.Apply(e);
             stored.Add(_dependencies.KeepsRows ? WithRows(before, e, state) : e);
         }
-        if (
-            stored is [.., Indexed last]
-            && TreeRules.RowsFor(_state, message, decision, state, _dependencies.Clock.Now) is [_, ..] feed
-        )
+        if (stored is [.., Indexed last] && TreeRules.RowsFor(_state, message, decision, state, Facts) is [_, ..] feed)
             stored[^1] = last with { Rows = last.Rows.AddRange(feed) };
         return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _dependencies.Clock.Now), reports, stored, state)
         {

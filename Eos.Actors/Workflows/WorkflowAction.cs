@@ -93,6 +93,9 @@ internal abstract record WorkflowAction
     public sealed record Notice(string Protocol, string Address, int Port, string Channel) : WorkflowAction
     {
         public TimeSpan Timeout { get; init; }
+
+        /// <summary>The bearer token for an HTTP request, or null if there is none.</summary>
+        internal string? Token { get; init; }
     }
 
     /// <summary>Sends the event to the tape system.</summary>

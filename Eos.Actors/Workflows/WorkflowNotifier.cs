@@ -53,6 +53,8 @@ internal static class WorkflowNotifier
         using var http = DirectHttp.Client(notice.Timeout);
         using var request = new HttpRequestMessage(HttpMethod.Post, url.Uri);
         request.Content = new StringContent(json, Encoding.UTF8, "application/json");
+        if (notice.Token is { } token)
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
         answer.EnsureSuccessStatusCode();
     }

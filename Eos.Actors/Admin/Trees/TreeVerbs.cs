@@ -13,7 +13,8 @@ namespace Eos.Admin;
 internal static class TreeVerbs
 {
     private const int MaxWebhookName = 64,
-        MaxUrl = 2000;
+        MaxUrl = 2000,
+        MaxToken = 4000;
 
     public static readonly AdminVerb[] All =
     [
@@ -21,13 +22,15 @@ internal static class TreeVerbs
         TreeOperation.Verb("tree", "rm", operation => operation.ChangeAsync(Remove)),
         TreeOperation.Verb("tree", "notify", NotifyAsync),
         TreeOperation.Verb("tree", "ls", ListAsync, AdminRight.Administrator),
-        new("webhook", "add", AdminRight.Root, f => f.RequireAccounts() ?? AddWebhook(f.Word(0), f.Word(1))),
+        new("webhook", "add", AdminRight.Root, f => f.RequireAccounts() ?? ValidateToken(f) ?? AddWebhook(f)),
         new("webhook", "rm", AdminRight.Root, f =>
             AdminVerdict.Change(
                 now =>
                     now[NotificationSettings.WebhookSection, f.Word(0)] is null
                         ? Revision.Refuse(Errno.NoEntry, $"there is no webhook '{f.Word(0)}'")
-                        : Revision.Remove(NotificationSettings.WebhookSection, f.Word(0)),
+                        : Revision
+                            .Remove(NotificationSettings.WebhookSection, f.Word(0))
+                            .And(NotificationSettings.TokenSection, f.Word(0), null),
                 $"success: removed the webhook {f.Word(0)}"
             )
         ),
@@ -152,8 +155,26 @@ internal static class TreeVerbs
         return operation.Answer(records);
     }
 
-    private static AdminVerdict AddWebhook(string name, string url)
+    private static AdminVerdict? ValidateToken(AdminFacts f)
     {
+        if (!f.Has("token"))
+            return null;
+        if (f.Format < Levels.TakeoverFormat)
+            return AdminVerdict.Refuse(Errno.NotSupported, "a webhook token needs 'eos upgrade finish' first");
+        return f.Option("token") is { Length: > 0 and <= MaxToken } token && token.All(c => c is > ' ' and <= '~')
+            ? null
+            : AdminVerdict.Refuse(
+                Errno.Invalid,
+                $"the token must consist of 1 to {MaxToken} printable ASCII characters, without spaces or 'Bearer'"
+            );
+    }
+
+    /// <summary>Adds or replaces a webhook. An earlier token is dropped, so that it never goes to a new URL.</summary>
+    private static AdminVerdict AddWebhook(AdminFacts f)
+    {
+        var name = f.Word(0);
+        var url = f.Word(1);
+        var token = f.Has("token") ? f.Option("token") : null;
         if (
             name.Length is 0 or > MaxWebhookName
             || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
@@ -168,7 +189,9 @@ internal static class TreeVerbs
             && parsed is { Scheme: "http" or "https", UserInfo: "" }
             ? AdminVerdict.Change(
                 _ =>
-                    Revision.Set(NotificationSettings.WebhookSection, name, parsed.AbsoluteUri) with
+                    Revision
+                        .Set(NotificationSettings.WebhookSection, name, parsed.AbsoluteUri)
+                        .And(NotificationSettings.TokenSection, name, token) with
                     {
                         Note = $"webhook add {name}",
                     },

@@ -50,6 +50,17 @@ internal sealed record NotificationRule(
             : throw new EosException(Errno.Invalid, $"a bucket may have at most {MaxRules} notifications");
     }
 
+    /// <summary>Returns the rules of a bucket. A bucket that no longer exists has none.</summary>
+    public static List<NotificationRule> AllOf(DirectoryRecord? bucket) =>
+        bucket?.Attributes.GetValueOrDefault(ObjectAttributes.Notifications) is { } text ? Parse(text) : [];
+
+    /// <summary>Removes read events, which are never sent but which <c>mc</c> asks for by default.</summary>
+    public static void RemoveReadEvents(XElement configuration) =>
+        configuration
+            .Descendants()
+            .Where(one => one is { Name.LocalName: "Event", Value: "s3:ObjectAccessed:*" })
+            .Remove();
+
     public bool Matches(string name, string key) =>
         Events.Any(wanted =>
             wanted == name || (wanted.EndsWith('*') && name.StartsWith(wanted[..^1], StringComparison.Ordinal))

@@ -58,6 +58,19 @@ internal static class ObjectAttributes
 
     private static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload];
 
+    /// <summary>
+    /// Returns the ETag of a file that another protocol has written. It has no MD5 unless its layout uses one, and gets
+    /// a multipart-style ETag, which clients do not compare with the data.
+    /// </summary>
+    public static string DeriveETag(FileRecord file)
+    {
+        var content = file.Content;
+        if (content.Checksum is { Type: ChecksumType.Md5, Hex.Length: > 0 })
+            return content.Checksum.Hex;
+        var version = Encoding.UTF8.GetBytes($"{file.Id} {content.Generation} {content.Size} {file.Times.Modified}");
+        return $"{Convert.ToHexStringLower(SHA256.HashData(version), 0, 16)}-1";
+    }
+
     private static readonly string[] ListingKeys = [ETag, Checksum, Versioned, DeleteMarker, Tags];
 
     public static bool IsKey(string key) =>

@@ -30,6 +30,7 @@ internal static class FeedProtocol
             w.Text(10, v.ETag);
             w.UInt(11, (ulong)v.Effect);
             w.Text(12, v.Version);
+            w.Text(20, v.DerivedETag);
         },
         r => new TreeChange(
             r.Text(1),
@@ -46,6 +47,7 @@ internal static class FeedProtocol
             ETag = r.Text(10),
             Effect = (KeyEffect)r.UInt(11),
             Version = r.Text(12),
+            DerivedETag = r.Text(20),
         }
     );
 

@@ -55,6 +55,7 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
             w.UInts(11, v.Links);
             w.UInt(12, (ulong)v.Effect);
             w.Text(13, v.Version);
+            w.Text(20, v.DerivedETag);
         },
         r => new FeedRow((ChangeKind)r.UInt(1), r.Part(2, TreeName.Codec), r.Flag(3), r.UInt(4), r.At(5))
         {
@@ -66,6 +67,7 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
             Links = r.UInts(11),
             Effect = (KeyEffect)r.UInt(12),
             Version = r.Text(13),
+            DerivedETag = r.Text(20),
         }
     );
 
@@ -77,6 +79,9 @@ internal sealed record FeedRow(ChangeKind Kind, TreeName At, bool IsDirectory, u
     public TreeName? From { get; init; }
 
     public string ETag { get; init; } = "";
+
+    /// <summary>The ETag that S3 shows for a file without a stored <see cref="ETag"/>. Format 6.</summary>
+    public string DerivedETag { get; init; } = "";
 
     public KeyEffect Effect { get; init; }
 

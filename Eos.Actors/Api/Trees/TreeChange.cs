@@ -48,6 +48,9 @@ public sealed record TreeChange(
     /// <summary>The S3 ETag, or empty if the file was not stored through S3.</summary>
     internal string ETag { get; init; } = "";
 
+    /// <inheritdoc cref="FeedRow.DerivedETag"/>
+    internal string DerivedETag { get; init; } = "";
+
     internal KeyEffect Effect { get; init; }
 
     internal string Version { get; init; } = "";

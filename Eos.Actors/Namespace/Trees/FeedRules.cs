@@ -217,6 +217,9 @@ internal static class FeedRules
                 Size = file.Content.Size,
                 Generation = file.Content.Generation,
                 ETag = file.Attributes.GetValueOrDefault(ObjectAttributes.ETag, ""),
+                DerivedETag = file.Attributes.ContainsKey(ObjectAttributes.ETag)
+                    ? ""
+                    : ObjectAttributes.DeriveETag(file),
                 Effect = StoredKey.IsObject(entry) && file.Special == default ? default : KeyEffect.NoObject,
                 Version = VersionOf(file),
             }

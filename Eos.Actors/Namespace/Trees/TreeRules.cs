@@ -29,12 +29,12 @@ internal static class TreeRules
         object message,
         Decision decision,
         DirectoryState after,
-        Instant now
+        Facts facts
     )
     {
         if (
             after.Self is not { Tree: { Value: > 0 } tree }
-            || FeedRules.Changes(before, decision, after, now) is not [_, ..] changes
+            || FeedRules.Changes(before, decision, after, facts.Now) is not [_, ..] changes
         )
             return [];
         var author = AuthorOf(before, message, decision);
@@ -44,7 +44,7 @@ internal static class TreeRules
                 Feeds.Index,
                 Feeds.Key(tree),
                 IndexChange.Set,
-                FeedRow.Codec.Encode(row),
+                FeedRow.Codec.Encode(facts.Format >= Levels.TakeoverFormat ? row : row with { DerivedETag = "" }),
                 author
             )),
             .. from row in changes

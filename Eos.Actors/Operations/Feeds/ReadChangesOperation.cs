@@ -137,6 +137,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
             From = kind == ChangeKind.Renamed ? from! : "",
             Generation = row.Generation,
             ETag = row.ETag,
+            DerivedETag = row.DerivedETag,
             Effect = row.Effect,
             Version = row.Version,
         };

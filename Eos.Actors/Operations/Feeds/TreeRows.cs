@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Eos.Api;
 using Eos.Instance;
 using Eos.Kernel;
@@ -57,9 +58,13 @@ internal sealed record KeeperStatus(ulong Number, ulong Cursor)
     public string Error { get; init; } = "";
 }
 
-/// <param name="Cursor">The last change that was delivered.</param>
+/// <param name="Cursor">The last change that was delivered to all webhooks.</param>
 internal sealed record NotifierStatus(string Cursor)
 {
+    /// <summary>The cursor of each webhook, or null if only <see cref="Cursor"/> is stored. Format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, string>? Webhooks { get; init; }
+
     public string Error { get; init; } = "";
 
     /// <summary>When deliveries began to fail, and when events were last lost, in Unix seconds.</summary>
@@ -67,6 +72,13 @@ internal sealed record NotifierStatus(string Cursor)
 
     /// <inheritdoc cref="FailingSince"/>
     public long LostAt { get; init; }
+
+    public NotifierStatus WithError(string error, Instant now) =>
+        this with
+        {
+            Error = error,
+            FailingSince = FailingSince > 0 ? FailingSince : now.Seconds,
+        };
 }
 
 /// <summary>The configuration of a mirror's source site.</summary>
@@ -159,7 +171,8 @@ internal sealed record MirrorStatus(ulong Number)
 /// <summary>The configuration sections for bucket notifications and their allowed destinations.</summary>
 internal static class NotificationSettings
 {
-    /// <summary>The sections with bucket names by id, and with webhook URLs by name.</summary>
+    /// <summary>The sections with bucket names by id, and with webhook URLs and tokens by name.</summary>
     public const string BucketSection = InstanceState.AccountPrefix + "notification",
-        WebhookSection = InstanceState.AccountPrefix + "webhook";
+        WebhookSection = InstanceState.AccountPrefix + "webhook",
+        TokenSection = WebhookSection + "-token";
 }

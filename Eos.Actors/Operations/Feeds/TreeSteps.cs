@@ -49,6 +49,13 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return (await AskAsync(Lookup(directory, "")) as DirectoryProtocol.Found)?.Self;
     }
 
+    /// <summary>Checks whether a mount may have a file open.</summary>
+    public async Task<bool> IsOpenAsync(FileId file) =>
+        await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { } spot
+        && await AskAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file])) is FilesFound { Files: [var entry] }
+        && entry.File.Opened is { } state
+        && (state.OpenUntil > Facts.Now || state.Delegation?.Until > Facts.Now);
+
     public async Task<string> PathOfAsync(TreeName name) =>
         $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');
 

@@ -1,166 +1,114 @@
 using System.Globalization;
-using System.Text.Json;
 using Eos.Api;
 using Eos.Client;
+using Eos.Journal;
 using Eos.Kernel;
 using Eos.Operations;
-using Eos.Workflows;
 
 namespace Eos.Services;
 
-/// <summary>Sends a bucket's changes to its webhooks, in order and at least once, without blocking writers.</summary>
+/// <summary>
+/// Runs a <see cref="WebhookSender"/> for each webhook of a bucket, so that none waits for another, and stores their
+/// progress.
+/// </summary>
 internal sealed class BucketNotifier(TreeDependencies dependencies, DirectoryId bucket, string name) : ITreeWorker
 {
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(200),
-        MaxIdlePause = TimeSpan.FromSeconds(2),
-        MaxFailurePause = TimeSpan.FromSeconds(30),
-        Timeout = TimeSpan.FromSeconds(10);
+        MaxPause = TimeSpan.FromSeconds(2);
 
     private readonly byte[] _key = TreeRows.Key(bucket, TreeRows.Notifier);
     private readonly string _path = $"cid:{bucket.Value}";
+    private readonly Dictionary<string, WebhookSender> _senders = [];
     private NotifierStatus? _stored;
     private TimeSpan _pause = MinPause;
+
+    /// <summary>The feed's last cursor before the rules were last read, at which a new webhook begins.</summary>
+    private string? _head;
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
         var status = _stored ??= await dependencies.ReadAsync<NotifierStatus>(_key) ?? new("");
-        var isIdle = true;
+        var before = _head;
         try
         {
-            var record = await dependencies.RunAsync(steps => steps.FindAsync(bucket), cancel);
-            if (record is null || dependencies.TreeOf(record.Tree) is not { IsEnding: false })
-                await dependencies.Client.AdministerAsync(
-                    "tree",
-                    "notify",
-                    [_path, record is null ? "" : name],
-                    null,
-                    cancel
-                );
-            var page = await dependencies.Client.ReadChangesAsync(_path, status.Cursor, cancel);
-            var rules = record?.Attributes.GetValueOrDefault(ObjectAttributes.Notifications) is { } text
-                ? NotificationRule.Parse(text)
-                : [];
-            foreach (var change in page.Changes)
-            {
-                await SendAsync(change, rules, cancel);
-                status = status with
-                {
-                    Cursor =
-                        page.Changes.LastOrDefault(one => one.Cursor == change.Cursor) == change
-                            ? change.Cursor
-                            : status.Cursor,
-                };
-            }
-
-            (status, isIdle) = (
-                status with
-                {
-                    Cursor = page.Cursor,
-                    Error = "",
-                    FailingSince = 0,
-                },
-                page.Cursor == _stored.Cursor
-            );
+            await PollSendersAsync(status, cancel);
+            status = Summarize(status);
         }
-        catch (EosException stale) when (stale.Why == Errno.Stale)
+        catch (EosException failure)
         {
-            status = status with { Cursor = FeedProtocol.Oldest, LostAt = dependencies.Now.Seconds };
-        }
-        catch (Exception failure)
-            when (failure is EosException or HttpRequestException or OperationCanceledException
-                && !cancel.IsCancellationRequested
-            )
-        {
-            status = status with
-            {
-                Error = failure is OperationCanceledException ? "a webhook does not respond" : ErrorText.Of(failure),
-                FailingSince = status.FailingSince > 0 ? status.FailingSince : dependencies.Now.Seconds,
-            };
+            status = status.WithError(failure.Message, dependencies.Now);
         }
 
-        if (status != _stored)
+        var hasChanged = !ServiceRows.Encode(status).AsSpan().SequenceEqual(ServiceRows.Encode(_stored));
+        if (hasChanged)
             await dependencies.WriteAsync(TreeDependencies.Set(_key, status));
         _stored = status;
-        var max = status is { Error.Length: > 0, Cursor.Length: > 0 } ? MaxFailurePause : MaxIdlePause;
-        _pause = isIdle ? TimeSpan.FromTicks(Math.Min(max.Ticks, _pause.Ticks * 5 / 4)) : MinPause;
-        return isIdle ? _pause : TimeSpan.Zero;
+        return _pause =
+            hasChanged || _head != before
+                ? MinPause
+                : TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, _pause.Ticks * 5 / 4));
     }
 
-    /// <summary>Deletes the cursor if notifications were disabled, so that re-enabling them skips the gap.</summary>
+    /// <summary>Deletes the cursors if notifications were disabled, so that re-enabling them skips the gap.</summary>
     public async ValueTask DisposeAsync()
     {
+        foreach (var sender in _senders.Values)
+            await sender.DisposeAsync();
         if (dependencies.Instance[NotificationSettings.BucketSection, TreeSettings.KeyOf(bucket)] is null)
             await dependencies.WriteAsync(TreeDependencies.Delete(TreeRows.Index, _key));
     }
 
-    private async Task SendAsync(TreeChange change, List<NotificationRule> rules, CancellationToken cancel)
+    private async Task PollSendersAsync(NotifierStatus stored, CancellationToken cancel)
     {
-        var created = change.ETag.Contains('-', StringComparison.Ordinal)
-            ? NotificationRule.Completed
-            : NotificationRule.Put;
-        (string Name, string Path)[] events = change switch
+        var record = await FindBucketAsync(cancel);
+        if (record is null || dependencies.TreeOf(record.Tree) is not { IsEnding: false })
+            await dependencies.Client.AdministerAsync(
+                "tree",
+                "notify",
+                [_path, record is null ? "" : name],
+                null,
+                cancel
+            );
+
+        var head = (await dependencies.Client.ReadChangesAsync(_path, "", cancel)).Cursor;
+        if (head != _head)
+            record = await FindBucketAsync(cancel); // A rule may be older than the latest changes.
+        var wanted = NotificationRule.AllOf(record).Select(rule => rule.Webhook).ToHashSet();
+        foreach (var (webhook, sender) in _senders.Where(one => !wanted.Contains(one.Key)).ToList())
         {
-            { IsDirectory: true } or { Effect: KeyEffect.NoObject } => [],
-            { Effect: KeyEffect.Marked } => [(NotificationRule.Marked, change.Path)],
-            { Effect: KeyEffect.Reverted } => [(NotificationRule.Deleted, change.Path)],
-            { Kind: ChangeKind.Created or ChangeKind.Written } => [(created, change.Path)],
-            { Kind: ChangeKind.Removed } => [(NotificationRule.Deleted, change.Path)],
-            { Kind: ChangeKind.Renamed } when change.From != change.Path =>
-            [
-                (change.Version.Length > 0 ? NotificationRule.Marked : NotificationRule.Deleted, change.From),
-                (created, change.Path),
-            ],
-            _ => [],
-        };
-        foreach (var (kind, path) in events)
-        {
-            var key = path[(_path.Length + 1)..];
-            foreach (var rule in rules.Where(rule => rule.Matches(kind, key)))
-            {
-                // Skip a webhook that the administrator has removed, so that it doesn't block the others.
-                if (dependencies.Instance[NotificationSettings.WebhookSection, rule.Webhook] is not { } url)
-                    continue;
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-                limit.CancelAfter(Timeout);
-                await WorkflowNotifier.SendAsync(
-                    new("http", url, 0, "") { Timeout = Timeout },
-                    JsonOf(kind, key, path == change.Path ? change : change with { Version = "" }, rule),
-                    limit.Token
-                );
-            }
+            _senders.Remove(webhook);
+            await sender.DisposeAsync();
         }
+
+        var start = _head ?? (stored.Cursor.Length > 0 ? stored.Cursor : head);
+        foreach (var webhook in wanted.Except(_senders.Keys).ToList())
+        {
+            var cursor = stored.Webhooks?.GetValueOrDefault(webhook) ?? start;
+            _senders[webhook] = new WebhookSender(dependencies, bucket, name, webhook, cursor);
+        }
+
+        _head = head;
+        foreach (var sender in _senders.Values)
+            await sender.PollAsync(head);
     }
 
-    /// <summary>Formats a change as an S3 event message, version 2.1.</summary>
-    private string JsonOf(string kind, string key, TreeChange change, NotificationRule rule)
+    private Task<DirectoryRecord?> FindBucketAsync(CancellationToken cancel) =>
+        dependencies.RunAsync(steps => steps.FindAsync(bucket), cancel);
+
+    private NotifierStatus Summarize(NotifierStatus stored)
     {
-        var number = ulong.Parse(change.Cursor.Split('-')[1], CultureInfo.InvariantCulture);
-        var described = new Dictionary<string, object>
+        var all = _senders.ToDictionary(one => one.Key, one => one.Value.Status);
+        var failing = all.Values.Where(one => one.FailingSince > 0).MinBy(one => one.FailingSince);
+        var hasOwnCursors = all.Count > 1 && KvGroup.Get(dependencies.Node.System).Format() >= Levels.TakeoverFormat;
+        return new(all.Values.Select(one => one.Cursor).MinBy(PositionOf) ?? _head!)
         {
-            ["key"] = Uri.EscapeDataString(key).Replace("%2F", "/").Replace("%20", "+"),
-            ["sequencer"] = $"{number:X16}",
+            Webhooks = hasOwnCursors ? all.ToDictionary(one => one.Key, one => one.Value.Cursor) : null,
+            Error = failing?.Error ?? "",
+            FailingSince = failing?.FailingSince ?? 0,
+            LostAt = all.Values.Append(stored).Max(one => one.LostAt),
         };
-        if (kind is NotificationRule.Put or NotificationRule.Completed)
-            described["size"] = change.Size;
-        if (described.ContainsKey("size") && change.ETag.Length > 0)
-            described["eTag"] = change.ETag.Trim('"');
-        if (change.Version.Length > 0)
-            described["versionId"] = change.Version;
-        var record = new
-        {
-            eventVersion = "2.1",
-            eventSource = "aws:s3",
-            awsRegion = "",
-            eventTime = change.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
-            eventName = kind,
-            s3 = new
-            {
-                s3SchemaVersion = "1.0",
-                configurationId = rule.Id,
-                bucket = new { name, arn = $"arn:aws:s3:::{name}" },
-                @object = described,
-            },
-        };
-        return JsonSerializer.Serialize(new { Records = new[] { record } });
     }
+
+    private static long PositionOf(string cursor) =>
+        cursor.Split('-') is [_, var number] ? long.Parse(number, CultureInfo.InvariantCulture) : -1;
 }

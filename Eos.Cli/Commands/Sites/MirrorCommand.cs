@@ -225,7 +225,7 @@ internal static class MirrorCommand
         }
     }
 
-    private static string? ReadCredentialFile(Session session, string? file)
+    public static string? ReadCredentialFile(Session session, string? file)
     {
         if (file is null)
             return null;

@@ -48,13 +48,7 @@ internal static class TreeCommand
     public static Command Webhook(Session session) =>
         new("webhook", "Manage the URLs to which S3 buckets may send notifications.")
         {
-            Reports.Verb(
-                session,
-                "webhook",
-                "add",
-                "Add a webhook, or change its URL.",
-                [WebhookName(), new Argument<string>("url") { Description = "The URL to which events are posted." }]
-            ),
+            AddWebhook(session),
             Reports.Verb(session, "webhook", "ls", "List the webhooks and their ARNs."),
             Reports.Verb(session, "webhook", "rm", "Remove a webhook.", [WebhookName()]),
         };
@@ -166,6 +160,36 @@ internal static class TreeCommand
         }
 
         return path;
+    }
+
+    private static Command AddWebhook(Session session)
+    {
+        var name = WebhookName();
+        var url = new Argument<string>("url") { Description = "The URL to which events are posted." };
+        var tokenFile = new Option<string>("--token-file")
+        {
+            Description = "A file with a bearer token to send with each event.",
+            HelpName = "file",
+        };
+        var command = new Command("add", "Add a webhook, or replace its URL and token.") { name, url, tokenFile };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var form = printing.Form(parsed, session);
+                var token = MirrorCommand.ReadCredentialFile(session, parsed.GetValue(tokenFile));
+                var report = await session.Client.AdministerAsync(
+                    "webhook",
+                    "add",
+                    [parsed.GetValue(name)!, parsed.GetValue(url)!],
+                    token is null ? [] : [new("token", token)],
+                    cancel
+                );
+                Reports.Print(session, form, report);
+                return 0;
+            }
+        );
+        return command;
     }
 
     private static Argument<string> WebhookName() =>

@@ -11,6 +11,15 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
         now() { eos changes $E/t --since now | cut -d' ' -f2; }
         """;
 
+    private const string S3Functions = $$"""
+        {{Functions}}
+        key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:); s3=$(port s3)
+        s3() { curl -sS --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
+            "${@:2}" "$s3/$1"; }
+        notify() { s3 "$1?notification=" -X PUT --data-binary \
+            "<NotificationConfiguration>$2</NotificationConfiguration>"; }
+        """;
+
     [FuseFact("curl")]
     public Task Each_change_is_returned_once_by_the_command_and_over_HTTP() =>
         eos.RunAsync(
@@ -126,13 +135,8 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
     public Task A_bucket_notifies_its_webhook_at_least_once_and_does_not_block_renames() =>
         eos.RunAsync(
             $$"""
-            {{Functions}}
+            {{S3Functions}}
             python3 -u $REPOSITORY/Eos.Tests/Support/Site/webhook.py > events & trap "kill $!" EXIT; soon test -s events
-            key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:); s3=$(port s3)
-            s3() { curl -sS --aws-sigv4 aws:amz:us-east-1:s3 -u $key -H x-amz-content-sha256:UNSIGNED-PAYLOAD \
-                "${@:2}" "$s3/$1"; }
-            notify() { s3 "$1?notification=" -X PUT --data-binary \
-                "<NotificationConfiguration>$2</NotificationConfiguration>"; }
             rule="<QueueConfiguration><Queue>arn:eos:sqs::hook:webhook</Queue><Event>s3:ObjectCreated:*</Event>
                 <Event>s3:ObjectRemoved:*</Event><Filter><S3Key><FilterRule><Name>suffix</Name><Value>.txt</Value>
                 </FilterRule></S3Key></Filter></QueueConfiguration>"
@@ -163,6 +167,34 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             mkdir -p $A/t/inner; eos tree add $E/t; eos ln /eos/dev/s3/inner $E/t/inner; silent notify inner "$rule"
             eos cp -s f $E/t/outside.txt; s3 inner/x.txt -T f; soon grep -q '^inner ObjectCreated:Put x.txt' events
             is 1 "$(grep -c ^inner events)"; lacks inner eos tree ls
+            """
+        );
+
+    [FuseFact("curl", "python3")]
+    public Task A_healthy_webhook_gets_each_write_of_a_mount_once_while_another_webhook_fails() =>
+        eos.RunAsync(
+            $$"""
+            {{S3Functions}}
+            mkdir good bad; touch bad/refusing; serve() { cd $1; exec python3 -u $2 > events; }
+            serve good $REPOSITORY/Eos.Tests/Support/Site/webhook.py & good=$!
+            serve bad $REPOSITORY/Eos.Tests/Support/Site/webhook.py & trap "kill $good $!" EXIT
+            soon test -s good/events; soon test -s bad/events; url() { echo "http://127.0.0.1:$(head -1 $1/events)/"; }
+            echo 'two words' > token; fails 'without spaces' eos webhook add good $(url good) --token-file token
+            echo secret > token; eos webhook add good $(url good) --token-file token; eos webhook add bad $(url bad)
+            lacks secret eos webhook ls; lacks secret eos config changelog
+            rule() { echo "<QueueConfiguration><Event>s3:ObjectCreated:*</Event><Event>s3:ObjectAccessed:*</Event>
+                <Queue>arn:eos:sqs::$1:webhook</Queue></QueueConfiguration>"; }
+            mkdir -p $A/logs; eos mkdir -p /eos/dev/s3; eos ln /eos/dev/s3/logs $E/logs
+            silent notify logs "$(rule bad)$(rule good)"
+
+            echo text > $A/logs/quick; soon grep -q quick good/events
+            (sleep 7; echo text) > $A/logs/slow; echo longer > $A/logs/quick; touch $A/logs/empty
+            all='quick 5|slow 5|quick 7|empty 0'; events() { grep ^logs $1/events | cut -d' ' -f3- | paste -sd'|'; }
+            soon grep -q empty good/events; is "$all" "$(events good)"; is "" "$(events bad)"
+            is "slow $(s3 logs/slow -I | grep -ioP '^etag: "\K[^"]+') Bearer secret" "$(grep ^slow good/details)"
+
+            rm bad/refusing; soon grep -q empty bad/events; is "$all" "$(events bad)"; is "$all" "$(events good)"
+            lacks Bearer cat bad/details; silent notify logs ""
             """
         );
 }

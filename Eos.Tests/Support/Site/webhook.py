@@ -1,4 +1,7 @@
-"""Prints its port, and a line for each S3 event. It refuses them while the file "refusing" exists."""
+"""Prints its port, and a line for each S3 event. It refuses them while the file "refusing" exists.
+
+The file "details" gets each accepted event's key, ETag and Authorization header.
+"""
 import http.server, json, os
 
 
@@ -9,6 +12,9 @@ class Webhook(http.server.BaseHTTPRequestHandler):
         details = [file[key] for key in ("key", "size", "versionId") if key in file]
         fields = event["s3"]["bucket"]["name"], event["eventName"], *details
         print(*["refused"] if is_refused else fields)
+        if not is_refused:
+            with open("details", "a") as log:
+                print(file["key"], file.get("eTag"), self.headers["Authorization"], file=log)
         self.send_response(503 if is_refused else 204)
         self.end_headers()
 

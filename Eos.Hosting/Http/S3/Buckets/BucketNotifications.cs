@@ -15,6 +15,7 @@ internal static class BucketNotifications
     /// <returns>The value for the bucket's attribute; empty if there are no rules.</returns>
     public static async Task<string> SwitchAsync(S3Call call, XElement body)
     {
+        NotificationRule.RemoveReadEvents(body);
         var (text, root) = (BucketSettings.TextOf(body), call.Dependencies.RootClient);
         var rules = NotificationRule.Parse(text);
         var known = (await root.AdministerAsync("webhook", "ls", [], null, call.Cancel)).Records.Select(webhook =>

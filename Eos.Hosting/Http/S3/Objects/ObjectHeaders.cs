@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using Eos.Api;
@@ -61,23 +60,11 @@ internal static partial class ObjectHeaders
             _ => throw S3Error.Argument($"{directive} must be COPY or REPLACE"),
         };
 
-    /// <summary>
-    /// Returns the ETag. A file written by another protocol has no MD5 unless its layout uses one. It gets a
-    /// multipart-style ETag, which clients do not compare with the data.
-    /// </summary>
-    public static string Tag(FileRecord file)
-    {
-        if (
-            file.Attributes.GetValueOrDefault(ObjectAttributes.ETag) is { } tag
-            && tag.All(c => char.IsAsciiHexDigit(c) || c == '-')
-        )
-            return tag;
-        var content = file.Content;
-        if (content.Checksum is { Type: ChecksumType.Md5, Hex.Length: > 0 })
-            return content.Checksum.Hex;
-        var version = Encoding.UTF8.GetBytes($"{file.Id} {content.Generation} {content.Size} {file.Times.Modified}");
-        return $"{Convert.ToHexStringLower(SHA256.HashData(version), 0, 16)}-1";
-    }
+    public static string Tag(FileRecord file) =>
+        file.Attributes.GetValueOrDefault(ObjectAttributes.ETag) is { } tag
+        && tag.All(c => char.IsAsciiHexDigit(c) || c == '-')
+            ? tag
+            : ObjectAttributes.DeriveETag(file);
 
     public static string QuotedTag(FileRecord file) => $"\"{Tag(file)}\"";
 
