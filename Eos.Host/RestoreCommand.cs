@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Raft;
+using Eos.Roster;
 using Settings = Eos.Kernel.Settings;
 
 namespace Eos.Host;
@@ -66,11 +67,9 @@ public static class RestoreCommand
             $"{settings.Qdb.Cluster}/{settings.Qdb.Group}",
             settings.Qdb.Members[0]
         );
-        var restored = await GroupRestore.RunAsync(
-            order,
-            StateSettings.From(new Settings(config, "eos.qdb.state")),
-            settings.Log
-        );
+        var state = StateSettings.From(new Settings(config, "eos.qdb.state"));
+        var restored = await GroupRestore.RunAsync(order, state, settings.Log);
+        var enablesTls = replaces && InheritTls(folder.Path, order.Folder, state);
         var isRemembered = replaces || NodeRecord.Read(folder.Path).Settings.ContainsKey(NodeSetup.ClusterKey);
         if (isRemembered)
             NodeRecord.Change(folder.Path, record =>
@@ -93,6 +92,8 @@ public static class RestoreCommand
         var next = replaces
             ? "start this node, then rejoin each of the other nodes with 'eos server --rejoin'"
             : $"set eos.qdb.cluster = {settings.Qdb.Cluster} on every node of the new group";
+        if (enablesTls)
+            next = $"the instance had TLS, so this node has it too; {next}";
         return $"""
             restored the group {order.Cluster} of {order.Member} in {place}
             from {from}
@@ -103,6 +104,26 @@ public static class RestoreCommand
             {next}; no node of the former group may serve any more
             run 'eos ns salvage' when all nodes serve; automatic deletion is paused until 'eos service release'
             """;
+    }
+
+    /// <summary>Turns TLS on for a node that has never run, if the instance had its own authority.</summary>
+    /// <returns>Whether the setting was changed.</returns>
+    private static bool InheritTls(string data, string memberFolder, StateSettings state)
+    {
+        if (
+            FolderFiles.ReadLastAddress(data) is not null
+            || NodeRecord.Read(data).Settings.ContainsKey(NodeSetup.TlsKey)
+        )
+            return false;
+        var nodes = StateMaintenance.ReadConfiguration(
+            new MemberFolder(memberFolder).State,
+            RosterState.InfoRowOf(""),
+            state
+        );
+        if (!nodes.Exists(row => NodeInfo.Parse(row) is { Authority.Length: > 0 }))
+            return false;
+        NodeRecord.Change(data, record => record with { Settings = record.Settings.SetItem(NodeSetup.TlsKey, "on") });
+        return true;
     }
 
     /// <summary>Locks the source if it is in another node's data directory. A checkpoint needs no lock.</summary>

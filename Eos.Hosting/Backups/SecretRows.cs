@@ -17,6 +17,7 @@ internal static class SecretRows
         CapabilityKeyBook.Key,
         RosterState.RotationRow,
         AccessKeyVerbs.Rows,
+        IssuedToken.Rows,
         Invitations.Prefix,
         InstanceRows.Log,
     ];
@@ -26,6 +27,8 @@ internal static class SecretRows
     {
         if (Prefixes.Any(prefix => row.StartsWith(prefix, StringComparison.Ordinal)))
             return null;
+        if (InstanceRows.NameOf(row).Section == AccountTable.UserSection)
+            return AccountTable.RedactUser(value);
         if (!row.StartsWith(InstanceRows.Text, StringComparison.Ordinal))
             return IsSecret(InstanceRows.NameOf(row)) ? null : value;
 
@@ -38,7 +41,10 @@ internal static class SecretRows
         {
             PasswordRow.Section
             or ConsoleSession.Section
+            or AccountTable.LoginSection
+            or Lineage.OriginSection
             or MirrorSettings.TokenSection
+            or NotificationSettings.TokenSection
             or NotificationSettings.WebhookSection => true,
             VidBook.Section => setting.Key.Contains("\"key:", StringComparison.Ordinal),
             _ => setting.Key.EndsWith("s3credentials", StringComparison.Ordinal),

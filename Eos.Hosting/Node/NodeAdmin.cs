@@ -85,6 +85,10 @@ internal sealed class NodeAdmin
 
     public void Start()
     {
+        _dependencies.System.ActorOf(
+            AccountSummaryWriter.Props(_dependencies.Roster, _dependencies.Folder.Path, _dependencies.Disks),
+            AccountSummaryWriter.Name
+        );
         _ = RepeatAsync(_members.AdvanceAsync);
         if (_dependencies.Member is not null)
             _ = RepeatAsync(_members.LeadAtHomeAsync);

@@ -17,12 +17,14 @@ namespace Eos.Admin;
 /// </summary>
 internal sealed record IssuedToken(string Row, string Id, long Created, long Expires, string Lineage, string Label)
 {
+    public const string Rows = "issued-token/";
+
     /// <summary>The max number of tokens listed per user. Those that expire first are dropped.</summary>
     private const int MaxListed = 1000;
 
     private const int MaxLabel = 200;
 
-    public static string RowsOf(uint uid) => $"issued-token/{uid}/";
+    public static string RowsOf(uint uid) => $"{Rows}{uid}/";
 
     public static string IdOf(EosToken token) => CredentialIds.Token + Passwords.DigestOf(token.Voucher)[..12];
 

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Api;
 using Eos.Fst;
+using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -141,7 +143,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
         if (IsDryRun)
             return record;
-        if (await MakeFolderAsync() is { } refusal)
+        if ((await ReserveAsync(file.Owner.Uid) ?? await MakeFolderAsync()) is { } refusal)
             return record.Add("error", refusal);
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
             _lostAndFound!.Value,
@@ -237,6 +239,17 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     private async Task<EosPath> PathOfAsync(DirectoryId directory, FileEntry entry) =>
         await AscendAsync(directory, new([entry.Name])) ?? EosPath.Root.Child(entry.Name);
+
+    /// <summary>Keeps a new user from getting the uid of a salvaged file. Returns an error message, or null.</summary>
+    private async Task<string?> ReserveAsync(uint uid)
+    {
+        if (Facts.Format < Levels.TakeoverFormat || Reserve(Facts.Instance()).Values.IsEmpty)
+            return null;
+        var reply = await Context.AskInstanceAsync(new InstanceProtocol.Change(Facts.NewOp(), Reserve));
+        return reply is InstanceProtocol.Changed ? null : "the metadata store does not respond";
+
+        Revision Reserve(InstanceState now) => AccountTable.Of(now).Reserve([uid]);
+    }
 
     /// <summary>Creates lost+found if needed. Returns an error message, or null on success.</summary>
     private async Task<string?> MakeFolderAsync()

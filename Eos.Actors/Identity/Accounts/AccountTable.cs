@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -13,10 +14,13 @@ internal sealed class AccountTable
     /// <summary>The first id for users and teams. It is above the ids of system accounts.</summary>
     public const uint FirstId = 70_000;
 
-    public const string LoginSection = InstanceState.AccountPrefix + "login";
+    public const string LoginSection = InstanceState.AccountPrefix + "login",
+        UserSection = InstanceState.AccountPrefix + "user";
 
-    private const string UserSection = InstanceState.AccountPrefix + "user",
-        TeamSection = InstanceState.AccountPrefix + "team";
+    private const string TeamSection = InstanceState.AccountPrefix + "team";
+
+    /// <summary>The section whose keys are the ids of users and teams that a restore has lost.</summary>
+    private const string ReservedSection = InstanceState.AccountPrefix + "reserved";
 
     private static readonly ConditionalWeakTable<InstanceState, AccountTable> Parsed = [];
 
@@ -25,6 +29,7 @@ internal sealed class AccountTable
     private readonly FrozenDictionary<string, Account> _userNames;
     private readonly FrozenDictionary<string, Team> _teamNames;
     private readonly FrozenDictionary<uint, string> _groupNames;
+    private readonly FrozenSet<uint> _reserved;
     private readonly ILookup<uint, uint> _memberships;
 
     private AccountTable(InstanceState instance)
@@ -42,6 +47,14 @@ internal sealed class AccountTable
             .SelectMany(team => team.Members, (team, uid) => (Uid: uid, team.Gid))
             .ToLookup(pair => pair.Uid, pair => pair.Gid);
         Logins = Read<StoredLogin>(instance, LoginSection).ToFrozenDictionary();
+        _reserved = instance
+            .Section(ReservedSection)
+            .Keys.Select(id => uint.Parse(id, CultureInfo.InvariantCulture))
+            .ToFrozenSet();
+        UsedIds = _reserved
+            .Concat(_users.Values.SelectMany(user => new[] { user.Uid, user.Gid }))
+            .Concat(_teams.Keys)
+            .ToFrozenSet();
     }
 
     public static AccountTable Empty { get; } = new(InstanceState.Empty);
@@ -51,6 +64,9 @@ internal sealed class AccountTable
     public IEnumerable<Team> Teams => _teamNames.Values.OrderBy(team => team.Name, StringComparer.Ordinal);
 
     public FrozenDictionary<string, StoredLogin> Logins { get; }
+
+    /// <summary>The uids and gids that were ever assigned.</summary>
+    public FrozenSet<uint> UsedIds { get; }
 
     /// <summary>The number of users and teams, including removed ones.</summary>
     public int Count => _users.Count + _teams.Count;
@@ -79,6 +95,9 @@ internal sealed class AccountTable
 
     public bool IsDisabled(uint uid) => User(uid) is { IsDisabled: true } or { IsRemoved: true };
 
+    /// <summary>Checks whether a restore has lost the user or team with this id.</summary>
+    public bool IsLost(uint id) => _reserved.Contains(id) && !_users.ContainsKey(id) && !_teams.ContainsKey(id);
+
     public uint? Gid(string name) => Team(name)?.Gid ?? (User(name) is { HasOwnGroup: true } user ? user.Gid : null);
 
     public string? GroupName(uint gid) => _groupNames.GetValueOrDefault(gid);
@@ -90,10 +109,19 @@ internal sealed class AccountTable
     public uint NextId(Predicate<uint> isTaken)
     {
         var id = FirstId;
-        while (_users.ContainsKey(id) || _teams.ContainsKey(id) || isTaken(id))
+        while (UsedIds.Contains(id) || isTaken(id))
             id++;
         return id;
     }
+
+    /// <summary>Returns the change after which <see cref="NextId"/> skips the ids. It needs format 6.</summary>
+    public Revision Reserve(IEnumerable<uint> ids) =>
+        ids.Where(id => id >= FirstId && !UsedIds.Contains(id))
+            .Aggregate(Revision.None, (revision, id) => revision.And(ReservedSection, $"{id}", "restore"));
+
+    /// <summary>Removes the credentials from a value of <see cref="UserSection"/>.</summary>
+    public static string RedactUser(string row) =>
+        Write(JsonSerializer.Deserialize(row, AccountJson.Default.Account)!.WithoutCredentials());
 
     private static IEnumerable<KeyValuePair<string, T>> Read<T>(InstanceState instance, string section) =>
         instance

@@ -46,6 +46,14 @@ internal static class StateMaintenance
         }
     }
 
+    /// <summary>Reads the values of the configuration rows under a prefix, from a state that is not in use.</summary>
+    public static List<string> ReadConfiguration(string file, string prefix, StateSettings settings)
+    {
+        using var reader = new StateReader(StateDatabase.OpenAlone(file, settings, settings.PageCacheBytes));
+        byte[] from = [KeySpace.System, .. SystemKeys.Setting(SystemKeys.Bytes(prefix))];
+        return [.. reader.Range(from, [.. from, byte.MaxValue]).Select(row => SystemKeys.Text(row.Value.Span))];
+    }
+
     /// <summary>Enumerates all rows in order.</summary>
     /// <exception cref="StateRefused">The rows do not match the mark's digest; thrown after the last row.</exception>
     public static IEnumerable<KvRow> ReadVerified(SqliteFile db, StateMark mark, Func<bool> isClosing)

@@ -41,4 +41,34 @@ public sealed class RestoredIdTests
         Assert.True(run.Code == 0, run.Error);
         Assert.Equal(4, run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct().Count());
     }
+
+    [Fact]
+    public async Task A_restore_neither_revives_a_removed_user_nor_gives_salvaged_files_to_a_new_one()
+    {
+        using var script = StartScript.OfThisBuild();
+        script["EOS_QUIET"] = "1";
+        script["EOS_DATA"] = script.Of("data");
+        script["EOS_UP_TIMEOUT"] = "240";
+        var run = await script.RunAsync(
+            """
+            set -eo pipefail; trap './eos down' EXIT; exec 3>&1 >&2
+            uid() { ./eos user show $1 | grep uid: >&3; }
+            restore() { ./eos down; rm -r data/node1/qdb; ./eos restore backups/* --cluster $1; ./eos up; }
+            ./eos up; ./eos user add ann; ./eos backup --folder $PWD/backups
+            ./eos user rm ann; ./eos user add bob; uid bob; ./eos -r bob bob cp eos /eos/dev/home/bob/f
+
+            restore two
+            ./eos user show ann | grep disabled
+            ./eos user add cem; uid cem
+
+            # Without the summaries, the salvage reserves the ids that own files.
+            ./eos down; find data -name accounts.json -delete; restore three
+            until ./eos ns salvage; do sleep 1; done
+            ./eos user add dora; ./eos user show dora | grep 'uid: *70002'
+            """
+        );
+
+        Assert.True(run.Code == 0, run.Error);
+        Assert.Matches(@"^uid: +70001\nuid: +70002\n$", run.Output);
+    }
 }

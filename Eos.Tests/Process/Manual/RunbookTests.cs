@@ -1,4 +1,6 @@
+using System.Security.Cryptography.X509Certificates;
 using Eos.Fst;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -70,6 +72,9 @@ public sealed class RunbookTests : IAsyncLifetime
     private async Task LoseAllDataFoldersAsync()
     {
         await _site.EosAsync("backup");
+        await _site.EosAsync("user rm cem");
+        await _site.EosAsync("user add dora");
+        var lost = await _site.EosAsync("user show dora");
         foreach (var host in (string[])["host1", "host2", "host3"])
         {
             await _site[host].StopAsync();
@@ -77,10 +82,29 @@ public sealed class RunbookTests : IAsyncLifetime
         }
         Assert.Contains(
             "no differences",
-            await _site.FollowAsync(Guide.Runbook, "Only the data disks are left"),
+            await _site.FollowAsync(Guide.Runbook, "Only the data disks are left", line => line.Replace(" --tls", "")),
             StringComparison.Ordinal
         );
         await AssertHealthyAsync();
+
+        // The restore keeps TLS even for an administrator who forgets the option.
+        foreach (var machine in _site.Machines)
+            await AssertServesTlsAsync(machine);
+        Assert.Matches("state: +disabled", await _site.EosAsync("user show cem"));
+        Assert.Contains("https://", await _site.EosAsync("user add emil"), StringComparison.Ordinal);
+        Assert.NotEqual(UidIn(lost), UidIn(await _site.EosAsync("user show emil")));
+
+        static string UidIn(string shown) => shown.Split('\n').Single(line => line.StartsWith("uid:"));
+    }
+
+    private async Task AssertServesTlsAsync(Machine machine)
+    {
+        var pem = await File.ReadAllTextAsync(_site["host1"].Of("/var/lib/eos/authority.pem"));
+        using var authority = X509Certificate2.CreateFromPem(pem);
+        using var handler = DirectHttp.Handler(Eventually.Timeout).Trusting(authority);
+        using var http = new HttpClient(handler);
+        using var response = await http.GetAsync($"https://127.0.0.1:{machine.TlsPort}/health");
+        response.EnsureSuccessStatusCode();
     }
 
     private async Task LoseADiskAsync()

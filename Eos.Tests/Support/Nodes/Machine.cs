@@ -27,6 +27,7 @@ internal sealed class Machine : IAsyncDisposable
     {
         Name = name;
         var ports = FreePort.Take(4).ToList();
+        TlsPort = ports[3];
         Directory.CreateDirectory(Of("/etc/eos"));
         File.WriteAllText(
             Of("/etc/eos/eos.conf"),
@@ -51,6 +52,8 @@ internal sealed class Machine : IAsyncDisposable
     }
 
     public string Name { get; }
+
+    public int TlsPort { get; }
 
     public bool Runs => _service is { HasExited: false };
 

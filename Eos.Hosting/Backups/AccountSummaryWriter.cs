@@ -1,0 +1,125 @@
+using Akka.Actor;
+using Akka.Event;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Remoting;
+using Eos.Roster;
+
+namespace Eos.Host;
+
+/// <summary>
+/// Keeps an <see cref="AccountSummary"/> in the node's data folder and on each of its data disks. Before it first
+/// replaces a summary, it reapplies whatever a restore has undone.
+/// </summary>
+internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
+{
+    public const string Name = "account-summary";
+
+    private const string FileName = "accounts.json";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1),
+        Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly OpSource _ops = OpSource.Fresh();
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ActorSelection _instance = Context.ActorSelection(
+        $"/user/{Context.System.NameOf(InstanceProtocol.Name)}"
+    );
+    private readonly string _cluster = Context.System.Settings.Config.GetString("eos.qdb.cluster");
+    private readonly NodeRoster _roster;
+    private readonly string _dataFolder;
+    private readonly NodeDisks? _disks;
+
+    /// <summary>The summary that each folder is known to have.</summary>
+    private readonly Dictionary<string, AccountSummary> _written = [];
+    private InstanceState _state = InstanceState.Empty;
+    private AccountSummary? _summary;
+
+    /// <param name="disks">Null if the node does not have the fst role.</param>
+    public AccountSummaryWriter(NodeRoster roster, string dataFolder, NodeDisks? disks)
+    {
+        _roster = roster;
+        _dataFolder = dataFolder;
+        _disks = disks;
+        ReceiveAsync<InstanceProtocol.Published>(published =>
+        {
+            Adopt(published.State);
+            return WriteAllAsync();
+        });
+        ReceiveAsync<Poll>(_ => WriteAllAsync());
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    public static Props Props(NodeRoster roster, string dataFolder, NodeDisks? disks) =>
+        Akka.Actor.Props.Create(() => new AccountSummaryWriter(roster, dataFolder, disks));
+
+    protected override void PreStart()
+    {
+        _instance.Tell(new InstanceProtocol.Subscribe(), Self);
+        Timers.StartPeriodicTimer(nameof(Poll), new Poll(), PollInterval); // Finds new disks, and retries.
+    }
+
+    private void Adopt(InstanceState state)
+    {
+        if (state.Version < _state.Version)
+            return;
+        _state = state;
+        var summary = AccountSummary.Of(state, _cluster);
+        if (_summary?.HasSameAccounts(summary) != true)
+            _summary = summary;
+    }
+
+    private async Task WriteAllAsync()
+    {
+        if (_summary is null || _roster.Last.Format < Levels.TakeoverFormat)
+            return;
+
+        await WriteAsync(_dataFolder, checkDisk: () => { });
+        foreach (var disk in _disks?.Writable ?? [])
+            await WriteAsync(Path.Combine(disk.Root, DiskBackups.FolderName), disk.CheckLabel);
+    }
+
+    private async Task WriteAsync(string folder, Action checkDisk)
+    {
+        var known = _written.GetValueOrDefault(folder);
+        if (ReferenceEquals(known, _summary))
+            return;
+
+        var file = Path.Combine(folder, FileName);
+        try
+        {
+            if (known is null && await Task.Run(() => Read(file)) is { } earlier)
+                await ReapplyAsync(earlier);
+
+            var summary = _summary!;
+            if (!summary.Ids.IsEmpty)
+                await Task.Run(() =>
+                {
+                    checkDisk();
+                    StableStorage.CreateFolder(folder);
+                    StableStorage.WriteFile(file, summary.Encode());
+                });
+            _written[folder] = summary;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or AskTimeoutException)
+        {
+            _log.Debug("{0} was not updated, will try again: {1}", file, ErrorText.Of(e));
+        }
+    }
+
+    private static AccountSummary? Read(string file) =>
+        File.Exists(file) ? AccountSummary.Decode(File.ReadAllBytes(file)) : null;
+
+    private async Task ReapplyAsync(AccountSummary earlier)
+    {
+        var cluster = _cluster;
+        var change = new InstanceProtocol.Change(_ops.Next(), now => earlier.ReapplyTo(now, cluster));
+        if (await _instance.Ask<InstanceProtocol.IReply>(change, Timeout) is not InstanceProtocol.Changed changed)
+            throw new IOException("the metadata store does not respond");
+        Adopt(changed.State);
+    }
+
+    private sealed record Poll;
+}
