@@ -30,6 +30,13 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
 
     public static Props Props(GatewayParts parts) => Akka.Actor.Props.Create(() => new RequestWorker(parts));
 
+    Task IOperationContext.WaitAsync(Task work)
+    {
+        var done = new StepDone(_run, null);
+        _ = work.PipeTo(Self, success: () => done, failure: _ => done);
+        return ReceiveAsync<StepDone>(again => ReferenceEquals(again, done));
+    }
+
     private void StartRequest(GatewaySignals.Run request)
     {
         _request = request;

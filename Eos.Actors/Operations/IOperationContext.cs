@@ -50,6 +50,9 @@ public interface IOperationContext
     /// <summary>Reads the current roster from the metadata store. Returns null if the store does not respond.</summary>
     internal Task<RosterState?> ReadRosterAsync() => Task.FromResult<RosterState?>(null);
 
+    /// <summary>Waits for work that runs outside the operation, and resumes in the operation's context.</summary>
+    internal Task WaitAsync(Task work) => work;
+
     /// <summary>Moves a directory to another parent, retrying until there is a reply.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);
 

@@ -36,9 +36,12 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
-    /// <summary>Returns the bucket rules to store with an open or rename, or null outside a versioned bucket.</summary>
+    /// <summary>
+    /// Returns the bucket rules to store with an open or rename. Returns null outside a versioned bucket, and for a
+    /// mirror, whose copies keep the version ids and locks of their originals.
+    /// </summary>
     private protected BucketRules? BucketRulesOf(KnownPlace directory) =>
-        directory.Bucket is { } bucket && Facts.Format >= Levels.EntryRolesFormat
+        directory.Bucket is { } bucket && Facts.Format >= Levels.EntryRolesFormat && !TreeRules.IsMirror(Caller)
             ? BucketRules.Of(bucket, Facts.Now)
             : null;
 

@@ -49,7 +49,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(Errno.NotADirectory, $"{from}: is not a directory");
         if ((moved is ChildEntry ? Limits.TakeTree(source) : Limits.TakeFile(source)) is { } limitOfSource)
             return Refuse(limitOfSource);
-        if (AccessRules.Check(Caller, found.Self, Intent.RenameOut, moved) is { } denied)
+        if (
+            (AccessRules.Check(Caller, found.Self, Intent.RenameOut, moved) ?? EntryMover.CheckTreeTop(Facts, moved)) is
+            { } denied
+        )
             return Refuse(denied, from);
 
         var (target, end) = OnlyChangesName(from, to, moved)

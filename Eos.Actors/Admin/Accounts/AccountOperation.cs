@@ -64,6 +64,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         var owner = OwnerIn(instance)!.Value;
         if (found is null && await CreateDirectoryAsync(path, owner) is { } failed)
             return failed;
+
+        // A mirror has not copied the bin and the quota, which belong to each site.
+        var adopted = found is FoundDirectory { Record: { Mirrored.Length: > 0 } record } ? record : null;
+        if (adopted is not null && await AdoptAsync(path, adopted) is { } rejected)
+            return rejected;
         if (found is not FoundDirectory { Record.IsQuotaNode: true })
         {
             var limited = await WithOwnIdAsync(call =>
@@ -83,6 +88,24 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         return Describe(instance, found is null ? [] : [$"{path} already exists and keeps its permissions"]);
     }
 
+    private async Task<IFinal?> AdoptAsync(EosPath path, DirectoryRecord directory)
+    {
+        if (await new MovedTree(Facts, Context).EnableBinAsync(path, directory.Id) is { } error)
+            return Refuse(error);
+        var enforced = await WithOwnIdAsync(call =>
+            ChangeAtAsync(path, path, id => new DirectoryProtocol.SetAttributes(
+                id,
+                call,
+                "",
+                NoOptions.Add(QuotaRules.EnforceKey, "1"),
+                [],
+                OnlyNew: false
+            ))
+        );
+        InvalidateCachedPath(path, path.Names.Length);
+        return enforced is Done ? null : enforced;
+    }
+
     private ulong? ParseLimit(string option, string defaultValue) =>
         ByteCount.Parse(admin.Has(option) ? admin.Option(option) : defaultValue) is > 0 and var value ? value : null;
 
@@ -97,7 +120,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             return Refuse(
                 Errno.Exists,
                 $"{found.Path}: exists and belongs to somebody else; choose another path with "
-                    + (admin.Request.Noun == "user" ? "--home" : "--directory")
+                    + (
+                        admin.Request.Noun == "user"
+                            ? "--home, or specify its owner with --uid"
+                            : "--directory, or specify its group with --gid"
+                    )
             );
         var isRepeated = admin.Instance.Recent.Contains($"{Op}");
         return Exists && record.IsQuotaNode && !isRepeated

@@ -17,7 +17,7 @@ internal static class TeamVerbs
     public static readonly AdminVerb[] All =
     [
         UserVerbs.ManagementVerb("team", "add", f =>
-            UserVerbs.ValidateName(f.Word(0)) ?? WithMembers(f, members => Add(f, members))
+            UserVerbs.ValidateName(f.Word(0)) ?? UserVerbs.ValidateGid(f) ?? WithMembers(f, members => Add(f, members))
         ),
         UserVerbs.ManagementVerb("team", "join", f =>
             WithMembers(f, members => Update(f, team => team with { Members = [.. team.Members.Union(members)] }))
@@ -46,17 +46,36 @@ internal static class TeamVerbs
         return Run(facts => new AccountOperation(f, facts)
         {
             Directory = f.Has("directory") ? f.Option("directory") : $"/eos/{f.Settings.Instance}/teams/{name}",
-            OwnerIn = now => AccountTable.Of(now).Team(name) is { } team ? new Owner(0, team.Gid) : null,
+            OwnerIn = now =>
+                (AccountTable.Of(now).Team(name)?.Gid ?? WantedGid(f, now)) is { } gid ? new Owner(0, gid) : null,
             Exists = f.Users.Accounts.Team(name) is not null,
-            Revise = (now, path) => Create(f, AccountTable.Of(now), members, path),
+            Revise = (now, path) => Create(f, now, members, path),
             Describe = (now, lines) =>
                 new Report(f.Request.Head.Op, [RecordOf(f, AccountTable.Of(now).Team(name)!)], lines),
         });
     }
 
-    private static Revision Create(AdminFacts f, AccountTable book, ImmutableArray<uint> members, string directory)
+    /// <summary>Returns the gid from <c>--gid</c>, or else the free one that the name has at another site.</summary>
+    private static uint? WantedGid(AdminFacts f, InstanceState now) =>
+        f.Users.Gid(f.Option("gid"))
+        ?? (
+            PeerIds.Group(now, f.Word(0)) is { } gid
+            && UserVerbs.IsValidGid(gid)
+            && AccountTable.Of(now).Team(gid) is null
+            && HolderOf(f, AccountTable.Of(now), gid) is null
+                ? gid
+                : null
+        );
+
+    /// <summary>Returns the name of the group with a gid, or of a user with that primary group, or null.</summary>
+    private static string? HolderOf(AdminFacts f, AccountTable book, uint gid) =>
+        f.Users.With(book).Group(gid) is var name && name != $"{gid}"
+            ? name
+            : book.Users.FirstOrDefault(user => user.Gid == gid)?.Name;
+
+    private static Revision Create(AdminFacts f, InstanceState now, ImmutableArray<uint> members, string directory)
     {
-        var name = f.Word(0);
+        var (name, book) = (f.Word(0), AccountTable.Of(now));
         if (book.Team(name) is not null)
             return Revision.None;
         if (book.User(name) is not null || f.Users.Gid(name) is not null)
@@ -68,7 +87,10 @@ internal static class TeamVerbs
                 Errno.QuotaExceeded,
                 $"an instance can have at most {UserVerbs.MaxAccounts} users and teams"
             );
-        var team = new Team(name, book.NextId(f.Users.IsSystemId), members) { Directory = directory };
+        var gid = WantedGid(f, now) ?? UserVerbs.NewId(f, now);
+        if (HolderOf(f, book, gid) is { } holder)
+            return Revision.Refuse(Errno.Exists, $"gid {gid} belongs to {holder}");
+        var team = new Team(name, gid, members) { Directory = directory };
         return AccountTable.Store(Revision.None with { Note = $"add team {name}, gid {team.Gid}" }, team);
     }
 
@@ -78,7 +100,8 @@ internal static class TeamVerbs
         return Change(
             now =>
                 AccountTable.Of(now).Team(f.Word(0)) is { } team
-                    ? AccountTable.Store(Revision.None with { Note = note }, change(team))
+                    ? PeerIds.RejectFollowed(now, team.Name, team.Peer)
+                        ?? AccountTable.Store(Revision.None with { Note = note }, change(team))
                     : Revision.Refuse(Errno.NoEntry, $"no such team: '{f.Word(0)}'; 'eos team ls' lists the teams"),
             $"success: {note}"
         );

@@ -27,12 +27,19 @@ internal static class UserVerbs
     [
         ManagementVerb("user", "add", Add),
         ManagementVerb("user", "invite", f => WithUser(f, user => Invite(f, user))),
-        ManagementVerb("user", "disable", f => Update(f, user => user with { IsDisabled = true })),
-        ManagementVerb("user", "enable", f => Update(f, user => user with { IsDisabled = false })),
+        ManagementVerb("user", "disable", f =>
+            Update(f, user => user with { IsDisabled = true, AwaitsPromotion = false })
+        ),
+        ManagementVerb("user", "enable", f =>
+            Update(f, user => user with { IsDisabled = false, AwaitsPromotion = false })
+        ),
         ManagementVerb("user", "rm", f =>
             WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
         ),
         ReadOnlyVerb("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
+        ManagementVerb("user", "followed", f =>
+            Rows(f.Users.Accounts.Users.Where(NeedsInvitation).Select(user => RecordOf(f, user)))
+        ),
         ReadOnlyVerb("user", "show", f => WithUser(f, user => Show(f, user))),
         ReadOnlyVerb("user", "names", Names),
     ];
@@ -89,11 +96,45 @@ internal static class UserVerbs
             : $"--uid must be between {LastReservedUid + 1} and {(1 << 30) - 1}, but is '{PlainText.OneLine(option)}'";
     }
 
+    public static bool IsValidGid(uint gid) => gid is > LastReservedUid and < ClosedIds.Bit;
+
+    /// <summary>Returns an error if <c>--gid</c> is specified and invalid, or else null.</summary>
+    public static AdminVerdict? ValidateGid(AdminFacts f) =>
+        f.Has("gid") && !IsValidGid(f.Users.Gid(f.Option("gid")) ?? 0)
+            ? Refuse(
+                Errno.Invalid,
+                $"--gid must be between {LastReservedUid + 1} and {ClosedIds.Bit - 1}, but is '{PlainText.OneLine(f.Option("gid"))}'"
+            )
+            : null;
+
+    /// <summary>Returns a new id that neither a system account nor another site uses.</summary>
+    public static uint NewId(AdminFacts f, InstanceState now)
+    {
+        var taken = PeerIds.Reserved(now);
+        taken.UnionWith(AccountTable.Of(now).UsersWithRemoved.Select(user => user.Gid));
+        return AccountTable.Of(now).NextId(id => f.Users.IsSystemId(id) || taken.Contains(id));
+    }
+
+    /// <summary>Checks whether the user came from another site, is enabled, and has no way to log in yet.</summary>
+    private static bool NeedsInvitation(Account user) =>
+        user is { Peer: not null, IsDisabled: false, PasswordHash: "", Subject: "" };
+
+    /// <summary>Returns the ids that a new user's name has at another site, if they are free here.</summary>
+    private static Owner? IdsAtPeer(AdminFacts f, InstanceState now) =>
+        PeerIds.User(now, f.Word(0)) is { } ids
+        && ValidateUid(f.Word(0), ids.Uid, null) is null
+        && IsValidGid(ids.Gid)
+        && AccountTable.Of(now).User(ids.Uid) is null
+        && AccountTable.Of(now).GroupName(ids.Gid) is null
+        && !f.Users.IsSystemId(ids.Uid)
+            ? ids
+            : null;
+
     private static AdminVerdict Add(AdminFacts f)
     {
         var name = f.Word(0);
-        var uid = f.Has("uid") ? f.Users.Uid(f.Option("uid")) : f.Users.Uid(name);
-        if ((ValidateName(name) ?? ValidateEmail(f, name)) is { } invalid)
+        var uid = f.Has("uid") ? f.Users.Uid(f.Option("uid")) : f.Users.Uid(name) ?? IdsAtPeer(f, f.Instance)?.Uid;
+        if ((ValidateName(name) ?? ValidateEmail(f, name) ?? ValidateGid(f)) is { } invalid)
             return invalid;
         if (ValidateUid(name, uid, f.Has("uid") ? f.Option("uid") : null) is { } error)
             return Refuse(Errno.Invalid, error);
@@ -125,15 +166,21 @@ internal static class UserVerbs
             return used;
         if (book.Count >= MaxAccounts)
             return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {MaxAccounts} users and teams");
-        var uid = wanted ?? book.NextId(f.Users.IsSystemId);
+        var uid = wanted ?? NewId(f, now);
         if (book.User(uid) is { IsRemoved: false } other)
             return Revision.Refuse(Errno.Exists, $"uid {uid} belongs to {other.Name}");
 
-        var gid = book.User(uid)?.Gid ?? (wanted is null ? uid : f.Users.PrimaryGroupOf(uid));
+        var gid = f.Users.Gid(f.Option("gid"))
+            ?? book.User(uid)?.Gid
+            ?? (IdsAtPeer(f, now) is { } peer && peer.Uid == uid ? peer.Gid : (uint?)null)
+            ?? (wanted is null ? uid : f.Users.PrimaryGroupOf(uid));
+        if (f.Has("gid") && book.Users.FirstOrDefault(one => one.HasOwnGroup && one.Gid == gid) is { } owner)
+            return Revision.Refuse(Errno.Exists, $"gid {gid} is the private group of {owner.Name}");
+
         var user = new Account(name, uid, gid)
         {
             Home = home,
-            HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null,
+            HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null && book.GroupName(gid) is null,
             Email = f.Option("email").ToLowerInvariant(),
         };
         var revision = AccountTable.Store(
@@ -206,13 +253,16 @@ internal static class UserVerbs
 
     private static Revision Revise(AdminFacts f, InstanceState now, Func<Account, Account> change) =>
         AccountTable.Of(now).User(f.Word(0)) is { } user
-            ? AccountTable.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
+            ? PeerIds.RejectFollowed(now, user.Name, user.Peer)
+                ?? AccountTable.Store(Revision.None with { Note = $"{f.Request.Verb} user {user.Name}" }, change(user))
             : Revision.Refuse(Errno.NoEntry, NoSuchUserMessage(f));
 
     private static AdminVerdict Remove(AdminFacts f, Account user, ImmutableArray<CredentialVerbs.Credential> all) =>
         Change(
             now =>
             {
+                if (PeerIds.RejectFollowed(now, user.Name, user.Peer) is { } followed)
+                    return followed;
                 var revision = AccountTable
                     .Of(now)
                     .Teams.Where(team => team.Members.Contains(user.Uid))

@@ -24,7 +24,12 @@ internal static class MirrorVerbs
                 : Link(f, top, now, follows: true)
         ),
         ChangeVerb("follow", (f, top, now) => Link(f, top, now, follows: true)),
-        ChangeVerb("peer", (f, top, now) => Link(f, top, now, follows: false)),
+        TreeOperation.Verb("mirror", "peer", PeerAsync),
+        ChangeVerb("set", (f, top, now) =>
+            ValidateOptions(f) is { } wrong
+                ? Revision.Refuse(wrong.Why, wrong.Text)
+                : WithMirror(top, now, mirror => WithOptions(f, mirror))
+        ),
         ChangeVerb("pause", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = true })),
         ChangeVerb("resume", (_, top, now) => WithMirror(top, now, mirror => mirror with { IsPaused = false })),
         ChangeVerb("verify", (_, top, now) =>
@@ -58,9 +63,9 @@ internal static class MirrorVerbs
         new("mirror", "check", AdminRight.Root, f =>
             f.RequireAccounts()
             ?? (
-                Validate(Parse(f, null), f.Option("token")) is { } wrong
+                (ValidateOptions(f) ?? Validate(Parse(f, null), f.Option("token"))) is { } wrong
                     ? new AdminVerdict.No(wrong)
-                    : AdminVerdict.Say()
+                    : AdminVerdict.Run(facts => new TreeOperation(f, CheckAsync, facts) { IgnoresDirectory = true })
             )
         ),
         TreeOperation.Verb("mirror", "promote", PromoteAsync),
@@ -85,8 +90,8 @@ internal static class MirrorVerbs
             return top.NoTree;
         var old = MirrorSettings.Of(now, top.Id);
         var mirror = Parse(f, old);
-        var token = f.Has("token") ? f.Option("token") : now[MirrorSettings.TokenSection, top.Key] ?? "";
-        if (Validate(mirror, token) is { } wrong)
+        var token = TokenOf(f, top, now);
+        if ((ValidateOptions(f) ?? Validate(mirror, token)) is { } wrong)
             return Revision.Refuse(wrong.Why, wrong.Text);
         if (follows || old is null)
             mirror = mirror with { Number = now.Changes + 1, IsPaused = false, Verifications = 0 };
@@ -95,8 +100,72 @@ internal static class MirrorVerbs
             .And(MirrorSettings.TokenSection, top.Key, token);
     }
 
+    private static string TokenOf(AdminFacts f, TreeTop top, InstanceState now) =>
+        f.Has("token") ? f.Option("token") : now[MirrorSettings.TokenSection, top.Key] ?? "";
+
+    /// <summary>Checks that a new mirror can read its source, and that both sites agree on who has which id.</summary>
+    private static async Task<IFinal> CheckAsync(TreeOperation operation)
+    {
+        var f = operation.AdminContext;
+        return
+            await operation.CheckPeerAsync(Parse(f, null), f.Option("token"), f.Has("force") ? null : f.Users)
+                is { } error
+            ? Refused.For(f.Request.Head.Op, error)
+            : operation.Answer([]);
+    }
+
+    /// <summary>Stores new settings for the other site only if they work, so that a mistake stops nothing.</summary>
+    private static async Task<IFinal> PeerAsync(TreeOperation operation)
+    {
+        var f = operation.AdminContext;
+        if (
+            !f.Has("force")
+            && operation.Top is { } top
+            && Link(f, top, f.Instance, follows: false).Refusal is null
+            && await operation.CheckPeerAsync(
+                Parse(f, MirrorSettings.Of(f.Instance, top.Id)),
+                TokenOf(f, top, f.Instance),
+                users: null
+            )
+                is { } error
+        )
+            return Refused.For(
+                f.Request.Head.Op,
+                error with
+                {
+                    Text = $"{error.Text}; --force stores the settings anyway",
+                }
+            );
+        return await operation.ChangeAsync((named, now) => Link(f, named, now, follows: false));
+    }
+
+    private static Refusal? ValidateOptions(AdminFacts f)
+    {
+        if (f.Format < Levels.TakeoverFormat && Array.Find(["accounts", "bwlimit", "max-replaced"], f.Has) is { } early)
+            return new(Errno.NotSupported, $"--{early} needs 'eos upgrade finish' first");
+        if (f.Format < Levels.TakeoverFormat && f.Has("force") && f.Request.Verb == "check")
+            return new(Errno.NotSupported, "--force needs 'eos upgrade finish' first");
+        if (f.Has("accounts") && f.Has("no-accounts"))
+            return new(Errno.Invalid, "specify either --accounts or --no-accounts");
+        return
+            Array.Find(["bwlimit", "max-replaced"], option =>
+                f.Has(option) && ByteCount.Parse(f.Option(option)) is null
+            )
+                is { } wrong
+            ? new(Errno.Invalid, $"--{wrong} must be a size such as 50M, but is '{PlainText.OneLine(f.Option(wrong))}'")
+            : null;
+    }
+
+    private static MirrorSettings WithOptions(AdminFacts f, MirrorSettings old) =>
+        old with
+        {
+            FollowsAccounts = f.Has("accounts") || (old.FollowsAccounts && !f.Has("no-accounts")),
+            MaxRate = ByteCount.Parse(f.Option("bwlimit")) ?? old.MaxRate,
+            MaxReplaced = ByteCount.Parse(f.Option("max-replaced")) ?? old.MaxReplaced,
+        };
+
     private static MirrorSettings Parse(AdminFacts f, MirrorSettings? old) =>
-        (old ?? new([], "", 0)) with
+        WithOptions(f, old ?? new([], "", 0)) with
         {
             Endpoints = f.Has("from")
                 ? [.. f.Option("from").Split(',', StringSplitOptions.TrimEntries)]
@@ -158,12 +227,16 @@ internal static class MirrorVerbs
                         Errno.TryAgain,
                         $"{top.Path}: {view?.NotDrainedReason}; use --force to promote without waiting"
                     ),
-                    var tree => top.Set(
-                        tree with
-                        {
-                            State = TreeState.Writable,
-                            Term = Math.Max(tree.Term, status?.PeerTerm ?? 0) + 1,
-                        }
+                    var tree => FollowedAccounts.Promote(
+                        top.Set(
+                            tree with
+                            {
+                                State = TreeState.Writable,
+                                Term = Math.Max(tree.Term, status?.PeerTerm ?? 0) + 1,
+                            }
+                        ),
+                        now,
+                        PeerIds.SiteOf(now, top.Key)
                     ),
                 },
             $"success: {operation.Top?.Path} takes writes{loss}"

@@ -29,6 +29,13 @@ internal sealed record MirrorView(
         MaxLag = 300,
         MaxFailing = 30;
 
+    private static readonly TimeSpan TokenWarningTime = TimeSpan.FromDays(14);
+
+    /// <summary>When the token for the other site expires, or null if that is unknown.</summary>
+    public Instant? TokenExpires { get; init; }
+
+    private MirrorDetails Details => Status.Details ?? new();
+
     /// <summary>The age in seconds of the oldest change that may be missing, or of the last contact.</summary>
     public ulong Lag => Tree.State == TreeState.Following ? (ulong)Math.Max(0, Now.Seconds - Status.SyncedAt) : 0;
 
@@ -46,7 +53,7 @@ internal sealed record MirrorView(
         {
             TreeState.Writable => "source",
             TreeState.Demoted => "demoted",
-            _ when Settings!.IsPaused => "paused",
+            _ when Settings!.IsPaused || Details.IsFull => "paused",
             _ when Status.Error.Length > 0 => "failing",
             _ when Status.NeedsWalk => "copying",
             _ when Status.Walk > Status.CompleteWalk || Status.Verifications < Settings.Verifications => "verifying",
@@ -69,7 +76,12 @@ internal sealed record MirrorView(
                     ? status
                     : new(0) { NeedsWalk = true, SyncedAt = now.Seconds },
                 now
-            );
+            )
+            {
+                TokenExpires = SignedToken
+                    .Peek(instance[MirrorSettings.TokenSection, TreeSettings.KeyOf(id)] ?? "")
+                    ?.Expires,
+            };
     }
 
     public static IEnumerable<HealthProblem> ProblemsOf(string bucket, NotifierStatus? status, Instant now)
@@ -106,6 +118,30 @@ internal sealed record MirrorView(
                 $"the mirror {Path} lags by {Lag} s: {NotDrainedReason}",
                 "See 'eos mirror status'."
             );
+
+        foreach (var (text, advice) in Warnings())
+            yield return new(HealthLevel.Warning, Section, $"the mirror {Path} {text}", advice);
+    }
+
+    private IEnumerable<(string Text, string Advice)> Warnings()
+    {
+        if (Tree.State == TreeState.Following)
+            foreach (var warning in Details.Warnings())
+                yield return warning;
+
+        // Before format 6, the error of a mirror that is in sync stands for its details.
+        if (Tree.State == TreeState.Following && Status is { IsInSync: true, Error.Length: > 0 })
+            yield return ($"needs attention: {Status.Error}", "See 'eos mirror status'.");
+        if (Status.Conflicts > 0)
+            yield return (
+                $"has {Status.Conflicts} conflicts",
+                "Return the entries in 'conflicts' to their owners, and remove them; 'eos mirror status' shows the directory."
+            );
+        if (TokenExpires is { } expires && expires - Now < TokenWarningTime)
+            yield return (
+                $"has a token for the other site that {(expires <= Now ? "has expired" : "expires")} on {expires.ToDateTimeOffset():u}",
+                "Issue a new token there, and store it with 'eos mirror peer --token-file'."
+            );
     }
 
     public AdminRecord ToRecord(string instance) =>
@@ -122,5 +158,9 @@ internal sealed record MirrorView(
             .Add("conflicts", Status.Conflicts)
             .Add("contact", (ulong)Status.ContactAt)
             .Add("kept", MirrorSettings.DirectoryOf(instance, Id))
-            .Add("error", Status.Error);
+            .Add("error", Status.Error)
+            .Add("waiting", Details.Waiting)
+            .Add("replaced", Details.ReplacedBytes)
+            .Add("accounts", Settings is { FollowsAccounts: true } ? "followed" : "own")
+            .Add("closed", Details.IdConflicts);
 }

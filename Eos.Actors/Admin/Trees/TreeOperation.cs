@@ -30,6 +30,9 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
     /// <summary>The directory argument, or null if there is none.</summary>
     public TreeTop? Top { get; private set; }
 
+    /// <summary>Whether the directory argument is not looked up, because it need not exist yet.</summary>
+    public bool IgnoresDirectory { get; init; }
+
     public static AdminVerb Verb(
         string noun,
         string verb,
@@ -43,6 +46,14 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
 
     public Task<T?> ReadAsync<T>(DirectoryId top, char kind)
         where T : class => TreeRows.ReadAsync<T>(Context, top, kind);
+
+    /// <inheritdoc cref="PeerCheck.RunAsync"/>
+    public async Task<Refusal?> CheckPeerAsync(MirrorSettings settings, string token, Identity.UserBook? users)
+    {
+        var check = PeerCheck.RunAsync(settings, token, users);
+        await Context.WaitAsync(check);
+        return await check;
+    }
 
     public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin.Request, [.. records], []);
 
@@ -89,7 +100,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
         var text = admin.Word(0);
         if (Facts.Roster() is null)
             return Refuse(Errno.NotSupported, "trees require an instance with its own metadata store");
-        if (text.Length == 0)
+        if (text.Length == 0 || IgnoresDirectory)
             return await run(this);
 
         var (path, end) = await ParseAsync(text);

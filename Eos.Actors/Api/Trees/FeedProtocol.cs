@@ -92,11 +92,27 @@ internal static class FeedProtocol
         /// <summary>Whether to list the entries that follow the single specified name.</summary>
         public bool IsListing { get; init; }
 
+        /// <summary>
+        /// The digest of the <see cref="Described.Site"/> that the caller has, or any other text if it has none. A
+        /// mirror of format 5 leaves it empty, and gets neither the site nor earlier S3 versions.
+        /// </summary>
+        public string KnownSite { get; init; } = "";
+
+        /// <summary>Whether the response includes <see cref="Described.Applied"/>.</summary>
+        public bool WantsApplied { get; init; }
+
         string IRequest.Command => "Describe";
     }
 
     /// <param name="Next">The name after which to continue the listing, or empty if it is complete.</param>
-    public sealed record Described(OpId Op, ImmutableArray<Description> Entries, string Next) : IFinal;
+    public sealed record Described(OpId Op, ImmutableArray<Description> Entries, string Next) : IFinal
+    {
+        /// <summary>The site's accounts as JSON, or empty if they are those that the caller has.</summary>
+        public string Site { get; init; } = "";
+
+        /// <summary>The changes that the tree had applied as a mirror, as JSON, or empty if that is unknown.</summary>
+        public string Applied { get; init; } = "";
+    }
 
     /// <param name="Entry">The entry. Null without an error means that the name does not exist.</param>
     /// <param name="Why">ENOENT if the directory was removed or moved out of the tree.</param>
@@ -146,10 +162,14 @@ internal static class FeedProtocol
                     w.Text(2, m.Path);
                     w.Parts(3, TreeName.Codec, m.Names);
                     w.Flag(4, m.IsListing);
+                    w.Text(5, m.KnownSite);
+                    w.Flag(6, m.WantsApplied);
                 },
                 r => new Describe(GatewayWire.HeadOf(r), r.Text(2), r.Parts(3, TreeName.Codec))
                 {
                     IsListing = r.Flag(4),
+                    KnownSite = r.Text(5),
+                    WantsApplied = r.Flag(6),
                 }
             ),
             GatewayWire.Reply<Described>(
@@ -158,8 +178,14 @@ internal static class FeedProtocol
                 {
                     w.Parts(2, DescriptionCodec, m.Entries);
                     w.Text(3, m.Next);
+                    w.Text(4, m.Site);
+                    w.Text(5, m.Applied);
                 },
                 r => new Described(GatewayWire.OpOf(r), r.Parts(2, DescriptionCodec), r.Text(3))
+                {
+                    Site = r.Text(4),
+                    Applied = r.Text(5),
+                }
             ),
         ];
 }

@@ -25,6 +25,8 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
             w.UInt(8, v.Special.Device);
             w.Flag(9, v.IsShared);
             w.Flag(10, v.IsAway);
+            w.UInt(11, v.Parent.Value);
+            w.Text(12, v.Settings);
         },
         r => new TreeEntry(r.Text(1), r.Flag(2), r.UInt(3), r.Part(4, FileImport.Codec))
         {
@@ -33,6 +35,8 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
             Special = new(r.UInt32(7), r.UInt32(8)),
             IsShared = r.Flag(9),
             IsAway = r.Flag(10),
+            Parent = new(r.UInt(11)),
+            Settings = r.Text(12),
         }
     );
 
@@ -49,10 +53,25 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
     /// <summary>Whether the name is a hard link to a file in another directory, which controls read access.</summary>
     public bool IsAway { get; init; }
 
+    /// <summary>The parent of a directory, or 0 for a file or if the source has format 5.</summary>
+    public DirectoryId Parent { get; init; }
+
+    /// <summary>The quota and bin settings of a directory that describes itself, as JSON; otherwise empty.</summary>
+    public string Settings { get; init; } = "";
+
+    /// <summary>Whether a local file has no readable replica. Not sent to other sites.</summary>
+    public bool IsLost { get; init; }
+
+    /// <summary>Whether a local file was written at this site. Not sent to other sites.</summary>
+    public bool IsOriginal { get; init; }
+
     public string Key => Properties.MirrorKey;
 
     /// <summary>The approximate serialized size of the entry, in bytes.</summary>
-    public int Bytes => 400 + (3 * (Link.Length + Properties.Attributes.Sum(one => one.Key.Length + one.Value.Length)));
+    public int Bytes =>
+        400
+        + Settings.Length
+        + (3 * (Link.Length + Properties.Attributes.Sum(one => one.Key.Length + one.Value.Length)));
 
     public static TreeEntry Of(string name, FileRecord file, bool isShared) =>
         new(
@@ -66,6 +85,7 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
             Link = file.Link,
             Special = file.Special,
             IsShared = isShared,
+            IsOriginal = MirrorKeys.IsOriginal(file),
         };
 
     public static TreeEntry Of(string name, DirectoryRecord directory, string store) =>
@@ -80,7 +100,25 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
                 directory.Attributes,
                 MirrorKeys.Of(directory, store)
             )
-        );
+        )
+        {
+            Parent = directory.Parent,
+        };
+
+    /// <summary>Spells out an S3 version id that is derived from the file id, because a copy has another.</summary>
+    public TreeEntry WithExplicitVersion() =>
+        Properties.Attributes.GetValueOrDefault(ObjectAttributes.Versioned) == ObjectAttributes.OwnId
+            ? this with
+            {
+                Properties = Properties with
+                {
+                    Attributes = Properties.Attributes.SetItem(
+                        ObjectAttributes.Versioned,
+                        ObjectAttributes.IdOf(new(Id))
+                    ),
+                },
+            }
+            : this;
 
     public bool HasPropertiesOf(TreeEntry other) =>
         Properties with { Attributes = other.Properties.Attributes } == other.Properties

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Eos.Api;
 
 namespace Eos.Identity;
@@ -33,6 +34,14 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     /// <summary>The time at which <see cref="Subject"/> was bound, which distinguishes its bindings.</summary>
     public long BoundAt { get; init; }
 
+    /// <summary>The store id of the site from which a mirror took the user, or null. Requires format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Peer { get; init; }
+
+    /// <summary>Whether the user is disabled only until a mirror of <see cref="Peer"/> is promoted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsPromotion { get; init; }
+
     public Account WithoutCredentials() => this with { PasswordHash = "", Invitation = "", Subject = "", Email = "" };
 
     /// <summary>The credential id of the current password.</summary>
@@ -46,6 +55,10 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
 internal sealed record Team(string Name, uint Gid, ImmutableArray<uint> Members)
 {
     public string Directory { get; init; } = "";
+
+    /// <inheritdoc cref="Account.Peer"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Peer { get; init; }
 
     public bool IsRemoved { get; init; }
 }

@@ -63,6 +63,10 @@ internal sealed class AccountTable
 
     public IEnumerable<Team> Teams => _teamNames.Values.OrderBy(team => team.Name, StringComparer.Ordinal);
 
+    public IEnumerable<Account> UsersWithRemoved => _users.Values.OrderBy(user => user.Uid);
+
+    public IEnumerable<Team> TeamsWithRemoved => _teams.Values.OrderBy(team => team.Gid);
+
     public FrozenDictionary<string, StoredLogin> Logins { get; }
 
     /// <summary>The uids and gids that were ever assigned.</summary>
@@ -87,6 +91,9 @@ internal sealed class AccountTable
     public Account? User(uint uid) => _users.GetValueOrDefault(uid);
 
     public Team? Team(string name) => _teamNames.GetValueOrDefault(name);
+
+    /// <summary>Returns the team with this gid, even if the team was removed.</summary>
+    public Team? Team(uint gid) => _teams.GetValueOrDefault(gid);
 
     /// <summary>Checks whether a removed user or team had this name.</summary>
     public bool WasUsed(string name) =>

@@ -154,7 +154,7 @@ public static class MoveRules
         var entry = s.Entries.Find(name);
         if (entry is null || ((entry as ChildEntry)?.Id ?? default) != meant)
             return new Refusal(Errno.NoEntry, $"no such file or directory '{name}'");
-        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode
+        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode && !TreeRules.IsMirror(call.Caller)
             ? new Refusal(Errno.AccessDenied, $"'{name}' is a quota node and can't be renamed")
             : AccessRules.Check(call.Caller, s.Self!, Intent.RenameOut, entry);
     }

@@ -143,6 +143,20 @@ internal static class FeedRules
         }
     }
 
+    /// <summary>Returns the rows for earlier S3 versions and delete markers, which only mirrors read.</summary>
+    public static IEnumerable<FeedRow> HistoryChanges(
+        DirectoryState before,
+        Decision decision,
+        DirectoryState after,
+        Instant now
+    ) =>
+        from name in decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct()
+        where EntryRoles.OfName(name) == EntryRole.ObjectVersion
+        let old = before.Entries.Find(name)
+        let entry = after.Entries.Find(name)
+        where old is null || entry is null ? (old ?? entry) is not null : Compare(old, entry) is not null
+        select RowOf(ChangeKind.Changed, new(after.Self!.Id, name), entry ?? old, now);
+
     /// <summary>Adds a delete marker or a deleted version to the row; an S3 request changes only one key.</summary>
     private static FeedRow WithHistory(FeedRow row, DirectoryState before, Decision decision)
     {

@@ -17,6 +17,8 @@ internal static class TreeRules
     /// <summary>The application name that a mirror uses, as root, to change its tree.</summary>
     public const string MirrorApp = "eos-mirror";
 
+    private const string BinKey = "sys.recycle";
+
     public static bool IsMirror(Caller caller) => caller is { IsRoot: true, App: MirrorApp };
 
     /// <summary>Returns the tree of a new directory. Directories for versions or upload parts belong to none.</summary>
@@ -32,12 +34,14 @@ internal static class TreeRules
         Facts facts
     )
     {
-        if (
-            after.Self is not { Tree: { Value: > 0 } tree }
-            || FeedRules.Changes(before, decision, after, facts.Now) is not [_, ..] changes
-        )
+        if (after.Self is not { Tree: { Value: > 0 } tree })
             return [];
-        var author = AuthorOf(before, message, decision);
+        var now = facts.Now;
+        var changes = FeedRules.Changes(before, decision, after, now);
+        var author = changes.Count > 0 ? AuthorOf(before, message, decision) : 0;
+        changes.AddRange(FeedRules.HistoryChanges(before, decision, after, now));
+        if (changes.Count == 0 && HasOtherSettings(before, after))
+            changes.Add(new(ChangeKind.Changed, new(after.Self.Id, ""), IsDirectory: true, after.Self.Id.Value, now));
         return
         [
             .. changes.Select(row => new IndexOp(
@@ -106,6 +110,17 @@ internal static class TreeRules
             _ => ((ICommand)message).Refuse(refusal),
         };
     }
+
+    /// <summary>Checks for a changed quota or bin. Each site may set these, also in a read-only tree.</summary>
+    private static bool HasOtherSettings(DirectoryState before, DirectoryState after) =>
+        before.Self is { } old
+        && after.Self is { } self
+        && (
+            old.IsQuotaNode != self.IsQuotaNode
+            || !before.Quota.Limits.SequenceEqual(after.Quota.Limits)
+            || old.Attributes.ContainsKey(BinKey) != self.Attributes.ContainsKey(BinKey)
+            || old.Attributes.ContainsKey(QuotaRules.EnforceKey) != self.Attributes.ContainsKey(QuotaRules.EnforceKey)
+        );
 
     /// <summary>Returns the change's author, or 0 if the message is internal or completes an allowed change.</summary>
     private static long AuthorOf(DirectoryState s, object message, Decision decision) =>

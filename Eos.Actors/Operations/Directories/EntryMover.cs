@@ -71,6 +71,13 @@ internal sealed class EntryMover(DirectorySession session)
         return null;
     }
 
+    /// <summary>Returns EROFS for the top of a read-only tree, whose name is in a writable directory.</summary>
+    public static Refusal? CheckTreeTop(OperationFacts facts, DirectoryEntry entry) =>
+        entry is ChildEntry child
+        && facts.View().Configuration.Trees.GetValueOrDefault(child.Id) is { State: not TreeState.Writable }
+            ? new(Errno.ReadOnly, "is the top of a mirror or a demoted tree, and can't be renamed")
+            : null;
+
     private async Task<DirectoryProtocol.IReply?> MoveFileAsync(
         MoveOrder order,
         FileEntry file,
@@ -113,7 +120,9 @@ internal sealed class EntryMover(DirectorySession session)
         var reply = await session.AskAsync(session.Lookup(child.Id, ""));
         if (reply is not DirectoryProtocol.Found found)
             return reply;
-        if (found.Self.IsQuotaNode)
+        if (CheckTreeTop(session.Facts, child) is { } readOnly)
+            return new DirectoryProtocol.Refused(child.Id, call.Op, readOnly.Why, readOnly.Text);
+        if (found.Self.IsQuotaNode && !TreeRules.IsMirror(call.Caller))
             return new DirectoryProtocol.Refused(
                 child.Id,
                 call.Op,

@@ -16,6 +16,11 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
 
     private static readonly Description Gone = new(null, Errno.NoEntry, "the directory no longer exists");
 
+    private Task<bool>? _hasFindings;
+
+    /// <summary>Whether earlier S3 versions and delete markers are described too.</summary>
+    public bool HasHistory { get; init; }
+
     public async Task<Described> DescribeAsync(OpId op, ImmutableArray<TreeName> names) =>
         new(op, await DescribeUpToLimitAsync(names, DescribeAsync), "");
 
@@ -31,7 +36,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             || !await IsInTreeAsync(page.Self)
         )
             return new(op, [Gone], "");
-        var entries = page.Entries.RemoveAll(entry => !EntryRoles.OfName(entry.Name).HasKey());
+        var entries = page.Entries.RemoveAll(entry => !IsDescribed(entry.Name));
         var described = await DescribeUpToLimitAsync(entries, entry => DescribeAsync(page.Directory, entry));
         var next =
             described.Length < entries.Length ? entries[described.Length - 1].Name
@@ -81,11 +86,46 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             || !await IsInTreeAsync(found.Self)
         )
             return Gone;
-        return name.Name.Length == 0 ? Describe("", found.Self)
-            : found.Entry is { } entry && EntryRoles.OfName(name.Name).HasKey()
-                ? await DescribeAsync(name.Directory, entry)
+        if (name.Name.Length == 0)
+            return new(Describe("", found.Self).Entry! with { Settings = $"{await ReadSettingsAsync(found.Self)}" });
+        return found.Entry is { } entry && IsDescribed(name.Name)
+            ? await DescribeAsync(name.Directory, entry)
             : new(null);
     }
+
+    private bool IsDescribed(string name) =>
+        EntryRoles.OfName(name) is var role && (role.HasKey() || (HasHistory && role.IsObjectHistory()));
+
+    public async Task<QuotaAndBin> ReadSettingsAsync(DirectoryRecord directory)
+    {
+        var quota = directory.IsQuotaNode
+            ? await AskAsync(new QuotaProtocol.ReadQuota(directory.Id, Facts.NewOp())) as QuotaProtocol.QuotaRead
+            : null;
+        return new(
+            directory.Attributes.ContainsKey(RecycleBin.Key) || RecycleBin.PolicyOf(Facts.Instance()).Enforced,
+            directory.Attributes.ContainsKey(QuotaRules.EnforceKey),
+            quota?.Book.Limits.ToArray()
+        );
+    }
+
+    /// <summary>Adds what only a file's own site needs to know.</summary>
+    private async Task<TreeEntry> DescribeAsync(string name, FileRecord file, bool isAway)
+    {
+        var entry = TreeEntry.Of(name, file, SharedNames.CountIn(file) > 1) with { IsAway = isAway };
+        if (tree is not null)
+            return entry;
+
+        var findings =
+            file.Content.Size > 0 && await (_hasFindings ??= HasFindingsAsync())
+                ? await ServiceRows.ReadFindingsAsync(Context, file.Id)
+                : [];
+        var isLost =
+            file.Content.Size > 0 && Facts.Places.Evaluate(file.Content, findings).State == Scheduling.FileState.Lost;
+        return entry.WithExplicitVersion() with { IsLost = isLost };
+    }
+
+    private async Task<bool> HasFindingsAsync() =>
+        await Context.ReadRowsAsync(ServiceRows.Findings, default, default, 1) is { Rows.IsEmpty: false };
 
     private async Task<Description> DescribeAsync(DirectoryId directory, DirectoryEntry entry)
     {
@@ -98,12 +138,12 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
         {
             null => new(null),
             FileEntry { File: { IsHardLink: false } file } => new(
-                TreeEntry.Of(entry.Name, file, SharedNames.CountIn(file) > 1) with
-                {
-                    IsAway =
-                        entry is FileEntry { File: { IsHardLink: true } link }
-                        && (await Shared.FindAsync(directory, link.Link))?.Directory != directory,
-                }
+                await DescribeAsync(
+                    entry.Name,
+                    file,
+                    isAway: entry is FileEntry { File: { IsHardLink: true } link }
+                        && (await Shared.FindAsync(directory, link.Link))?.Directory != directory
+                )
             ),
             _ => new(null, Errno.TryAgain, $"the target of the hard link '{entry.Name}' was not found"),
         };
@@ -145,9 +185,21 @@ internal sealed class DescribeOperation(Describe request, Identity.VirtualIdenti
             return Refuse(Errno.Invalid, $"{request.Path}: is not the top of a tree; see 'eos tree add'");
         if (request.Names.Length is 0 or > MaxNames)
             return Refuse(Errno.Invalid, $"a request must have 1 to {MaxNames} names");
-        var describer = new EntryDescriber(directory.Tree, Facts, Context);
-        return await (
+        var wantsSite = request.KnownSite.Length > 0;
+        var hasHistory = wantsSite && Facts.Format >= Levels.TakeoverFormat;
+        var describer = new EntryDescriber(directory.Tree, Facts, Context) { HasHistory = hasHistory };
+        var described = await (
             request.IsListing ? describer.ListAsync(Op, request.Names[0]) : describer.DescribeAsync(Op, request.Names)
         );
+        if (!wantsSite)
+            return described;
+
+        // The accounts are read last, so that they include the owners of the entries.
+        var (site, digest) = PeerSite.Encode(Facts.Instance(), Store, Facts.Settings.Instance, hasHistory);
+        return described with
+        {
+            Site = digest == request.KnownSite ? "" : site,
+            Applied = request.WantsApplied ? $"{await AppliedChanges.ReadAsync(Context, directory.Id)}" : "",
+        };
     }
 }

@@ -17,7 +17,7 @@ namespace Eos.Operations;
 ///   tree, m                      a <see cref="MirrorStatus"/>
 ///   tree, d, source directory    the directory here, and the walk that has completed it
 ///   tree, l, key                 a name here of a file with hard links
-///   tree, f, source directory, name    why it was not copied
+///   tree, f, source directory, name    why it was not copied; empty if it waits for its turn
 ///   bucket, n                    a <see cref="NotifierStatus"/>
 /// </code>
 /// </summary>
@@ -97,6 +97,18 @@ internal sealed record MirrorSettings(ImmutableArray<string> Endpoints, string P
     /// <summary>Incremented by each <c>verify</c>.</summary>
     public ulong Verifications { get; init; }
 
+    /// <summary>Whether the mirror also follows users, teams, quotas and bins. Requires format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FollowsAccounts { get; init; }
+
+    /// <summary>The max download rate in bytes per second, or 0 for no limit. Requires format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong MaxRate { get; init; }
+
+    /// <summary>The max bytes of replaced entries, or 0 for the default. Requires format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong MaxReplaced { get; init; }
+
     public static MirrorSettings? Of(InstanceState instance, DirectoryId tree) =>
         instance[Section, TreeSettings.KeyOf(tree)] is { } text
             ? JsonSerializer.Deserialize<MirrorSettings>(text)
@@ -166,6 +178,53 @@ internal sealed record MirrorStatus(ulong Number)
 
     /// <summary>The reason why the mirror is stuck, or one of its failures.</summary>
     public string Error { get; init; } = "";
+
+    /// <summary>Null before format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MirrorDetails? Details { get; init; }
+}
+
+/// <summary>The part of a mirror's status that is stored from format 6 on.</summary>
+internal sealed record MirrorDetails
+{
+    /// <summary>A digest of what decides how entries are copied. A change starts a walk.</summary>
+    public string Rules { get; init; } = "";
+
+    /// <summary>Whether the current walk asks the disks for each file.</summary>
+    public bool ChecksReplicas { get; init; }
+
+    /// <summary>Whether the last complete walk included earlier S3 versions.</summary>
+    public bool HasHistory { get; init; }
+
+    /// <summary>Describes the ids that mean different people at the two sites, or is empty.</summary>
+    public string IdConflicts { get; init; } = "";
+
+    /// <summary>Describes the accounts that cannot be followed, or is empty.</summary>
+    public string Unfollowed { get; init; } = "";
+
+    /// <summary>The number of entries that are being downloaded or wait for their turn.</summary>
+    public ulong Waiting { get; init; }
+
+    public ulong ReplacedBytes { get; init; }
+
+    /// <summary>Whether the mirror has paused because the replaced entries have reached their limit.</summary>
+    public bool IsFull { get; init; }
+
+    public IEnumerable<(string Text, string Advice)> Warnings()
+    {
+        if (IdConflicts.Length > 0)
+            yield return (
+                $"has closed the files of ids that mean different people: {IdConflicts}",
+                "Remove the local user or team, and add it again with another --uid or --gid."
+            );
+        if (Unfollowed.Length > 0)
+            yield return ($"cannot follow {Unfollowed}", "Compare 'eos user ls' and 'eos team ls' at both sites.");
+        if (IsFull)
+            yield return (
+                $"is paused, because its replaced entries have reached their limit with {ReplacedBytes} bytes",
+                "Raise the limit with 'eos mirror set --max-replaced', or remove entries from 'replaced'."
+            );
+    }
 }
 
 /// <summary>The configuration sections for bucket notifications and their allowed destinations.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Akka.Actor;
 using Eos.Api;
 using Eos.Identity;
@@ -27,8 +26,11 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <summary>The attribute with the original path of an entry that a mirror has set aside.</summary>
     public const string PathKey = "sys.mirror.path";
 
-    private const int MaxKeptName = 50,
-        MaxDuplicates = 16;
+    /// <summary>The name of a set-aside link in the directory that records its path.</summary>
+    private const string LinkName = "link";
+
+    private const int MaxDuplicates = 16;
+    private const uint RootOnly = 0x1c0;
 
     private static readonly VirtualIdentity Mirror = new(
         Caller.Root with
@@ -40,7 +42,30 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         Proof.ClusterKey
     );
 
-    public EntryDescriber Describer => new(null, Facts, Context);
+    public EntryDescriber Describer => DescriberOf(hasHistory: true);
+
+    public int Format => Facts.Format;
+
+    public UserBook Users => Facts.Users();
+
+    /// <summary>The total size of this site's filesystems, in bytes.</summary>
+    public ulong Capacity =>
+        Facts.View().Filesystems.Values.Aggregate(0ul, (sum, fs) => sum + fs.Report.Usage.Capacity);
+
+    public LostFileFinder LostFiles => new(Facts, Context);
+
+    public QuotaAndBinWriter Settings => new(Facts, Context);
+
+    public EntryDescriber DescriberOf(bool hasHistory) => new(null, Facts, Context) { HasHistory = hasHistory };
+
+    /// <summary>Returns the number of a directory's entries.</summary>
+    public async Task<ulong> CountAsync(DirectoryId directory) =>
+        await AskAsync(Lookup(directory, "")) is DirectoryProtocol.Found { Counts: var counts }
+            ? counts.Files + counts.Directories
+            : 0;
+
+    public async Task<DirectoryId?> ParentOfAsync(DirectoryId directory) =>
+        (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)))?.Directory;
 
     /// <summary>Returns the directory's record, or null if it no longer exists.</summary>
     public async Task<DirectoryRecord?> FindAsync(DirectoryId directory)
@@ -191,39 +216,75 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return true;
     }
 
-    /// <summary>Moves an entry aside, under a name that starts with its key (for later lookup) and the time.</summary>
-    public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, string path)
+    /// <summary>Moves an entry aside, under one of the <see cref="ReplacedNames"/>.</summary>
+    /// <param name="isDuplicate">Whether the tree keeps the same contents under the entry's name.</param>
+    public async Task<bool> SetAsideAsync(TreeName from, TreeEntry entry, DirectoryId aside, bool isDuplicate)
     {
-        var kept = string.Concat(EntryRoles.VisibleName(entry.Name).EnumerateRunes().Take(MaxKeptName));
-        var number = await Context.NextNumberAsync(IdProtocol.Counter.File);
-        var name = string.Create(CultureInfo.InvariantCulture, $"{entry.Key}.{Facts.Now.Seconds}.{number}.{kept}");
-        await MoveAsync(from, new(aside, name));
+        var path = await PathOfAsync(new(from.Directory, entry.Name));
+        var key = entry.IsLost ? MirrorKeys.Digest($"lost {entry.Key}") : entry.Key;
+        var name = await NameAsideAsync(
+            key,
+            entry.Name,
+            entry.IsDirectory || entry.IsLost || isDuplicate ? null : path
+        );
         if (entry is { Link.Length: 0, IsShared: false })
-            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.SetAttributes(
-                entry.IsDirectory ? new(entry.Id) : aside,
-                call,
-                entry.IsDirectory ? "" : name,
-                NoOptions.Add(PathKey, path),
-                [],
-                OnlyNew: false
-            ));
-        return true;
+        {
+            if (entry.IsDirectory)
+                await FindAsync(new(entry.Id));
+            await RecordPathAsync(entry.IsDirectory ? new(new(entry.Id), "") : from, path);
+            return await MoveAsync(from, new(aside, name));
+        }
+
+        // A link has no attributes of its own, so a directory around it records the path.
+        var properties = new FileImport(default(Owner), RootOnly, Facts.Now, NoOptions);
+        var wrapper = await MakeDirectoryAsync(aside, new(name, IsDirectory: true, 0, properties));
+        await RecordPathAsync(new(wrapper, ""), path);
+        return await MoveAsync(from, new(wrapper, LinkName));
     }
 
-    /// <summary>Restores the latest entry set aside with the key, as an older one may lack its hard links.</summary>
+    /// <summary>Moves aside the earlier versions of a file that leaves its name, if there are any.</summary>
+    public async Task<bool> SetVersionsAsideAsync(TreeName file, string key, DirectoryId aside)
+    {
+        var at = file with { Name = HiddenNames.VersionsOf(file.Name) };
+        if (await AskAsync(Lookup(at.Directory, at.Name)) is not DirectoryProtocol.Found { Entry: ChildEntry versions })
+            return false;
+        Learn(at.Directory, versions);
+        await RecordPathAsync(new(versions.Id, ""), await PathOfAsync(at));
+        return await MoveAsync(at, new(aside, await NameAsideAsync(VersionsKey(key), file.Name, null)));
+    }
+
+    /// <summary>Gives a renamed file its earlier versions back, unless its new name has some.</summary>
+    public async Task<bool> RestoreVersionsAsync(DirectoryId[] asides, string key, TreeName file)
+    {
+        var to = file with { Name = HiddenNames.VersionsOf(file.Name) };
+        foreach (var aside in asides)
+            if (
+                await FindAsideAsync(aside, VersionsKey(key)) is { } versions
+                && EosPath.CheckName(to.Name) is null
+                && await AskAsync(Lookup(to.Directory, to.Name)) is DirectoryProtocol.Found { Entry: null }
+            )
+                return await MoveAsync(new(aside, versions.Name), to);
+        return false;
+    }
+
+    /// <summary>Restores the latest entry that was set aside with the key.</summary>
     /// <returns>The entry, or null if none has the key.</returns>
     public async Task<TreeEntry?> RestoreSetAsideAsync(DirectoryId[] asides, string key, TreeName to)
     {
         foreach (var aside in asides)
         {
-            if (
-                await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, MaxDuplicates))
-                    is DirectoryProtocol.Page page
-                && page.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal))
-                    is { Name: var name }
-                && await TryMoveAsync(new(aside, name), key, to) is { } entry
-            )
+            if (await FindAsideAsync(aside, key) is not { } found)
+                continue;
+            if (await TryMoveAsync(new(aside, found.Name), key, to) is { } entry)
                 return entry;
+            if (
+                found is not ChildEntry wrapper
+                || await TryMoveAsync(new(wrapper.Id, LinkName), key, to) is not { } link
+            )
+                continue;
+            if (await FindAsync(aside) is { } parent)
+                await WithOwnIdAsync(call => RemoveDirectoryAsync(found.Name, parent, wrapper, call));
+            return link;
         }
 
         return null;
@@ -248,8 +309,40 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         }
     }
 
+    private static string VersionsKey(string key) => MirrorKeys.Digest($"versions {key}");
+
+    private async Task<string> NameAsideAsync(string key, string name, string? series) =>
+        ReplacedNames.Of(key, Facts.Now.Seconds, await Context.NextNumberAsync(IdProtocol.Counter.File), name, series);
+
+    /// <summary>Records an entry's path, unless its attributes are at their size limit.</summary>
+    private async Task RecordPathAsync(TreeName at, string path)
+    {
+        try
+        {
+            await ChangeAsync(call => new DirectoryProtocol.SetAttributes(
+                at.Directory,
+                call,
+                at.Name,
+                NoOptions.Add(PathKey, path),
+                [],
+                OnlyNew: false
+            ));
+        }
+        catch (EosException full) when (full.Why == Errno.NoSpace)
+        {
+            // The entry's name still tells what it was.
+        }
+    }
+
+    /// <summary>Finds the latest entry set aside with the key, as an older one may lack its hard links.</summary>
+    private async Task<DirectoryEntry?> FindAsideAsync(DirectoryId aside, string key) =>
+        (
+            await AskAsync(new DirectoryProtocol.ReadPage(aside, Facts.NewOp(), key, MaxDuplicates))
+            as DirectoryProtocol.Page
+        )?.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal));
+
     private async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to) =>
-        (await Describer.DescribeAsync(Op, [from])).Entries[0].Entry is { } entry
+        (await Describer.DescribeAsync(Op, [from])).Entries[0].Entry is { IsLost: false } entry
         && entry.Key == key
         && await MoveAsync(from, to)
             ? entry with

@@ -62,15 +62,30 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
 
     /// <summary>Enables POSIX permissions on all directories of a tree, including those created concurrently.</summary>
     /// <returns>An error, or null if all directories were updated.</returns>
-    public async Task<Refusal?> MakePosixAsync(EosPath path, DirectoryId top)
+    public Task<Refusal?> MakePosixAsync(EosPath path, DirectoryId top) =>
+        SetEverywhereAsync(path, top, PosixRules.Key, PosixRules.Posix, directory => !directory.IsPosix());
+
+    /// <summary>Enables the recycle bin in all directories of a tree. Returns an error, or null.</summary>
+    public Task<Refusal?> EnableBinAsync(EosPath path, DirectoryId top) =>
+        SetEverywhereAsync(path, top, RecycleBin.Key, $"{RecycleBin.Root(Facts.Settings.Instance)}/", directory =>
+            !directory.Attributes.ContainsKey(RecycleBin.Key)
+        );
+
+    private async Task<Refusal?> SetEverywhereAsync(
+        EosPath path,
+        DirectoryId top,
+        string key,
+        string value,
+        Predicate<DirectoryRecord> lacks
+    )
     {
         while (true)
         {
-            var visitor = new Visitor(_ => null, directory => !directory.IsPosix());
+            var visitor = new Visitor(_ => null, lacks);
             await WalkAsync(path, top, visitor);
             if (visitor.Directories.Count == 0)
                 return visitor.Error;
-            var set = NoOptions.Add(PosixRules.Key, PosixRules.Posix);
+            var set = NoOptions.Add(key, value);
             await ChangeEachAsync(visitor.Directories, (seed, call) =>
                 new DirectoryProtocol.Begin(seed.Id, call, seed)
             );

@@ -1,9 +1,7 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Api.FeedProtocol;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
 
@@ -14,22 +12,20 @@ namespace Eos.Services;
 internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, TreeSettings tree, MirrorSettings settings)
     : ITreeWorker
 {
-    private const uint RootOnly = 0x1c0;
-
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250),
         IdleInterval = TimeSpan.FromSeconds(1),
         MaxRetryInterval = TimeSpan.FromMinutes(1),
         WalkSlice = TimeSpan.FromSeconds(5),
-        ExpiryInterval = TimeSpan.FromHours(1),
-        KeepReplaced = TimeSpan.FromDays(7),
         VerifyInterval = TimeSpan.FromDays(7);
 
     private MirrorProgress? _progress;
     private MirrorSource? _source;
+    private MirrorAccounts? _accounts;
     private MirrorFiles? _files;
+    private KeptEntries? _kept;
+    private MirrorRepair? _repair;
     private TimeSpan _retryInterval = IdleInterval;
     private Instant _retriedAt;
-    private Instant _lastExpiryAt;
 
     private MirrorProgress Progress => _progress!;
 
@@ -41,19 +37,27 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
             dependencies.Instance[MirrorSettings.TokenSection, TreeSettings.KeyOf(top)] ?? ""
         );
 
-    private string Directory => MirrorSettings.DirectoryOf(dependencies.InstanceName, top);
+    private MirrorAccounts Accounts => _accounts ??= new(dependencies, top, settings, Source, Progress);
+
+    private KeptEntries Kept => _kept ??= new(dependencies, top, Progress, settings.MaxReplaced);
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
         _progress ??= await MirrorProgress.OpenAsync(dependencies, top, settings.Number);
+        Progress.HasDetails =
+            Progress.HasDetails
+            || await dependencies.RunAsync(steps => Task.FromResult(steps.Format), cancel) >= Levels.TakeoverFormat;
         try
         {
+            await Kept.MeasureAsync(cancel);
+            await Kept.SweepAsync(cancel);
             var pause =
                 settings.IsPaused ? IdleInterval
-                : tree.State == TreeState.Following ? await FollowAsync(cancel)
-                : await WatchAsync(cancel);
+                : tree.State != TreeState.Following ? await WatchAsync(cancel)
+                : Progress.Details.IsFull ? WaitForSpace()
+                : await FollowAsync(cancel);
+            await Kept.MeasureAsync(cancel);
             await Progress.SaveAsync();
-            await ExpireAsync(cancel);
             return pause;
         }
         catch (EosException failure)
@@ -68,14 +72,22 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
 
     public async ValueTask DisposeAsync()
     {
-        (var source, _source, _files) = (_source, null, null);
+        (var source, var files, _source, _files, _accounts) = (_source, _files, null, null, null);
+        await (files?.Transfers.DisposeAsync() ?? default);
         await (source?.DisposeAsync() ?? default);
+    }
+
+    private TimeSpan WaitForSpace()
+    {
+        Progress.Change(status => status with { IsInSync = false, IsDrained = false });
+        return IdleInterval;
     }
 
     /// <summary>Demotes this tree if the other site was promoted by force, so that it accepts no more writes.</summary>
     private async Task<TimeSpan> WatchAsync(CancellationToken cancel)
     {
-        var term = tree.State == TreeState.Writable ? (await Source.ReadChangesAsync("", cancel)).Term : 0;
+        var changes = tree.State == TreeState.Writable ? await Source.ReadChangesAsync("", cancel) : null;
+        var term = changes?.Term ?? 0;
         Progress.Change(status => status with { PeerTerm = Math.Max(status.PeerTerm, term) });
         await Progress.SaveAsync();
         if (term > tree.Term)
@@ -86,6 +98,8 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
                     term > now.Term && now.State == TreeState.Writable ? now with { State = TreeState.Demoted } : now,
                 cancel
             );
+        if (changes is not null)
+            await Accounts.RefreshAsync(changes.Tree, isFollowing: false, cancel);
         return IdleInterval;
     }
 
@@ -93,44 +107,78 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     {
         var askedAt = dependencies.Now.Seconds;
         var changes = await ReadChangesAsync(cancel);
-        _files ??= new MirrorFiles(
-            dependencies,
-            Source,
-            Progress,
-            await OpenAsync("replaced", cancel),
-            await OpenAsync("conflicts", cancel)
-        );
+        await Accounts.RefreshAsync(changes.Tree, isFollowing: true, cancel);
+        _files ??= await OpenFilesAsync(changes.Tree, cancel);
+        _files.Transfers.IsUrgent = changes.IsDemoted;
+        WalkIfRulesChanged();
         if (Status.NeedsWalk)
         {
             await WalkAsync(changes.Tree, deadline: null, cancel);
             return TimeSpan.Zero;
         }
 
+        var lost = await (_repair ??= new(dependencies, top, Progress)).FindAsync(cancel);
+        var names = changes
+            .Rows.SelectMany(NamesOf)
+            .Concat(TakeRetries())
+            .Concat(_files.Transfers.ReadyAmong(Progress.Waiting))
+            .Concat(lost);
         using (var pass = new MirrorPass(_files, top, isWalk: false, cancel))
-            await pass.SyncNamesAsync(changes.Rows.SelectMany(NamesOf).Concat(TakeRetries()));
-        var isInSync = !changes.Page.HasMore && Progress.Failures.Count == 0;
+            await pass.SyncNamesAsync(names, changes.Page.HasMore);
+        await _files.Transfers.CleanUpAsync();
+        RecordPosition(changes, askedAt);
+        if (changes.Page.HasMore)
+            return TimeSpan.Zero;
+
+        if (
+            Status.Verifications < settings.Verifications
+            || (Status.Walk == Status.CompleteWalk && askedAt - Status.WalkedAt > VerifyInterval.TotalSeconds)
+        )
+            Progress.Change(BeginWalk);
+        if (Status.Walk > Status.CompleteWalk)
+            await WalkAsync(changes.Tree, dependencies.Now + WalkSlice, cancel);
+        return changes.Rows.IsEmpty && Status.Walk == Status.CompleteWalk ? PollInterval : TimeSpan.Zero;
+    }
+
+    private async Task<MirrorFiles> OpenFilesAsync(DirectoryId source, CancellationToken cancel) =>
+        new(dependencies, Source, Progress, Accounts, new(dependencies, Source, Progress, settings.MaxRate), Kept)
+        {
+            Unsent = Progress.IsReconciling
+                ? await UnsentChanges.ReadAsync(
+                    dependencies,
+                    top,
+                    await Source.ReadAppliedAsync(source, cancel),
+                    cancel
+                )
+                : null,
+        };
+
+    /// <summary>Starts a walk if the entries that were already copied would now be copied differently.</summary>
+    private void WalkIfRulesChanged()
+    {
+        var ids = Accounts.Ids;
+        var text =
+            $"{ids.Signature}{(Source.HasHistory ? " history" : "")}{(settings.FollowsAccounts ? " accounts" : "")}";
+        var rules = text.Length > 0 ? MirrorKeys.Digest(text) : "";
+        if (rules != Progress.Details.Rules)
+            Progress.Change(BeginWalk);
+        Progress.ChangeDetails(details => details with { Rules = rules, IdConflicts = $"{ids}" });
+    }
+
+    private void RecordPosition(Changes changes, long askedAt)
+    {
+        var isCaughtUp = !changes.Page.HasMore && Progress.Failures.Count == 0;
+        var waitingSince = Progress.WaitingSince;
+        var isInSync = isCaughtUp && waitingSince is null;
         Progress.Change(status =>
             status with
             {
                 Cursor = changes.Page.Cursor,
                 IsInSync = isInSync,
                 IsDrained = isInSync && changes.IsDemoted,
-                SyncedAt = isInSync ? askedAt : status.SyncedAt,
+                SyncedAt = isCaughtUp ? Math.Min(askedAt, waitingSince ?? askedAt) : status.SyncedAt,
             }
         );
-        if (changes.Page.HasMore)
-            return TimeSpan.Zero;
-
-        if (
-            Status.Walk == Status.CompleteWalk
-            && (
-                Status.Verifications < settings.Verifications || askedAt - Status.WalkedAt > VerifyInterval.TotalSeconds
-            )
-        )
-            Progress.Change(BeginWalk);
-        if (Status.Walk > Status.CompleteWalk)
-            await WalkAsync(changes.Tree, dependencies.Now + WalkSlice, cancel);
-        return changes.Rows.IsEmpty && Status.Walk == Status.CompleteWalk ? PollInterval : TimeSpan.Zero;
     }
 
     private MirrorStatus BeginWalk(MirrorStatus status) =>
@@ -139,6 +187,10 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
             Walk = status.Walk + 1,
             Differences = 0,
             Verifications = settings.Verifications,
+            Details = Progress.Details with
+            {
+                ChecksReplicas = Progress.Details.ChecksReplicas || status.Verifications < settings.Verifications,
+            },
         };
 
     /// <summary>Returns the names that a change affects, also for change kinds from later releases.</summary>
@@ -160,7 +212,7 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
             dependencies.Now,
             _retryInterval < MaxRetryInterval ? _retryInterval * 1.5 : _retryInterval
         );
-        return [.. Progress.Failures];
+        return Progress.Failures;
     }
 
     /// <summary>Reads the feed. If the cursor is missing or stale, takes a new one and schedules a walk.</summary>
@@ -213,7 +265,8 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     private async Task WalkAsync(DirectoryId source, Instant? deadline, CancellationToken cancel)
     {
         // This call makes the source check that the path is a tree root, before anything is set aside.
-        await Source.DescribeAsync([new(source, "")], isListing: false, cancel);
+        await Source.ReadSiteAsync(source, cancel);
+        var hasHistory = Source.HasHistory;
         await Progress.SaveAsync();
         using var pass = new MirrorPass(_files!, top, isWalk: true, cancel) { Deadline = deadline };
         var walk = pass.WalkAsync(source, top, isKnown: deadline is not null);
@@ -221,7 +274,13 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
         {
             using var progress = new PeriodicTimer(IdleInterval);
             while (await Task.WhenAny(walk, progress.WaitForNextTickAsync(CancellationToken.None).AsTask()) != walk)
+            {
+                // If a site does not respond, the walk fails too and reports it.
+                await Accounts
+                    .RefreshAsync(source, isFollowing: true, cancel)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await Progress.SaveAsync();
+            }
         }
         finally
         {
@@ -238,39 +297,7 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
                 WalkedAt = dependencies.Now.Seconds,
             }
         );
+        Progress.ChangeDetails(details => details with { ChecksReplicas = false, HasHistory = hasHistory });
         await Progress.SweepAsync();
-    }
-
-    private async Task<DirectoryId> OpenAsync(string name, CancellationToken cancel)
-    {
-        await dependencies.Client.MakeDirectoryAsync(Directory, parents: true, RootOnly, cancel);
-        await dependencies.Client.MakeDirectoryAsync($"{Directory}/{name}", parents: true, RootOnly, cancel);
-        return new((await dependencies.Client.StatAsync($"{Directory}/{name}", cancel)).Id);
-    }
-
-    /// <summary>Removes expired replaced entries, skipping those that can't be removed, such as locked ones.</summary>
-    private async Task ExpireAsync(CancellationToken cancel)
-    {
-        if (dependencies.Now - _lastExpiryAt < ExpiryInterval)
-            return;
-        _lastExpiryAt = dependencies.Now;
-        var oldest = (dependencies.Pause.ExpiryTime(dependencies.Now) - KeepReplaced).Seconds;
-        var root = dependencies.Client.As(dependencies.Client.Claim with { App = TreeService.Name }).WithoutWorkflows();
-        await OpenAsync("replaced", cancel);
-        await foreach (var entry in root.ListAsync($"{Directory}/replaced", cancel: cancel))
-        {
-            if (
-                entry.Name.Split('.') is not [_, var time, _, ..]
-                || !long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
-                || seconds >= oldest
-            )
-                continue;
-            var path = $"{Directory}/replaced/{entry.Name}";
-            await (
-                entry.Kind == EntryKind.Directory
-                    ? root.RemoveTreeAsync(path, _ => { }, forced: true, cancel: cancel)
-                    : root.RemoveAsync(path, forced: true, cancel)
-            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
     }
 }

@@ -1,8 +1,7 @@
+using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Client;
 using Eos.Kernel;
 using Eos.Operations;
-using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Services;
@@ -15,75 +14,138 @@ internal sealed record MirrorJob(TreeName Source, DirectoryId Target, TreeEntry?
 {
     public TreeName At => new(Target, Source.Name);
 
-    /// <summary>Whether the name is missing at one site or refers to different contents or directories.</summary>
-    public bool Differs => Wanted?.Key != Existing?.Key;
+    /// <summary>Whether the name is missing at one site, refers to something else, or has lost its data.</summary>
+    public bool Differs => !HasSameKey || Existing is { IsLost: true };
+
+    /// <summary>The free name under which the source keeps the existing file as an earlier version, or null.</summary>
+    public TreeName? Retired { get; init; }
+
+    public bool HasSameKey => Wanted?.Key == Existing?.Key;
+
+    /// <summary>Sets <see cref="Retired"/>, so that a version stays readable while it is replaced.</summary>
+    public static List<MirrorJob> WithRetirements(List<MirrorJob> jobs)
+    {
+        var versions = jobs.Where(job => job is { IsHistory: true, Existing: null, Wanted: not null })
+            .ToLookup(job => (job.Target, job.Wanted!.Key, EntryRoles.VisibleName(job.Source.Name)));
+        return jobs.ConvertAll(job =>
+            job is { IsHistory: false, HasSameKey: false, Existing: { IsDirectory: false, IsLost: false } old }
+            && versions[(job.Target, old.Key, EntryRoles.VisibleName(old.Name))].FirstOrDefault() is { } version
+                ? job with
+                {
+                    Retired = version.At,
+                }
+                : job
+        );
+    }
+
+    /// <summary>Whether the name is that of an earlier S3 version or a delete marker.</summary>
+    public bool IsHistory => EntryRoles.OfName(Source.Name).IsObjectHistory();
 }
 
 /// <summary>Creates and updates a mirror's files. Obstructing entries are moved aside, never deleted.</summary>
-/// <param name="Replaced">The directory for entries that are kept for some days.</param>
-/// <param name="Conflicts">The directory for entries kept until an administrator removes them.</param>
 internal sealed record MirrorFiles(
     TreeDependencies Dependencies,
     MirrorSource Source,
     MirrorProgress Progress,
-    DirectoryId Replaced,
-    DirectoryId Conflicts
+    MirrorAccounts Accounts,
+    MirrorTransfers Transfers,
+    KeptEntries Kept
 )
 {
-    private readonly OpSource _ops = OpSource.Fresh();
-
     /// <summary>Locks that serialize the creation of one file's hard links.</summary>
     private readonly SemaphoreSlim[] _linkLocks = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))];
 
-    public async Task SetAsideAsync(TreeName at, TreeEntry entry, CancellationToken cancel, bool isDuplicate = false)
+    /// <summary>In a failback, what the other site never got. Null if that is unknown, so anything may be.</summary>
+    public UnsentChanges? Unsent { get; init; }
+
+    /// <summary>Describes source entries as this site must store them.</summary>
+    public async Task<FeedProtocol.Described> DescribeSourceAsync(
+        ImmutableArray<TreeName> names,
+        bool isListing,
+        CancellationToken cancel
+    )
     {
-        if (await KeepVersionAsync(at, entry, cancel))
+        var described = await Source.DescribeAsync(names, isListing, cancel);
+        var ids = Accounts.Ids;
+        return described with
+        {
+            Entries =
+            [
+                .. described.Entries.Select(one =>
+                    one.Entry is { } entry ? new(ids.Translate(entry.WithExplicitVersion())) : one
+                ),
+            ],
+        };
+    }
+
+    /// <summary>Asks the disks for a local file's data, which may be gone although no read has noticed it.</summary>
+    public async Task<bool> IsReadableAsync(TreeName at, CancellationToken cancel)
+    {
+        var client = Dependencies.Client.WithoutWorkflows();
+        if (
+            await client.InfoAsync(MirrorTransfers.PathOf(at), cancel)
+            is not FileInformation { File.Content: { NeedsNoPlace: false } content } file
+        )
+            return true;
+        try
+        {
+            var replicas = await client.CheckReplicasAsync(file, cancel);
+            return replicas.Count(one => one.Problem is null && (one.IsStripe || one.Size == content.Size))
+                >= content.Layout.Needed;
+        }
+        catch (EosException unreadable) when (unreadable.Why == Errno.InputOutput)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Moves a job's existing entry aside.</summary>
+    /// <param name="at">Where the entry is now: at the job's name, or at a staged one.</param>
+    public async Task SetAsideAsync(MirrorJob job, TreeName at, bool isWalk, CancellationToken cancel)
+    {
+        var entry = job.Existing!;
+        if (await KeepVersionAsync(job, at, isWalk, cancel))
             return;
 
-        var isConflict = Progress.IsReconciling && !isDuplicate;
-        await Dependencies.RunAsync(
-            async steps =>
-                await steps.SetAsideAsync(
-                    at,
-                    entry,
-                    isConflict ? Conflicts : Replaced,
-                    await steps.PathOfAsync(at with { Name = entry.Name })
-                ),
-            cancel
-        );
-        Progress.Change(status => status with { Conflicts = status.Conflicts + (isConflict ? 1ul : 0) });
+        var aside = IsConflict(job, isWalk) ? Kept.Conflicts : Kept.Replaced;
+        Kept.RecordChange();
+        if (!entry.IsDirectory && job.Wanted is not { IsDirectory: false })
+            await Dependencies.RunAsync(steps => steps.SetVersionsAsideAsync(job.At, entry.Key, aside), cancel);
+        await Dependencies.RunAsync(steps => steps.SetAsideAsync(at, entry, aside, job.HasSameKey), cancel);
     }
 
     /// <summary>Restores the set-aside entry with the given key. Returns null if there is none.</summary>
-    public Task<TreeEntry?> RestoreSetAsideAsync(string key, TreeName to, CancellationToken cancel) =>
-        Dependencies.RunAsync(
-            steps => steps.RestoreSetAsideAsync(Progress.IsReconciling ? [Replaced, Conflicts] : [Replaced], key, to),
-            cancel
-        );
+    public async Task<TreeEntry?> RestoreSetAsideAsync(string key, TreeName to, CancellationToken cancel)
+    {
+        var entry = await Dependencies.RunAsync(steps => steps.RestoreSetAsideAsync(Kept.Both, key, to), cancel);
+        if (entry is not null)
+            Kept.RecordChange();
+        return entry;
+    }
 
-    /// <param name="mayWait">Whether a hard link with no local target is deferred until after the walk.</param>
-    public async Task ApplyAsync(MirrorJob job, bool mayWait, CancellationToken cancel)
+    /// <param name="isWalk">Whether a hard link with no local target is deferred until after the walk.</param>
+    /// <returns>False if the file waits for its download.</returns>
+    public async Task<bool> ApplyAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
     {
         var wanted = job.Wanted!;
         if (!wanted.IsShared)
-        {
-            await PlaceAsync(job, cancel);
-            return;
-        }
+            return await PlaceAsync(job, isWalk, cancel);
 
         var turn = _linkLocks[wanted.Key.Sum(letter => letter) % _linkLocks.Length];
         await turn.WaitAsync(cancel);
         try
         {
-            if (await TryLinkAsync(job, cancel) is { } linked)
+            if (await TryLinkAsync(job, isWalk, cancel) is { } linked)
                 job = job with { Existing = linked };
-            if (job.Differs && wanted.IsAway && mayWait && Progress.CanRecordMoreFailures)
+            if (job.Differs && wanted.IsAway && isWalk && Progress.CanRecordMoreFailures)
                 throw new EosException(Errno.TryAgain, "the target of the hard link has not been copied yet");
 
-            await PlaceAsync(job, cancel);
+            if (!await PlaceAsync(job, isWalk, cancel))
+                return false;
             if (!wanted.IsAway)
                 await Dependencies.RunAsync(steps => steps.MoveHomeAsync(job.At), cancel);
             await Progress.RecordLinkAsync(wanted.Key, job.At);
+            return true;
         }
         finally
         {
@@ -91,55 +153,101 @@ internal sealed record MirrorFiles(
         }
     }
 
-    private static string PathOf(TreeName name) => $"cid:{name.Directory.Value}/{name.Name}";
-
-    /// <summary>Keeps a versioned object as an old version, except in a failback, where it is a conflict.</summary>
-    private async Task<bool> KeepVersionAsync(TreeName at, TreeEntry entry, CancellationToken cancel) =>
-        entry.Properties.Attributes.ContainsKey(ObjectAttributes.Versioned)
-        && !Progress.IsReconciling
-        && await Dependencies.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
-
-    /// <summary>Puts a file in place. An existing file stays until its replacement is complete.</summary>
-    private async Task PlaceAsync(MirrorJob job, CancellationToken cancel)
-    {
-        var (wanted, placed) = (job.Wanted!, job.Existing);
-        var isStaged = job.Differs && (placed is not null || !EntryRoles.OfName(wanted.Name).IsListed());
-        var at = isStaged
-            ? job.At with
-            {
-                Name = HiddenNames.PartsOf("mirror", MirrorKeys.Digest($"{_ops.Next()}")),
-            }
-            : job.At;
-        if (job.Differs)
-            placed = await RestoreSetAsideAsync(wanted.Key, at, cancel)
-                ?? (wanted.Size > 0 ? await DownloadAsync(job, at, cancel) : null);
-        if (placed?.HasPropertiesOf(wanted) != true)
-            await Dependencies.RunAsync(steps => steps.CopyAsync(job.Target, wanted with { Name = at.Name }), cancel);
-        if (!isStaged)
-            return;
-
-        if (job.Existing is not null && await KeepVersionAsync(job.At, job.Existing, cancel))
-            job = job with { Existing = null };
-        await Dependencies.RunAsync(
-            steps => job.Existing is null ? steps.MoveAsync(at, job.At) : steps.ExchangeAsync(at, wanted.Name),
-            cancel
+    /// <summary>
+    /// Checks whether the existing entry may be the only copy. Outside a failback, that is true of an S3 version from
+    /// the time before mirrors copied those.
+    /// </summary>
+    private bool IsConflict(MirrorJob job, bool isWalk) =>
+        !job.HasSameKey
+        && (
+            Progress.IsReconciling
+                ? Unsent?.Includes(job.Target, job.Existing!) != false
+                : isWalk && job.IsHistory && job.Existing!.IsOriginal
         );
-        if (job.Existing is { } old)
-            await SetAsideAsync(at, old, CancellationToken.None);
+
+    /// <summary>Keeps an object as an earlier version, if the source does or does not tell.</summary>
+    private async Task<bool> KeepVersionAsync(MirrorJob job, TreeName at, bool isWalk, CancellationToken cancel)
+    {
+        if (job.Retired is { } version)
+            return await Dependencies.RunAsync(steps => steps.MoveAsync(at, version), cancel);
+        return !Source.HasHistory
+            && !job.HasSameKey
+            && job.Existing!.Properties.Attributes.ContainsKey(ObjectAttributes.Versioned)
+            && !IsConflict(job, isWalk)
+            && await Dependencies.RunAsync(steps => steps.KeepVersionAsync(at), cancel);
     }
 
-    private async Task<TreeEntry> DownloadAsync(MirrorJob job, TreeName to, CancellationToken cancel)
+    /// <summary>Puts a file in place. An existing file stays until its replacement is complete.</summary>
+    /// <returns>False if the file waits for its download.</returns>
+    private async Task<bool> PlaceAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
     {
         var wanted = job.Wanted!;
-        await using var bytes = await Source.OpenAsync(job.Source.Directory, wanted, cancel);
-        var options = new PutOptions(wanted.Size, Overwrite: false)
+        if (!job.Differs)
         {
-            Import = wanted.Properties with { Directory = to.Directory },
-            Query = NoOptions.Add("eos.workflow", WorkflowNames.None),
-        };
-        await Dependencies.Client.PutAsync(PathOf(to), bytes, options, cancel: cancel);
-        Progress.Change(status => status with { Files = status.Files + 1, Bytes = status.Bytes + wanted.Size });
-        return wanted;
+            await CopyPropertiesAsync(job.At, job.Existing, wanted, cancel);
+            return true;
+        }
+
+        var isStaged = job.Existing is not null || !EntryRoles.OfName(wanted.Name).IsListed();
+        var at = isStaged ? Transfers.NewStagedName(job.Target) : job.At;
+        if (await RestoreSetAsideAsync(wanted.Key, at, cancel) is { } restored)
+        {
+            await CopyPropertiesAsync(at, restored, wanted, cancel);
+            await Dependencies.RunAsync(steps => steps.RestoreVersionsAsync(Kept.Both, wanted.Key, job.At), cancel);
+        }
+        else if (wanted.Size == 0)
+            await CopyPropertiesAsync(at, null, wanted, cancel);
+        else if (RunsInBackground(job, isWalk))
+            return await PlaceFromBackgroundAsync(job, isWalk, cancel);
+        else
+            await Transfers.DownloadAsync(job, at, cancel);
+
+        if (isStaged)
+            await PublishAsync(job, at, isWalk, cancel);
+        return true;
+    }
+
+    /// <summary>A walk downloads a file itself if no slot is free, or if a verification waits for the repair.</summary>
+    private bool RunsInBackground(MirrorJob job, bool isWalk) =>
+        Transfers.IsLarge(job.Wanted!)
+        && (
+            Transfers.Has(job.Source)
+            || (
+                (Progress.CanRecordMoreFailures || Progress.IsWaiting(job.Source))
+                && (!isWalk || (Transfers.HasFreeSlot && job.Existing is not { IsLost: true }))
+            )
+        );
+
+    /// <summary>Publishes a finished download, even of an earlier state, so that a busy file makes progress.</summary>
+    private async Task<bool> PlaceFromBackgroundAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
+    {
+        if (await Transfers.TakeOrStartAsync(job, cancel) is not { } transfer)
+            return false;
+        var isCurrent = transfer.Entry.Key == job.Wanted!.Key;
+        if (isCurrent)
+            await CopyPropertiesAsync(transfer.At, transfer.Entry, job.Wanted, cancel);
+        await PublishAsync(job, transfer.At, isWalk, cancel);
+        if (!isCurrent)
+            Progress.RecordEarlierState(job.Source, transfer.StartedAt);
+        return isCurrent;
+    }
+
+    private async Task CopyPropertiesAsync(TreeName at, TreeEntry? placed, TreeEntry wanted, CancellationToken cancel)
+    {
+        if (placed?.HasPropertiesOf(wanted) != true)
+            await Dependencies.RunAsync(steps => steps.CopyAsync(at.Directory, wanted with { Name = at.Name }), cancel);
+    }
+
+    private async Task PublishAsync(MirrorJob job, TreeName staged, bool isWalk, CancellationToken cancel)
+    {
+        if (job.Existing is not null && await KeepVersionAsync(job, job.At, isWalk, cancel))
+            job = job with { Existing = null };
+        await Dependencies.RunAsync(
+            steps => job.Existing is null ? steps.MoveAsync(staged, job.At) : steps.ExchangeAsync(staged, job.At.Name),
+            cancel
+        );
+        if (job.Existing is not null)
+            await SetAsideAsync(job, staged, isWalk, CancellationToken.None);
     }
 
     /// <summary>
@@ -147,7 +255,7 @@ internal sealed record MirrorFiles(
     /// finds a new link before it sees that the file is shared downloads a second copy.
     /// </summary>
     /// <returns>Null if no other local name of the file is known, or the link already exists.</returns>
-    private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, CancellationToken cancel)
+    private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
     {
         var key = job.Wanted!.Key;
         if (
@@ -159,13 +267,14 @@ internal sealed record MirrorFiles(
                 .Entry
                 is not { } file
             || file.Key != key
+            || file.IsLost
             || file.Id == job.Existing?.Id
         )
             return null;
-        if (job.Existing is { } old)
-            await SetAsideAsync(job.At, old, cancel, isDuplicate: !job.Differs);
+        if (job.Existing is not null)
+            await SetAsideAsync(job, job.At, isWalk, cancel);
         await Dependencies.Client.AskAsync<Done>(
-            head => new MountProtocol.MakeHardLink(head, PathOf(other), PathOf(job.At)),
+            head => new MountProtocol.MakeHardLink(head, MirrorTransfers.PathOf(other), MirrorTransfers.PathOf(job.At)),
             cancel
         );
         return file;

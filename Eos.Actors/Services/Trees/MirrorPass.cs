@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
+using System.Collections.Concurrent;
 using Eos.Api;
 using Eos.Kernel;
-using static Eos.Api.FeedProtocol;
+using Eos.Operations;
 
 namespace Eos.Services;
 
@@ -18,6 +18,10 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
 
     private readonly SemaphoreSlim _transfers = new(MaxTransfers);
     private readonly SemaphoreSlim _walks = new(MaxWalks);
+
+    /// <summary>The copies of the source directories that are being walked.</summary>
+    private readonly ConcurrentDictionary<DirectoryId, DirectoryId> _walked = [];
+    private readonly ConcurrentDictionary<DirectoryId, DirectoryId> _parents = [];
 
     /// <summary>The time at which a walk stops. The next one resumes by skipping completed directories.</summary>
     public Instant? Deadline { get; init; }
@@ -36,7 +40,8 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     }
 
     /// <summary>Synchronizes source names. Those in an uncopied directory are copied with it later.</summary>
-    public async Task SyncNamesAsync(IEnumerable<TreeName> names)
+    /// <param name="hasMore">Whether changes follow, which must be applied before a directory is opened.</param>
+    public async Task SyncNamesAsync(IEnumerable<TreeName> names, bool hasMore)
     {
         var known = new Dictionary<DirectoryId, DirectoryId>();
         var all = names.Distinct().ToList();
@@ -54,21 +59,31 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
             var name in all.Where(name => name.Name == MirrorProgress.Listing && known.ContainsKey(name.Directory))
         )
             await WalkAsync(name.Directory, known[name.Directory], isKnown: true);
-        await ApplyAsync(
-            await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known),
-            isInKnown: true
-        );
+
+        var directories = new List<MirrorJob>();
+        foreach (
+            var job in await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known)
+        )
+            if (!hasMore || !await NarrowAsync(job))
+                directories.Add(job);
+        await ApplyAsync(directories, isInKnown: true);
     }
 
     /// <summary>Compares a whole directory, and its subdirectories where needed.</summary>
     /// <param name="isKnown">Whether it and its ancestors are up to date, so the walk may be deferred.</param>
     public async Task WalkAsync(DirectoryId source, DirectoryId target, bool isKnown)
     {
+        _walked[source] = target;
         await TryAsync(new(source, MirrorProgress.Listing), target, async () =>
         {
-            var theirs = await ListAsync(source, after => files.Source.DescribeAsync([after], isListing: true, cancel));
-            var ours = await ListAsync(target, after =>
-                Dependencies.RunAsync(steps => steps.Describer.ListAsync(default, after), cancel)
+            var theirs = await DescriptionPages.ListAsync(source, after =>
+                files.DescribeSourceAsync([after], isListing: true, cancel)
+            );
+            var ours = await DescriptionPages.ListAsync(target, after =>
+                Dependencies.RunAsync(
+                    steps => steps.DescriberOf(files.Source.HasHistory).ListAsync(default, after),
+                    cancel
+                )
             );
             if (theirs is null || ours is null)
                 return;
@@ -80,43 +95,14 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
                     theirs.GetValueOrDefault(name),
                     ours.GetValueOrDefault(name)
                 ));
-            await ApplyAsync([.. jobs], isKnown);
+            await ApplyAsync(await CheckReplicasAsync([.. jobs]), isKnown);
         });
+        _walked.TryRemove(source, out _);
+        _parents.TryRemove(source, out _);
         if (IsCutOff && isKnown)
             return;
         await ApplyAsync(await FindJobsAsync([new(source, "")], new() { [source] = target }), isKnown);
         await Progress.RecordCopyAsync(source, target);
-    }
-
-    /// <returns>Null if the directory was removed; its parent's feed row covers that.</returns>
-    private static async Task<Dictionary<string, TreeEntry>?> ListAsync(
-        DirectoryId directory,
-        Func<TreeName, Task<Described>> read
-    )
-    {
-        var entries = new Dictionary<string, TreeEntry>();
-        var after = "";
-        do
-        {
-            var page = await read(new(directory, after));
-            if (page.Entries.FirstOrDefault(one => one.Entry is null) is { } failed)
-                return failed.Why == Errno.NoEntry ? null : throw new EosException(failed.Why, failed.Text);
-            foreach (var (entry, _, _) in page.Entries)
-                entries[entry!.Name] = entry;
-            after = page.Next;
-        } while (after.Length > 0);
-        return entries;
-    }
-
-    private static async Task<List<Description>> DescribeAsync(
-        List<TreeName> names,
-        Func<ImmutableArray<TreeName>, Task<Described>> describe
-    )
-    {
-        var all = new List<Description>();
-        while (all.Count < names.Count)
-            all.AddRange((await describe([.. names.Skip(all.Count).Take(MaxNames)])).Entries);
-        return all;
     }
 
     /// <summary>Looks up the names at both sites. An error or missing directory is not treated as a removal.</summary>
@@ -125,10 +111,16 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         Dictionary<DirectoryId, DirectoryId> targets
     )
     {
-        var theirs = await DescribeAsync(names, some => files.Source.DescribeAsync(some, isListing: false, cancel));
-        var ours = await DescribeAsync(
+        var theirs = await DescriptionPages.DescribeAsync(names, some =>
+            files.DescribeSourceAsync(some, isListing: false, cancel)
+        );
+        var ours = await DescriptionPages.DescribeAsync(
             names.ConvertAll(name => name with { Directory = targets[name.Directory] }),
-            some => Dependencies.RunAsync(steps => steps.Describer.DescribeAsync(default, some), cancel)
+            some =>
+                Dependencies.RunAsync(
+                    steps => steps.DescriberOf(files.Source.HasHistory).DescribeAsync(default, some),
+                    cancel
+                )
         );
         var jobs = new List<MirrorJob>();
         foreach (var (name, wanted, existing) in names.Zip(theirs, ours))
@@ -142,10 +134,72 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return jobs;
     }
 
+    /// <summary>Marks unreadable files as lost, in a failback and in a verification that was requested.</summary>
+    private async Task<List<MirrorJob>> CheckReplicasAsync(List<MirrorJob> jobs)
+    {
+        if (!isWalk || !(Progress.IsReconciling || Progress.Details.ChecksReplicas))
+            return jobs;
+        var result = jobs.ToArray();
+        await EachAsync(
+            jobs.Index().Where(one => one.Item is { Existing: { Size: > 0, IsLost: false }, HasSameKey: true }),
+            _transfers,
+            async one =>
+            {
+                if (!await files.IsReadableAsync(one.Item.At, cancel))
+                    result[one.Index] = one.Item with { Existing = one.Item.Existing! with { IsLost = true } };
+            }
+        );
+        return [.. result];
+    }
+
+    /// <summary>Narrows the permissions of source directories and their ancestors before entries arrive.</summary>
+    private async Task NarrowPathsAsync(IEnumerable<DirectoryId> directories)
+    {
+        var seen = new HashSet<DirectoryId>();
+        for (var next = directories.ToList(); next.Count > 0; )
+        {
+            var targets = new Dictionary<DirectoryId, DirectoryId>();
+            foreach (var start in next)
+                for (var at = start; at != default && seen.Add(at); at = _parents.GetValueOrDefault(at))
+                    if (
+                        (_walked.TryGetValue(at, out var walked) ? walked : (await Progress.FindAsync(at))?.Id) is
+                        { } target
+                    )
+                        targets[at] = target;
+
+            next = [];
+            foreach (
+                var job in await FindJobsAsync([.. targets.Keys.Select(source => new TreeName(source, ""))], targets)
+            )
+            {
+                await NarrowAsync(job);
+                if (job.Target != top)
+                    next.Add(_parents[job.Source.Directory] = job.Wanted!.Parent);
+            }
+        }
+    }
+
+    /// <returns>True if the permissions differ. The directory then waits for its final ones.</returns>
+    private async Task<bool> NarrowAsync(MirrorJob directory)
+    {
+        if (MirrorNarrowing.Between(directory.Existing!, directory.Wanted!) is not { } narrowed)
+            return false;
+        if (Progress.CanRecordMoreFailures || Progress.IsWaiting(directory.Source))
+            await Progress.RecordResultAsync(directory.Source, MirrorProgress.Waits);
+        else
+            narrowed = directory.Wanted!;
+        if (!directory.Existing!.HasPropertiesOf(narrowed))
+            await Dependencies.RunAsync(steps => steps.CopyAsync(directory.Target, narrowed), cancel);
+        return true;
+    }
+
     /// <summary>Moves obstructing entries aside first, so that renames and swaps need no download.</summary>
     private async Task ApplyAsync(List<MirrorJob> jobs, bool isInKnown)
     {
-        var missing = jobs.Where(job => job.Differs).Select(job => job.Wanted?.Key).ToHashSet();
+        jobs = MirrorJob.WithRetirements(jobs);
+        var missing = jobs.Where(job => job is { HasSameKey: false, IsHistory: false })
+            .Select(job => job.Wanted?.Key)
+            .ToHashSet();
         var differences = isWalk ? jobs.Count(job => job.Source.Name.Length > 0 && !IsEqual(job)) : 0;
         Progress.Change(status => status with { Differences = status.Differences + (ulong)differences });
 
@@ -154,7 +208,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         {
             var (index, job) = one;
             if (
-                job is not { Differs: true, Source.Name.Length: > 0, Existing: { } old }
+                job is not { HasSameKey: false, Source.Name.Length: > 0, Existing: { } old }
                 || (
                     job.Wanted is { IsDirectory: false }
                     && !old.IsDirectory
@@ -167,19 +221,25 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
                 await TryAsync(
                     job.Source,
                     job.Target,
-                    () => files.SetAsideAsync(job.At, old, cancel),
+                    () => files.SetAsideAsync(job, job.At, isWalk, cancel),
                     isLastStep: false
                 )
             )
                 cleared[index] = job with { Existing = null };
         });
 
+        await NarrowPathsAsync(
+            jobs.Where(job => job is { Differs: true, Wanted: not null, Source.Name.Length: > 0 })
+                .Select(job => job.Source.Directory)
+        );
+
         // For hard links, handle existing names before new ones, and links to files in other directories last.
+        // Earlier versions come last too, as they are mostly the files that have just been replaced.
         var kinds = cleared
             .OfType<MirrorJob>()
             .ToLookup(job =>
                 job.Wanted is { IsDirectory: true } && job.Source.Name.Length > 0 ? 2
-                : job is { Differs: true, Wanted.IsAway: true } ? 3
+                : job is { Differs: true } and ({ Wanted.IsAway: true } or { IsHistory: true }) ? 3
                 : job.Differs ? 1
                 : 0
             );
@@ -188,18 +248,50 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         await EachAsync(kinds[2], _walks, job =>
             TryAsync(job.Source, job.Target, () => ApplyToDirectoryAsync(job, isInKnown))
         );
-        await ApplyToFilesAsync(kinds[3]);
+        var retired = jobs.Select(job => job.Retired).ToHashSet();
+        var last = kinds[3].ToLookup(job => retired.Contains(job.At));
+        var targets = last[true]
+            .DistinctBy(job => job.Source.Directory)
+            .ToDictionary(job => job.Source.Directory, job => job.Target);
+        await ApplyToFilesAsync([
+            .. last[false],
+            .. await FindJobsAsync([.. last[true].Select(job => job.Source)], targets),
+        ]);
     }
 
     private Task ApplyToFilesAsync(IEnumerable<MirrorJob> jobs) =>
-        EachAsync(jobs, _transfers, job => TryAsync(job.Source, job.Target, () => ApplyToFileOrSelfAsync(job)));
+        EachAsync(jobs, _transfers, job =>
+            TryAsync(
+                job.Source,
+                job.Target,
+                async () =>
+                    await Progress.RecordResultAsync(
+                        job.Source,
+                        await ApplyToFileOrSelfAsync(job) ? null : MirrorProgress.Waits
+                    ),
+                isLastStep: false
+            )
+        );
 
     private static bool IsEqual(MirrorJob job) => !job.Differs && job.Existing?.HasPropertiesOf(job.Wanted!) != false;
 
-    private Task ApplyToFileOrSelfAsync(MirrorJob job) =>
-        job.Wanted is not { } wanted || (IsEqual(job) && !wanted.IsShared) ? Task.CompletedTask
-        : wanted.IsDirectory ? Dependencies.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel)
-        : files.ApplyAsync(job, mayWait: isWalk, cancel);
+    /// <returns>False if a file waits for its download.</returns>
+    private async Task<bool> ApplyToFileOrSelfAsync(MirrorJob job)
+    {
+        if (job.Wanted is not { } wanted)
+            return true;
+        if (!wanted.IsDirectory)
+            return (IsEqual(job) && !wanted.IsShared) || await files.ApplyAsync(job, isWalk, cancel);
+
+        if (!IsEqual(job))
+            await Dependencies.RunAsync(steps => steps.CopyAsync(job.Target, wanted), cancel);
+        if (files.Accounts.FollowsSettings && wanted.Settings.Length > 0 && wanted.Settings != job.Existing?.Settings)
+            await Dependencies.RunAsync(
+                steps => steps.Settings.ApplyAsync(job.Target, QuotaAndBin.Parse(wanted.Settings)),
+                cancel
+            );
+        return true;
+    }
 
     private async Task ApplyToDirectoryAsync(MirrorJob job, bool isInKnown)
     {
@@ -209,7 +301,8 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         var isKnown = copy?.Id == target;
         if (isKnown && !(isWalk && copy!.Walk < Progress.Status.Walk))
         {
-            if (job.Existing?.HasPropertiesOf(wanted) != true)
+            // A directory that waits has been narrowed, and gets its final permissions later.
+            if (job.Existing?.HasPropertiesOf(wanted) != true && !Progress.IsWaiting(new(source, "")))
                 await Dependencies.RunAsync(steps => steps.CopyAsync(target, wanted with { Name = "" }), cancel);
         }
         else if (isKnown && isInKnown && Dependencies.Now > Deadline)
@@ -284,7 +377,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         catch (Exception failure) when (failure is EosException { Why: not Errno.NoNetwork } or IOException)
         {
             var path = await Dependencies.RunAsync(steps => steps.PathOfAsync(new(target, name.Name)), cancel);
-            await Progress.RecordResultAsync(name, $"{path}: {failure.Message}");
+            await Progress.RecordResultAsync(name, $"{path}: {ErrorText.Of(failure)}");
             return false;
         }
 

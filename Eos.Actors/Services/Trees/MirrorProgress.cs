@@ -9,18 +9,32 @@ namespace Eos.Services;
 internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId top, MirrorStatus status)
 {
     /// <summary>The pseudo name that stands for a directory's listing.</summary>
-    public const string Listing = "/";
+    public const string Listing = AppliedChanges.Listing;
+
+    /// <summary>The error of a name that has not failed, but waits for its download or its turn.</summary>
+    public const string Waits = "";
 
     /// <summary>The max number of failed entries. More indicate a general problem, and the cursor stops.</summary>
     private const int MaxFailures = 10_000;
 
     private readonly ConcurrentDictionary<TreeName, string> _failures = [];
+    private readonly ConcurrentDictionary<TreeName, long> _waitingSince = [];
     private readonly Lock _lock = new();
     private MirrorStatus? _stored;
 
     public MirrorStatus Status { get; private set; } = status;
 
-    public ICollection<TreeName> Failures => _failures.Keys;
+    public MirrorDetails Details => Status.Details ?? new();
+
+    /// <summary>Whether the instance's format allows storing <see cref="Details"/>.</summary>
+    public bool HasDetails { get; set; }
+
+    public List<TreeName> Failures => [.. _failures.Where(one => one.Value != Waits).Select(one => one.Key)];
+
+    public ICollection<TreeName> Waiting => _waitingSince.Keys;
+
+    /// <summary>The Unix time of the oldest change that waits, or null if none does.</summary>
+    public long? WaitingSince => _waitingSince.Min(one => (long?)one.Value);
 
     public bool CanRecordMoreFailures => _failures.Count < MaxFailures / 2;
 
@@ -48,6 +62,8 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
         await foreach (var page in parts.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Failures)))
         foreach (var row in page)
             progress._failures[TreeRows.NameOf(row.Key.Span)] = ServiceRows.Decode<string>(row);
+        foreach (var (name, _) in progress._failures.Where(one => one.Value == Waits))
+            progress._waitingSince[name] = stored.SyncedAt;
         return progress;
     }
 
@@ -58,16 +74,22 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
             Status = change(Status);
     }
 
+    public void ChangeDetails(Func<MirrorDetails, MirrorDetails> change) =>
+        Change(now => now with { Details = change(now.Details ?? new()) });
+
+    public bool IsWaiting(TreeName name) => _waitingSince.ContainsKey(name);
+
+    /// <summary>Records that a waiting name now has the state that its source had at a time.</summary>
+    public void RecordEarlierState(TreeName name, Instant at) => _waitingSince[name] = at.Seconds;
+
     public async Task SaveAsync(string? error = null)
     {
-        Change(now =>
-            now with
-            {
-                Failed = (ulong)_failures.Count,
-                Error = error ?? _failures.Select(one => one.Value).FirstOrDefault(""),
-            }
-        );
-        if (Status is var status && status == _stored)
+        var errors = _failures.Values.Where(text => text != Waits).ToList();
+        var warning = HasDetails ? null : Details.Warnings().Select(one => $"it {one.Text}").FirstOrDefault();
+        ChangeDetails(details => details with { Waiting = (ulong)_waitingSince.Count });
+        Change(now => now with { Failed = (ulong)errors.Count, Error = error ?? errors.FirstOrDefault(warning ?? "") });
+        var status = HasDetails ? Status : Status with { Details = null };
+        if (status == _stored)
             return;
         await dependencies.WriteAsync(TreeDependencies.Set(TreeRows.Key(top, TreeRows.Mirror), status));
         _stored = status;
@@ -88,6 +110,10 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
             _failures.TryRemove(name, out _);
         else
             _failures[name] = error;
+        if (error == Waits)
+            _waitingSince[name] = dependencies.Now.Seconds;
+        else
+            _waitingSince.TryRemove(name, out _);
     }
 
     /// <summary>Returns the local copy of a source directory, or null if it is not fully copied yet.</summary>
@@ -96,6 +122,18 @@ internal sealed class MirrorProgress(TreeDependencies dependencies, DirectoryId 
         && copy.Walk >= Status.FirstWalk
             ? copy
             : null;
+
+    /// <summary>Returns the source directories of local ones. Reads the whole map.</summary>
+    public async Task<List<DirectoryId>> FindSourcesAsync(HashSet<DirectoryId> targets)
+    {
+        var sources = new List<DirectoryId>();
+        await foreach (var page in dependencies.ScanAllAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Directories)))
+            sources.AddRange(
+                page.Where(row => targets.Contains(ServiceRows.Decode<Copy>(row).Id))
+                    .Select(row => TreeRows.NameOf(row.Key.Span).Directory)
+            );
+        return sources;
+    }
 
     public Task RecordCopyAsync(DirectoryId source, DirectoryId target) =>
         dependencies.WriteAsync(

@@ -71,7 +71,7 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     }
 
     /// <summary>Changes a tree's settings, unless the tree was replaced. A null result removes them.</summary>
-    public async Task ChangeAsync(
+    public Task ChangeAsync(
         DirectoryId top,
         ulong number,
         Func<TreeSettings, TreeSettings?> change,
@@ -79,14 +79,26 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     )
     {
         var key = TreeSettings.KeyOf(top);
-        var request = new InstanceProtocol.Change(_ops.Next(), now =>
-            now[TreeSettings.Section, key] is { } text && TreeSettings.Parse(text) is var tree && tree.Number == number
-                ? Revision.None.And(TreeSettings.Section, key, change(tree)?.ToString())
-                : Revision.None
+        return ChangeInstanceAsync(
+            now =>
+                now[TreeSettings.Section, key] is { } text
+                && TreeSettings.Parse(text) is var tree
+                && tree.Number == number
+                    ? Revision.None.And(TreeSettings.Section, key, change(tree)?.ToString())
+                    : Revision.None,
+            cancel
         );
-        if (await node.Instance.Ask<InstanceProtocol.IReply>(request, cancel) is not InstanceProtocol.Changed)
-            throw Unavailable();
     }
+
+    /// <returns>The configuration after the change.</returns>
+    public async Task<InstanceState> ChangeInstanceAsync(
+        Func<InstanceState, Revision> revise,
+        CancellationToken cancel
+    ) =>
+        await node.Instance.Ask<InstanceProtocol.IReply>(new InstanceProtocol.Change(_ops.Next(), revise), cancel)
+            is InstanceProtocol.Changed changed
+            ? changed.State
+            : throw Unavailable();
 
     public async Task<IndexRows> ScanAsync(
         string index,

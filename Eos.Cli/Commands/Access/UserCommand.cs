@@ -20,6 +20,7 @@ internal static class UserCommand
                     Value("--files", "The file count limit of the home (default: 1M).", "number"),
                     Value("--home", "The home directory (default: /eos/INSTANCE/home/NAME).", "path"),
                     Value("--uid", "The uid (default: that of the system's account, or a new one).", "number"),
+                    Value("--gid", "The gid of the primary group (default: as for the uid).", "number"),
                     Email(),
                     ReuseName(),
                     new Option<bool>("--admin") { Description = "Make the user a sudoer." },
@@ -75,6 +76,7 @@ internal static class UserCommand
                     Value("--quota", "The volume limit of the directory (default: none).", "bytes"),
                     Value("--files", "The file count limit of the directory (default: none).", "number"),
                     Value("--directory", "The shared directory (default: /eos/INSTANCE/teams/NAME).", "path"),
+                    Value("--gid", "The gid (default: a new one).", "number"),
                     ReuseName(),
                 ]
             ),
@@ -111,32 +113,77 @@ internal static class UserCommand
                 var users = parsed.GetValue(names)!;
                 if (
                     users.Length > 1
-                    && options.Find(option => option.Key is "uid" or "home" or "email").Key is { } single
+                    && options.Find(option => option.Key is "uid" or "gid" or "home" or "email").Key is { } single
                 )
                     throw new EosException(Errno.Invalid, $"--{single} can be used with only one user");
 
-                var rows = new List<Pairs>();
-                try
-                {
-                    foreach (var name in users)
-                    {
-                        var report = await session.Client.AdministerAsync("user", verb, [name], options, cancel);
-                        var link = InvitationOf(report.Records);
-                        Reports.WriteLines(session.Terminal.Error, report.Lines);
-                        rows.Add(Reports.PairsOf(report.Records[0], isRow: false).Add("invitation", link));
-                        if (form == Form.Human)
-                            session.Out.WriteLine(users.Length > 1 ? $"{name} {link}" : link);
-                    }
-                }
-                finally
-                {
-                    if (rows.Count > 0)
-                        Printing.Rows(session, form, rows);
-                }
+                await PrintInvitationsAsync(session, form, verb, users, options, withNames: users.Length > 1, cancel);
                 return 0;
             }
         );
         return command;
+    }
+
+    /// <summary>Builds <c>mirror invite</c>.</summary>
+    public static Command InviteFollowed(Session session)
+    {
+        var command = new Command(
+            "invite",
+            "After a promotion, print an invitation link for each followed user who cannot log in yet."
+        );
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var report = await session.Client.AdministerAsync("user", "followed", [], null, cancel);
+                string[] users = [.. report.Records.Select(user => user.ValueOf("name"))];
+                if (users.Length == 0)
+                    session.Terminal.Error.WriteLine(
+                        "no followed user needs an invitation; users are enabled by 'eos mirror promote'"
+                    );
+                await PrintInvitationsAsync(
+                    session,
+                    printing.Form(parsed, session),
+                    "invite",
+                    users,
+                    [],
+                    withNames: true,
+                    cancel
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static async Task PrintInvitationsAsync(
+        Session session,
+        Form form,
+        string verb,
+        string[] users,
+        List<KeyValuePair<string, string>> options,
+        bool withNames,
+        CancellationToken cancel
+    )
+    {
+        var rows = new List<Pairs>();
+        try
+        {
+            foreach (var name in users)
+            {
+                var report = await session.Client.AdministerAsync("user", verb, [name], options, cancel);
+                var link = InvitationOf(report.Records);
+                Reports.WriteLines(session.Terminal.Error, report.Lines);
+                rows.Add(Reports.PairsOf(report.Records[0], isRow: false).Add("invitation", link));
+                if (form == Form.Human)
+                    session.Out.WriteLine(withNames ? $"{name} {link}" : link);
+            }
+        }
+        finally
+        {
+            if (rows.Count > 0)
+                Printing.Rows(session, form, rows);
+        }
     }
 
     /// <summary>Returns the user's invitation link, or an empty string if there is no open invitation.</summary>

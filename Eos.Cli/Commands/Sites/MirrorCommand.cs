@@ -25,12 +25,14 @@ internal static class MirrorCommand
                 "add",
                 "Make an empty directory mirror a tree of another instance. The directory is created if it is missing."
             ),
+            Set(session),
             Status(session),
             Verify(session),
             Simple(session, "pause", "Stop copying until 'resume'."),
             Simple(session, "resume", "Resume copying."),
             Simple(session, "demote", "Make a tree read-only, so that its mirror can take over."),
             Promote(session),
+            UserCommand.InviteFollowed(session),
             PeerCommand(
                 session,
                 "follow",
@@ -50,6 +52,58 @@ internal static class MirrorCommand
 
     private static Command Simple(Session session, string verb, string description) =>
         TreeCommand.Verb(session, "mirror", verb, description, TreeCommand.Directory());
+
+    /// <summary>Returns the options that decide how a mirror copies. They stay set until they are changed.</summary>
+    private static Option[] CopyOptions() =>
+        [
+            new Option<bool>("--accounts")
+            {
+                Description = "Also follow the other site's users, teams, quotas and recycle bin settings.",
+            },
+            new Option<string>("--bwlimit")
+            {
+                Description = "The max download rate in bytes per second, such as 50M (default: 0, no limit).",
+                HelpName = "rate",
+            },
+            new Option<string>("--max-replaced")
+            {
+                Description =
+                    "Pause when the replaced files reach this size (default: 0, a quarter of the site's capacity).",
+                HelpName = "bytes",
+            },
+        ];
+
+    private static Command Set(Session session)
+    {
+        var directory = TreeCommand.Directory();
+        var command = new Command("set", "Change the limits of a mirror, or whether it follows accounts.")
+        {
+            directory,
+        };
+        Option[] flags =
+        [
+            .. CopyOptions(),
+            new Option<bool>("--no-accounts") { Description = "Stop following accounts." },
+        ];
+        foreach (var flag in flags)
+            command.Options.Add(flag);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                string[] path = [session.Path(parsed.GetValue(directory)!)];
+                var report = await session.Client.AdministerAsync(
+                    "mirror",
+                    "set",
+                    path,
+                    Reports.OptionsOf(parsed, flags),
+                    cancel
+                );
+                Reports.WriteLines(session.Out, report.Lines);
+                return 0;
+            }
+        );
+        return command;
+    }
 
     private static Command Status(Session session) =>
         TreeCommand.Verb(
@@ -86,6 +140,16 @@ internal static class MirrorCommand
             HelpName = "file",
         };
         var command = new Command(verb, description) { directory, source, from, token, authority };
+        var force = new Option<bool>("--force")
+        {
+            Description =
+                verb == "add"
+                    ? "Accept ids that mean different people at the two sites, and close their files."
+                    : "Store the settings without contacting the other site.",
+        };
+        Option[] flags = verb == "follow" ? CopyOptions() : [.. CopyOptions(), force];
+        foreach (var flag in flags)
+            command.Options.Add(flag);
         command.SetAction(
             async (parsed, cancel) =>
             {
@@ -97,7 +161,9 @@ internal static class MirrorCommand
                     ["authority"] = ExtractCertificate(ReadCredentialFile(session, parsed.GetValue(authority))),
                 }
                     .Where(option => option.Value is not null)
-                    .ToDictionary(option => option.Key, option => option.Value!);
+                    .ToDictionary(option => option.Key, option => option.Value!)
+                    .Concat(Reports.OptionsOf(parsed, flags))
+                    .ToList();
                 string[] paths = [path, parsed.GetValue(source) ?? ""];
                 if (verb == "add")
                 {

@@ -1,6 +1,4 @@
-using Eos.Kernel;
-
-namespace Eos.Cli.Copying;
+namespace Eos.Kernel;
 
 /// <summary>A one-way stream wrapper that limits the transfer rate. It is seekable if the inner stream is.</summary>
 internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream

@@ -3,11 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Operations;
 using static Eos.Api.FeedProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
-namespace Eos.Services;
+namespace Eos.Operations;
 
 /// <summary>Reads the tree at the other site over HTTP, authenticated by a token.</summary>
 internal sealed class MirrorSource : IAsyncDisposable
@@ -17,6 +16,7 @@ internal sealed class MirrorSource : IAsyncDisposable
     private readonly EosClient _client;
     private readonly string _path;
     private volatile string _connectionError = "";
+    private volatile PeerSite? _site;
 
     public MirrorSource(MirrorSettings settings, string token)
     {
@@ -31,6 +31,11 @@ internal sealed class MirrorSource : IAsyncDisposable
     /// <summary>The reason why no source node responded, or empty if one did.</summary>
     public string ConnectionError => _connectionError;
 
+    /// <summary>The site as of the latest description. Null before that, or if its release does not send it.</summary>
+    public PeerSite? Site => _site;
+
+    public bool HasHistory => _site is { HasHistory: true };
+
     public async Task<Changes> ReadChangesAsync(string since, CancellationToken cancel)
     {
         var changes = await _client.AskAsync<Changes>(
@@ -42,7 +47,17 @@ internal sealed class MirrorSource : IAsyncDisposable
     }
 
     public Task<Described> DescribeAsync(ImmutableArray<TreeName> names, bool isListing, CancellationToken cancel) =>
-        _client.AskAsync<Described>(head => new Describe(head, _path, names) { IsListing = isListing }, cancel);
+        AskAsync(head => new(head, _path, names) { IsListing = isListing }, cancel);
+
+    /// <summary>Updates <see cref="Site"/>. Fails unless the source's path is the top of a tree.</summary>
+    public Task ReadSiteAsync(DirectoryId top, CancellationToken cancel) =>
+        DescribeAsync([new(top, "")], isListing: false, cancel);
+
+    /// <summary>Returns which changes of this site the source applied as its mirror, or null if unknown.</summary>
+    public async Task<AppliedChanges?> ReadAppliedAsync(DirectoryId top, CancellationToken cancel) =>
+        AppliedChanges.Parse(
+            (await AskAsync(head => new(head, _path, [new(top, "")]) { WantsApplied = true }, cancel)).Applied
+        );
 
     /// <summary>Opens a source file. Fails with ESTALE if the name now refers to another file.</summary>
     public Task<Stream> OpenAsync(DirectoryId directory, TreeEntry file, CancellationToken cancel)
@@ -53,4 +68,15 @@ internal sealed class MirrorSource : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
+
+    private async Task<Described> AskAsync(Func<Head, Describe> request, CancellationToken cancel)
+    {
+        var described = await _client.AskAsync<Described>(
+            head => request(head) with { KnownSite = _site?.Digest ?? "none" },
+            cancel
+        );
+        if (described.Site.Length > 0)
+            _site = PeerSite.Parse(described.Site);
+        return described;
+    }
 }

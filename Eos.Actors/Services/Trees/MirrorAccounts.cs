@@ -1,0 +1,97 @@
+using Eos.Admin;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Operations;
+
+namespace Eos.Services;
+
+/// <summary>Compares the accounts of the two sites, reserves the other site's ids, and follows its accounts.</summary>
+internal sealed class MirrorAccounts(
+    TreeDependencies dependencies,
+    DirectoryId top,
+    MirrorSettings settings,
+    MirrorSource source,
+    MirrorProgress progress
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private UserBook _system = UserBook.Empty;
+    private (PeerSite? Site, InstanceState Instance, UserBook System, ClosedIds Ids)? _compared;
+    private (PeerSite Site, InstanceState Instance)? _stored;
+    private Instant _readAt;
+
+    /// <summary>The ids to close, as of the source's latest response and this site's latest configuration.</summary>
+    public ClosedIds Ids
+    {
+        get
+        {
+            lock (_lock)
+            {
+                var site = source.Site;
+                var instance = dependencies.Instance;
+                if (
+                    _compared is { } known
+                    && ReferenceEquals(known.Site, site)
+                    && ReferenceEquals(known.Instance, instance)
+                    && known.System == _system
+                )
+                    return known.Ids;
+                var ids = new ClosedIds(site, _system.With(AccountTable.Of(instance)), progress.Status.PeerTerm > 0);
+                _compared = (site, instance, _system, ids);
+                return ids;
+            }
+        }
+    }
+
+    /// <summary>Whether directories get the source's quota and bin settings.</summary>
+    public bool FollowsSettings => settings.FollowsAccounts;
+
+    /// <param name="sourceTop">The top of the tree at the other site.</param>
+    public async Task RefreshAsync(DirectoryId sourceTop, bool isFollowing, CancellationToken cancel)
+    {
+        if ((dependencies.Now - _readAt).Duration() >= Interval)
+        {
+            await source.ReadSiteAsync(sourceTop, cancel);
+            _system = await dependencies.RunAsync(steps => Task.FromResult(steps.Users), cancel);
+            _readAt = dependencies.Now;
+        }
+
+        var follows = isFollowing && settings.FollowsAccounts;
+        if (source.Site is { } site && progress.HasDetails)
+            await StoreAsync(site, follows, cancel);
+        else
+            progress.ChangeDetails(details =>
+                details with
+                {
+                    Unfollowed = follows ? "accounts until the source is upgraded" : "",
+                }
+            );
+    }
+
+    private async Task StoreAsync(PeerSite site, bool follows, CancellationToken cancel)
+    {
+        var instance = dependencies.Instance;
+        if (_stored is { } known && ReferenceEquals(known.Site, site) && ReferenceEquals(known.Instance, instance))
+            return;
+
+        var path = await dependencies.RunAsync(steps => steps.PathOfAsync(new(top, "")), cancel);
+        var accounts = new FollowedAccounts(site, _system, dependencies.InstanceName, settings.Path, path);
+        var (revision, skipped) = Plan(instance);
+        while (!revision.Values.IsEmpty)
+            (revision, skipped) = Plan(await dependencies.ChangeInstanceAsync(now => Plan(now).Revision, cancel));
+        progress.ChangeDetails(details => details with { Unfollowed = ClosedIds.Summarize(skipped) });
+        _stored = (site, instance);
+
+        (Revision Revision, List<string> Skipped) Plan(InstanceState now)
+        {
+            var reserved = PeerIds.Reserve(now, site, top);
+            return follows && reserved.Values.IsEmpty && PeerIds.IsFollowed(now, site.Store)
+                ? accounts.Follow(now)
+                : (reserved, []);
+        }
+    }
+}

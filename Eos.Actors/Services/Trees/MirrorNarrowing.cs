@@ -1,0 +1,49 @@
+using Eos.Api;
+using Eos.Namespace;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Computes a directory's permissions for the time in which it holds both old and new files. They grant nothing that
+/// either the old or the new permissions withhold.
+/// </summary>
+internal static class MirrorNarrowing
+{
+    private const uint AllRights = 0x1ff,
+        OwnerRights = 0x1c0;
+
+    private static readonly string[] GrantKeys =
+    [
+        EntryAcl.SysKey,
+        EntryAcl.UserKey,
+        EntryAcl.OwnerKey,
+        PosixAcl.AccessKey,
+        GrantRules.BucketKey,
+    ];
+
+    /// <returns>Null if the permissions are the same.</returns>
+    public static TreeEntry? Between(TreeEntry existing, TreeEntry wanted)
+    {
+        // A directory with another key is the top of a new mirror, and has no old files.
+        if (existing.Key != wanted.Key)
+            return wanted;
+
+        var (old, next) = (existing.Properties, wanted.Properties);
+        var hasSameRules = old.Owner == next.Owner && RulesOf(old).SequenceEqual(RulesOf(next));
+        if (hasSameRules && old.Mode == next.Mode)
+            return null;
+
+        var rights = old.Mode & next.Mode & (hasSameRules ? AllRights : OwnerRights);
+        var narrowed = next with
+        {
+            Owner = old.Owner?.Uid == next.Owner?.Uid ? next.Owner : default(Owner),
+            Mode = (next.Mode & ~AllRights) | rights,
+            Modified = old.Modified,
+            Attributes = hasSameRules ? next.Attributes : next.Attributes.RemoveRange(GrantKeys),
+        };
+        return wanted with { Properties = narrowed };
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> RulesOf(FileImport directory) =>
+        directory.Attributes.Where(one => !AttributeKeys.IsPlain(one.Key));
+}
