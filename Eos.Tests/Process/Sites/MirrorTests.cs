@@ -89,6 +89,7 @@ public sealed class MirrorTests : IAsyncLifetime
             """
         );
         Assert.Contains("it lacks the changes", await _sites.FollowAsync(Guide.Runbook, "A site is lost"));
+        await _sites.FollowAsync(Guide.Mirror, "Let the users in");
         await _sites.RunAsync(
             """
             put b $B/only-b second; put b $B/private changed-at-b; b mv $B/d/e $B/e
