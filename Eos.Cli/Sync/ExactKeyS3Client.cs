@@ -4,7 +4,9 @@ using Amazon.S3;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>An S3 client that reaches keys with a leading slash, which the SDK signs but leaves out of the URL.</summary>
+/// <summary>
+/// An S3 client that reaches keys with a leading slash, which the SDK signs but leaves out of the URL.
+/// </summary>
 internal class ExactKeyS3Client(AWSCredentials credentials, AmazonS3Config config) : AmazonS3Client(credentials, config)
 {
     protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)

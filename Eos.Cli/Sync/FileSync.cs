@@ -5,14 +5,16 @@ using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
 
-/// <summary>Compares and copies all entries other than directories. A name is never missing while it is replaced.</summary>
+/// <summary>
+/// Compares and copies all entries other than directories. A name is never missing while it is replaced.
+/// </summary>
 internal sealed class FileSync(SyncOptions options, SyncReport report)
 {
-    private const int MinPacedRead = 512;
-
     private readonly Pacer _pacer = new(options.BytesPerSecond, TimeSpan.Zero);
 
-    /// <summary>The first target name of each hard-linked source file. A null result means that the copy failed.</summary>
+    /// <summary>
+    /// The first target name of each hard-linked source file. A null result means that the copy failed.
+    /// </summary>
     private readonly ConcurrentDictionary<(ulong, ulong), Task<FirstLink?>> _firstLinks = [];
 
     /// <summary>The hard-linked target files that already serve as the copy of some source file.</summary>
@@ -119,7 +121,9 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
             );
     }
 
-    /// <summary>Creates an entry beside the existing one and renames it, so that no write goes through a link.</summary>
+    /// <summary>
+    /// Creates an entry beside the existing one and renames it, so that no write goes through a link.
+    /// </summary>
     private static async Task ReplaceAsync(SyncPair pair, Func<string, Task> create, CancellationToken cancel)
     {
         var target = pair.Target!;
@@ -150,7 +154,9 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
         }
     }
 
-    /// <summary>Passes a file's contents and S3 metadata to a consumer, a second time if the source requires it.</summary>
+    /// <summary>
+    /// Passes a file's contents and S3 metadata to a consumer, a second time if the source requires it.
+    /// </summary>
     private async Task ReadAsync(
         ISyncSource directory,
         SyncEntry file,
@@ -170,11 +176,10 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
         async Task ReadOnceAsync()
         {
             await using var bytes = file.IsEmptyDirectory ? Stream.Null : await directory.ReadAsync(file, cancel);
-
-            // Each parallel transfer gets a turn every second, so that none times out.
-            var maxRead = (int)Math.Clamp(options.BytesPerSecond / (ulong)options.Jobs, MinPacedRead, int.MaxValue);
             await consume(
-                options.BytesPerSecond == 0 ? bytes : new PacedStream(bytes, _pacer) { MaxRead = maxRead },
+                options.BytesPerSecond == 0
+                    ? bytes
+                    : new PacedStream(bytes, _pacer) { Share = options.BytesPerSecond / (ulong)options.Jobs },
                 (bytes as CheckedStream)?.Metadata ?? Gateway.GatewayProtocol.NoOptions
             );
         }

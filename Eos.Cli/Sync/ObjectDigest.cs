@@ -21,7 +21,9 @@ internal sealed class ObjectDigest(IReadOnlyList<long> parts) : IDisposable
     public string ETag =>
         parts.Count == 0 ? Md5 : $"{Convert.ToHexStringLower(_ofParts.GetCurrentHash())}-{parts.Count}";
 
-    /// <summary>Returns the number of parts that an ETag names: 0 for a plain MD5, or null for any other text.</summary>
+    /// <summary>
+    /// Returns the number of parts that an ETag names: 0 for a plain MD5, or null for any other text.
+    /// </summary>
     public static int? CountParts(string etag) =>
         etag.Split('-') switch
         {

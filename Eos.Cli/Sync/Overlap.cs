@@ -58,7 +58,9 @@ internal static class Overlap
             ? [source.Path]
             : [];
 
-    /// <summary>Returns the paths of this instance that a local tree shows through mounts at, above or below it.</summary>
+    /// <summary>
+    /// Returns the paths of this instance that a local tree shows through mounts at, above or below it.
+    /// </summary>
     private static async Task<List<string>> FindMountedAsync(
         EosClient client,
         string local,

@@ -37,8 +37,8 @@ internal static class SyncAccess
     }
 
     /// <summary>
-    /// Returns the wanted properties of a directory if they open it to nobody. Otherwise it keeps its owner and ACL, and
-    /// only loses permissions.
+    /// Returns the wanted properties of a directory if they open it to nobody. Otherwise it keeps its owner and ACL,
+    /// and only loses permissions.
     /// </summary>
     /// <param name="setsOwner">Whether the user has asked for the wanted owner.</param>
     public static SyncEntry Limit(SyncEntry wanted, SyncEntry existing, bool setsOwner)
@@ -57,7 +57,9 @@ internal static class SyncAccess
         return IsWithin(narrowed, wanted, ReadAndEnter) ? narrowed : narrowed.WithMode(mode & ~GroupAndOthers);
     }
 
-    /// <summary>Checks for a directory as root's <c>mkdir</c> makes it, whose owner hides nothing from anybody.</summary>
+    /// <summary>
+    /// Checks for a directory as root's <c>mkdir</c> makes it, whose owner hides nothing from anybody.
+    /// </summary>
     private static bool IsPublicPlaceholder(SyncEntry directory) =>
         directory.Owner.Uid == 0
         && (directory.Mode & ReadAndEnter) == ReadAndEnter

@@ -12,8 +12,8 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     public const uint Permissions = 0xfff;
 
     /// <summary>
-    /// The mode of a new directory until its contents are complete: 0700, with the sticky bit to tell it from a directory
-    /// that a user has made private.
+    /// The mode of a new directory until its contents are complete: 0700, with the sticky bit to tell it from a
+    /// directory that a user has made private.
     /// </summary>
     public const uint UnfinishedMode = 0x3c0;
 

@@ -110,7 +110,9 @@ internal sealed record SyncPair(
         return Target?.Adapt(entry, old ?? current) ?? entry;
     }
 
-    /// <summary>Changes properties in an order that never opens the entry to a user who should have no access.</summary>
+    /// <summary>
+    /// Changes properties in an order that never opens the entry to a user who should have no access.
+    /// </summary>
     public async Task SetAsync(SyncEntry wanted, SyncEntry current, CancellationToken cancel)
     {
         var narrowed = current.WithMode(current.Mode & (wanted.Mode | ~SyncAccess.GroupAndOthers));

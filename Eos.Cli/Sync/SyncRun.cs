@@ -105,7 +105,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return options.IsDryRun ? null : await pair.DescribeAsync(cancel);
     }
 
-    /// <summary>Gives an existing directory its permissions before any file arrives, and returns its new state.</summary>
+    /// <summary>
+    /// Gives an existing directory its permissions before any file arrives, and returns its new state.
+    /// </summary>
     private async Task<SyncEntry> SetAccessAsync(
         SyncPair pair,
         SyncEntry wanted,
@@ -133,7 +135,9 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         return await pair.DescribeAsync(cancel);
     }
 
-    /// <summary>Removes an entry, or the planned entries below it, if a new listing of the source confirms it.</summary>
+    /// <summary>
+    /// Removes an entry, or the planned entries below it, if a new listing of the source confirms it.
+    /// </summary>
     private async Task RemoveAsync(SyncPair pair, CancellationToken cancel)
     {
         if (pair.IsRemoval)

@@ -11,7 +11,9 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
     /// <summary>The ids and mtimes of this directory and those above it, which are known after the listing.</summary>
     private ImmutableHashSet<(ulong Id, long Modified)> _ancestors = parent?._ancestors ?? [];
 
-    /// <summary>The data servers seen so far. One that leaves the cluster during the sync must cause an error.</summary>
+    /// <summary>
+    /// The data servers seen so far. One that leaves the cluster during the sync must cause an error.
+    /// </summary>
     private ImmutableHashSet<string> _dataServers = parent?._dataServers ?? [];
 
     public string Path => path;
@@ -171,7 +173,9 @@ internal sealed class XRootDDirectory(XRootDDirectory.Server server, string path
 
     /// <summary>The server that the URL names.</summary>
     /// <param name="Host">The host and port, after an optional <c>USER@</c>.</param>
-    /// <param name="Query">The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.</param>
+    /// <param name="Query">
+    /// The query string with its <c>?</c>, or empty. It may hold a token, so messages omit it.
+    /// </param>
     internal sealed record Server(string Scheme, string Host, string Query, DefaultEntryFactory Entries)
     {
         /// <summary>The locator if the server is a redirector; otherwise null.</summary>

@@ -6,8 +6,8 @@ using Eos.Kernel;
 namespace Eos.Cli.Sync;
 
 /// <summary>
-/// Asks an XRootD redirector for its data servers. The library's POSIX interface has no such call, and hides the failure
-/// of a server when it merges their listings. This class therefore calls the C++ interface of XRootD 5.
+/// Asks an XRootD redirector for its data servers. The library's POSIX interface has no such call, and hides the
+/// failure of a server when it merges their listings. This class therefore calls the C++ interface of XRootD 5.
 /// </summary>
 internal sealed unsafe class XRootDLocator
 {

@@ -18,7 +18,7 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
 
     private const string FileName = "accounts.json";
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1),
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5),
         Timeout = TimeSpan.FromSeconds(30);
 
     private readonly OpSource _ops = OpSource.Fresh();

@@ -3,8 +3,13 @@ namespace Eos.Kernel;
 /// <summary>A one-way stream wrapper that limits the transfer rate. It is seekable if the inner stream is.</summary>
 internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
 {
-    /// <summary>The max number of bytes per read, which bounds the wait that follows it.</summary>
-    public int MaxRead { get; init; } = int.MaxValue;
+    private const int MinRead = 512;
+
+    /// <summary>
+    /// The stream's share of the rate, in bytes per second. No read is larger, so that streams with one pacer each get
+    /// a turn every second, and none times out.
+    /// </summary>
+    public ulong Share { get; init; } = int.MaxValue;
 
     public override bool CanRead => inner.CanRead;
     public override bool CanWrite => inner.CanWrite;
@@ -19,7 +24,10 @@ internal sealed class PacedStream(Stream inner, Pacer pacer) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MaxRead)], cancellationToken);
+        var read = await inner.ReadAsync(
+            buffer[..(int)Math.Min((ulong)buffer.Length, Math.Max(Share, MinRead))],
+            cancellationToken
+        );
         await pacer.WentAsync(read, cancellationToken);
         return read;
     }

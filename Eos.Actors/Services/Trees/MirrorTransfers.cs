@@ -94,7 +94,7 @@ internal sealed class MirrorTransfers(
         };
         await dependencies.Client.PutAsync(
             PathOf(to),
-            maxRate > 0 ? new PacedStream(bytes, _pacer) : bytes,
+            maxRate > 0 ? new PacedStream(bytes, _pacer) { Share = maxRate / MaxRunning } : bytes,
             options,
             cancel: cancel
         );

@@ -5,8 +5,8 @@ using Eos.Tests.Support;
 namespace Eos.Tests.Processes;
 
 /// <summary>
-/// Syncs random buckets and trees into Eos and out again, while sources fail or lie and runs are interrupted. The copies
-/// are read by the AWS SDK, by <c>eos find</c> and <c>eos cat</c>, and from the local disk.
+/// Syncs random buckets and trees into Eos and out again, while sources fail or lie and runs are interrupted. The
+/// copies are read by the AWS SDK, by <c>eos find</c> and <c>eos cat</c>, and from the local disk.
 /// </summary>
 [Collection(nameof(S3Test))]
 public sealed class SyncModelTests(OneNode one) : S3Test(one)
