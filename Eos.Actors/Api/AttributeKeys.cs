@@ -6,7 +6,9 @@ internal static class AttributeKeys
     public const string Permissions = "sys.permissions",
         SysAcl = "sys.acl",
         UserAcl = "user.acl",
-        OwnerAcl = "sys.owner.acl";
+        OwnerAcl = "sys.owner.acl",
+        Link = "sys.attr.link",
+        EnforceQuota = "sys.quota.enforce";
 
     /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";

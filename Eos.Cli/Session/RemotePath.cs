@@ -28,6 +28,10 @@ internal static class RemotePath
     public static string Join(string directory, string name) =>
         directory.EndsWith('/') ? directory + name : directory + "/" + name;
 
+    /// <summary>Checks whether a resolved path is a directory or lies below it.</summary>
+    public static bool IsWithin(string path, string top) =>
+        $"{path}/".StartsWith(Join(top, ""), StringComparison.Ordinal);
+
     /// <summary>Returns the last component of a path, or an empty string for the root.</summary>
     public static string Name(string path) => path[(path.TrimEnd('/').LastIndexOf('/') + 1)..].TrimEnd('/');
 

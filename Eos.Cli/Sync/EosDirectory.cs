@@ -34,7 +34,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
                 .Chunk(32)
         )
             entries.AddRange(await Task.WhenAll(page.Select(entry => DescribeAsync(entry, cancel))));
-        return entries;
+        return tree.Buckets is null ? await WithoutDeletedFoldersAsync(entries, cancel) : entries;
     }
 
     public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) =>
@@ -262,6 +262,36 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             )
         );
         return PosixAcl.Of(stored, mode) is { } acl ? attributes.Add(PosixAcl.AccessKey, $"{acl}") : attributes;
+    }
+
+    /// <summary>
+    /// Drops the folders of a source that would be errors, but hold only the versions of deleted keys.
+    /// </summary>
+    private async Task<List<SyncEntry>> WithoutDeletedFoldersAsync(List<SyncEntry> entries, CancellationToken cancel)
+    {
+        var escaped = entries.Where(entry => entry.StoredName is not null).Select(entry => entry.Name).ToHashSet();
+        foreach (
+            var folder in entries.FindAll(entry =>
+                entry is { IsDirectory: true, Failure: null } && escaped.Contains(entry.Name)
+            )
+        )
+        {
+            if (!await OpenFolder(folder).HasFilesAsync(cancel))
+                entries.Remove(folder);
+        }
+
+        return entries;
+    }
+
+    private async Task<bool> HasFilesAsync(CancellationToken cancel)
+    {
+        foreach (var entry in await ListAsync(cancel))
+        {
+            if (!entry.IsDirectory || await OpenFolder(entry).HasFilesAsync(cancel))
+                return true;
+        }
+
+        return false;
     }
 
     private string PathOf(SyncEntry entry) => PathOf(entry.StoredName ?? entry.Name);

@@ -30,7 +30,7 @@ internal sealed class EosRules(ImmutableSortedDictionary<string, string> attribu
     public bool BucketDeniesRead => HasReadStatement(allows: false);
 
     /// <summary>Whether the directory enforces its own quota, as homes and team directories do.</summary>
-    public bool EnforcesQuota => attributes.ContainsKey(Namespace.QuotaRules.EnforceKey);
+    public bool EnforcesQuota => attributes.ContainsKey(AttributeKeys.EnforceQuota);
 
     private IEnumerable<string> Acl => AclKeys.SelectMany(key => attributes.GetValueOrDefault(key, "").Split(','));
 

@@ -3,9 +3,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Api;
 using Eos.Client;
-using Eos.Identity;
 using Eos.Kernel;
-using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Sync;
@@ -40,12 +38,14 @@ internal sealed class EosTree(EosClient client)
             Creator = IdOf("uid") == 0 ? null : new Owner(IdOf("uid"), IdOf("gid")),
             Buckets = buckets,
         };
-        var real = Scopes.IsWithin(parent, buckets) ? parent : await FindRealPathAsync(client, parent, cancel);
-        if (Scopes.IsWithin(real, buckets))
+        var real = RemotePath.IsWithin(parent, buckets) ? parent : await FindRealPathAsync(client, parent, cancel);
+        if (RemotePath.IsWithin(real, buckets))
             return await BucketDirectory.OpenAsync(tree, real, cancel);
 
         foreach (var home in await ListHomesAsync(client, cancel))
-            tree.Homes.Add(Scopes.IsWithin(home, real) ? RemotePath.Resolve(parent, $"./{home[real.Length..]}") : home);
+            tree.Homes.Add(
+                RemotePath.IsWithin(home, real) ? RemotePath.Resolve(parent, $"./{home[real.Length..]}") : home
+            );
         return new EosDirectory(tree, parent);
 
         uint IdOf(string key) => uint.Parse(who[key]!, CultureInfo.InvariantCulture);
@@ -77,8 +77,8 @@ internal sealed class EosTree(EosClient client)
         ImmutableSortedDictionary<string, string> own,
         CancellationToken cancel
     ) =>
-        own.TryGetValue(AttributeRules.LinkKey, out var link)
-            ? AttributeRules.Effective(own, await _linked.GetOrAdd(link, ReadLinkedAsync, cancel))
+        own.TryGetValue(AttributeKeys.Link, out var link)
+            ? (await _linked.GetOrAdd(link, ReadLinkedAsync, cancel)).SetItems(own)
             : own;
 
     /// <summary>Returns no paths to a caller who may not list accounts.</summary>
@@ -104,7 +104,7 @@ internal sealed class EosTree(EosClient client)
     {
         try
         {
-            return (await client.AttributesAsync(link, cancel)).Remove(QuotaRules.EnforceKey);
+            return (await client.AttributesAsync(link, cancel)).Remove(AttributeKeys.EnforceQuota);
         }
         catch (EosException failure) when (failure.Why is Errno.NoEntry or Errno.AccessDenied or Errno.NotPermitted)
         {

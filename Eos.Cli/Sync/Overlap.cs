@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Client;
-using Eos.Identity;
 using Eos.Kernel;
 
 namespace Eos.Cli.Sync;
@@ -30,7 +29,7 @@ internal static class Overlap
         foreach (var other in others)
         {
             var path = await EosTree.FindRealPathAsync(client, RemotePath.Resolve("/", other), cancel);
-            if (Scopes.IsWithin(path, real) || Scopes.IsWithin(real, path))
+            if (RemotePath.IsWithin(path, real) || RemotePath.IsWithin(real, path))
                 throw new EosException(
                     Errno.Invalid,
                     $"--delete is refused because the source and the target overlap: they reach {path} and {real} of the same instance"
@@ -81,10 +80,10 @@ internal static class Overlap
             )
                 continue;
 
-            var isAbove = Scopes.IsWithin(local, point);
+            var isAbove = RemotePath.IsWithin(local, point);
             var isBelow =
                 !isAbove
-                && Scopes.IsWithin(point, local)
+                && RemotePath.IsWithin(point, local)
                 && !excludes.Matches(point[local.TrimEnd('/').Length..], true);
 
             // Two instances can have the same name and ids, but not the same change time.

@@ -28,6 +28,8 @@ internal sealed class Removals(SyncOptions options, SyncReport report)
 
     public async Task AddAsync(SyncPair pair, CancellationToken cancel)
     {
+        if (pair.Entry is { } replacement)
+            await RequireListingAsync(pair.Source, replacement, pair.Relative, cancel);
         if (options.MaxDelete is not null)
             await WalkAsync(
                 pair.Target!,
@@ -84,6 +86,22 @@ internal sealed class Removals(SyncOptions options, SyncReport report)
                 Errno.NotEmpty,
                 $"{pair.Path}: can't be replaced, because it holds excluded or hidden entries"
             );
+    }
+
+    /// <summary>Lists a source tree that can be copied only after the removals, and throws if that fails.</summary>
+    private async Task RequireListingAsync(
+        ISyncSource parent,
+        SyncEntry entry,
+        string relative,
+        CancellationToken cancel
+    )
+    {
+        if (!entry.MayBeDirectory || options.Excludes.Matches(relative, isDirectory: true))
+            return;
+
+        using var directory = entry.Failure is null ? parent.Open(entry) : throw entry.Failure;
+        foreach (var one in await directory.ListAsync(cancel))
+            await RequireListingAsync(directory, one, $"{relative}/{one.Name}", cancel);
     }
 
     /// <summary>Visits a tree from the bottom up.</summary>

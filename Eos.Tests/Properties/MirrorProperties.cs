@@ -87,8 +87,11 @@ public sealed class MirrorProperties
             var (old, next) = (RandomDirectory(chance), RandomDirectory(chance));
             var between = MirrorNarrowing.Between(old, next) ?? old;
             for (var uid = 70_000u; uid < 70_003; uid++)
+            {
                 if (MayRead(uid, between))
                     Assert.True(MayRead(uid, old) && MayRead(uid, next), $"uid {uid} in round {round}");
+                Assert.False(MayRead(uid, MirrorNarrowing.Between(old, next, hasMoved: true)!));
+            }
         }
     }
 
@@ -225,6 +228,10 @@ public sealed class MirrorProperties
                     .Add(EntryAcl.SysKey, $"u:{uid}:rx,g:{gid}:!w,egroup:70001:r")
                     .Add(PosixAcl.AccessKey, $"u:{uid}:r--,g::---,g:{gid}:r--")
                     .Add(GrantRules.BucketKey, $"AllUsers:READ,{uid}:WRITE")
+                    .Add(
+                        BucketPolicy.Key,
+                        $$"""{"Sid": "70000", "Principal": {"AWS": ["{{uid}}", "arn:aws:iam::{{uid}}:root"], "CanonicalUser":"arn:aws:iam:::user/{{uid}}"} }"""
+                    )
             )
         );
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
@@ -17,7 +18,7 @@ public static class QuotaRules
     private const double WarningThreshold = 0.95;
 
     /// <summary>The attribute that enforces a quota node even if the space has quota off. Not inherited.</summary>
-    internal const string EnforceKey = "sys.quota.enforce";
+    internal const string EnforceKey = AttributeKeys.EnforceQuota;
 
     public static Decision SetQuota(DirectoryState s, SetQuota c, Facts facts)
     {

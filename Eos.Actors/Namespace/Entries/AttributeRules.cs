@@ -18,7 +18,7 @@ namespace Eos.Namespace;
 public static class AttributeRules
 {
     /// <summary>The attribute that names another directory whose attributes apply as defaults.</summary>
-    public const string LinkKey = "sys.attr.link";
+    public const string LinkKey = AttributeKeys.Link;
 
     /// <summary>The max size of a value, in UTF-8 bytes.</summary>
     public const int MaxValue = 64 << 10;

@@ -23,6 +23,17 @@ internal sealed class ClosedIds
     );
     private static readonly Regex GrantId = new("(?<=^|,)[0-9]+(?=:)", RegexOptions.None, TimeSpan.FromSeconds(1));
 
+    private static readonly Regex Principals = new(
+        """(?<="(?:AWS|CanonicalUser)"\s*:\s*)(?:"[^"]*"|\[[^\]]*\])""",
+        RegexOptions.None,
+        TimeSpan.FromSeconds(1)
+    );
+    private static readonly Regex PrincipalId = new(
+        """(?<="|:user/)[0-9]+(?=")|(?<=:)[0-9]+(?=:root")""",
+        RegexOptions.None,
+        TimeSpan.FromSeconds(1)
+    );
+
     private readonly SortedDictionary<uint, string> _uids = [];
     private readonly SortedDictionary<uint, string> _gids = [];
     private readonly AccountTable _returning;
@@ -67,7 +78,7 @@ internal sealed class ClosedIds
     /// <summary>Describes the first few ids. Empty if there are none.</summary>
     public override string ToString() => Summarize([.. _uids.Values, .. _gids.Values]);
 
-    /// <summary>Translates the ids in an entry's owner, ACLs and S3 grants for this site.</summary>
+    /// <summary>Translates the ids in an entry's owner, ACLs, S3 grants and bucket policy for this site.</summary>
     public TreeEntry Translate(TreeEntry entry)
     {
         var properties = entry.Properties;
@@ -89,6 +100,9 @@ internal sealed class ClosedIds
             EntryAcl.SysKey or EntryAcl.UserKey or EntryAcl.OwnerKey or PosixAcl.AccessKey or PosixAcl.DefaultKey =>
                 AclId.Replace(value, id => Translate(id.Value, id.Groups["kind"].Value == "u" ? Uid : Gid)),
             ObjectAttributes.Grants or GrantRules.BucketKey => GrantId.Replace(value, id => Translate(id.Value, Uid)),
+            BucketPolicy.Key => Principals.Replace(value, list =>
+                PrincipalId.Replace(list.Value, id => Translate(id.Value, Uid))
+            ),
             _ => value,
         };
 

@@ -21,22 +21,23 @@ internal static class MirrorNarrowing
         GrantRules.BucketKey,
     ];
 
+    /// <param name="hasMoved">Whether the copy is not yet below its new ancestors, which may be private.</param>
     /// <returns>Null if the permissions are the same.</returns>
-    public static TreeEntry? Between(TreeEntry existing, TreeEntry wanted)
+    public static TreeEntry? Between(TreeEntry existing, TreeEntry wanted, bool hasMoved = false)
     {
         // A directory with another key is the top of a new mirror, and has no old files.
         if (existing.Key != wanted.Key)
             return wanted;
 
         var (old, next) = (existing.Properties, wanted.Properties);
-        var hasSameRules = old.Owner == next.Owner && RulesOf(old).SequenceEqual(RulesOf(next));
+        var hasSameRules = !hasMoved && old.Owner == next.Owner && RulesOf(old).SequenceEqual(RulesOf(next));
         if (hasSameRules && old.Mode == next.Mode)
             return null;
 
         var rights = old.Mode & next.Mode & (hasSameRules ? AllRights : OwnerRights);
         var narrowed = next with
         {
-            Owner = old.Owner?.Uid == next.Owner?.Uid ? next.Owner : default(Owner),
+            Owner = !hasMoved && old.Owner?.Uid == next.Owner?.Uid ? next.Owner : default(Owner),
             Mode = (next.Mode & ~AllRights) | rights,
             Modified = old.Modified,
             Attributes = hasSameRules ? next.Attributes : next.Attributes.RemoveRange(GrantKeys),

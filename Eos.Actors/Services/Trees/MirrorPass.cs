@@ -64,7 +64,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         foreach (
             var job in await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known)
         )
-            if (!hasMore || !await NarrowAsync(job))
+            if ((!hasMore && !await HasMovedAsync(job)) || !await NarrowAsync(job))
                 directories.Add(job);
         await ApplyAsync(directories, isInKnown: true);
     }
@@ -161,10 +161,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
             var targets = new Dictionary<DirectoryId, DirectoryId>();
             foreach (var start in next)
                 for (var at = start; at != default && seen.Add(at); at = _parents.GetValueOrDefault(at))
-                    if (
-                        (_walked.TryGetValue(at, out var walked) ? walked : (await Progress.FindAsync(at))?.Id) is
-                        { } target
-                    )
+                    if (await FindCopyAsync(at) is { } target)
                         targets[at] = target;
 
             next = [];
@@ -179,10 +176,22 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         }
     }
 
+    private async Task<DirectoryId?> FindCopyAsync(DirectoryId source) =>
+        _walked.TryGetValue(source, out var walked) ? walked : (await Progress.FindAsync(source))?.Id;
+
+    /// <summary>Checks whether the source has moved a directory, and its copy is still at the old place.</summary>
+    private async Task<bool> HasMovedAsync(MirrorJob directory) =>
+        directory is { Wanted.Parent: { Value: > 0 } parent, Existing: { } copy }
+        && directory.Target != top
+        && await FindCopyAsync(parent) != copy.Parent;
+
     /// <returns>True if the permissions differ. The directory then waits for its final ones.</returns>
     private async Task<bool> NarrowAsync(MirrorJob directory)
     {
-        if (MirrorNarrowing.Between(directory.Existing!, directory.Wanted!) is not { } narrowed)
+        if (
+            MirrorNarrowing.Between(directory.Existing!, directory.Wanted!, await HasMovedAsync(directory))
+            is not { } narrowed
+        )
             return false;
         if (Progress.CanRecordMoreFailures || Progress.IsWaiting(directory.Source))
             await Progress.RecordResultAsync(directory.Source, MirrorProgress.Waits);
