@@ -29,6 +29,11 @@ internal abstract class Balancer : IService
     /// <summary>The max duration of a round. Users also change the fill levels, so a plan goes stale.</summary>
     private static readonly TimeSpan MaxRoundDuration = TimeSpan.FromMinutes(10);
 
+    /// <summary>
+    /// The time allowed for deleting the old copies of a move, which are dropped in batches after it.
+    /// </summary>
+    private static readonly TimeSpan DeletionDelay = TimeSpan.FromSeconds(2);
+
     private List<(BalanceSource Giver, Source Source)> _round = [];
     private Instant _roundStart;
     private Instant _lastMove;
@@ -125,7 +130,8 @@ internal abstract class Balancer : IService
     private bool AreMovesReported(ServiceContext facts) =>
         _unfinished == 0
         && facts.View.Filesystems.Values.All(fs =>
-            fs.At > _lastMove + facts.Settings.Interval || !ViewRules.Serves(fs, facts.Now, facts.Places.OfflineAfter)
+            fs.At > _lastMove + DeletionDelay + facts.Settings.Interval
+            || !ViewRules.Serves(fs, facts.Now, facts.Places.OfflineAfter)
         );
 
     private Source SourceOf(BalanceSource giver, TimeSpan interval) =>
