@@ -184,9 +184,11 @@ internal sealed class BucketDirectory(
                     : folder.RemoveAsync(entry, cancel)
             );
         }
-        catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory && entry.IsDirectory)
+        catch (EosException gone)
+            when (gone.Why is Errno.NoEntry or Errno.NotADirectory or Errno.Busy && entry.IsDirectory)
         {
-            // A folder is removed together with its last key, and an object may then take its name.
+            // A folder is removed together with its last key, and an object may then take its name. One that an
+            // unfinished upload keeps is not visible over S3.
         }
     }
 

@@ -21,6 +21,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
 
     public Owner? Creator => tree.Creator;
 
+    public bool HasKeysBelow => path == tree.Buckets;
+
     public string PathOf(string name) => name.Length == 0 ? path : RemotePath.Join(path, name);
 
     /// <summary>Lists the visible entries and the S3 keys with escaped names, but no versions or uploads.</summary>

@@ -28,6 +28,9 @@ internal interface ISyncDirectory : ISyncSource
     /// <summary>Whether the directory is in a bucket, where files are stored as S3 objects.</summary>
     bool HoldsKeys => false;
 
+    /// <summary>Whether the subdirectories are buckets or folders in one.</summary>
+    bool HasKeysBelow => HoldsKeys;
+
     ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
 
     new ISyncDirectory Open(SyncEntry directory);

@@ -48,6 +48,9 @@ internal sealed record SyncPair(
         }
     }
 
+    /// <summary>Whether the target directory is in a bucket, or would be if a dry run had created it.</summary>
+    private bool IsInBucket { get; init; }
+
     private string ParentPath { get; init; } = "";
 
     /// <summary>Pairs the entries of two open directories, except for those that are excluded.</summary>
@@ -59,7 +62,7 @@ internal sealed record SyncPair(
         Lazy<Task> unlock
     )
     {
-        var holdsKeys = target?.HoldsKeys == true;
+        var holdsKeys = Target?.HasKeysBelow ?? IsInBucket;
         if (holdsKeys && entries.Count == 0)
             entries = [Entry!.ToFolderMarker()];
         var pairs =
@@ -81,6 +84,7 @@ internal sealed record SyncPair(
             {
                 Relative = relative,
                 ParentPath = Path,
+                IsInBucket = holdsKeys,
                 Unlock = unlock,
             };
         return [.. pairs];

@@ -134,6 +134,16 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_dry_run_accepts_any_key_for_a_bucket_that_does_not_exist_yet()
+    {
+        await using var server = await FakeS3Server.StartAsync();
+        foreach (var key in (string[])["d/item", "d/item/image", "logs//app"])
+            server.Put(key, key);
+
+        await MustAsync("sync", "s3://old", $"{Folder}-new", "--endpoint", server.Url, "--dry-run");
+    }
+
+    [Fact]
     public async Task A_profile_supplies_the_region_and_runs_its_credential_process()
     {
         await using var server = await FakeS3Server.StartAsync();
