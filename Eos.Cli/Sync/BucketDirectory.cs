@@ -39,17 +39,8 @@ internal sealed class BucketDirectory(
         foreach (var name in path[tree.Buckets!.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             var entry = await directory.DescribeAsync(name, cancel);
-            if (entry is { Kind: LocalKind.Link } && !directory.HoldsKeys) // A bucket can be a link to a directory.
-            {
-                var real = await EosTree.FindRealPathAsync(tree.Client, directory.PathOf(name), cancel);
-                entry = await new EosDirectory(tree, RemotePath.Parent(real)).DescribeAsync(
-                    RemotePath.Name(real),
-                    cancel
-                );
-            }
-
             directory = entry is { IsDirectory: true, Failure: null }
-                ? directory.Open(entry.StoredName is null ? entry with { Name = name } : entry)
+                ? directory.Open(entry)
                 : throw entry?.Failure
                     ?? new EosException(Errno.NoEntry, $"{directory.PathOf(name)}: no such directory");
         }

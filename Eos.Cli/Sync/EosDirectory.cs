@@ -39,15 +39,24 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         return tree.Buckets is null ? await WithoutDeletedFoldersAsync(entries, cancel) : entries;
     }
 
-    public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel) =>
-        await _client.AskAsync<IFinal>(
+    /// <summary>Follows a symbolic link only to the top of a source, or to a bucket.</summary>
+    public async Task<SyncEntry?> DescribeAsync(string name, CancellationToken cancel)
+    {
+        var found = await _client.AskAsync<IFinal>(
             head => new MountProtocol.Look(head, PathOf(name), default),
             cancel,
             Errno.NoEntry
-        )
-            is Status found
-            ? await DescribeAsync(found.Entry with { Name = name }, cancel)
-            : null;
+        );
+        if ((found as Status)?.Entry is not { } entry)
+            return null;
+        if (entry.Kind != EntryKind.Link || self is not null || (tree.Buckets ?? path) != path)
+            return await DescribeAsync(entry with { Name = name }, cancel);
+
+        var real = await EosTree.FindRealPathAsync(_client, PathOf(name), cancel);
+        var parent = new EosDirectory(tree, RemotePath.Parent(real));
+        var linked = await _client.StatAsync(PathOf(name), cancel);
+        return await parent.DescribeAsync(linked with { Name = RemotePath.Name(real) }, cancel) with { Name = name };
+    }
 
     public ISyncDirectory Open(SyncEntry directory) =>
         path == tree.Buckets

@@ -102,7 +102,7 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
             await ReplaceAsync(pair, name => target.CreateAsync(wanted with { Name = name }, cancel), cancel);
             await (pair with { Existing = null }).FinishAsync(cancel);
         }
-        else if (pair.Existing is { Kind: LocalKind.File } old && (old.HardLinkId is null || target.HoldsKeys))
+        else if (pair.Existing is { Kind: LocalKind.File } old && (target.HoldsKeys || CanOverwrite(old)))
         {
             await WriteAsync(pair.Name);
             if (target.HoldsKeys) // An object inherits properties from the one that it replaces.
@@ -110,6 +110,10 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
         }
         else
             await ReplaceAsync(pair, WriteAsync, cancel);
+
+        bool CanOverwrite(SyncEntry file) =>
+            file.HardLinkId is null
+            && (target.Creator is null || !file.HasPosixRules || (file.Mode & (uint)UnixFileMode.UserWrite) != 0);
 
         Task WriteAsync(string name) =>
             ReadAsync(
@@ -122,7 +126,7 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
     }
 
     /// <summary>
-    /// Creates an entry beside the existing one and renames it, so that no write goes through a link.
+    /// Creates an entry beside the existing one and renames it, for a name that is a link or not writable.
     /// </summary>
     private static async Task ReplaceAsync(SyncPair pair, Func<string, Task> create, CancellationToken cancel)
     {

@@ -8,14 +8,14 @@ namespace Eos.Cli.Sync;
 /// <summary>Detects that the other side of a sync is the same instance, reached by a mount, S3 or XRootD.</summary>
 internal static class Overlap
 {
-    /// <summary>Throws if one of the two trees contains the other.</summary>
+    /// <summary>Throws if a sync would copy its own target, or could remove its own source.</summary>
     /// <param name="local">The path of the local tree, or null if the source is a server.</param>
     public static async Task RejectAsync(
         EosClient client,
         string remote,
         ISyncSource source,
         string? local,
-        ExcludeList excludes,
+        SyncOptions options,
         CancellationToken cancel
     )
     {
@@ -24,15 +24,20 @@ internal static class Overlap
         {
             S3Directory bucket => await FindAsync(client, bucket, cancel),
             XRootDDirectory directory => await FindAsync(client, directory, cancel),
-            _ => await FindMountedAsync(client, local!, excludes, cancel),
+            _ => await FindMountedAsync(client, local!, options.Excludes, cancel),
         };
         foreach (var other in others)
         {
             var path = await EosTree.FindRealPathAsync(client, RemotePath.Resolve("/", other), cancel);
-            if (RemotePath.IsWithin(path, real) || RemotePath.IsWithin(real, path))
+            var (from, to) = source is EosDirectory ? (real, path) : (path, real);
+            var isNested =
+                to != from
+                && RemotePath.IsWithin(to, from)
+                && !options.Excludes.Matches(to[from.TrimEnd('/').Length..], isDirectory: true);
+            if (isNested || (options.Deletes && RemotePath.IsWithin(from, to)))
                 throw new EosException(
                     Errno.Invalid,
-                    $"--delete is refused because the source and the target overlap: they reach {path} and {real} of the same instance"
+                    $"the source and the target overlap: they reach {from} and {to} of the same instance"
                 );
         }
     }

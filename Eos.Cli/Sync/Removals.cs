@@ -13,8 +13,10 @@ internal sealed class Removals(SyncOptions options, SyncReport report)
 
     private long _count;
 
-    /// <summary>Whether a part of the source was not listed. An entry that seems gone may have moved there.</summary>
-    public bool HasIncompleteListing { get; set; }
+    /// <summary>
+    /// Whether a part of the source was not listed or copied. An entry that seems gone may have moved there.
+    /// </summary>
+    public bool HasIncompleteCopy { get; set; }
 
     /// <summary>Rejects a source that looks like a new or unmounted disk.</summary>
     public static void RequireContents(ISyncSource source, List<SyncEntry> entries)
@@ -50,12 +52,12 @@ internal sealed class Removals(SyncOptions options, SyncReport report)
         if (_planned.IsEmpty)
             return false;
 
-        if (HasIncompleteListing)
-            report.Warn("nothing was removed, because a directory of the source was skipped; fix or --exclude it");
+        if (HasIncompleteCopy)
+            report.Warn("nothing was removed, because some entries could not be copied; fix or --exclude them");
         else if (_count > options.MaxDelete)
             report.Fail(
                 new(
-                    Errno.TooBig,
+                    Errno.Invalid,
                     $"nothing was removed, because {_count} entries exceed --max-delete {options.MaxDelete}"
                 )
             );

@@ -54,8 +54,10 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
         catch (Exception failure) when (failure is IOException or EosException { Why: not Errno.NoNetwork })
         {
             report.Fail(failure as EosException ?? Failure.FromLocal(pair.Path, failure));
-            if (pair.Entry is { MayBeDirectory: true })
-                _removals.HasIncompleteListing = true;
+
+            // A file with an unusable name fails in every run, and must not prevent removals forever.
+            if (pair.Entry is not (null or { MayBeDirectory: false, Failure: not null }))
+                _removals.HasIncompleteCopy = true;
         }
     }
 

@@ -142,6 +142,10 @@ public sealed class MirrorProperties
             {
                 var copy = AccountTable.Of(following).User(user.Name);
                 Assert.Equal(copy?.Uid != user.Uid, skipped.Contains($"user {user.Name} (uid {user.Uid})"));
+                Assert.Equal(
+                    user.IsDisabled && copy is { IsDisabled: false } && copy.Uid == user.Uid,
+                    skipped.Contains($"the disabling of local user {user.Name}")
+                );
                 if (copy?.Peer is null)
                     continue;
                 Assert.Equal((true, "", $"/eos/b/copy/{user.Name}"), (copy.IsDisabled, copy.PasswordHash, copy.Home));

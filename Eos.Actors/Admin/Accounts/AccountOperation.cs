@@ -57,6 +57,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             return end;
         if (end is null && ValidateExisting(found) is { } taken)
             return taken;
+        if (found is null && await IsInReadOnlyTreeAsync(path))
+            return Refuse(
+                Errno.ReadOnly,
+                $"{path}: would be in a mirror or demoted tree; choose another path with {(admin.Request.Noun == "user" ? "--home" : "--directory")}"
+            );
 
         (var instance, end) = await StoreAsync($"{path}");
         if (end is not null)
@@ -87,6 +92,11 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         }
         return Describe(instance, found is null ? [] : [$"{path} already exists and keeps its permissions"]);
     }
+
+    private async Task<bool> IsInReadOnlyTreeAsync(EosPath path) =>
+        await FindAsync(path.Parent, follow: true) is (FoundDirectory { Record.Tree: var tree }, null)
+        && admin.Instance[TreeSettings.Section, TreeSettings.KeyOf(tree)] is { } settings
+        && TreeSettings.Parse(settings).State != TreeState.Writable;
 
     private async Task<IFinal?> AdoptAsync(EosPath path, DirectoryRecord directory)
     {

@@ -218,7 +218,10 @@ internal sealed record MirrorDetails
                 "Remove the local user or team, and add it again with another --uid or --gid."
             );
         if (Unfollowed.Length > 0)
-            yield return ($"cannot follow {Unfollowed}", "Compare 'eos user ls' and 'eos team ls' at both sites.");
+            yield return (
+                $"cannot follow {Unfollowed}",
+                "Compare 'eos user ls' and 'eos team ls' at both sites, and change the local accounts."
+            );
         if (IsFull)
             yield return (
                 $"is paused, because its replaced entries have reached their limit with {ReplacedBytes} bytes",

@@ -78,26 +78,10 @@ internal sealed record MirrorFiles(
         };
     }
 
-    /// <summary>Asks the disks for a local file's data, which may be gone although no read has noticed it.</summary>
-    public async Task<bool> IsReadableAsync(TreeName at, CancellationToken cancel)
-    {
-        var client = Dependencies.Client.WithoutWorkflows();
-        if (
-            await client.InfoAsync(MirrorTransfers.PathOf(at), cancel)
-            is not FileInformation { File.Content: { NeedsNoPlace: false } content } file
-        )
-            return true;
-        try
-        {
-            var replicas = await client.CheckReplicasAsync(file, cancel);
-            return replicas.Count(one => one.Problem is null && (one.IsStripe || one.Size == content.Size))
-                >= content.Layout.Needed;
-        }
-        catch (EosException unreadable) when (unreadable.Why == Errno.InputOutput)
-        {
-            return false;
-        }
-    }
+    /// <summary>Checks whether a file that seems equal to its source is unreadable or a conflict.</summary>
+    public async Task<bool> NeedsNewCopyAsync(MirrorJob job, CancellationToken cancel) =>
+        job is { Existing: { IsDirectory: false, IsLost: false } file, HasSameKey: true }
+        && (HasUnsentProperties(job) || (file.Size > 0 && !await IsReadableAsync(job.At, cancel)));
 
     /// <summary>Moves a job's existing entry aside.</summary>
     /// <param name="at">Where the entry is now: at the job's name, or at a staged one.</param>
@@ -153,12 +137,40 @@ internal sealed record MirrorFiles(
         }
     }
 
+    /// <summary>Asks the disks for a local file's data, which may be gone although no read has noticed it.</summary>
+    private async Task<bool> IsReadableAsync(TreeName at, CancellationToken cancel)
+    {
+        var client = Dependencies.Client.WithoutWorkflows();
+        if (
+            await client.InfoAsync(MirrorTransfers.PathOf(at), cancel)
+            is not FileInformation { File.Content: { NeedsNoPlace: false } content } file
+        )
+            return true;
+        try
+        {
+            var replicas = await client.CheckReplicasAsync(file, cancel);
+            return replicas.Count(one => one.Problem is null && (one.IsStripe || one.Size == content.Size))
+                >= content.Layout.Needed;
+        }
+        catch (EosException unreadable) when (unreadable.Why == Errno.InputOutput)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Checks, in a failback, whether a change such as a <c>chmod</c> of a file never arrived.</summary>
+    private bool HasUnsentProperties(MirrorJob job) =>
+        Progress.IsReconciling
+        && job is { HasSameKey: true, IsHistory: false, Existing: { IsDirectory: false, IsShared: false } old }
+        && Unsent?.Includes(job.Target, old) == true
+        && !job.Wanted!.HasPropertiesOf(old.WithExplicitVersion());
+
     /// <summary>
     /// Checks whether the existing entry may be the only copy. Outside a failback, that is true of an S3 version from
     /// the time before mirrors copied those.
     /// </summary>
     private bool IsConflict(MirrorJob job, bool isWalk) =>
-        !job.HasSameKey
+        (!job.HasSameKey || HasUnsentProperties(job))
         && (
             Progress.IsReconciling
                 ? Unsent?.Includes(job.Target, job.Existing!) != false

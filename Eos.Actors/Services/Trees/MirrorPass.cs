@@ -134,21 +134,20 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return jobs;
     }
 
-    /// <summary>Marks unreadable files as lost, in a failback and in a verification that was requested.</summary>
+    /// <summary>
+    /// Marks files as lost, so that they are copied again, if they are unreadable or a conflict. Applies in a failback
+    /// and in a verification that was requested.
+    /// </summary>
     private async Task<List<MirrorJob>> CheckReplicasAsync(List<MirrorJob> jobs)
     {
         if (!isWalk || !(Progress.IsReconciling || Progress.Details.ChecksReplicas))
             return jobs;
         var result = jobs.ToArray();
-        await EachAsync(
-            jobs.Index().Where(one => one.Item is { Existing: { Size: > 0, IsLost: false }, HasSameKey: true }),
-            _transfers,
-            async one =>
-            {
-                if (!await files.IsReadableAsync(one.Item.At, cancel))
-                    result[one.Index] = one.Item with { Existing = one.Item.Existing! with { IsLost = true } };
-            }
-        );
+        await EachAsync(jobs.Index(), _transfers, async one =>
+        {
+            if (await files.NeedsNewCopyAsync(one.Item, cancel))
+                result[one.Index] = one.Item with { Existing = one.Item.Existing! with { IsLost = true } };
+        });
         return [.. result];
     }
 

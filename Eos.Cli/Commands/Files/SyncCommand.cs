@@ -105,11 +105,10 @@ internal static class SyncCommand
                 string[] typed = [parsed.GetValue(source)!, parsed.GetValue(target)!];
                 var to = TransferPath.Parse(typed[1]);
                 var isForeign =
-                    to.Kind == TransferPathKind.Remote
-                    && (
-                        typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal)
-                        || XRootDDirectory.IsUrl(typed[0])
-                    );
+                    typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal)
+                    || (to.Kind == TransferPathKind.Remote && XRootDDirectory.IsUrl(typed[0]));
+                if (isForeign && to.Kind != TransferPathKind.Remote)
+                    throw new EosException(Errno.Invalid, "the target of an S3 source must be under /eos/");
                 var from = isForeign ? null : TransferPath.Parse(typed[0]);
                 if (
                     (from?.Kind, to.Kind)
@@ -169,8 +168,7 @@ internal static class SyncCommand
                     : isImport ? OpenLocalParent(from.Path, out sourceName)
                     : new EosDirectory(new EosTree(session.Client), RemotePath.Parent(from.Path));
                 var (remote, local) = isImport ? (to.Path, from?.Path) : (from!.Path, to.Path);
-                if (options.Deletes)
-                    await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options.Excludes, cancel);
+                await Overlap.RejectAsync(session.Client, remote, sourceParent, local, options, cancel);
 
                 using var report = new SyncReport(
                     session,

@@ -144,6 +144,22 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_bucket_that_is_a_link_can_be_the_target_and_the_source()
+    {
+        await using var server = await FakeS3Server.StartAsync();
+        using var local = new TemporaryFolder();
+        server.Put("d/f", "text");
+        await MustAsync("mkdir", $"/eos/dev/{B}");
+        await MustAsync("chmod", "700", $"/eos/dev/{B}");
+        await MustAsync("ln", $"{Folder}-link", $"/eos/dev/{B}");
+
+        await MustAsync("sync", "s3://old", $"{Folder}-link", "--endpoint", server.Url);
+        await MustAsync("sync", $"{Folder}-link", local.Of("out"));
+
+        Assert.Equal("text", await File.ReadAllTextAsync(local.Of("out/d/f")));
+    }
+
+    [Fact]
     public async Task A_profile_supplies_the_region_and_runs_its_credential_process()
     {
         await using var server = await FakeS3Server.StartAsync();

@@ -145,7 +145,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "a b.tmp cache cache/a d d/b.tmp" "$(cd $B/t; find * | sort | xargs)"
 
             ln -s $A/t/cache link; fails overlap eos sync link $E/t --delete; fails overlap eos sync $E/t/cache $B/t --delete
-            fails overlap eos sync $A/t $E/t/new --delete; eos sync $A/t $E/other --delete
+            fails overlap eos sync $A/t $E/t/new; eos sync $A/t $E/other --delete
             fails 'requires --dry-run' eos sync in $E/t --exit-code; fails 'must be a rate' eos sync in $E/t --bwlimit fast
             """
         );
@@ -180,10 +180,10 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         );
 
     [FuseFact]
-    public Task A_file_is_replaced_in_a_directory_that_is_read_only_for_its_owner() =>
+    public Task A_file_is_replaced_although_it_and_its_directory_are_read_only_for_their_owner() =>
         eos.RunAsync(
             """
-            mkdir -p in/d; echo one > in/d/f; chmod 555 in/d; chown -R 4001:4001 in
+            mkdir -p in/d; echo one > in/d/f; chmod 444 in/d/f; chmod 555 in/d; chown -R 4001:4001 in
             eos -r 4001 4001 sync in $E/t; echo longer > in/d/f; eos -r 4001 4001 sync in $E/t
             is "longer 555" "$(cat $B/t/d/f) $(stat -c %a $B/t/d)"
             """
@@ -200,6 +200,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is 1 "$(eos ls "$E/.sys.v#.f" | wc -l)"; eos recycle ls --all -m | grep "restore-path=$E/g"
             eos quota set -u 4001 -v 100k -p $E --enforce; head -c 300000 /dev/zero > in/f; chown 4001 in/f
             refused() { ! sync 2> said && grep -i quota said; }; refused; is second "$(cat $B/f)"
+            mv in/f in/renamed; fails 'nothing was removed' sync --delete; is second "$(cat $B/f)"
             """
         );
 

@@ -45,6 +45,7 @@ public sealed class TakeoverTests : IAsyncLifetime
             fails errc= b -r eve eve cat /eos/b/home/ann/diary
             has 'closed the files.*uid 70000' b health; has 'cannot follow user ann' b health
             has 'state=disabled.*home=/eos/b/home/bob' b user show bob -m; fails followed b user enable bob
+            fails 'another path with --home' b user add new; lacks new b user ls
             b user add new --home /eos/b/new; has uid=70004 b user show new -m
             a user rm gone; a quota set -g 99 -v 1M -p /eos/a/home/bob
             a rm -r -F --no-confirmation /eos/a/home/gone; in_sync b home; lacks gone b user ls
@@ -57,7 +58,8 @@ public sealed class TakeoverTests : IAsyncLifetime
             has '^bob .*#invitation=' b mirror invite; is plan "$(b -r bob bob cat /eos/b/teams/lab/plan)"
             b -r bob bob rm /eos/b/home/bob/d/thesis; has thesis b -r bob bob recycle ls
             head -c 3000000 /dev/urandom > large; fails quota b -r bob bob cp large /eos/b/home/bob/
-            a mirror follow /eos/a/home; in_sync a home
+            b user disable bob; a mirror follow /eos/a/home --accounts; in_sync a home
+            soon has 'disabling of local user bob' a health
             is private "$(a -r ann ann cat /eos/a/home/ann/diary)"; is 0 "$(field a home conflicts)"
             """
         );
@@ -101,12 +103,12 @@ public sealed class TakeoverTests : IAsyncLifetime
             b mirror set $B --max-replaced 1M; soon has 'paused.*limit' b health; b mirror set $B --max-replaced 0
             in_sync b s3
 
-            b mirror pause $B; put a $A/log only-at-a; b mirror promote $B --force
+            b mirror pause $B; put a $A/log only-at-a; a chmod 600 $A/lab/plan; b mirror promote $B --force
             put b $B/log new; put b $B/d/e/small new; b rm $B/v/f; store b box/k four
             b user add ann --uid 70000 --gid 70000 --home $B/ann --quota 1M; b team add lab ann --directory $B/lab
             is plan "$(b -r ann ann cat $B/lab/plan)"; fails quota b -r ann ann cp large $B/ann/
             b -r ann ann rm $B/ann/d/thesis; has thesis b -r ann ann recycle ls
-            a mirror follow $A; in_sync a s3; is 1 "$(field a s3 conflicts)"; has '1 conflicts' a health
+            a mirror follow $A; in_sync a s3; is 2 "$(field a s3 conflicts)"; has '2 conflicts' a health
             is "$(versions b)" "$(versions a)"; is one "$(s3 a "box/k?versionId=$first")"
             lacks sys.v a ls -a $A/v; a rm "$(field a s3 kept)/conflicts/*"; soon has conflicts=0 a mirror status -m
             """
