@@ -47,6 +47,7 @@ internal static class NodeShards
             Awake = awake,
             Changed = changed,
             Format = format,
+            Uptime = CreateUptime(system, clock),
             FindHome = hidden =>
                 UsesRaftJournal(system)
                     ? FileIndex.HomeOf(KvGroup.Get(system).Client, hidden, stores.Patience)
@@ -154,6 +155,12 @@ internal static class NodeShards
                 : null
         );
         return () => group.Session.Holds;
+    }
+
+    private static Func<TimeSpan> CreateUptime(ActorSystem system, IClock clock)
+    {
+        var (started, group) = (clock.Now, UsesRaftJournal(system) ? KvGroup.Get(system) : null);
+        return () => group?.Session.Uptime ?? clock.Now - started;
     }
 
     /// <summary>

@@ -17,6 +17,23 @@ internal static class PathRequests
     public static async Task<Entry> StatStoredAsync(this EosClient client, string path, CancellationToken cancel) =>
         (await client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel)).Entry;
 
+    /// <summary>Gets the entry of a file that will be copied, including writes that a mount has buffered.</summary>
+    /// <param name="known">The entry from a listing, or null to look it up.</param>
+    public static async Task<Entry> StatForCopyAsync(
+        this EosClient client,
+        string path,
+        Entry? known,
+        CancellationToken cancel
+    )
+    {
+        var entry = known ?? await client.StatAsync(path, cancel);
+        if (!entry.IsDelegated)
+            return entry;
+
+        await client.OpenReadAsync(path, [], cancel: cancel); // Opening the file recalls its delegation.
+        return await client.StatAsync(path, cancel) with { Name = entry.Name };
+    }
+
     /// <summary>Renames like rename(2): a file replaces a file, and a directory an empty directory.</summary>
     public static Task RenameOverAsync(this EosClient client, string from, string to, CancellationToken cancel) =>
         client.AskAsync<Done>(head => new Rename(head, from, to, Overwrite: true) { IsExact = true }, cancel);

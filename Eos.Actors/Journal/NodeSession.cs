@@ -23,11 +23,15 @@ public sealed class NodeSession
     /// <summary>The prefix of a session's lease name, which is followed by the holder.</summary>
     public const string Prefix = "node-session/";
 
+    /// <summary>The min time without a valid session that counts as an outage. An election is shorter.</summary>
+    private static readonly TimeSpan MinOutage = TimeSpan.FromSeconds(5);
+
     private readonly IClock _clock;
     private readonly TaskCompletionSource<Fence> _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _over = new();
     private readonly ConcurrentDictionary<string, ulong> _bound = new(StringComparer.Ordinal);
     private long _heldUntil = long.MinValue;
+    private long _upSince;
 
     /// <param name="place">The node's address, as "host:port".</param>
     /// <param name="uid">The id that distinguishes this incarnation from others at the same address.</param>
@@ -49,6 +53,11 @@ public sealed class NodeSession
     /// </summary>
     public bool Holds => _clock.Now.Nanoseconds < Volatile.Read(ref _heldUntil);
 
+    /// <summary>The time since the node's start or its last outage, such as a pause or a loss of the quorum.</summary>
+    internal TimeSpan Uptime => IsInOutage ? TimeSpan.Zero : _clock.Now - new Instant(Volatile.Read(ref _upSince));
+
+    private bool IsInOutage => Volatile.Read(ref _heldUntil) < (_clock.Now - MinOutage).Nanoseconds;
+
     /// <summary>The fence for this node's writes. It completes when the session starts and never changes.</summary>
     public Task<Fence> Begun => _begun.Task;
 
@@ -64,6 +73,8 @@ public sealed class NodeSession
     /// <summary>Extends the session's validity. A late renewal response never shortens it.</summary>
     internal void ExtendUntil(Instant until)
     {
+        if (IsInOutage)
+            Volatile.Write(ref _upSince, _clock.Now.Nanoseconds);
         if (!_over.IsCancellationRequested)
             Volatile.Write(ref _heldUntil, Math.Max(until.Nanoseconds, Volatile.Read(ref _heldUntil)));
     }

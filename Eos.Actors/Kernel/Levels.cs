@@ -60,6 +60,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// </summary>
     public const int TakeoverFormat = 6;
 
+    /// <summary>The first format with an index of inodes, and in which readers do not fence a silent mount.</summary>
+    public const int SilentMountsFormat = 6;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels Current { get; } = Parse("messages 1..3, formats 3..6")!;
 

@@ -17,6 +17,9 @@ public sealed record Facts(Instant Now, DirectorySettings Settings)
 
     /// <inheritdoc cref="DirectoryParts.Format"/>
     internal int Format { get; init; } = Levels.Current.Formats.Highest;
+
+    /// <inheritdoc cref="DirectoryParts.Uptime"/>
+    internal TimeSpan Uptime { get; init; } = TimeSpan.MaxValue;
 }
 
 /// <summary>A side effect that runs after a decision's events are persisted.</summary>

@@ -152,12 +152,12 @@ public sealed partial class DirectoryActor
         return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _dependencies.Clock.Now), reports, stored, state)
         {
             IsCompaction = message is CompactJournal or Condense,
-            IsQuery = message is IQuery or OpenStateProtocol.Hold { Kind: not HoldKind.Delegate },
+            IsQuery = message is IQuery or OpenStateProtocol.Hold { Kind: not (HoldKind.Delegate or HoldKind.Reserve) },
             IsVisible =
                 stored.Count > 0
                 && (
                     !OpenStateRules.CanDefer(decided.Events)
-                    || message is OpenStateProtocol.Hold { Kind: HoldKind.Delegate }
+                    || message is OpenStateProtocol.Hold { Kind: HoldKind.Delegate or HoldKind.Reserve }
                 )
                 && !(
                     ReferenceEquals(state.Entries, _state.Entries)

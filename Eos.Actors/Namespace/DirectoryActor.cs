@@ -228,6 +228,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
             {
                 DeletionPause = _deletion.PauseAt(now),
                 Format = _dependencies.Format(),
+                Uptime = _dependencies.Uptime(),
             };
         }
     }

@@ -42,6 +42,9 @@ public sealed record DirectoryParts(
     /// <summary>Returns the instance's storage format, which determines what may be stored.</summary>
     internal Func<int> Format { get; init; } = () => Levels.Current.Formats.Highest;
 
+    /// <summary>Returns the time since the node's last outage. Mounts could not renew their locks before.</summary>
+    internal Func<TimeSpan> Uptime { get; init; } = () => TimeSpan.MaxValue;
+
     public AwakeDirectories Awake { get; init; } = new();
 
     /// <summary>The actor that receives a directory's memory reports, and the min interval between them.</summary>

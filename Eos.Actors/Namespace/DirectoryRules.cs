@@ -19,7 +19,9 @@ public static class DirectoryRules
     private static Decision DecideMessage(DirectoryState s, IForDirectory message, Facts facts) =>
         message switch
         {
-            ICommand c => EscapedKeys.Add(s, LinkCounts.Add(s, DecideCommand(s, c, facts))),
+            ICommand c => OpenStateRules.Guard(s, c, facts, state =>
+                EscapedKeys.Add(state, LinkCounts.Add(state, DecideCommand(state, c, facts)))
+            ),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
             FstProtocol.CommitFile c => LinkCounts.Add(s, OpenStateRules.Commit(s, c, facts)),

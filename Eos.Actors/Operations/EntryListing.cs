@@ -24,6 +24,7 @@ internal static class EntryListing
             Origin = file.Origin,
             OtherLinks = (ulong)Math.Max(0, SharedNames.CountIn(file) - 1),
             IsSpread = SharedNames.HasRemoteLinks(file),
+            IsDelegated = file.Opened?.Delegation is not null,
             Accessed = file.Accessed,
             Holes = file.Holes,
             Special = file.Special,

@@ -81,8 +81,8 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     }
 
     /// <summary>
-    /// Returns the requested rights that a mount keeps while it has a file open. Write-once files, and files whose
-    /// reads need a workflow's approval, are checked on every request instead.
+    /// Returns the rights that a mount keeps while it has a file open. The caller has checked a requested write right.
+    /// Reads that need a workflow's approval are checked on every request instead.
     /// </summary>
     private protected async Task<MountProtocol.Rights> FindLastingRightsAsync(
         Head head,
@@ -102,10 +102,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
                 WorkflowEvents.For(head, Who, null, Facts, Context) is not { } events
                 || !await events.HasAsync(WorkflowNames.Open, directory)
             );
-        var writes =
-            wanted.HasFlag(MountProtocol.Rights.Write)
-            && AccessRules.Check(Caller, directory, Intent.Update, file) is null;
-        return (reads ? MountProtocol.Rights.Read : default) | (writes ? MountProtocol.Rights.Write : default);
+        return (reads ? MountProtocol.Rights.Read : default) | (wanted & MountProtocol.Rights.Write);
     }
 
     /// <summary>

@@ -163,7 +163,7 @@ internal sealed class CopyPlanner(
         CancellationToken cancel
     )
     {
-        var entry = await client.StatAsync(source.Path, cancel);
+        var entry = await client.StatForCopyAsync(source.Path, null, cancel);
         if (entry.Kind != EntryKind.Directory)
         {
             Add(
@@ -202,7 +202,7 @@ internal sealed class CopyPlanner(
                         Add(
                             from.Below(relative),
                             file.IsLink,
-                            (long)file.Content.Size,
+                            file.Opened?.Delegation is null ? (long)file.Content.Size : null,
                             file.Content.Checksum,
                             file.Times.Modified,
                             file.Mode,
@@ -216,17 +216,18 @@ internal sealed class CopyPlanner(
     }
 
     /// <summary>Adds a remote file. Symbolic links are followed, so their size and checksum are unknown.</summary>
+    /// <param name="size">The size, or null if a mount may have buffered writes.</param>
     private void Add(
         TransferPath from,
         bool isLink,
-        long size,
+        long? size,
         Checksum checksum,
         Instant modified,
         uint mode,
         TransferPath to
     ) =>
         _files.Add(
-            new(from, to, isLink ? null : size, isLink ? Checksum.None : checksum, modified)
+            new(from, to, isLink ? null : size, isLink || size is null ? Checksum.None : checksum, modified)
             {
                 Mode = isLink ? null : mode,
             }

@@ -315,6 +315,15 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
 
     private async Task<SyncEntry> DescribeAsync(Entry entry, CancellationToken cancel)
     {
+        try
+        {
+            entry = await _client.StatForCopyAsync(PathOf(entry.Name), entry, cancel);
+        }
+        catch (EosException failure) when (failure.Why != Errno.NoNetwork)
+        {
+            return await DescribeAsync(entry with { IsDelegated = false }, cancel) with { Failure = failure };
+        }
+
         var kind = entry.Kind switch
         {
             EntryKind.Directory => LocalKind.Directory,

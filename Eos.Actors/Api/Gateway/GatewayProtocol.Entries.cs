@@ -103,6 +103,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether a mount must open the file before it serves cached data.</summary>
         internal bool NeedsOpen { get; init; }
 
+        /// <summary>Whether a mount may have buffered writes, which the size and checksum do not include.</summary>
+        internal bool IsDelegated { get; init; }
+
         /// <inheritdoc cref="Api.Holes"/>
         internal string Holes { get; init; } = "";
 

@@ -84,6 +84,7 @@ public static partial class GatewayWire
             w.Flag(41, v.IsSpread);
             w.Text(42, v.Holes);
             w.Flag(43, v.NeedsOpen);
+            w.Flag(44, v.IsDelegated);
         },
         r => new Entry(
             r.Text(1),
@@ -106,6 +107,7 @@ public static partial class GatewayWire
             IsSpread = r.Flag(41),
             Holes = r.Text(42),
             NeedsOpen = r.Flag(43),
+            IsDelegated = r.Flag(44),
         }
     );
 

@@ -26,6 +26,9 @@ internal enum HoldKind
 
     /// <summary>The mount no longer has the file open.</summary>
     Close = 5,
+
+    /// <summary>The mount requests a delegation of a shared file, to keep the parts of an append together.</summary>
+    Reserve = 6,
 }
 
 /// <summary>Identifies an open file in a request, so that neither its name nor its permissions matter.</summary>

@@ -13,6 +13,9 @@ internal sealed record MountLease(ulong Mount, Instant Until);
 /// </summary>
 internal sealed record OpenState
 {
+    /// <summary>How long a silent mount keeps its locks and its write ticket if nothing conflicts.</summary>
+    public static readonly TimeSpan MaxSilence = TimeSpan.FromDays(7);
+
     public static readonly OpenState None = new();
 
     private static readonly Shape<MountLease> LeaseCodec = new(
@@ -73,7 +76,11 @@ internal sealed record OpenState
     /// <summary>The time until which the replicas are kept if the file is removed.</summary>
     public Instant OpenUntil => Holders.Select(holder => holder.Until).Append(KeptUntil).Max();
 
-    public bool IsDelegatedToOther(ulong mount) => Delegation is { } held && held.Mount != mount;
+    /// <summary>Checks whether a client must wait for another mount to commit its buffered writes.</summary>
+    public bool Blocks(ulong mount, Instant now) => Delegation is { } held && held.Mount != mount && !IsOverdue(now);
+
+    /// <summary>Checks whether the holder has not answered a recall. It is fenced only if the file changes.</summary>
+    public bool IsOverdue(Instant now) => IsRecalled && Delegation?.Until <= now;
 
     public bool IsDelegatedTo(ulong mount) => Delegation?.Mount == mount && !IsRecalled;
 }

@@ -11,8 +11,9 @@ internal sealed class TransferRetryPolicy(EosClient client)
     /// <summary>The max retries of seemingly permanent errors that one server or a rename may cause.</summary>
     private const int MaxAmbiguousErrors = 12;
 
-    private readonly long _began = TimeProvider.System.GetTimestamp();
     private readonly HashSet<FsId> _failed = [];
+    private long _lastFailure = TimeProvider.System.GetTimestamp();
+    private TimeSpan _waited;
     private int _tries;
     private int _ambiguousErrors;
 
@@ -46,7 +47,11 @@ internal sealed class TransferRetryPolicy(EosClient client)
         var mayPass = failure is TransferFault fault ? ShouldRetry(fault) : ShouldRetry(error.Why);
         if (!mayPass)
             throw error;
-        if (TimeProvider.System.GetElapsedTime(_began) > Timeout)
+
+        // One attempt never uses up the timeout, because the process may have been suspended during it.
+        var elapsed = TimeProvider.System.GetElapsedTime(_lastFailure);
+        _lastFailure = TimeProvider.System.GetTimestamp();
+        if ((_waited += elapsed < Timeout / 2 ? elapsed : Timeout / 2) > Timeout)
             throw new EosException(Errno.InputOutput, error.Message);
 
         // Add jitter, so that two mounts that compete for a file do not retry in lockstep.

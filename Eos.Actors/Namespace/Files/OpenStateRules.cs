@@ -10,10 +10,11 @@ namespace Eos.Namespace;
 /// <summary>
 /// The files that mounts have open. A delegation lets one mount buffer writes:
 /// <code>
-///   none --Delegate, create--> held --another opener--> recalled --silence--> none, and the mount is fenced
-///     ^                          |                          |
-///     +------ commit, Return ----+--------------------------+
+///   none --Delegate, create--> held --another client--> recalled --silence--> overdue --change--> none, and fenced
+///     ^                          |                          |                    |
+///     +------ commit, Return ----+--------------------------+--------------------+
 /// </code>
+/// Other clients wait while a delegation is recalled, and use the stored data once it is overdue.
 /// </summary>
 internal static class OpenStateRules
 {
@@ -25,6 +26,9 @@ internal static class OpenStateRules
     /// </summary>
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
+    /// <summary>The max wait for a silent holder. With the delay of retries, a client waits less than 30 s.</summary>
+    private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(25);
+
     /// <summary>The longest time past a delegation's expiry that a failover can account for.</summary>
     private static readonly TimeSpan MaxFailover = TimeSpan.FromSeconds(90);
 
@@ -33,7 +37,7 @@ internal static class OpenStateRules
 
     private static readonly Refusal FencedError = new(
         Errno.InputOutput,
-        "the mount was unresponsive for too long, and another client has opened the file since"
+        "the mount was unresponsive for too long, and another client has changed or locked the file since"
     );
 
     public static OpenState ForNewFile(OpId op, Instant now) =>
@@ -47,7 +51,7 @@ internal static class OpenStateRules
         if (c.HasChanges && before.Fenced.Contains(c.Mount))
             return c.Refuse(FencedError);
 
-        var after = Change(before, c, WriterRules.IsBeingWritten(s, c.Name), facts.Now);
+        var after = Change(before, c, WriterOf(s, c.Name), facts);
         if (after == before)
             return Decision.Answer(new Held(c.Directory, c.Call.Op, file));
         var set = EventFor(c.StampAt(facts), c.Name, file, after);
@@ -66,16 +70,45 @@ internal static class OpenStateRules
             return null;
         if (before.Fenced.Contains(mount))
             return c.Refuse(FencedError);
-        if (!before.IsDelegatedToOther(mount))
-            return null;
-        var after = Recall(before, mount, WriterRules.IsBeingWritten(s, c.Name), facts.Now);
-        var again = new Unknown(c.Directory, c.Call.Op);
-        return after == before
-            ? Decision.Answer(again)
-            : Decision.Accept(EventFor(c.StampAt(facts), c.Name, entry.File, after), again);
+        return before.Blocks(mount, facts.Now) ? AwaitRecall(c, entry, facts) : null;
     }
 
-    /// <summary>Commits an upload and ends the delegation on the file that it changes or replaces.</summary>
+    /// <summary>
+    /// Decides on a command. If it would remove, replace or empty a file that is delegated to another mount, the
+    /// delegation is recalled first, so that a version or a recycled file includes the buffered writes.
+    /// </summary>
+    public static Decision Guard(DirectoryState s, ICommand c, Facts facts, Func<DirectoryState, Decision> decide)
+    {
+        var decision = decide(s);
+        if (FindDisplaced(s, c, decision) is not { File.Opened: { } before } entry)
+            return decision;
+        if (!before.IsOverdue(facts.Now))
+            return AwaitRecall(c, entry, facts);
+
+        var fenced = EventFor(c.StampAt(facts), entry.Name, entry.File, Revoke(before, facts.Now));
+        decision = Guard(s.Apply(fenced), c, facts, decide);
+        return decision with { Events = decision.Events.Insert(0, fenced) };
+    }
+
+    /// <summary>Keeps the mounts that lose their locks from committing what they wrote under those locks.</summary>
+    public static IEnumerable<IEvent> FenceWriters(
+        DirectoryState s,
+        PosixProtocol.SetLocks c,
+        FileRecord file,
+        IEnumerable<ulong> mounts,
+        Facts facts
+    )
+    {
+        var before = file.Opened ?? OpenState.None;
+        var after = mounts
+            .Where(mount => before.Delegation?.Mount == mount || WriterOf(s, c.Name) == mount)
+            .Aggregate(before, (state, mount) => Fence(state, mount, facts.Now));
+        return after == before || facts.Format < Levels.OpenStateFormat
+            ? []
+            : [EventFor(c.StampAt(facts), c.Name, file, after)];
+    }
+
+    /// <summary>Commits an upload or update. It ends the writer's delegation, and revokes an overdue one.</summary>
     public static Decision Commit(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
         if (
@@ -89,6 +122,8 @@ internal static class OpenStateRules
         if (before.Fenced.Contains(mount))
             return Decision.Answer(new FstProtocol.CommitRefused(c.Op, FencedError.Why, FencedError.Text));
         var after = Return(before, mount, facts.Now) with { Successor = open.Plan.Continues ? open.File : default };
+        if (after.IsOverdue(facts.Now))
+            after = Revoke(after, facts.Now);
         var ended = EventFor(new Stamp(c.Op, 0, facts.Now), open.Name, file, after);
         var decision = OpenRules.CommitFile(s.Apply(ended), c, facts);
         return decision.Events.IsEmpty ? decision : decision with { Events = decision.Events.Insert(0, ended) };
@@ -130,6 +165,51 @@ internal static class OpenStateRules
             ? file
             : null;
 
+    /// <summary>Returns the mount id of the client that is uploading or updating the file, or null.</summary>
+    private static ulong? WriterOf(DirectoryState s, string name) =>
+        WriterRules.FindOpen(s, name) is { Plan.Converts: null } open ? MountIds.Of(open.Id.Op) : null;
+
+    /// <summary>Finds a file that is delegated to another mount and that the decision takes from its users.</summary>
+    private static FileEntry? FindDisplaced(DirectoryState s, ICommand c, Decision decision)
+    {
+        if (
+            decision.Events.IsEmpty
+            || c is (IMove and not PrepareMove { Overwrite: true, Exchanges: null }) or OpenStateProtocol.Hold
+        )
+            return null;
+
+        List<string> names = c is PrepareMove target
+            ? [target.Name]
+            : [.. decision.Events.SelectMany(e => e.TouchedIn(s).Names)];
+        return FilesIn(s)
+            .FirstOrDefault(entry =>
+                entry.File.Opened?.Delegation is { } held
+                && held.Mount != MountIds.Of(c.Call.Op)
+                && (c is PrepareMove || !Remains(entry.File))
+            );
+
+        IEnumerable<FileEntry> FilesIn(DirectoryState state) =>
+            names.Select(name => state.Entries.Find(name)).OfType<FileEntry>();
+
+        bool Remains(FileRecord file) =>
+            FilesIn(decision.Events.Aggregate(s, (state, e) => state.Apply(e)))
+                .Any(now =>
+                    (now.File.Id, now.File.Content.Size) == (file.Id, file.Content.Size)
+                    && (file.IsOffline() || !now.File.IsOffline())
+                    && !EntryRoles.OfName(now.Name).IsObjectHistory()
+                );
+    }
+
+    /// <summary>Recalls a file's delegation, and makes the sender repeat its command.</summary>
+    private static Decision AwaitRecall(ICommand c, FileEntry entry, Facts facts)
+    {
+        var after = Recall(entry.File.Opened!, MountIds.Of(c.Call.Op), facts);
+        var again = new Unknown(c.Directory, c.Call.Op);
+        return after == entry.File.Opened
+            ? Decision.Answer(again)
+            : Decision.Accept(EventFor(c.StampAt(facts), entry.Name, entry.File, after), again);
+    }
+
     private static OpenStateSet EventFor(Stamp stamp, string name, FileRecord file, OpenState after)
     {
         var isIdle =
@@ -143,25 +223,26 @@ internal static class OpenStateRules
         };
     }
 
-    private static OpenState Change(OpenState state, Hold c, bool isCommitting, Instant now)
+    /// <param name="writer">The result of <see cref="WriterOf"/>.</param>
+    private static OpenState Change(OpenState state, Hold c, ulong? writer, Facts facts)
     {
+        var now = facts.Now;
         if (!c.HasChanges && c.Kind != HoldKind.Recall)
             state = state with { Fenced = state.Fenced.Remove(c.Mount) };
         if (c.Kind is not (HoldKind.Return or HoldKind.Close))
-            state = Recall(state, c.Mount, isCommitting, now);
+            state = Recall(state, c.Mount, facts);
         return c.Kind switch
         {
             HoldKind.Open => state with { KeptUntil = Extend(state.KeptUntil, Grace, now) },
-            HoldKind.Renew => AddHolder(
-                state.IsDelegatedTo(c.Mount) ? Delegate(state, c.Mount, now) : state,
-                c.Mount,
-                now
-            ),
-            HoldKind.Delegate when state.IsDelegatedTo(c.Mount) || MayDelegate(state, c.Mount, now) => Delegate(
+            HoldKind.Renew => AddHolder(Renew(state, c.Mount, isCommitting: writer == c.Mount, now), c.Mount, now),
+            HoldKind.Delegate
+                when state.IsDelegatedTo(c.Mount)
+                    || ((writer ?? c.Mount) == c.Mount && MayDelegate(state, c.Mount, now)) => Delegate(
                 state,
                 c.Mount,
                 now
             ),
+            HoldKind.Reserve when state.Delegation is null => Delegate(state, c.Mount, now),
             HoldKind.Return => Return(state, c.Mount, now),
             HoldKind.Close => Return(state, c.Mount, now) with
             {
@@ -170,6 +251,12 @@ internal static class OpenStateRules
             _ => state,
         };
     }
+
+    /// <summary>Extends the mount's delegation. A recalled one lasts only while the mount is committing.</summary>
+    private static OpenState Renew(OpenState state, ulong mount, bool isCommitting, Instant now) =>
+        state.IsDelegatedTo(mount) ? Delegate(state, mount, now)
+        : state.Delegation?.Mount == mount && isCommitting ? state with { Delegation = new(mount, now + RecallTimeout) }
+        : state;
 
     /// <summary>Extends a deadline only after 25% of its lifetime, so most renewals store nothing.</summary>
     private static Instant Extend(Instant until, TimeSpan life, Instant now) =>
@@ -200,29 +287,45 @@ internal static class OpenStateRules
             Delegation = new(mount, Extend(state.Delegation?.Until ?? default, DelegationLifetime, now)),
         };
 
-    /// <summary>Ends a delegation. A recalled file stays shared briefly, to let the waiting client in.</summary>
+    /// <summary>
+    /// Ends a delegation. A recalled file stays shared briefly, to let the waiting client in, and keeps its data in
+    /// case that client removes it.
+    /// </summary>
     private static OpenState Return(OpenState state, ulong mount, Instant now) =>
-        state.Delegation?.Mount != mount
-            ? state
-            : state with
-            {
-                Delegation = null,
-                IsRecalled = false,
-                SharedUntil = state.IsRecalled ? Extend(state.SharedUntil, Grace, now) : state.SharedUntil,
-            };
+        state.Delegation?.Mount != mount ? state
+        : !state.IsRecalled ? state with { Delegation = null }
+        : state with
+        {
+            Delegation = null,
+            IsRecalled = false,
+            SharedUntil = Extend(state.SharedUntil, Grace, now),
+            KeptUntil = Extend(state.KeptUntil, Grace, now),
+        };
 
-    /// <param name="isCommitting">Whether the holder's changes are being stored, which prevents revocation.</param>
-    private static OpenState Recall(OpenState state, ulong opener, bool isCommitting, Instant now)
+    /// <summary>Starts a recall. The holder gets extra time if a failover or an outage may have silenced it.</summary>
+    private static OpenState Recall(OpenState state, ulong opener, Facts facts)
     {
+        var now = facts.Now;
         if (state.Delegation is not { } held || held.Mount == opener)
             return state;
-        if (!state.IsRecalled && now - held.Until < MaxFailover)
-            return state with { IsRecalled = true, Delegation = held with { Until = Extend(held.Until, Grace, now) } };
-        return now < held.Until || isCommitting
-            ? state
-            : Return(state, held.Mount, now) with
-            {
-                Fenced = [.. state.Fenced.Append(held.Mount).TakeLast(MaxFenced)],
-            };
+        if (state.IsRecalled) // A gateway of an older release waits until the delegation has ended.
+            return state.IsOverdue(now) && facts.Format < Levels.SilentMountsFormat ? Revoke(state, now) : state;
+
+        TimeSpan[] waits =
+        [
+            held.Until - now,
+            now - held.Until < MaxFailover ? Grace : default,
+            RecallTimeout - facts.Uptime,
+        ];
+        var wait = waits.Max() < RecallTimeout ? waits.Max() : RecallTimeout;
+        return state with { IsRecalled = true, Delegation = held with { Until = now + wait } };
     }
+
+    private static OpenState Revoke(OpenState state, Instant now) => Fence(state, state.Delegation!.Mount, now);
+
+    private static OpenState Fence(OpenState state, ulong mount, Instant now) =>
+        Return(state, mount, now) with
+        {
+            Fenced = [.. state.Fenced.Remove(mount).Append(mount).TakeLast(MaxFenced)],
+        };
 }

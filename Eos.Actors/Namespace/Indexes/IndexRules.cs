@@ -58,7 +58,8 @@ public static class IndexRules
                 files.Add(old.File.Id);
         }
         var all = touched with { Detached = files.ToImmutable() };
-        return [.. Difference(RowsOf(before, all), RowsOf(after, all)), .. touched.Ghosts];
+        var changes = Difference(RowsOf(before, all), RowsOf(after, all));
+        return [.. changes.Where(row => format >= Levels.SilentMountsFormat || row.Index != Inodes), .. touched.Ghosts];
     }
 
     private static ImmutableArray<ulong> ChangedHandovers(DirectoryState before, DirectoryState after) =>
@@ -121,6 +122,8 @@ public static class IndexRules
                     yield return (Incomplete, Key(file.File.Id), Key(directory));
                 if (file.File.Content.IsIrregular)
                     yield return (Degraded, DegradedKey(file.File), Key(directory));
+                if (file.File.Origin != default)
+                    yield return (Inodes, Key(file.File.Origin), Key(file.File.Id));
                 if (HasHomeRow(file))
                     yield return (Homes, HomeKey(file.Name), Value(new Spot(directory, file.Name)));
                 break;
@@ -176,6 +179,8 @@ public static class IndexRules
         if (move.Entry is not FileEntry { File: var file })
             yield break;
         yield return new Row(Files, Key(file.Id), spot);
+        if (file.Origin != default)
+            yield return new Row(Inodes, Key(file.Origin), Key(file.Id));
         if (HasHomeRow((FileEntry)move.Entry))
             yield return new Row(Homes, HomeKey(move.NewName), spot);
         foreach (var fs in file.Content.Locations)

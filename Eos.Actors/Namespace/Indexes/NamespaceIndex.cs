@@ -19,6 +19,7 @@ namespace Eos.Namespace;
 ///   degraded  spare, file        directory          more or fewer places than the layout has; nearest to loss first
 ///   crowded   file               directory          too many copies on one node; see <see cref="CrowdedIndex"/>
 ///   homes     hidden name, /     directory, name    a file with hard links in other directories
+///   inodes    first id           file               a file that got a new id when a mount rewrote it
 ///   due       directory          nothing            the parent may not know its totals, or its outbox is not empty
 ///   quota     directory          nothing            a quota node
 /// </code>
@@ -34,6 +35,7 @@ public static class NamespaceIndex
     internal const string Degraded = "degraded";
     internal const string Crowded = "crowded";
     internal const string Homes = "homes";
+    internal const string Inodes = "inodes";
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 

@@ -6,7 +6,8 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Handles the <c>fcntl</c> and <c>flock</c> locks of mounts. They are stored in a file attribute, so they survive
-/// renames and node failures. The locks are advisory.
+/// renames and node failures. The locks are advisory. An expired lock is lost only to a lock that conflicts with it,
+/// and not during the grace period after an outage.
 /// </summary>
 internal static class RangeLockRules
 {
@@ -16,8 +17,8 @@ internal static class RangeLockRules
     private const int MaxLocks = 500;
     private const string Kinds = "rwsx";
 
-    /// <summary>The time after which unrenewed locks are removed, even if no other mount needs the file.</summary>
-    private static readonly TimeSpan SweepAge = TimeSpan.FromSeconds(90);
+    /// <summary>The suffix of SQLite's shared memory files, which two machines cannot use at the same time.</summary>
+    private const string SharedMemorySuffix = "-shm";
 
     private const int MaxSwept = 64;
 
@@ -27,7 +28,14 @@ internal static class RangeLockRules
             return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
 
         var all = Read(file);
-        var others = all.FindAll(held => held.Mount != c.Claim.Mount && held.Until > facts.Now.Seconds);
+        var others = all.FindAll(held => held.Mount != c.Claim.Mount);
+        var needsRoom = others.Count + c.Claim.Locks.Length > MaxLocks;
+        var losers = others
+            .Where(held => held.Until <= facts.Now.Seconds && facts.Uptime >= LockClaim.Lifetime)
+            .Where(held => needsRoom || Conflicts(c, held))
+            .Select(held => held.Mount)
+            .ToHashSet();
+        others.RemoveAll(held => losers.Contains(held.Mount));
         if (Validate(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
             return c.Refuse(refusal);
 
@@ -36,8 +44,18 @@ internal static class RangeLockRules
             ',',
             others.Concat(c.Claim.Locks.Select(own => new MountRangeLock(c.Claim.Mount, own, until)))
         );
-        return Decision.Accept(new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text), c.Done());
+        var set = new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text);
+        return new Decision([.. OpenStateRules.FenceWriters(s, c, file, losers, facts), set], c.Done(), []);
     }
+
+    private static bool Conflicts(PosixProtocol.SetLocks c, MountRangeLock held) =>
+        SeenByOthers(c.Name, held.Lock).Any(seen => c.Claim.Locks.Any(seen.ConflictsWith));
+
+    /// <summary>Returns a lock as it affects other mounts. Any lock on a shared memory file excludes them.</summary>
+    private static RangeLock[] SeenByOthers(string name, RangeLock held) =>
+        name.EndsWith(SharedMemorySuffix, StringComparison.Ordinal)
+            ? [new(LockKind.Write, 0, long.MaxValue), new(LockKind.Exclusive, 0, long.MaxValue)]
+            : [held];
 
     /// <param name="holds">Whether the mount's locks are still recorded, even if they have expired.</param>
     private static Refusal? Validate(
@@ -59,18 +77,23 @@ internal static class RangeLockRules
             return new Refusal(Errno.Invalid, "invalid lock range or type");
         if (others.Count + locks.Length > MaxLocks)
             return new Refusal(Errno.NoLocks, $"a file can have at most {MaxLocks} locks");
-        return locks.Any(own => others.Exists(held => held.Lock.ConflictsWith(own)))
+        return others.Exists(held => Conflicts(c, held))
             ? new Refusal(Errno.TryAgain, "the file is locked on another mount")
             : null;
     }
 
     /// <summary>Returns the unexpired locks of all mounts except the given one.</summary>
-    public static IEnumerable<RangeLock> LocksOfOtherMounts(FileRecord file, ulong mount, Instant now) =>
-        Read(file).Where(held => held.Mount != mount && held.Until > now.Seconds).Select(held => held.Lock);
+    public static IEnumerable<RangeLock> LocksOfOtherMounts(FileEntry entry, ulong mount, Instant now) =>
+        Read(entry.File)
+            .Where(held => held.Mount != mount && held.Until > now.Seconds)
+            .SelectMany(held => SeenByOthers(entry.Name, held.Lock));
 
     /// <summary>Removes the locks left by dead mounts. Unexpired locks on a renamed file are kept.</summary>
     public static IEnumerable<DirectoryProtocol.IEvent> Sweep(DirectoryState s, DirectoryProtocol.Stamp stamp) =>
-        from name in s.Locked.Where(one => stamp.At - one.Value > SweepAge).Select(one => one.Key).Take(MaxSwept)
+        from name in s
+            .Locked.Where(one => stamp.At - one.Value > OpenState.MaxSilence)
+            .Select(one => one.Key)
+            .Take(MaxSwept)
         let all = s.Entries.Find(name) is FileEntry { File: var file } ? Read(file) : []
         select new PosixProtocol.LocksSet(
             stamp,

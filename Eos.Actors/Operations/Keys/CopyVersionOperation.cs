@@ -39,22 +39,24 @@ internal sealed class CopyVersionOperation : ReplicaOperation
         OperationFacts facts,
         IOperationContext context
     ) =>
-        await facts.OwnIds.UseAsync(RecycleBin.Keeper.Caller, call =>
-            new CopyVersionOperation(
-                new Head(call.Op, call.AnsweredBelow, Claim.Nobody),
-                directory,
-                home,
-                entry,
-                facts
-            ).RunAsync(context)
-        ) switch
-        {
-            Redirect copy => new Result<FileId?>(copy.File, null),
-            Refused refused => refused with { Op = asker },
-            _ => new Result<FileId?>(
-                new Unknown(asker, $"{directory.Path.Child(entry.Name)}: its S3 version could not be copied yet")
-            ),
-        };
+        FileHolder.Recall(asker, home, entry, facts, context) is { } recalled
+            ? new Result<FileId?>(recalled)
+            : await facts.OwnIds.UseAsync(RecycleBin.Keeper.Caller, call =>
+                new CopyVersionOperation(
+                    new Head(call.Op, call.AnsweredBelow, Claim.Nobody),
+                    directory,
+                    home,
+                    entry,
+                    facts
+                ).RunAsync(context)
+            ) switch
+            {
+                Redirect copy => new Result<FileId?>(copy.File, null),
+                Refused refused => refused with { Op = asker },
+                _ => new Result<FileId?>(
+                    new Unknown(asker, $"{directory.Path.Child(entry.Name)}: its S3 version could not be copied yet")
+                ),
+            };
 
     protected override async Task<IFinal> RunAsync()
     {

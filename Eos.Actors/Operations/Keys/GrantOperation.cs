@@ -35,7 +35,10 @@ internal sealed class GrantOperation(
             owner is null
             || !needsObject
             || query.Version is not { } version
-            || await new FindKeyOperation(new FindKey(_head, query.At, version), owner, Facts).RunAsync(Context)
+            || await new FindKeyOperation(new FindKey(_head, query.At, version), owner, Facts)
+            {
+                IsForGrant = true,
+            }.RunAsync(Context)
                 is not KeyFound found
         )
         {

@@ -168,6 +168,9 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
+    /// <summary>Whether only the object's grants and tags are needed, so that no delegation is recalled.</summary>
+    public bool IsForGrant { get; init; }
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         var (found, end) = await LookUpAsync(request.Version);
@@ -181,19 +184,24 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
             return new KeyFound(Op, "", null) { Bucket = bucket };
 
         var path = $"{Folder.Child(entry.Name)}";
+        var home = found;
         if (entry.File.IsHardLink)
         {
-            if (
-                (await LookAtAsync(Folder.Child(entry.Name), follow: true)).End is Refused
-                {
-                    Why: not Errno.NoEntry
-                } closed
-            )
+            var linked = await LookAtAsync(Folder.Child(entry.Name), follow: true);
+            if (linked.End is Refused { Why: not Errno.NoEntry } closed)
                 return closed;
             if (await FileOfAsync(found.Directory, entry.File) is not { } file)
                 return new Unknown(Op, $"{path}: changed concurrently");
-            entry = entry with { File = file };
+            (entry, home) = (entry with { File = file }, linked.End is null ? linked.Value.Found : found);
         }
+
+        // Clients read and copy as many bytes as the response says.
+        if (
+            !IsForGrant
+            && home.Entry is FileEntry stored
+            && FileHolder.Recall(Op, home.Directory, stored, Facts, Context) is { } recalled
+        )
+            return recalled;
 
         var opened =
             request.Opens && entry.File.Content.Size > 0

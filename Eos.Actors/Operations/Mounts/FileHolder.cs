@@ -21,7 +21,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     /// <summary>The previous ticket, whose quota grant the new ticket inherits, or null.</summary>
     public OpenTicket? PreviousTicket { get; init; }
 
-    /// <summary>Recalls another mount's delegation before a file is opened.</summary>
+    /// <summary>Recalls another mount's delegation. Every operation that reads a file's data starts here.</summary>
     /// <returns>The response to send while the recall is pending, or null if the file can be opened.</returns>
     public static IFinal? Recall(
         OpId op,
@@ -31,7 +31,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         IOperationContext context
     )
     {
-        if (file.File.Opened?.IsDelegatedToOther(MountIds.Of(op)) != true)
+        if (file.File.Opened?.Blocks(MountIds.Of(op), facts.Now) != true)
             return null;
         context.TellDirectory(CommandFor(op, directory, file.Name, file.File, HoldKind.Recall, facts));
         return Waiting(op);
@@ -54,8 +54,8 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
         if (reply is not OpenStateProtocol.Held { File: var held })
             return new Unknown(Op, "the file is being renamed or replaced");
         if (
-            request.Kind is HoldKind.Open or HoldKind.Delegate
-            && held.Opened?.IsDelegatedToOther(command.Mount) == true
+            request.Kind is HoldKind.Open or HoldKind.Delegate or HoldKind.Reserve
+            && held.Opened?.Blocks(command.Mount, Facts.Now) == true
         )
             return Waiting(Op);
         return await DescribeAsync(path, held, rights, asksQuota: request.Kind == HoldKind.Delegate);
@@ -73,7 +73,9 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
 
         // Keep the earlier ticket's grant, which covers data that is already buffered.
         var kept = PreviousTicket?.GrantedFor(file.Id, Facts.Now) ?? 0;
-        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + OpenTicket.Lifetime)
+        var isDelegated = file.Opened?.IsDelegatedTo(MountIds.Of(Op)) == true;
+        var lifetime = isDelegated ? OpenState.MaxSilence : OpenTicket.Lifetime;
+        var ticket = new OpenTicket(file.Inode, holder.Uid, rights, Facts.Now + lifetime)
         {
             Grant =
                 granted >= kept
@@ -88,7 +90,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
             text.Length > 0 ? rights : Rights.None
         )
         {
-            IsDelegated = file.Opened?.IsDelegatedTo(MountIds.Of(Op)) == true,
+            IsDelegated = isDelegated,
             MaxSize = size + left,
             Granted = granted,
             KeepsVersions = keepsVersions,

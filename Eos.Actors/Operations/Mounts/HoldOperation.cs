@@ -18,7 +18,7 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
         request.Kind switch
         {
             HoldKind.Return or HoldKind.Close => true,
-            HoldKind.Delegate => request.Needs.HasFlag(Rights.Write),
+            HoldKind.Delegate or HoldKind.Reserve => request.Needs.HasFlag(Rights.Write),
             HoldKind.Open or HoldKind.Renew => (request.Needs & (Rights.Read | Rights.Write)) != 0,
             _ => false,
         };

@@ -13,11 +13,11 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 {
     protected sealed override async Task<IFinal> RunAsync()
     {
-        var (path, refused) = await ParseAsync(request.Path);
+        var (path, refused) = await ParseCurrentAsync(request.Path);
+        if (refused is Refused { Why: Errno.NoEntry } && await FindRewrittenAsync() is { } rewritten)
+            (path, refused) = await ParseCurrentAsync($"fid:{rewritten.Value}");
         if (refused is not null)
             return refused;
-        if (EntryNumber.IsOne(request.Path) && IsRemovedForHolders(path))
-            return Refuse(Errno.NoEntry, $"{request.Path}: the entry was removed or replaced");
 
         var (found, end) = await FindAsync(path);
         if (found is FoundFile { Record.IsHardLink: true } link)
@@ -60,6 +60,23 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         Refusal? Check(Rights right, Intent intent) =>
             needs.HasFlag(right) ? AccessRules.Check(Caller, directory, intent, file) : null;
     }
+
+    private async Task<Result<EosPath>> ParseCurrentAsync(string text)
+    {
+        var parsed = await ParseAsync(text);
+        return parsed.End is null && EntryNumber.IsOne(text) && IsRemovedForHolders(parsed.Value)
+            ? Refuse(Errno.NoEntry, $"{text}: the entry was removed or replaced")
+            : parsed;
+    }
+
+    /// <summary>Returns the id of the file whose inode is the requested id, or null if there is none.</summary>
+    private async Task<FileId?> FindRewrittenAsync() =>
+        EntryNumber.IsOne(request.Path)
+        && EntryNumber.Parse(request.Path).Number.File is { } inode
+        && await Context.ReadRowsAsync(NamespaceIndex.Inodes, NamespaceIndex.Key(inode), default, 1)
+            is { Rows: [var row] }
+            ? new FileId(System.Buffers.Binary.BinaryPrimitives.ReadUInt64BigEndian(row.Value.Span))
+            : null;
 }
 
 /// <summary>Implements <c>lstat</c> and <c>access</c>.</summary>
@@ -240,7 +257,7 @@ internal sealed class ReadLocksOperation(ReadLocks request, VirtualIdentity who,
             new Locks(
                 Op,
                 found is FoundFile file
-                    ? [.. RangeLockRules.LocksOfOtherMounts(file.Record, request.Mount, Facts.Now)]
+                    ? [.. RangeLockRules.LocksOfOtherMounts(file.Entry, request.Mount, Facts.Now)]
                     : []
             )
         );

@@ -11,7 +11,7 @@ namespace Eos.Operations;
 /// <summary>A gateway-signed record of the permissions that a user had for a file when a mount opened it.</summary>
 internal sealed record OpenTicket(ulong Inode, uint Uid, Rights Rights, Instant Expires)
 {
-    /// <summary>The ticket's lifetime, which only limits the time between a mount's renewals.</summary>
+    /// <summary>The lifetime without a delegation, which only limits the time between a mount's renewals.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
     /// <summary>The lifetime of a quota grant. Buffered writes are committed well within this time.</summary>

@@ -24,6 +24,8 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         var ((path, found), end) = await FindFileAsync(request.Path);
         if (end is not null)
             return end;
+        if (FileHolder.Recall(Op, found.Parent, found.Entry, Facts, Context) is { } recalled)
+            return recalled;
         var file = found.Record;
         var content = file.Content;
         var serving = Serving(file);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Eos.Cli.Copying;
+using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -23,7 +24,7 @@ internal static class FileCopyCommand
             {
                 var from = session.Path(parsed.GetValue(source)!);
                 var to = session.Path(parsed.GetValue(target)!);
-                var entry = await session.Client.StatAsync(from, cancel);
+                var entry = await session.Client.StatForCopyAsync(from, null, cancel);
                 if (entry.Kind == EntryKind.Directory)
                     throw new EosException(Errno.IsADirectory, $"{from} is a directory");
                 var copy = new FileCopy(

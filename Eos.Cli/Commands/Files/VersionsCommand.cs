@@ -31,6 +31,7 @@ internal static class VersionsCommand
             {
                 if (parsed.GetValue(keep) is <= 0)
                     throw new EosException(Errno.Invalid, "the number of versions to keep must be at least 1");
+                await session.Client.StatForCopyAsync(session.Path(parsed.GetValue(path)!), null, cancel);
                 if (
                     await session.Client.InfoAsync(session.Path(parsed.GetValue(path)!), cancel)
                     is not FileInformation file

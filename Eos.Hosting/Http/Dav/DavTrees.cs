@@ -227,6 +227,7 @@ internal static class DavTrees
         List<(string Path, EosException Error)> failures
     )
     {
+        source = await call.Client.StatForCopyAsync(from, source, call.Cancel);
         var isTop = from == call.Name;
         if (
             target is not null
