@@ -12,7 +12,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     private const uint Inherits = 0x400,
         NoInheritance = 0x800;
 
-    private const ulong BlockSize = 4096;
+    private const ulong BlockSize = 4096,
+        HasHandleFlag = 1;
 
     [Flags]
     private enum Fields : uint
@@ -30,6 +31,16 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     {
         var node = mount.Nodes[request.Node];
         var client = request.Caller;
+        var handle = (request.U64() & HasHandleFlag) != 0 && !node.IsDirectory ? files.Find(request.U64()) : null;
+        await KernelNames.AwaitInvalidationAsync(node);
+
+        // The kernel takes the position of an append from this response.
+        if (handle is { IsCachedAppend: true } && await handle.File.Hold.TryRefreshSizeAsync(handle.Client))
+        {
+            request.Respond(new FuseResponse().Attributes(node.Attributes, TimeSpan.Zero));
+            return;
+        }
+
         var young = node.IsDirectory ? null : mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client);
         // A program that follows a growing file must see its new size within the cache lifetime.
         var margin = node.Open is { Readers.Count: > 0 } ? mount.Options.Cache / 2 : TimeSpan.Zero;
@@ -57,6 +68,9 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         var node = mount.Nodes[request.Node];
         var client = request.Caller;
         var wanted = AttributeChange.Read(request);
+        var isFresh = wanted.Size is null && await mount.Walker.ConfirmIfByNameAsync(node, request);
+        if (node.IsDirectory && !isFresh && (wanted.Mode ?? wanted.Uid ?? wanted.Gid) is not null && !node.IsRemoved)
+            await mount.Locator.LocateAsync(node, client);
         await (
             node.IsDirectory
                 ? ChangeAsync(node, request, wanted)
@@ -183,13 +197,11 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     /// <summary>Checks a <c>truncate</c> by path, which must not follow a rename by another client.</summary>
     private async Task CheckTruncateByNameAsync(OpenFile file, FuseRequest request)
     {
-        if (mount.StaleNames.NeedsLookup(file.Node, request.Pid))
-            throw NodeTable.StaleError();
-
+        mount.Names.ThrowIfStale(file.Node, request);
         if (file.Node.IsRemoved)
             files.RequireEquivalentOpen(file, request.Caller, reads: false, writes: true);
-        else if (!await mount.Locator.IsAtItsNameAsync(file.Node, request.Caller, Rights.Write))
-            throw NodeTable.StaleError();
+        else
+            await mount.Walker.ConfirmNameAsync(file.Node, request, Rights.Write);
     }
 
     /// <summary>Defers a wider mode and the atime, as <c>tar</c> sets them, to a new file's commit.</summary>
@@ -225,8 +237,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         var client = request.Caller;
 
         // The current attributes determine what has changed and which mode bits to preserve.
-        var isKnown = !node.IsDirectory && (node.Open?.Changes is not null || IsYoung());
-        if (!isKnown && (node.IsDirectory ? wanted.Mode : null, wanted.Uid, wanted.Gid) is not (null, null, null))
+        var isKnown = node.IsDirectory || node.Open?.Changes is not null || IsYoung();
+        if (!isKnown && (wanted.Uid ?? wanted.Gid) is not null)
             await mount.Locator.LocateAsync(node, client);
 
         var now = node.Stored.Attributes;

@@ -26,11 +26,12 @@ internal sealed class DirectoryRequests(MountContext mount)
         var client = request.Caller;
         var directory = mount.Nodes[request.Node];
         var first = await mount.Walker.RunInAsync([directory], request, () => ReadFirstAsync(directory, client));
-        while (!_listings.TryAdd(++_lastId, new OpenListing(client) { FirstPage = first }))
+        while (!_listings.TryAdd(++_lastId, new OpenListing(client) { FirstPage = first, Directory = directory }))
         {
             // Skip ids that the previous worker has assigned.
         }
 
+        directory.OpenedBy = request.Pid;
         JournalProgress(_lastId, client, 0, []);
         if (!request.Respond(new FuseResponse().U64(_lastId).U64(0)))
             Close(_lastId);
@@ -101,7 +102,8 @@ internal sealed class DirectoryRequests(MountContext mount)
 
     private void Close(ulong id)
     {
-        _listings.Remove(id);
+        if (_listings.Remove(id, out var closed) && _listings.Values.All(other => other.Directory != closed.Directory))
+            closed.Directory?.OpenedBy = null;
         mount.Journal.Remove(Table.Listings, id);
     }
 
@@ -216,6 +218,9 @@ internal sealed class DirectoryRequests(MountContext mount)
     private sealed class OpenListing(EosClient client)
     {
         public EosClient Client => client;
+
+        /// <summary>The directory, or null if the previous worker opened the listing.</summary>
+        public Node? Directory { get; init; }
 
         /// <summary>The progress of the previous worker, or null if this worker opened the listing.</summary>
         public Progress? Inherited { get; init; }

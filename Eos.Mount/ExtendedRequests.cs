@@ -129,12 +129,14 @@ internal sealed class ExtendedRequests(MountContext mount)
             request.Respond(value);
     }
 
-    private Task<string> PathToChangeAsync(FuseRequest request, string key)
+    private async Task<string> PathToChangeAsync(FuseRequest request, string key)
     {
         var node = mount.Nodes[request.Node];
-        return IsStored(key) && Node.TypeOf(node.Stored) != Node.LinkType
-            ? mount.Locator.LocateAsync(node, request.Caller)
-            : throw new EosException(Errno.NotSupported, $"attribute '{key}' is not supported on this file");
+        if (!IsStored(key) || Node.TypeOf(node.Stored) == Node.LinkType)
+            throw new EosException(Errno.NotSupported, $"attribute '{key}' is not supported on this file");
+        return await mount.Walker.ConfirmIfByNameAsync(node, request)
+            ? Address.Of(node).Path
+            : await mount.Locator.LocateAsync(node, request.Caller);
     }
 
     /// <summary>Returns an ACL or null. Entries without attributes need no request, which helps <c>ls -l</c>.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Eos.Api;
-using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
@@ -30,13 +29,22 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     /// <summary>ENXIO.</summary>
     private const Errno BeyondData = (Errno)6;
 
+    public static Rights RightsOf(OpenFlags flags) =>
+        (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
+        | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) == 0 ? default : Rights.Write);
+
+    /// <summary>
+    /// Checks whether appends pass through the page cache, which <c>mmap</c> needs. The kernel then asks for the file's
+    /// size before each append, and may split the data at a page boundary.
+    /// </summary>
+    public static bool IsCachedAppend(OpenFlags flags) => flags.HasFlag(OpenFlags.ReadWrite | OpenFlags.Append);
+
     public async Task OpenAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
-        if (mount.StaleNames.NeedsLookup(node, request.Pid))
-            throw NodeTable.StaleError();
-
         var flags = (OpenFlags)request.U32();
+        request.Opens = RightsOf(flags);
+        mount.Names.ThrowIfStale(node, request);
         if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
             await ProcessLogin.RequireNoSecretAsync(request.Pid);
         await OpenAsync(request, node, flags, new FuseResponse(), made: null);
@@ -61,7 +69,7 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
             var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
             var keepsCache = isLeased
                 ? await RefreshAsync(handle)
-                : made is null && await RevalidateAsync(handle, flags);
+                : made is null && await RevalidateAsync(handle, request);
             if (made is HoldProtocol.FileHeld held)
                 handle.File.Hold.Accept(handle.Client, held);
             else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
@@ -72,6 +80,9 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
             if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.JournalHandle(handle);
+            node.OpenedBy = request.Pid;
+            if (handle.IsCachedAppend)
+                mount.Channel.InvalidateAttributes(node.Id);
             // The final offset of an append is unknown to the kernel, so bypass the page cache.
             var isDirect = flags.HasFlag(OpenFlags.WriteOnly | OpenFlags.Append);
             isOpen = request.Respond(
@@ -105,13 +116,22 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var size = (int)request.U32();
         var isMapped = (request.U32() & WriteCacheFlag) != 0;
         var isAppend = ((OpenFlags)request.Skip(8).U32()).HasFlag(OpenFlags.Append) && !isMapped;
+        var page = Environment.SystemPageSize;
+        var mayContinue =
+            isAppend && handle.Rights.HasFlag(Rights.Read) && offset % page != 0 && (offset + size) % page == 0;
         var file = handle.File;
         using (await file.Mutex.AcquireAsync())
         {
             if (mount.PendingRequests.WasSent(request))
                 await file.CommitAsync();
             else
-                await WriteAsync(request, handle, isAppend ? null : offset, request.Skip(4).ReadBytes(size));
+                await WriteAsync(
+                    request,
+                    handle,
+                    isAppend ? null : offset,
+                    request.Skip(4).ReadBytes(size),
+                    mayContinue
+                );
             request.Respond(new FuseResponse().U32((uint)size).U32(0));
             if (!isAppend || file.End == offset + size)
                 return;
@@ -220,7 +240,14 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
 
     /// <summary>Buffers a write, or commits it if the file is shared.</summary>
     /// <param name="offset">The file offset, or null for an append.</param>
-    private async Task WriteAsync(FuseRequest request, Handle handle, long? offset, ReadOnlyMemory<byte> bytes)
+    /// <param name="mayContinue">Whether this may be the first part of an append that the kernel has split.</param>
+    private async Task WriteAsync(
+        FuseRequest request,
+        Handle handle,
+        long? offset,
+        ReadOnlyMemory<byte> bytes,
+        bool mayContinue
+    )
     {
         var file = handle.File;
         await files.EnforceSpoolLimitsAsync(file, bytes.Length);
@@ -234,15 +261,18 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
             await files.EmptySpoolAsync(file);
             hadChanges = await SpoolAsync();
         }
-        if (file.Hold.WritesThrough)
+        file.AwaitsRestOfAppend = mayContinue;
+        if (file.Hold.WritesThrough && !mayContinue)
             await file.CommitLastAsync(hadChanges);
 
         async Task<bool> SpoolAsync()
         {
             await file.PrepareWriteAsync(handle.Client, offset, bytes.Length);
+            if (mayContinue)
+                await file.Hold.ReserveAsync(handle.Client);
             var isFurther = file.Changes is not null;
             file.Write(handle.Client, offset ?? 0, bytes.Span, isAppend: offset is null);
-            if (file.Hold.WritesThrough)
+            if (file.Hold.WritesThrough && !mayContinue)
                 mount.PendingRequests.MarkApplied(request);
             return isFurther;
         }
@@ -250,37 +280,34 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
 
     /// <summary>Revalidates a file with the server to provide close-to-open consistency.</summary>
     /// <returns>Whether the kernel's cached data is still valid.</returns>
-    private async Task<bool> RevalidateAsync(Handle handle, OpenFlags flags)
+    private async Task<bool> RevalidateAsync(Handle handle, FuseRequest request)
     {
-        var file = handle.File;
-        var node = file.Node;
-        var reads = !flags.HasFlag(OpenFlags.WriteOnly);
-        if (node.IsRemoved)
+        var (file, node) = (handle.File, handle.File.Node);
+        if (node is { IsRemoved: true, IsRemovedElsewhere: false } && file is { Users: > 1, HasAllBytes: true })
         {
-            files.RequireEquivalentOpen(file, handle.Client, reads, handle.Writes, handle);
-            return file is { Users: > 1, HasAllBytes: true, Hold.IsRemovedElsewhere: false }
-                ? true
-                : throw NodeTable.StaleError();
+            files.RequireEquivalentOpen(file, handle.Client, handle.Rights.HasFlag(Rights.Read), handle.Writes, handle);
+            return true;
         }
 
         // A small file is not held open on the server at first, so fetch its data before it can be removed.
         if (!handle.Writes && node is { IsUnread: true, Stored.Size: <= Fst.Capability.SmallBytes })
             node.Cached = null;
-
-        var needs = (reads ? Rights.Read : Rights.None) | (handle.Writes ? Rights.Write : Rights.None);
-
-        // Retry here, because the kernel repeats the lookup only once after ESTALE.
-        var isCached = await Conflicts.RetryAsync<bool?>(async () =>
-            node.Names.Count > 0
-            && (
-                await TryStartDownloadAsync(handle)
-                || await mount.Locator.IsAtItsNameAsync(node, handle.Client, needs)
-                || await mount.Locator.TryRebindAsync(node, handle.Client, needs)
-            )
-                ? await RefreshAsync(handle)
-                : null
-        );
-        return isCached ?? throw NodeTable.StaleError();
+        try
+        {
+            if (await TryStartDownloadAsync(handle))
+                mount.Names.ThrowIfStale(node, request);
+            else
+                await mount.Walker.ConfirmNameAsync(node, request, handle.Rights);
+            return await RefreshAsync(handle);
+        }
+        catch (EosException gone)
+            when (gone.Why == Errno.Stale && mount.Names.RetryOf(request)?.Held is var (held, ticket) && held == node)
+        {
+            // The file was replaced after the lookup, which has checked the permissions.
+            file.Hold.Resume(handle.Client, ticket);
+            await file.Hold.LocateAsync(handle.Client, handle.Rights);
+            return await RefreshAsync(handle);
+        }
     }
 
     /// <summary>Validates the name and starts the download in one request, if the kernel needs the data.</summary>

@@ -16,6 +16,7 @@ internal sealed class FileSystem
     {
         _mount = parts;
         parts.Channel.BeforeResponse = Save;
+        parts.Nodes.OnNameChanged = parts.Names.OnNameChanged;
         _evictor = new NodeEvictor(parts);
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
@@ -114,7 +115,7 @@ internal sealed class FileSystem
             Track(task);
         Track(_mount.Callers.CloseUnusedAsync());
         _evictor.Evict();
-        _mount.StaleNames.RemoveExpired();
+        _mount.Names.RemoveExpired();
         _mount.Save();
     }
 
@@ -127,6 +128,9 @@ internal sealed class FileSystem
         await AwaitWorkAsync();
         await _files.CloseAllAsync();
     }
+
+    /// <inheritdoc cref="OpenFiles.KeepChanges"/>
+    public void KeepChanges() => _files.KeepChanges();
 
     private static bool NeedsCaller(Opcode opcode) =>
         opcode
@@ -150,7 +154,7 @@ internal sealed class FileSystem
     {
         NodeRow.JournalChanges(_mount.Nodes, _mount.Journal);
         _mount.PendingRequests.Save(request, code, body);
-        _mount.StaleNames.OnResponse(request, (Errno)(-code));
+        _mount.Names.OnResponse(request, (Errno)(-code));
     }
 
     private void Track(Task task)
@@ -192,6 +196,7 @@ internal sealed class FileSystem
         {
             _mount.PendingRequests.End(request);
             request.Dispose();
+            _mount.Names.StartInvalidations();
         }
     }
 

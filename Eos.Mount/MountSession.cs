@@ -120,9 +120,13 @@ internal sealed class MountSession(
         if (end != receiving)
             await Fusermount.TryUnmountAsync(options.Folder, log);
         var isStored = await CompletesWithinAsync(_scheduler.Tasks.StartNew(system.StopAsync).Unwrap(), WaitTimeout);
+        await _scheduler.Tasks.StartNew(system.KeepChanges);
         supervisor.Send(MessageKind.Ended);
         if (!isStored)
-            throw new EosException(Errno.TimedOut, "the instance does not respond; changes to open files may be lost");
+            throw new EosException(
+                Errno.TimedOut,
+                $"the instance does not respond; unsaved writes are kept in {options.Spool}"
+            );
 
         async Task LeaveAsync()
         {

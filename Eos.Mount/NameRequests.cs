@@ -1,5 +1,7 @@
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
+using static Eos.Api.HoldProtocol;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -8,12 +10,27 @@ namespace Eos.Mount;
 /// <summary>Handles the lookup and creation of names. Each change is committed before the response is sent.</summary>
 internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequests opens)
 {
+    private readonly HandleRequests _handles = new(mount);
+
     private NodeTable Nodes => mount.Nodes;
 
     public async Task LookupAsync(FuseRequest request)
     {
-        var parent = Nodes[request.Node];
         var name = request.ReadName();
+        if (name is "." or "..")
+        {
+            var found = await (name == "." ? _handles.FindAsync(request) : _handles.FindParentAsync(request));
+            AnswerEntry(request, found, mount.Options.Cache);
+            return;
+        }
+
+        if (mount.Names.RetryOf(request) is { Opens: not Rights.None } retry)
+        {
+            AnswerEntry(request, await FindAndHoldAsync(request, name, retry), mount.Options.Cache);
+            return;
+        }
+
+        var parent = Nodes[request.Node];
         if (TryRespondFromCache(request, parent, name))
             return;
 
@@ -59,6 +76,8 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     {
         var file = Nodes[request.U64()];
         var name = request.ReadName();
+        if (!file.IsUnnamed)
+            await mount.Walker.ConfirmNameAsync(file, request);
         if (file.Stored is { Kind: EntryKind.Link, Target: var target }) // Symbolic links are immutable, so copy it.
         {
             await MakeLinkAsync(request, name, target);
@@ -76,7 +95,6 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         await files.UseAsync(file, client, async open =>
         {
             await open.CommitAsync();
-            await mount.Locator.LocateAsync(file, client);
             await mount.Leases.TrackChangeAsync(file, ChangeAsync(request, name, (head, path) =>
                 {
                     var source = Address.Of(file);
@@ -93,9 +111,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var umask = request.U32();
         var name = request.Skip(4).ReadName();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        var rights =
-            (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
-            | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) == 0 ? default : Rights.Write);
+        var rights = request.Opens = FileRequests.RightsOf(flags & ~OpenFlags.Truncate);
         (Node Node, IFinal Answer)? made = null;
         try
         {
@@ -125,7 +141,14 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                 request,
                 node,
                 flags,
-                new FuseResponse().Entry(node.Id, attributes, mount.Options.Cache),
+                new FuseResponse().Entry(
+                    node.Id,
+                    attributes with
+                    {
+                        IsVolatile = FileRequests.IsCachedAppend(flags),
+                    },
+                    mount.Options.Cache
+                ),
                 made?.Answer
             );
         }
@@ -174,7 +197,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         ) ?? throw NodeTable.StaleError();
         try
         {
-            if (made.Answer is HoldProtocol.FileHeld held)
+            if (made.Answer is FileHeld held)
                 file.Hold.Accept(client, held);
             await file.Locks.PublishAsync();
             if (node.Unnamed is { Attributes: { Count: > 0 } attributes })
@@ -272,7 +295,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     {
         var parent = Nodes[request.Node];
         var answer = await mount.ChangeNameAsync(request, name, change);
-        if (((answer as Status)?.Entry ?? (answer as HoldProtocol.FileHeld)?.Entry) is not { } made)
+        if (((answer as Status)?.Entry ?? (answer as FileHeld)?.Entry) is not { } made)
             return null;
 
         if (unnamed is not null)
@@ -293,6 +316,42 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
 
     private async Task<Node> GetNodeAsync(FuseRequest request, string name) =>
         await FindAsync(request, name) ?? throw new EosException(Errno.NoEntry, $"{name}: no such file or directory");
+
+    /// <summary>
+    /// Looks up a name for the second and last attempt of an <c>open</c>. A file is held open on the server, so that
+    /// the open succeeds even if the file is replaced once more.
+    /// </summary>
+    private Task<Node> FindAndHoldAsync(FuseRequest request, string name, PathRetry retry) =>
+        Conflicts.RetryAsync(
+            async () =>
+            {
+                var node = await GetNodeAsync(request, name);
+                if (Node.TypeOf(node.Stored) != Node.FileType || !mount.Leases.HasOpenState)
+                    return node;
+                try
+                {
+                    var (at, inode) = (Address.Of(node), Node.FileInodeOf(node.Stored));
+                    var hasChanges = node.Open?.Changes is not null;
+                    var held = await request.Caller.AskAsync<FileHeld>(
+                        head => new HoldFile(at.ApplyTo(head), at.Path, inode, HoldKind.Open, retry.Opens, hasChanges),
+                        default
+                    );
+                    retry.Held = (node, new(mount.Callers.LoginOf(request.Caller), held.Ticket, held.Rights));
+                }
+                catch (EosException replaced) when (replaced.Why is Errno.Stale or Errno.NoEntry)
+                {
+                    Nodes.Forget(node.Id, 1);
+                    throw new EosException(Errno.Busy, $"{name}: the file keeps being replaced");
+                }
+                catch (EosException)
+                {
+                    // The open reports the error.
+                }
+
+                return node;
+            },
+            error => error.Why == Errno.Busy
+        );
 
     /// <summary>Looks up a name on the server. Returns null if it does not exist.</summary>
     private async Task<Node?> FindAsync(FuseRequest request, string name)

@@ -89,6 +89,9 @@ internal sealed class RemovalRequests(MountContext mount, OpenFiles files)
         var client = request.Caller;
         return files.UseAsync(node, client, async file =>
         {
+            // The server recalls a delegation before it removes a file, and this mount could not commit meanwhile.
+            await file.CommitBeforeReplacingAsync();
+            await file.Hold.ReturnDelegationAsync();
             if (
                 file.Users > 1
                 && await mount.Locator.HasNameAsync(node, parent, name, client)

@@ -189,6 +189,12 @@ internal sealed class Changes(ulong node, MountContext mount, Spool spool, EosCl
             spool.Read(start, bytes[(int)(start - offset)..(int)(end - offset)]);
     }
 
+    /// <inheritdoc cref="Spool.Keep"/>
+    public string? Keep() => spool.Keep(Written.All);
+
+    /// <inheritdoc cref="Spool.RemoveKept"/>
+    public string? RemoveKept() => spool.RemoveKept();
+
     public void Dispose()
     {
         mount.Journal.Remove(Table.Changes, node);

@@ -4,16 +4,12 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>Records that another client renamed a directory whose old name the kernel may still cache.</summary>
-/// <param name="RetriedThreads">The threads that have already received ESTALE to resolve their paths again.</param>
-internal sealed record RemoteRename(Instant Until, HashSet<uint> RetriedThreads);
-
 /// <summary>
 /// Sends requests about names in directories that another machine may have renamed or replaced. A program's working
 /// directory must follow the rename, whereas a path must resolve to its current target. A FUSE request does not
 /// distinguish the two, but after ESTALE the kernel resolves the path once more.
 /// </summary>
-internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, TimeSpan cache)
+internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, KernelNames names)
 {
     /// <summary>Runs a change or an open in the given directories. Fails with ESTALE if one was removed.</summary>
     public Task<T> RunInAsync<T>(Node[] directories, FuseRequest request, Func<Task<T>> ask) =>
@@ -64,37 +60,62 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, TimeS
         }
     }
 
-    /// <summary>Returns the given directories and their known ancestors, top down, without the mount's root.</summary>
-    private static List<Node> WithAncestors(Node[] directories)
+    /// <summary>
+    /// Refreshes the node of a request by path. Fails with ESTALE if the path may lead elsewhere by now. The kernel's
+    /// retry, and requests that use no cached name, follow the node instead.
+    /// </summary>
+    public async Task ConfirmNameAsync(Node node, FuseRequest request, Rights needs = Rights.None)
     {
-        var ways = new List<Node>();
-        foreach (var directory in directories)
-        {
-            var start = ways.Count;
-            for (var at = directory; at is { Id: not NodeTable.RootId } && !ways.Contains(at); )
-            {
-                ways.Insert(start, at);
-                at = at.Names is [.., var named] ? named.Parent : null;
-            }
-        }
-
-        return ways;
+        var caller = request.Caller;
+        var isAtName =
+            await finder.IsAtItsNameAsync(node, caller, needs)
+            || (await HasParentMovedAsync(node, request) && await finder.IsAtItsNameAsync(node, caller, needs));
+        if (!isAtName)
+            nodes.ForgetNames(node);
+        names.ThrowIfStale(node, request);
+        if (!isAtName)
+            await finder.LocateAsync(node, caller, needs);
+        if (node is { IsDirectory: false, FullPath: { } path, Open: not { Users: > 1 } } && !nodes.IsInside(path))
+            throw NodeTable.StaleError();
     }
 
-    private static bool MustResolveAgain(Node[] directories, uint thread)
+    /// <summary>Like <see cref="ConfirmNameAsync"/>, for a request that may also come from a descriptor.</summary>
+    /// <returns>Whether the node was refreshed.</returns>
+    public async Task<bool> ConfirmIfByNameAsync(Node node, FuseRequest request)
     {
-        var now = BootClock.Instance.Now;
-        return WithAncestors(directories)
-                .FindAll(at => at.RemoteRename?.Until > now && at.RemoteRename.RetriedThreads.Add(thread))
-                .Count > 0;
+        if (!names.NeedsConfirmation(node, request))
+            return false;
+
+        names.ThrowIfStale(node, request);
+        if (!node.IsRemoved)
+            await ConfirmNameAsync(node, request);
+        return true;
+    }
+
+    private async Task<bool> HasParentMovedAsync(Node node, FuseRequest request)
+    {
+        try
+        {
+            if (
+                node.Names is not [.., { Parent.Id: not NodeTable.RootId } name]
+                || await finder.IsAtItsNameAsync(name.Parent, request.Caller)
+            )
+                return false;
+            await LocateAsync([name.Parent], request);
+            return true;
+        }
+        catch (EosException gone) when (gone.Why is Errno.Stale or Errno.AccessDenied)
+        {
+            return false;
+        }
     }
 
     private async Task<T> FollowAsync<T>(Node[] directories, FuseRequest request, Func<Task<T>> ask, bool walksAgain)
     {
         for (var moves = 0; ; moves++)
         {
-            if (walksAgain && MustResolveAgain(directories, request.Pid))
-                throw NodeTable.StaleError();
+            foreach (var directory in walksAgain ? directories : [])
+                names.ThrowIfStale(directory, request);
 
             var before = Array.ConvertAll(directories, NodeTable.PathOf);
             try
@@ -113,9 +134,8 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, TimeS
     /// <summary>Locates directories top down, so that those below a renamed directory keep their names.</summary>
     private async Task LocateAsync(Node[] directories, FuseRequest request)
     {
-        foreach (var directory in WithAncestors(directories))
+        foreach (var directory in NodeTable.WithAncestors(directories))
         {
-            var wasNamed = directory.Names.Count > 0;
             try
             {
                 await finder.LocateAsync(directory, request.Caller);
@@ -124,9 +144,6 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, TimeS
             {
                 // The ancestor was removed, but its former subdirectories may still exist.
             }
-
-            if (wasNamed && directory.Names.Count == 0)
-                directory.RemoteRename = new RemoteRename(BootClock.Instance.Now + cache, []);
         }
     }
 }

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using Eos.Wire;
 using static Eos.Api.HoldProtocol;
 using static Eos.Api.MountProtocol;
 
@@ -19,24 +17,12 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
 
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>The max time until a quota node accounts for a commit.</summary>
-    private static readonly TimeSpan QuotaLag = TimeSpan.FromSeconds(2);
-
     private readonly Dictionary<EosClient, Ticket> _tickets = [];
+    private readonly FileQuota _quota = new(file);
     private Instant _renewAt = BootClock.Instance.Now + FirstRenewal;
     private bool _isRenewing;
     private bool _isChecking;
     private bool _isJournaled;
-    private Instant? _committedAt;
-
-    /// <inheritdoc cref="FileHeld.MaxSize"/>
-    private ulong? _maxSize;
-
-    /// <inheritdoc cref="FileHeld.Granted"/>
-    private ulong? _granted;
-
-    /// <inheritdoc cref="FileHeld.KeepsVersions"/>
-    private bool _keepsVersions;
 
     /// <summary>Whether this mount created the file and has not yet sent any data for it.</summary>
     private bool _awaitsFirstUpload;
@@ -47,7 +33,10 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>The client that holds the delegation, or null if there is no delegation.</summary>
     private EosClient? _delegationHolder;
 
-    /// <summary>The last request that confirmed the delegation, and the directory whose lease covers it.</summary>
+    /// <summary>Whether the file is shared, and the delegation only keeps the parts of one append together.</summary>
+    private bool _isReserved;
+
+    /// <summary>The last check of the delegation or size, and the directory whose lease covers it.</summary>
     private (RequestStamp Asked, Node? Directory)? _lastCheck;
 
     /// <summary>The creator of a new file, if it may defer <see cref="FileSettings"/> to the first commit.</summary>
@@ -56,20 +45,17 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Whether an upload may have stored data under the id of the empty file.</summary>
     public bool MayHaveData { get; private set; }
 
-    /// <summary>Whether another client has removed the file, whose name the kernel may still cache.</summary>
-    public bool IsRemovedElsewhere { get; private set; }
-
     /// <summary>Whether the file was opened without a request, so only the directory lease protects it.</summary>
     public bool IsUnreported { get; private set; }
 
     public bool WritesThrough =>
-        IsSupported && (_delegationHolder is null || (ulong)file.Length + VersionedBytes > _granted) && !Node.IsRemoved;
+        IsSupported
+        && (_delegationHolder is null || _isReserved || _quota.Exceeds(file.Length, _quota.Granted))
+        && !Node.IsRemoved;
 
     private bool IsSupported => mount.Leases.HasOpenState;
 
     private Node Node => file.Node;
-
-    private ulong VersionedBytes => _keepsVersions && file.Changes?.RetainedLength == 0 ? Node.Stored.Size : 0;
 
     /// <summary>Restores the tickets of open files from the previous worker.</summary>
     public static void Inherit(MountContext parts, Dictionary<ulong, OpenFile> open)
@@ -88,14 +74,14 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     }
 
     /// <summary>Assumes that the previous worker held a delegation. The next tick confirms or returns it.</summary>
-    public void Reclaim(EosClient writer) => (_delegationHolder, _granted) = (writer, 0);
+    public void Reclaim(EosClient writer) => (_delegationHolder, _quota.Granted) = (writer, 0);
 
     /// <summary>Stores the ticket and delegation from a request that both created and opened the file.</summary>
     public void Accept(EosClient client, FileHeld created)
     {
         _tickets[client] = new(mount.Callers.LoginOf(client), created.Ticket, created.Rights);
         _delegationHolder = created.IsDelegated ? client : null;
-        (_maxSize, _granted, _awaitsFirstUpload) = (created.MaxSize, created.Granted, created.IsDelegated);
+        (_quota.MaxSize, _quota.Granted, _awaitsFirstUpload) = (created.MaxSize, created.Granted, created.IsDelegated);
         DefersSettings = created.TakesSettings ? client : null;
         if (created.Granted is not null)
             SaveTickets();
@@ -131,6 +117,46 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         return AddressFor(client, rights) ?? new Address(path, null);
     }
 
+    /// <summary>Refreshes a file that is no longer at its name, and marks it if it was removed.</summary>
+    public async Task DetectRemovalAsync(EosClient client)
+    {
+        try
+        {
+            await LocateAsync(client, _tickets.GetValueOrDefault(client)?.Rights ?? default);
+        }
+        catch (EosException gone) when (gone.Why == Errno.Stale)
+        {
+            if (IsSupported)
+                MarkRemoved();
+        }
+    }
+
+    /// <summary>Makes the node's size include the writes of all other mounts. Returns false if it cannot.</summary>
+    public async Task<bool> TryRefreshSizeAsync(EosClient client)
+    {
+        var isLeased = _lastCheck is ({ } last, { } leased) && mount.Leases.IsCurrent(leased, last, client);
+        if (_delegationHolder is not null || isLeased)
+            return true;
+
+        var asked = mount.Leases.Stamp(client);
+        if (await TryHoldAsync(client, HoldKind.Open, Rights.Write) is not { } held)
+            return false;
+        if (_delegationHolder is null && RecordCheck(held, asked) is { } directory)
+            mount.Leases.AcquirePath(directory, asked, isUrgent: false);
+        return true;
+    }
+
+    /// <summary>Makes other writers wait until the next commit. Requires the file's mutex.</summary>
+    public async Task ReserveAsync(EosClient writer)
+    {
+        if (
+            _delegationHolder is null
+            && !Node.IsRemoved
+            && await TryHoldAsync(writer, HoldKind.Reserve, Rights.Write) is { IsDelegated: true }
+        )
+            (_delegationHolder, _isReserved) = (writer, true);
+    }
+
     /// <summary>Returns the value for <see cref="OpenHandle.IsFirstUpload"/>, which is true at most once.</summary>
     /// <param name="isWanted">False to give this upload and all later ones a new file id.</param>
     public bool TakeFirstUpload(bool isWanted)
@@ -144,21 +170,21 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <exception cref="EosException">The new size exceeds the quota (EDQUOT).</exception>
     public async Task PrepareWriteAsync(EosClient writer, Func<long> end)
     {
-        var asksAgain = Exceeds(_granted) || Exceeds(_maxSize);
-        if (Exceeds(_granted))
+        var asksAgain = Exceeds(_quota.Granted) || Exceeds(_quota.MaxSize);
+        if (Exceeds(_quota.Granted))
             await file.CommitAsync();
         await RequestDelegationAsync(writer, asksAgain);
-        if (Exceeds(_maxSize) && QuotaLag - (BootClock.Instance.Now - _committedAt) is { Ticks: > 0 } rest)
+        if (Exceeds(_quota.MaxSize) && _quota.RemainingLag is { } rest)
         {
             await Task.Delay(rest);
-            _committedAt = null;
+            _quota.CommittedAt = null;
             await RequestDelegationAsync(writer, again: true);
         }
 
-        if (Exceeds(_maxSize))
-            throw new EosException(Errno.QuotaExceeded, $"the quota limits the file to {_maxSize} bytes");
+        if (Exceeds(_quota.MaxSize))
+            throw new EosException(Errno.QuotaExceeded, $"the quota limits the file to {_quota.MaxSize} bytes");
 
-        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && (ulong)end() + VersionedBytes > limit;
+        bool Exceeds(ulong? limit) => !Node.IsRemoved && end() > file.Length && _quota.Exceeds(end(), limit);
     }
 
     /// <summary>Requests a delegation before a change, unless one is held. Requires the file's mutex.</summary>
@@ -169,10 +195,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             return;
         var asked = mount.Leases.Stamp(writer);
         var held = await TryHoldAsync(writer, HoldKind.Delegate, Rights.Write);
-        var isLagging = BootClock.Instance.Now - _committedAt < QuotaLag && held?.MaxSize > _maxSize;
-        _maxSize = isLagging ? _maxSize : held?.MaxSize;
-        _keepsVersions = held is { KeepsVersions: true };
-        _granted = file.Changes is not null && _granted > held?.Granted ? _granted : held?.Granted;
+        _quota.Update(held);
         if (held is { IsDelegated: true })
             _delegationHolder = writer;
         if (held is not { IsDelegated: true, IsRemoved: false })
@@ -181,11 +204,16 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             return;
         }
 
-        var directory =
-            held is { HasMoved: false, Entry.IsSpread: false } && Node.Names is [.., var name] ? name.Parent : null;
-        _lastCheck = (asked, directory);
-        if (directory is not null)
+        if (RecordCheck(held, asked) is { } directory)
             mount.Leases.Acquire(directory, asked);
+    }
+
+    /// <returns>The directory whose lease can cover the response, or null if there is none.</returns>
+    private Node? RecordCheck(FileHeld held, RequestStamp asked)
+    {
+        var isAtName = held is { HasMoved: false, Entry.IsSpread: false };
+        _lastCheck = (asked, isAtName && Node.Names is [.., var name] ? name.Parent : null);
+        return _lastCheck.Value.Directory;
     }
 
     /// <summary>Checks whether a removed file has a name again, as after a restore from the recycle bin.</summary>
@@ -197,7 +225,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         )
             return false;
 
-        (Node.IsRemoved, IsRemovedElsewhere) = (false, false);
+        mount.Nodes.MarkRestored(Node);
         ClearDelegation();
         await file.Locks.PublishAsync();
         return true;
@@ -206,7 +234,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Records a commit, which ends the delegation.</summary>
     public void OnCommitted()
     {
-        _committedAt = BootClock.Instance.Now;
+        _quota.CommittedAt = BootClock.Instance.Now;
         ClearDelegation();
     }
 
@@ -237,6 +265,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     public bool NeedsCheck =>
         IsSupported
         && !_isChecking
+        && !file.AwaitsRestOfAppend
         && _delegationHolder is not null
         && (
             file.Changes is null
@@ -273,7 +302,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             using var turn = await file.Mutex.AcquireAsync();
             if (file.Changes is null || Node.IsRemoved)
                 await ReturnDelegationAsync();
-            else if (_delegationHolder is { } writer)
+            else if (_delegationHolder is { } writer && !file.AwaitsRestOfAppend)
                 await RequestDelegationAsync(writer, again: true);
         }
         finally
@@ -288,7 +317,16 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         _isJournaled = true;
     }
 
-    private void ClearDelegation() => (_delegationHolder, _lastCheck, DefersSettings) = (null, null, null);
+    private void ClearDelegation() =>
+        (_delegationHolder, _isReserved, _lastCheck, DefersSettings) = (null, false, null, null);
+
+    private void MarkRemoved()
+    {
+        if (Node.IsRemoved)
+            return;
+        mount.Nodes.MarkRemoved(Node);
+        mount.Channel.InvalidateAttributes(Node.Id);
+    }
 
     /// <summary>Commits, and returns the delegation even on failure so that other clients do not wait.</summary>
     private async Task CommitAndReturnAsync()
@@ -327,12 +365,8 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             if (held.Granted is not null && Node.Open == file)
                 SaveTickets();
             mount.Nodes.Update(Node, held.Entry, askedAt);
-            if (held.IsRemoved && !Node.IsRemoved)
-            {
-                IsRemovedElsewhere = true;
-                mount.Nodes.MarkRemoved(Node);
-                mount.Channel.InvalidateAttributes(Node.Id);
-            }
+            if (held.IsRemoved)
+                MarkRemoved();
             return held;
         }
         catch (EosException fenced) when (fenced.Why == Errno.InputOutput && kind == HoldKind.Delegate)
@@ -361,25 +395,5 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
                 default
             );
         }
-    }
-
-    internal sealed record Ticket(Login Login, string Text, Rights Rights)
-    {
-        private static readonly Shape<Ticket> Codec = new(
-            "mount-ticket",
-            (v, w) =>
-            {
-                w.Part(1, Login.Codec, v.Login);
-                w.Text(2, v.Text);
-                w.UInt(3, (ulong)v.Rights);
-            },
-            r => new Ticket(r.Part(1, Login.Codec), r.Text(2), (Rights)r.UInt(3))
-        );
-
-        public static readonly Shape<ImmutableArray<Ticket>> ListCodec = new(
-            "mount-tickets",
-            (v, w) => w.Parts(1, Codec, v),
-            r => r.Parts(1, Codec)
-        );
     }
 }

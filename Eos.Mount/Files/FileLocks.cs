@@ -204,10 +204,19 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
         await file.Hold.ReturnDelegationAsync();
     }
 
+    /// <summary>Revalidates the file's name, attributes and data, which the last holder may have changed.</summary>
     private async Task RefreshAsync(EosClient client)
     {
         var node = file.Node;
-        if (node.IsRemoved || await TryLocateAsync(client) is null || Node.IsSameVersion(node.Cached, node.Stored))
+        if (!node.IsRemoved && !await mount.Locator.IsAtItsNameAsync(node, client))
+        {
+            mount.Nodes.ForgetNames(node);
+            await file.Hold.DetectRemovalAsync(client);
+        }
+
+        mount.Channel.InvalidateAttributes(node.Id);
+        await KernelNames.AwaitInvalidationAsync(node);
+        if (node.IsRemoved || Node.IsSameVersion(node.Cached, node.Stored))
             return;
 
         node.Cached = node.Stored;

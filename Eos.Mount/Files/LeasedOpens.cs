@@ -8,7 +8,7 @@ namespace Eos.Mount;
 
 /// <summary>Records that the server allowed a caller to read a file in a directory.</summary>
 /// <param name="Ticket">The ticket, or null for a small file that was not held open on the server.</param>
-internal sealed record CheckedOpen(Node Directory, RequestStamp Stamp, FileHold.Ticket? Ticket);
+internal sealed record CheckedOpen(Node Directory, RequestStamp Stamp, Ticket? Ticket);
 
 /// <summary>
 /// Opens files for reading without a request while a binding lease covers an earlier permission check. When programs

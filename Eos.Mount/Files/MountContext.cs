@@ -47,11 +47,14 @@ internal sealed record MountContext(
 {
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
-    public StaleNames StaleNames { get; } = new(Options.Cache, BootClock.Instance);
+    public KernelNames Names =>
+        field ??= new KernelNames(Channel, Options.Cache, BootClock.Instance, directory =>
+            PendingRequests.Running.Any(request => request.Node == directory.Id)
+        );
 
     public NodeLocator Locator => field ??= new NodeLocator(Nodes, Leases, NotifyKernelOfMove);
 
-    public DirectoryWalker Walker => field ??= new DirectoryWalker(Nodes, Locator, Options.Cache);
+    public DirectoryWalker Walker => field ??= new DirectoryWalker(Nodes, Locator, Names);
 
     public ListingCache Listings => field ??= new ListingCache(Leases);
 
@@ -86,8 +89,8 @@ internal sealed record MountContext(
     /// </summary>
     private void NotifyKernelOfMove(string path)
     {
-        var top = NodeTable.Join(Nodes.Root.FullPath!, "");
-        if (path.StartsWith(top, StringComparison.Ordinal))
+        var top = Nodes.Root.FullPath!.TrimEnd('/');
+        if (Nodes.IsInside(path))
             _ = Task.Run(() => Libc.OpenPathOnly(NodeTable.Join(Options.Folder, path[top.Length..])).Dispose());
     }
 }

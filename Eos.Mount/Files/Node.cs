@@ -12,7 +12,7 @@ internal sealed record UnnamedFile(uint Mode, uint Umask)
 }
 
 /// <summary>Represents a file or directory that is known to the kernel.</summary>
-/// <param name="id">The id by which the kernel refers to it.</param>
+/// <param name="id">The id by which the kernel refers to it, which is normally <see cref="InodeOf"/>.</param>
 internal sealed class Node(ulong id, Entry stored)
 {
     public const uint TypeBits = 0xf000,
@@ -27,6 +27,9 @@ internal sealed class Node(ulong id, Entry stored)
     public const ulong FirstUnnamedId = 1ul << 62;
 
     public ulong Id => id;
+
+    /// <summary>Distinguishes the node in file handles from an entry with the same id in another instance.</summary>
+    public uint Generation { get; init; } = id == NodeTable.RootId ? 0 : (uint)stored.Attributes.Times.Born.Nanoseconds;
 
     /// <summary>The last entry received from the server.</summary>
     public Entry Stored { get; set; } = stored;
@@ -59,10 +62,13 @@ internal sealed class Node(ulong id, Entry stored)
     public ulong LookupCount { get; set; }
 
     /// <summary>The time at which the node was last returned to the kernel.</summary>
-    public Instant LookedUpAt { get; set; }
+    public Instant LookedUpAt { get; set; } = BootClock.Instance.Now;
 
     /// <summary>An earlier name that the kernel may still cache, or null if there is none.</summary>
-    public FormerName? FormerName { get; set; }
+    public StaleName? StaleName { get; set; }
+
+    /// <summary>The thread that has last opened the node, or null if it has been closed since.</summary>
+    public uint? OpenedBy { get; set; }
 
     /// <summary>The node's names, newest last. Only a file with hard links has several.</summary>
     public List<(Node Parent, string Name)> Names { get; } = [];
@@ -70,14 +76,14 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The full path if the node is the mount's root or was located by id, otherwise null.</summary>
     public string? FullPath { get; set; }
 
-    /// <summary>The state of a rename by another client, or null if no such rename was detected.</summary>
-    public RemoteRename? RemoteRename { get; set; }
-
     /// <summary>The id of the file with which an upload by this mount may have replaced the node.</summary>
     public FileId? Successor { get; set; }
 
     /// <summary>Whether the node's last name has been removed.</summary>
     public bool IsRemoved { get; set; }
+
+    /// <summary>Whether it was another client that removed or replaced the file.</summary>
+    public bool IsRemovedElsewhere { get; set; }
 
     /// <summary>The version whose data the kernel may have cached, or null if the cached data is invalid.</summary>
     public Entry? Cached { get; set; }
@@ -100,9 +106,7 @@ internal sealed class Node(ulong id, Entry stored)
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
     public FuseAttributes Attributes =>
-        Open?.Changes is { } changes
-            ? changes.ApplyTo(AttributesOf(Stored, IsRemoved))
-            : AttributesOf(Stored, IsRemoved);
+        Open?.Changes is { } changes ? changes.ApplyTo(StoredAttributes()) : StoredAttributes();
 
     /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>
@@ -127,8 +131,9 @@ internal sealed class Node(ulong id, Entry stored)
         && one.Checksum == other.Checksum
         && one.Attributes.Times == other.Attributes.Times;
 
-    private static FuseAttributes AttributesOf(Entry entry, bool isRemoved)
+    private FuseAttributes StoredAttributes()
     {
+        var entry = Stored;
         var (mode, owner, times, _) = entry.Attributes;
         var (size, links) = entry.Kind switch
         {
@@ -141,7 +146,7 @@ internal sealed class Node(ulong id, Entry stored)
             InodeOf(entry),
             TypeOf(entry) | (mode & PermissionBits) | entry.SetIds,
             size,
-            isRemoved ? 0 : links,
+            IsRemoved ? 0 : links,
             owner,
             times,
             accessed,
@@ -149,6 +154,8 @@ internal sealed class Node(ulong id, Entry stored)
         )
         {
             Holes = entry.Holes,
+            Generation = Generation,
+            IsVolatile = Open is { CachedAppenders: > 0 } || StaleName is { Invalidated.Task.IsCompleted: false },
         };
     }
 }

@@ -30,13 +30,16 @@ internal sealed class NodeEvictor(MountContext mount)
 
         if (canPrune)
         {
-            // Evict the newest nodes first, because a directory stays in use until its entries are evicted.
-            ulong[] ids = [.. oldest.Select(node => node.Id).OrderDescending()];
+            // Evict the deepest nodes first, because a directory stays in use until its entries are evicted.
+            ulong[] ids =
+            [
+                .. oldest.OrderByDescending(node => NodeTable.AncestorsOf(node)?.Count).Select(node => node.Id),
+            ];
             _eviction = Task.Run(() => mount.Channel.TryPrune(ids));
             return;
         }
 
         var names = oldest.SelectMany(node => node.Names).Select(name => (name.Parent.Id, name.Name));
-        _eviction = mount.Channel.InvalidateEntriesAsync([.. names]);
+        _eviction = mount.Channel.InvalidateEntriesAsync([.. names], evicts: true);
     }
 }

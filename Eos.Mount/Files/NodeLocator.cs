@@ -56,31 +56,6 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
         return false;
     }
 
-    /// <summary>
-    /// Rebinds an unused node to the file that now has its name, if type, mode and owner are the same.
-    /// </summary>
-    public async Task<bool> TryRebindAsync(Node node, EosClient client, Rights needs)
-    {
-        var askedAt = nodes.Tick();
-        if (
-            node.Names.Count != 1
-            || NodeTable.PathOf(node) is null
-            || await FindAsync(client, Address.Of(node).Path, needs) is not { Entry: var entry }
-        )
-            return false;
-
-        var now = entry.Attributes;
-        var before = node.Stored.Attributes;
-        var isAlike = Node.TypeOf(entry) == Node.FileType && now.Mode == before.Mode && now.Owner == before.Owner;
-        var isUnused = node.Open is { Users: 1, Changes: null } && nodes.Find(entry)?.Open is null;
-        if (!isAlike || !isUnused || entry.OtherLinks > 0)
-            return false;
-
-        nodes.SetSuccessor(node, null);
-        nodes.Update(node, entry, askedAt);
-        return node.Stored == entry;
-    }
-
     /// <summary>Checks whether the node still has the given name, and removes the cached name if not.</summary>
     public async Task<bool> HasNameAsync(Node node, Node parent, string name, EosClient client)
     {
@@ -105,7 +80,8 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
         if (await IsAtItsNameAsync(node, client, needs) && NodeTable.PathOf(node) is not null)
             return Address.Of(node).Path;
 
-        foreach (var number in (ulong[])[node.Successor?.Value ?? node.Stored.Id, node.Stored.Id])
+        ulong[] numbers = [node.Successor?.Value ?? node.Stored.Id, node.Stored.Id, Node.FileInodeOf(node.Stored)];
+        foreach (var number in numbers.Distinct())
         {
             if (await TryRefreshAsync(node, client, Address.IdPathOf(node, number), needs) is not { } path)
                 continue;

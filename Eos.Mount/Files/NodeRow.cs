@@ -13,7 +13,9 @@ internal sealed record NodeRow(
     ImmutableArray<(ulong Parent, string Name)> Names,
     string FullPath,
     ulong? Successor,
-    bool IsRemoved
+    bool IsRemoved,
+    bool IsRemovedElsewhere,
+    uint Generation
 )
 {
     private static readonly Shape<(ulong Parent, string Name)> NameCodec = new(
@@ -36,6 +38,8 @@ internal sealed record NodeRow(
             w.Text(4, v.FullPath);
             w.Optional(5, v.Successor);
             w.Flag(6, v.IsRemoved);
+            w.Flag(7, v.IsRemovedElsewhere);
+            w.UInt(8, v.Generation);
         },
         r => new NodeRow(
             r.Part(1, GatewayWire.EntryCodec),
@@ -43,7 +47,9 @@ internal sealed record NodeRow(
             r.Parts(3, NameCodec),
             r.Text(4),
             r.Optional(5),
-            r.Flag(6)
+            r.Flag(6),
+            r.Flag(7),
+            r.UInt32(8)
         )
     );
 
@@ -53,8 +59,8 @@ internal sealed record NodeRow(
         while (nodes.Changed.TryDequeue(out var node))
         {
             node.IsChanged = false;
-            if (nodes.Find(node.Id) is not null)
-                journal.Put(Table.Nodes, node.Id, Codec, Of(node));
+            if (nodes.Find(node.Id) is { } current)
+                journal.Put(Table.Nodes, node.Id, Codec, Of(current));
             else
                 journal.Remove(Table.Nodes, node.Id);
         }
@@ -78,7 +84,9 @@ internal sealed record NodeRow(
             [.. node.Names.Select(name => (name.Parent.Id, name.Name))],
             node.FullPath ?? "",
             node.Successor?.Value,
-            node.IsRemoved
+            node.IsRemoved,
+            node.IsRemovedElsewhere,
+            node.Generation
         );
 
     private Node ToNode(ulong id) =>
@@ -88,5 +96,7 @@ internal sealed record NodeRow(
             FullPath = FullPath.Length > 0 ? FullPath : null,
             Successor = Successor is { } file ? new FileId(file) : null,
             IsRemoved = IsRemoved,
+            IsRemovedElsewhere = IsRemovedElsewhere,
+            Generation = Generation,
         };
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -16,7 +17,10 @@ internal sealed class NodeTable
     private readonly Dictionary<ulong, Node> _byInode = [];
     private readonly Dictionary<(Node Parent, string Name), Node> _byName = [];
     private readonly HashSet<Task> _renames = [];
-    private ulong _lastId = RootId;
+
+    /// <summary>The last id of a node that cannot use its inode. It is random, so no old file handle matches.</summary>
+    private ulong _lastLocalId = (1ul << 61) + (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 4);
+
     private long _ticks;
 
     public NodeTable(Status top) => MarkChanged(_byId[RootId] = new Node(RootId, top.Entry) { FullPath = top.Path });
@@ -26,7 +30,7 @@ internal sealed class NodeTable
     {
         foreach (var node in nodes.OrderBy(node => node.Id))
         {
-            _byId[_lastId = node.Id] = node;
+            _byId[node.Id] = node;
             if (node.Id != RootId)
                 _byInode[Node.InodeOf(node.Stored)] = node;
             foreach (var name in node.Names)
@@ -35,6 +39,9 @@ internal sealed class NodeTable
     }
 
     public LocalIds Ids { get; set; } = LocalIds.Unmapped;
+
+    /// <inheritdoc cref="KernelNames.OnNameChanged"/>
+    public Action<Node, (Node Parent, string Name), bool> OnNameChanged { get; set; } = (_, _, _) => { };
 
     /// <summary>The nodes whose journal records are out of date.</summary>
     public Queue<Node> Changed { get; } = [];
@@ -76,17 +83,24 @@ internal sealed class NodeTable
     /// <summary>Adds or updates the node for an entry that is about to be returned to the kernel.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
     {
-        if (!_byInode.TryGetValue(Node.InodeOf(entry), out var node) || HasRetired(node, parent, name))
-        {
-            node = new Node(++_lastId, entry);
-            _byId[node.Id] = node;
-            _byInode[Node.InodeOf(entry)] = node;
-        }
-
-        node.IsRemoved = false; // The file may have been restored from the recycle bin.
+        var node = Find(entry) is { } known && !HasRetired(known, parent, name) ? known : Create(entry);
+        MarkRestored(node);
         Update(node, entry, askedAt);
         AddName(node, parent, name);
         CountLookup(node);
+        return node;
+    }
+
+    /// <summary>Adds or updates the node for an entry that was found without its name.</summary>
+    public Node Add(Status found, long askedAt)
+    {
+        var node =
+            Node.InodeOf(found.Entry) == Node.InodeOf(Root.Stored) ? Root : Find(found.Entry) ?? Create(found.Entry);
+        MarkRestored(node);
+        Update(node, found.Entry, askedAt);
+        if (PathOf(node) is null)
+            Relocate(node, found.Path);
+        node.LookupCount++;
         return node;
     }
 
@@ -101,8 +115,16 @@ internal sealed class NodeTable
     /// <summary>Adds a node for an O_TMPFILE file that is about to be returned to the kernel.</summary>
     public Node AddUnnamed(EntryAttributes attributes)
     {
-        var entry = new Entry("", EntryKind.File, Node.FirstUnnamedId + ++_lastId, attributes, 0, 0, Checksum.None);
-        var node = new Node(_lastId, entry) { IsRemoved = true, LookupCount = 1 };
+        var entry = new Entry(
+            "",
+            EntryKind.File,
+            Node.FirstUnnamedId + ++_lastLocalId,
+            attributes,
+            0,
+            0,
+            Checksum.None
+        );
+        var node = new Node(_lastLocalId, entry) { IsRemoved = true, LookupCount = 1 };
         MarkChanged(_byId[node.Id] = _byInode[Node.InodeOf(entry)] = node);
         return node;
     }
@@ -145,8 +167,6 @@ internal sealed class NodeTable
         if (RemoveName((parent, name)) is not { } node)
             return;
 
-        if (node.FormerName?.Name == (parent, name))
-            node.FormerName = null;
         node.FullPath = null;
         node.IsRemoved = node.IsDirectory || node.Stored.OtherLinks == 0;
         if (!node.IsRemoved)
@@ -214,29 +234,63 @@ internal sealed class NodeTable
         return node.Id == RootId ? above : null;
     }
 
+    /// <summary>Returns the given nodes and their known ancestors, top down, without the mount's root.</summary>
+    public static List<Node> WithAncestors(Node[] nodes)
+    {
+        var ways = new List<Node>();
+        foreach (var node in nodes)
+        {
+            var start = ways.Count;
+            for (var at = node; at is { Id: not RootId } && !ways.Contains(at); )
+            {
+                ways.Insert(start, at);
+                at = at.Names is [.., var named] ? named.Parent : null;
+            }
+        }
+
+        return ways;
+    }
+
+    /// <summary>Checks whether a path is in the mounted directory.</summary>
+    public bool IsInside(string path) => Join(path, "").StartsWith(Join(Root.FullPath!, ""), StringComparison.Ordinal);
+
     public static string Join(string directory, string name) => $"{directory.TrimEnd('/')}/{name}";
 
     /// <summary>Records that another client has removed or replaced the file.</summary>
     public void MarkRemoved(Node node)
     {
-        RecordFormerName(node);
+        ForgetNames(node);
+        (node.FullPath, node.IsRemoved, node.IsRemovedElsewhere) = (null, true, true);
+    }
+
+    /// <summary>Records that a file has a name, which a removed one gets by a restore from the recycle bin.</summary>
+    public void MarkRestored(Node node)
+    {
+        (node.IsRemoved, node.IsRemovedElsewhere) = (false, false);
+        MarkChanged(node);
+    }
+
+    /// <summary>Records that another client has changed the node's name.</summary>
+    public void ForgetNames(Node node)
+    {
+        if (node.Names is [.., var newest])
+            OnNameChanged(node, newest, true);
         DropNames(node);
-        (node.FullPath, node.IsRemoved) = (null, true);
     }
 
     /// <summary>Replaces a node's cached names with the path at which it was found.</summary>
     public void Relocate(Node node, string place)
     {
-        RecordFormerName(node);
-        DropNames(node);
+        ForgetNames(node);
         node.FullPath = place;
     }
 
     /// <summary>Adds a name to a node as its newest name.</summary>
     public void AddName(Node node, Node parent, string name)
     {
-        if (node.Names is [.., var newest] && newest != (parent, name))
-            RecordFormerName(node);
+        // The kernel itself moves the entry of a directory that it finds under another name.
+        if (node is { IsDirectory: false, Names: [.., var newest] } && newest != (parent, name))
+            OnNameChanged(node, newest, node.Stored.OtherLinks == 0);
         RemoveName((parent, name));
         MarkChanged(node);
         if (node.IsDirectory || node.Stored.OtherLinks == 0)
@@ -244,7 +298,7 @@ internal sealed class NodeTable
 
         node.Names.Add((parent, name));
         node.FullPath = null;
-        if (_byId.ContainsKey(node.Id))
+        if (Find(node.Id) == node)
             _byName[(parent, name)] = node;
     }
 
@@ -259,10 +313,12 @@ internal sealed class NodeTable
         return node;
     }
 
-    private static void RecordFormerName(Node node)
+    /// <summary>Creates a node whose id is its inode, so that its file handle is the same on every mount.</summary>
+    private Node Create(Entry entry)
     {
-        if (node.Names is [.., var newest])
-            node.FormerName = new FormerName(newest, node.LookedUpAt);
+        var inode = Node.InodeOf(entry);
+        var node = new Node(_byId.ContainsKey(inode) ? ++_lastLocalId : inode, entry);
+        return _byId[node.Id] = _byInode[inode] = node;
     }
 
     /// <summary>

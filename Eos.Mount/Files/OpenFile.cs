@@ -17,6 +17,9 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
     private const int ChunkSize = 1 << 20;
 
+    /// <summary>How many of the mount's ticks an append waits for its rest. A suspension takes no ticks.</summary>
+    private const int TicksForRestOfAppend = 4;
+
     private static readonly Shape<MessageKind> LocalCopyCodec = new(
         "mount-remains",
         (v, w) => w.UInt(1, (ulong)v),
@@ -26,7 +29,25 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// <summary>A local copy of the stored data of a removed file.</summary>
     private Spool? _localCopy;
 
+    /// <summary>The path of the file when it was last changed, or null if it had none.</summary>
+    private string? _lastPath;
+
+    private int _ticksForRest;
+
     public Node Node => node;
+
+    /// <summary>The last known path, for the log.</summary>
+    public string Path => NodeTable.PathOf(node) ?? _lastPath ?? Address.IdPathOf(node, node.Stored.Id);
+
+    /// <summary>The number of descriptors for which <see cref="FileRequests.IsCachedAppend"/> holds.</summary>
+    public int CachedAppenders { get; set; }
+
+    /// <summary>Whether the last write may be the first part of an append, and must not be committed yet.</summary>
+    public bool AwaitsRestOfAppend
+    {
+        get => _ticksForRest > 0;
+        set => _ticksForRest = value ? TicksForRestOfAppend : 0;
+    }
 
     public AsyncFifoMutex Mutex { get; } = new();
 
@@ -74,6 +95,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         parts.Save();
         parts.Spools.FreeInherited();
     }
+
+    public void Tick() => _ticksForRest = Math.Max(0, _ticksForRest - 1);
 
     /// <returns>The number of bytes read, which is less than requested only at the end of the file.</returns>
     public async Task<int> ReadAsync(StoredReader reader, long offset, Memory<byte> into)
@@ -124,6 +147,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// <param name="mayWait">Whether a descriptor is open whose <c>close</c> will commit.</param>
     public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
+        if (length == 0)
+            await CommitBeforeReplacingAsync();
         await PrepareWriteAsync(writer, length, 0);
         var hadChanges = Changes is not null;
         var changes = ChangesOf(writer);
@@ -149,7 +174,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     {
         try
         {
-            await CommitAsync();
+            await (hadChanges ? CommitAsync() : StoreAsync());
         }
         catch when (!hadChanges)
         {
@@ -158,8 +183,50 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         }
     }
 
+    /// <summary>Commits changes to stored data that is about to become a version or be recycled.</summary>
+    public async Task CommitBeforeReplacingAsync()
+    {
+        if (Changes is { Written.Bytes: > 0, RetainedLength: not 0 } && node.Stored.Size > 0)
+            await StoreAsync()
+                .ConfigureAwait(
+                    ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+                );
+    }
+
     /// <summary>Commits all changes to the server. After a failure, they are kept for a retry.</summary>
     public async Task CommitAsync()
+    {
+        try
+        {
+            await StoreAsync();
+        }
+        catch
+        {
+            KeepChanges();
+            throw;
+        }
+    }
+
+    /// <summary>Gives uncommitted writes a name in the spool, unless this mount has removed the file.</summary>
+    public void KeepChanges()
+    {
+        if (
+            Changes is not { Written.All: [var first, ..] } changes
+            || node is { IsRemoved: true, IsRemovedElsewhere: false }
+        )
+            return;
+        try
+        {
+            if (changes.Keep() is { } name)
+                mount.Log($"{Path}: writes that could not be stored are kept in {name}, from offset {first.Start} on");
+        }
+        catch (IOException failure)
+        {
+            mount.Log($"{Path}: cannot keep the writes that could not be stored: {ErrorText.Of(failure)}");
+        }
+    }
+
+    private async Task StoreAsync()
     {
         if (Changes is not { } changes || (node.IsRemoved && !await Hold.IsRestoredAsync(changes.Writer)))
             return;
@@ -190,6 +257,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             (node.Cached, node.IsUnread) = (node.Stored, false); // All data passed through the kernel's cache.
         }
 
+        if (changes.RemoveKept() is { } kept)
+            mount.Log($"{Path}: the writes are stored now, so {kept} is removed");
         DropChanges();
         mount.Channel.InvalidateAttributes(node.Id);
         if (changes.Settings is { } settings)
@@ -268,7 +337,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     private Changes ChangesOf(EosClient writer)
     {
         Locks.ThrowIfLost();
-        Changes ??= new Changes(node.Id, mount, mount.Spools.Rent(), writer);
+        if (Changes is null)
+            (Changes, _lastPath) = (new Changes(node.Id, mount, mount.Spools.Rent(), writer), Path);
         Changes.Writer = writer;
         return Changes;
     }
@@ -287,6 +357,6 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     private void DropChanges()
     {
         Changes?.Dispose();
-        Changes = null;
+        (Changes, AwaitsRestOfAppend) = (null, false);
     }
 }

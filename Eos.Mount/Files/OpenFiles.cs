@@ -13,6 +13,9 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
     /// <summary>The access rights, which are empty if a request uses the file without a descriptor.</summary>
     public Rights Rights => (File.Readers.Contains(Reader) ? Rights.Read : default) | (Writes ? Rights.Write : default);
 
+    /// <inheritdoc cref="FileRequests.IsCachedAppend"/>
+    public bool IsCachedAppend { get; init; }
+
     /// <summary>Whether the handle is recorded in the journal.</summary>
     public bool IsJournaled { get; set; }
 }
@@ -43,15 +46,28 @@ internal sealed class OpenFiles(MountContext mount)
 
     public Handle Open(Node node, EosClient client, OpenFlags flags)
     {
-        var writes = (flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) != 0;
-        return Add(++_lastId, node, client, !flags.HasFlag(OpenFlags.WriteOnly), writes);
+        var rights = FileRequests.RightsOf(flags);
+        return Add(
+            ++_lastId,
+            node,
+            client,
+            rights.HasFlag(Rights.Read),
+            rights.HasFlag(Rights.Write),
+            FileRequests.IsCachedAppend(flags)
+        );
     }
 
     /// <summary>Journals a handle that is about to be returned to the kernel.</summary>
     public void JournalHandle(Handle handle)
     {
         var reads = handle.File.Readers.Contains(handle.Reader);
-        var row = new Row(handle.File.Node.Id, mount.Callers.LoginOf(handle.Client), reads, handle.Writes);
+        var row = new Row(
+            handle.File.Node.Id,
+            mount.Callers.LoginOf(handle.Client),
+            reads,
+            handle.Writes,
+            handle.IsCachedAppend
+        );
         mount.Journal.Put(Table.Handles, handle.Id, Row.Codec, row);
         handle.IsJournaled = true;
     }
@@ -69,7 +85,8 @@ internal sealed class OpenFiles(MountContext mount)
                 continue;
             }
 
-            Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes).IsJournaled = true;
+            Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes, row.IsCachedAppend).IsJournaled =
+                true;
         }
 
         var open = _files.ToDictionary(file => file.Node.Id);
@@ -110,6 +127,7 @@ internal sealed class OpenFiles(MountContext mount)
         var file = handle.File;
         _handles.Remove(handle.Id);
         file.Readers.Remove(handle.Reader);
+        file.CachedAppenders -= handle.IsCachedAppend ? 1 : 0;
         await RunAndLogErrorsAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
 
         using var turn = await file.Mutex.AcquireAsync();
@@ -117,22 +135,20 @@ internal sealed class OpenFiles(MountContext mount)
         if (handle.Writes || file.Users == 1)
             await RunAndLogErrorsAsync(file, file.CommitAsync);
         if (file.Users == 1)
+        {
+            file.KeepChanges();
             await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
+        }
+
         if (handle.IsJournaled)
             mount.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
             return;
 
-        if (file.Changes is not null && !file.Node.IsRemoved)
-        {
-            mount.Log(
-                $"{NodeTable.PathOf(file.Node)}: the file was closed, and changes that could not be committed are lost"
-            );
+        if (file.Changes is not null)
             mount.Channel.InvalidateAttributes(file.Node.Id);
-        }
-
         _files.Remove(file);
-        file.Node.Open = null;
+        (file.Node.Open, file.Node.OpenedBy) = (null, null);
         file.Locks.RemoveFromJournal();
         file.Dispose();
     }
@@ -174,7 +190,11 @@ internal sealed class OpenFiles(MountContext mount)
     }
 
     /// <summary>Starts the periodic commits, renewals and checks that are due.</summary>
-    public IEnumerable<Task> StartDueWork() =>
+    public IEnumerable<Task> StartDueWork()
+    {
+        foreach (var file in _files)
+            file.Tick();
+        return
         [
             .. _files
                 .Where(file => file.Locks.NeedRenewal)
@@ -187,6 +207,7 @@ internal sealed class OpenFiles(MountContext mount)
                 .Select(file => RunAndLogErrorsAsync(file, file.Hold.CheckDelegationAsync)),
             .. RenewHolds(hold => hold.NeedsRenewal),
         ];
+    }
 
     /// <summary>Reports the files that were opened under leases to the server, before those leases end.</summary>
     public Task ReportOpensAsync() => Task.WhenAll(RenewHolds(hold => hold.IsUnreported));
@@ -194,22 +215,32 @@ internal sealed class OpenFiles(MountContext mount)
     /// <summary>Commits all changes and releases all locks when the mount stops.</summary>
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
 
+    /// <summary>Keeps the writes that are still uncommitted when the mount exits.</summary>
+    public void KeepChanges()
+    {
+        foreach (var file in _files)
+            file.KeepChanges();
+    }
+
     private static bool IsOverdue(OpenFile file) =>
-        file is { Mutex.IsFree: true, Node.IsRemoved: false, Changes: { } changes }
-        && (SystemClock.Instance.Now - changes.WaitingSince > MaxCommitDelay || HasIdleTruncate(changes));
+        file is { Mutex.IsFree: true, AwaitsRestOfAppend: false, Node.IsRemoved: false, Changes: { } changes }
+        && (SystemClock.Instance.Now - changes.WaitingSince > MaxCommitDelay || IsAwaitedByOthers(file, changes));
 
-    /// <summary>Checks whether a deferred truncate is due, unless a commit failed since the last change.</summary>
-    private static bool HasIdleTruncate(Changes changes) =>
-        changes.EmptiedVersion is not null
-        && changes.Modified >= changes.WaitingSince
-        && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate;
+    /// <summary>Checks for an idle truncate or writes without a delegation, unless their commit has failed.</summary>
+    private static bool IsAwaitedByOthers(OpenFile file, Changes changes) =>
+        changes.Modified >= changes.WaitingSince
+        && (
+            (file.Hold.WritesThrough && changes.Written.Bytes > 0)
+            || (changes.EmptiedVersion is not null && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate)
+        );
 
-    private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes)
+    private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes, bool isCachedAppend = false)
     {
         var file = node.Open ??= new OpenFile(node, mount);
         _files.Add(file);
         file.Users++;
-        var handle = new Handle(id, file, new StoredReader(node, client), writes);
+        var handle = new Handle(id, file, new StoredReader(node, client), writes) { IsCachedAppend = isCachedAppend };
+        file.CachedAppenders += isCachedAppend ? 1 : 0;
         if (reads)
             file.Readers.Add(handle.Reader);
         return _handles[id] = handle;
@@ -245,11 +276,11 @@ internal sealed class OpenFiles(MountContext mount)
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            mount.Log($"{NodeTable.PathOf(file.Node)}: {failure.Message}");
+            mount.Log($"{file.Path}: {failure.Message}");
         }
     }
 
-    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes)
+    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool IsCachedAppend)
     {
         public static readonly Shape<Row> Codec = new(
             "mount-handle",
@@ -259,8 +290,9 @@ internal sealed class OpenFiles(MountContext mount)
                 w.Part(2, Login.Codec, v.Login);
                 w.Flag(3, v.Reads);
                 w.Flag(4, v.Writes);
+                w.Flag(5, v.IsCachedAppend);
             },
-            r => new Row(r.UInt(1), r.Part(2, Login.Codec), r.Flag(3), r.Flag(4))
+            r => new Row(r.UInt(1), r.Part(2, Login.Codec), r.Flag(3), r.Flag(4), r.Flag(5))
         );
     }
 }

@@ -19,11 +19,21 @@ internal sealed class Spools(
     /// <summary>Creates an unlinked sparse file, which disappears when the mount exits.</summary>
     public static SafeFileHandle CreateFile(string folder)
     {
+        if (Libc.TryCreateUnnamed(folder) is { } unnamed)
+            return unnamed;
+
         var path = Path.Combine(folder, $"eos-mount-{Guid.NewGuid():n}");
         var file = Libc.CreatePrivate(path);
         File.Delete(path);
         return file;
     }
+
+    /// <summary>Returns an unused name for writes that could not be stored. It does not reveal the file.</summary>
+    public string NewNameToKeep() =>
+        Path.Combine(
+            folder,
+            FormattableString.Invariant($"eos-unsaved-{SystemClock.Instance.Now.Seconds}-{Guid.NewGuid():n}")
+        );
 
     public Spool Rent()
     {
@@ -38,7 +48,7 @@ internal sealed class Spools(
     /// <summary>Returns the inherited spool file that a journal row refers to.</summary>
     public Spool Inherit(MessageKind id) =>
         inherited.Remove(id, out var file)
-            ? new Spool(this, id, file)
+            ? new Spool(this, id, file) { MayHaveName = true }
             : throw new KeyNotFoundException($"spool file {id} was not inherited from the previous worker");
 
     /// <summary>Frees the inherited spool files that no journal row refers to.</summary>
@@ -50,7 +60,7 @@ internal sealed class Spools(
 
     public void Free(Spool spool)
     {
-        if (_free.Count < MaxFree)
+        if (_free.Count < MaxFree && !spool.MayHaveName)
         {
             RandomAccess.SetLength(spool.Handle, 0);
             _free.Push(spool);
@@ -65,7 +75,15 @@ internal sealed class Spools(
 /// <summary>Holds local data of one file. Dispose it only when no saved journal row refers to it.</summary>
 internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) : IDisposable
 {
+    private string? _keptAs;
+
+    /// <summary>Whether the kept file is a copy, which misses later writes.</summary>
+    private bool _isKeptAsCopy;
+
     public MessageKind Id => id;
+
+    /// <summary>Whether the file may have been kept, so that it must not be emptied and reused.</summary>
+    public bool MayHaveName { get; set; }
 
     public SafeFileHandle Handle => handle;
 
@@ -92,5 +110,45 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
         }
     }
 
+    /// <summary>Makes the given ranges outlast the mount, at their offsets in a private file.</summary>
+    /// <returns>The path of that file, or null if an earlier call has returned it.</returns>
+    public string? Keep(IEnumerable<(long Start, long End)> ranges)
+    {
+        var path = _keptAs ?? all.NewNameToKeep();
+        MayHaveName = true;
+        RandomAccess.FlushToDisk(Handle);
+        if (_keptAs is null ? !Libc.TryLink(Handle, path) : _isKeptAsCopy)
+            CopyTo(path, ranges);
+        (var isNew, _keptAs) = (_keptAs is null, path);
+        return isNew ? path : null;
+    }
+
+    /// <summary>Removes the kept file. Returns its path, or null if there is none.</summary>
+    public string? RemoveKept()
+    {
+        if (_keptAs is not null)
+            File.Delete(_keptAs);
+        return _keptAs;
+    }
+
     public void Dispose() => all.Free(this);
+
+    /// <summary>Copies the data, for a spool on a file system without <c>O_TMPFILE</c>.</summary>
+    private void CopyTo(string path, IEnumerable<(long Start, long End)> ranges)
+    {
+        using var copy = File.Exists(path) ? File.OpenHandle(path, access: FileAccess.Write) : Libc.CreatePrivate(path);
+        var buffer = new byte[1 << 20];
+        foreach (var (start, end) in ranges)
+        {
+            for (var at = start; at < end; at += buffer.Length)
+            {
+                var piece = buffer.AsSpan(0, (int)Math.Min(buffer.Length, end - at));
+                Read(at, piece);
+                RandomAccess.Write(copy, piece, at);
+            }
+        }
+
+        RandomAccess.FlushToDisk(copy);
+        _isKeptAsCopy = true;
+    }
 }

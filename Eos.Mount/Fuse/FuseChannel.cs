@@ -17,14 +17,17 @@ internal sealed class FuseChannel(SafeFileHandle device)
         Resend = 7,
         Prune = 9;
 
+    private const uint ExpireOnly = 1;
+
     /// <summary>
-    /// The <c>FUSE_INIT</c> flags: POSIX_LOCKS, ATOMIC_O_TRUNC, BIG_WRITES, DONT_MASK, FLOCK_LOCKS, AUTO_INVAL_DATA,
-    /// DO_READDIRPLUS, PARALLEL_DIROPS, MAX_PAGES and HANDLE_KILLPRIV_V2. ASYNC_READ is off, so that reads arrive in
-    /// order.
+    /// The <c>FUSE_INIT</c> flags: POSIX_LOCKS, ATOMIC_O_TRUNC, EXPORT_SUPPORT, BIG_WRITES, DONT_MASK, FLOCK_LOCKS,
+    /// AUTO_INVAL_DATA, DO_READDIRPLUS, PARALLEL_DIROPS, MAX_PAGES and HANDLE_KILLPRIV_V2. ASYNC_READ is off, so that
+    /// reads arrive in order.
     /// </summary>
     private const uint Features =
         (1 << 1)
         | (1 << 3)
+        | (1 << 4)
         | (1 << 5)
         | (1 << 6)
         | (1 << 10)
@@ -99,8 +102,9 @@ internal sealed class FuseChannel(SafeFileHandle device)
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
     public Task InvalidateDataAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
 
-    /// <summary>Makes the kernel evict names and their nodes. This waits for requests in their directories.</summary>
-    public Task InvalidateEntriesAsync(List<(ulong Parent, string Name)> names) =>
+    /// <summary>Makes the kernel look up names again. This waits for requests in their directories.</summary>
+    /// <param name="evicts">Whether to also evict the names and their nodes, as Linux always does before 6.2.</param>
+    public Task InvalidateEntriesAsync(List<(ulong Parent, string Name)> names, bool evicts) =>
         Task.Run(() =>
         {
             foreach (var (parent, name) in names)
@@ -109,7 +113,13 @@ internal sealed class FuseChannel(SafeFileHandle device)
                 Send(
                     0,
                     InvalidateEntry,
-                    new FuseResponse().U64(parent).U32((uint)bytes.Length).U32(0).Add(bytes).Zeros(1).Bytes
+                    new FuseResponse()
+                        .U64(parent)
+                        .U32((uint)bytes.Length)
+                        .U32(evicts ? 0 : ExpireOnly)
+                        .Add(bytes)
+                        .Zeros(1)
+                        .Bytes
                 );
             }
         });

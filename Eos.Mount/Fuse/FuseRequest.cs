@@ -15,6 +15,7 @@ internal sealed class FuseRequest : IDisposable
     private readonly byte[] _bytes;
     private readonly int _length;
     private int _position;
+    private EosClient? _caller;
 
     /// <param name="bytes">A buffer from the shared array pool, which the request returns when disposed.</param>
     public FuseRequest(FuseChannel channel, byte[] bytes, int length)
@@ -49,9 +50,14 @@ internal sealed class FuseRequest : IDisposable
     /// <summary>The client for the calling process. Requests on a descriptor use the client of its open.</summary>
     public EosClient Caller
     {
-        get => field ?? throw new InvalidOperationException($"{Opcode} has no caller");
-        set;
+        get => _caller ?? throw new InvalidOperationException($"{Opcode} has no caller");
+        set => _caller = value;
     }
+
+    public bool HasCaller => _caller is not null;
+
+    /// <summary>The rights that the request needs if it opens a file.</summary>
+    public Api.MountProtocol.Rights Opens { get; set; }
 
     public bool IsAnswered { get; private set; }
 

@@ -21,6 +21,12 @@ internal sealed record FuseAttributes(
     /// <inheritdoc cref="Api.Holes"/>
     public string Holes { get; init; } = "";
 
+    /// <inheritdoc cref="Node.Generation"/>
+    public uint Generation { get; init; }
+
+    /// <summary>Whether the kernel must ask again each time that it needs the attributes.</summary>
+    public bool IsVolatile { get; init; }
+
     public ulong DataBytes =>
         Holes.Length == 0 ? Size : Size - (ulong)Api.Holes.Parse(Holes).Sum(hole => hole.End - hole.Start);
 }
@@ -54,13 +60,15 @@ internal sealed class FuseResponse
     public FuseResponse Entry(ulong node, FuseAttributes attributes, TimeSpan life)
     {
         var (seconds, nanoseconds) = Split(life);
-        return U64(node).U64(0).U64(seconds).U64(seconds).U32(nanoseconds).U32(nanoseconds).Add(attributes);
+        var (attributeSeconds, attributeNanoseconds) = attributes.IsVolatile ? default : Split(life);
+        U64(node).U64(attributes.Generation).U64(seconds).U64(attributeSeconds);
+        return U32(nanoseconds).U32(attributeNanoseconds).Add(attributes);
     }
 
     /// <summary>Writes a <c>fuse_attr_out</c>.</summary>
     public FuseResponse Attributes(FuseAttributes attributes, TimeSpan life)
     {
-        var (seconds, nanoseconds) = Split(life);
+        var (seconds, nanoseconds) = attributes.IsVolatile ? default : Split(life);
         return U64(seconds).U32(nanoseconds).U32(0).Add(attributes);
     }
 

@@ -87,6 +87,21 @@ internal static unsafe partial class Libc
             ? new SafeFileHandle(file, ownsHandle: true)
             : throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetLastPInvokeError());
 
+    /// <summary>Creates a private file with <c>O_TMPFILE</c>. Returns null on failure.</summary>
+    public static SafeFileHandle? TryCreateUnnamed(string folder) =>
+        Open(folder, (IsArm ? 0x404002 : 0x410002) | OpenCloseOnExec, 0x180) is >= 0 and var file
+            ? new SafeFileHandle(file, ownsHandle: true)
+            : null;
+
+    /// <summary>Gives a name to a file from <see cref="TryCreateUnnamed"/>.</summary>
+    public static bool TryLink(SafeFileHandle file, string path)
+    {
+        const int workingDirectory = -100,
+            followLink = 0x400;
+        var source = $"/proc/self/fd/{file.DangerousGetHandle()}";
+        return Link(workingDirectory, source, workingDirectory, path, followLink) == 0;
+    }
+
     /// <summary>Detaches this process from its terminal and its standard streams.</summary>
     public static void Detach()
     {
@@ -142,6 +157,9 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags, int mode);
+
+    [LibraryImport("libc", EntryPoint = "linkat", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Link(int fromDirectory, string from, int toDirectory, string to, int flags);
 
     [LibraryImport("libc", EntryPoint = "statx", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Status(SafeFileHandle file, string path, int flags, uint fields, uint* status);
