@@ -1,5 +1,6 @@
 """Programs that share files, for MountSharingTests. The first argument names a function; A and B are two mounts."""
-import ctypes, errno, fcntl, mmap, os, random, signal, subprocess, sys, threading, time
+import ctypes, errno, fcntl, mmap, os, random, re, signal, sqlite3, subprocess, sys, threading, time
+from concurrent.futures import ThreadPoolExecutor
 
 A, B, E = os.environ["A"], os.environ["B"], os.environ["E"]
 
@@ -110,26 +111,237 @@ def recalled(*commands):
         os.unlink(f"{A}/f")
 
 
-def fenced(mount, worker):
-    write(f"{mount}/f", b"first")
-    file = os.open(f"{mount}/f", os.O_WRONLY)
-    os.write(file, b"stale")
-    os.kill(int(worker), signal.SIGSTOP)
-    try:
-        with open(f"{B}/f", "r+b") as other:
-            assert other.read() == b"first"
-            other.write(b" second")
-    finally:
-        os.kill(int(worker), signal.SIGCONT)
-    try:
-        os.close(file)
-        raise AssertionError("the close has succeeded")
-    except OSError as error:
-        assert error.errno == errno.EIO, error
-    assert read(f"{B}/f") == b"first second"
+def paused(mount, worker):
+    """The mount sleeps with buffered writes, and in the middle of commits, while others use its files."""
+    def append(name):
+        with open(f"{B}/{name}", "ab") as other:
+            other.write(b" theirs")
+
+    def keep_appending(name):
+        try:
+            while not stop.is_set():
+                with open(f"{mount}/{name}", "ab") as log:
+                    log.write(b"." * 100_000)
+        except OSError as error:
+            assert error.errno == errno.EIO and name.startswith("busy-changed"), (name, error)
+
+    def within_30_s(name):
+        began = time.monotonic()
+        if "changed" in name:
+            append(name)
+        elif name == "removed":
+            os.unlink(f"{B}/{name}")
+        else:
+            assert read(f"{B}/{name}").startswith(b"first"), name
+        assert time.monotonic() - began < 30, name
+
+    names, busy = ["read", "locked", "changed", "removed", "replaced"], [f"busy-{how}{n}" for how in ("read", "changed") for n in range(4)]
+    for name in names + busy:
+        write(f"{mount}/{name}", b"first")
+    # A child process that is started later would close the inherited descriptors, which commits their writes.
+    helper = subprocess.Popen(["sh", "-c", f"read _; printf theirs | eos cp -s - {E}/replaced"], stdin=subprocess.PIPE)
+    stop, files = threading.Event(), {name: os.open(f"{mount}/{name}", os.O_WRONLY | os.O_APPEND) for name in names}
+    fcntl.lockf(files["locked"], fcntl.LOCK_EX)
+    with ThreadPoolExecutor(2 * len(busy) + len(names)) as pool:
+        appenders = [pool.submit(keep_appending, name) for name in busy]
+        time.sleep(1)
+        for name, file in files.items():
+            os.write(file, f" late:{name}".encode())
+        os.kill(int(worker), signal.SIGSTOP)
+        stop.set()
+        try:
+            helper.stdin.close()
+            list(pool.map(within_30_s, [name for name in names + busy if name != "replaced"]))
+            assert helper.wait() == 0
+        finally:
+            os.kill(int(worker), signal.SIGCONT)
+        for appender in appenders:
+            appender.result()
+
+    for name in "read", "locked":
+        os.close(files.pop(name))
+        assert read(f"{B}/{name}") == f"first late:{name}".encode(), name
+    for name, file in files.items():
+        fails(errno.EIO if name == "changed" else errno.ESTALE, os.close, file)
+        kept = re.search(f"{E}/{name}: .* kept in (\\S+),", read("log").decode())[1]
+        assert f" late:{name}".encode() in read(kept) and os.stat(kept).st_mode & 0o777 == 0o600, name
+    assert read(f"{B}/changed").endswith(b" theirs") and b"late" not in read(f"{B}/changed")
     os.statvfs(mount)
-    write(f"{mount}/f", b"third")
-    assert read(f"{B}/f") == b"third"
+    write(f"{mount}/changed", b"third")
+    assert read(f"{B}/changed") == b"third"
+
+
+def outage(mount, worker, *nodes):
+    """The holder of a lock returns later than the nodes and than another mount that wants the lock."""
+    write(f"{mount}/f", b"")
+    with open(f"{mount}/f", "r+b", 0) as held, open(f"{B}/f", "r+b", 0) as other:
+        fcntl.lockf(held, fcntl.LOCK_EX)
+        for pid in worker, *nodes:
+            os.kill(int(pid), signal.SIGSTOP)
+        try:
+            time.sleep(33)
+            for pid in nodes:
+                os.kill(int(pid), signal.SIGCONT)
+            fails(errno.EAGAIN, fcntl.lockf, other, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        finally:
+            os.kill(int(worker), signal.SIGCONT)
+        held.write(b"mine")
+    assert read(f"{B}/f") == b"mine"
+
+
+def copied():
+    """Each command ends with printing a copy of the file, which a program still has open with a buffered append."""
+    s3 = "curl -fsS --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 -u $KEY -H x-amz-content-sha256:UNSIGNED-PAYLOAD"
+    bucket, newest = f"b{os.getpid()}", "cat $(ls $B/$D/.sys.v#.$F/* | tail -n 1)"
+    for folder in "plain", "versions", "bin", "bucket":
+        os.mkdir(f"{A}/{folder}")
+        os.chmod(f"{A}/{folder}", 0o777)
+    eos("attr", "set", "sys.versioning=5", f"{E}/versions")
+    eos("recycle", "config", "--add-bin", f"{E}/bin")
+    eos("mkdir", "-p", "/eos/dev/s3")
+    eos("ln", f"/eos/dev/s3/{bucket}", f"{E}/bucket")
+    enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"
+    subprocess.run(f"{s3} -X PUT --data-binary '{enabled}' $S3/{bucket}?versioning=", shell=True, check=True)
+    older = f"""{s3} "$S3/{bucket}/$F?versionId=$({s3} "$S3/{bucket}?prefix=$F&versions=" |
+        grep -oP '<Version>.*?<VersionId>\\K[^<]+(?=</VersionId><IsLatest>false)' | head -n 1)\""""
+    restored = "eos recycle restore $(eos recycle ls -m | grep $P | grep -oP 'restore-key=\\K\\S+') >&2; eos cat $P"
+    commands = [
+        ("bucket", f"{s3} $S3/{bucket}/$F"),
+        ("bucket", f"{s3} -X PUT -H x-amz-copy-source:{bucket}/$F $S3/{bucket}/copy$F >&2; {s3} $S3/{bucket}/copy$F"),
+        ("bucket", f"{s3} -X PUT --data-binary new $S3/{bucket}/$F; {older}"),
+        ("bucket", f"{s3} -X DELETE $S3/{bucket}/$F; {older}"),
+        ("plain", "eos cp -s $P $F; cat $F"),
+        ("plain", "eos cp -s -r $E/$D/ $E/$F/; eos cat $E/$F/$F"),
+        ("plain", "eos file copy -s $P $P.copy; eos cat $P.copy"),
+        ("plain", "eos sync $E/$D/ $F/ >&2; cat $F/$F"),
+        ("plain", "curl -fsS --noproxy '*' -X COPY -H Destination:http://$DAV$P.copy http://$DAV$P; eos cat $P.copy"),
+        ("versions", f"echo new | eos cp -s - $P.new; eos mv $P.new $P; {newest}"),
+        ("bin", f"eos rm $P; {restored}"),
+    ]
+    for number, (old, (folder, command)) in enumerate((old, one) for old in (b"", b"old ") for one in commands):
+        name = f"f{number}x"
+        variables = {**os.environ, "D": folder, "F": name, "P": f"{E}/{folder}/{name}"}
+        shell = subprocess.Popen(["bash", "-ec", f"read _; {command}"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=variables)
+        if old:
+            write(f"{A}/{folder}/{name}", old)
+        with open(f"{A}/{folder}/{name}", "ab", 0) as file:
+            file.write(b"buffered")
+            assert shell.communicate(b"\n")[0] == old + b"buffered", (old, command)
+
+    write(f"{A}/versions/own", b"old ")
+    with open(f"{A}/versions/own", "ab", 0) as file:
+        file.write(b"buffered")
+        write(f"{A}/versions/own", b"new")
+    folder = f"{A}/versions/.sys.v#.own"
+    assert [read(f"{folder}/{name}") for name in os.listdir(folder)] == [b"old buffered"]
+
+
+def appended():
+    """Descriptors as `fopen` opens them for "a+". The kernel splits their writes at page boundaries."""
+    write(f"{A}/log", b"")
+    files, chance, expected = [os.open(f"{mount}/log", os.O_RDWR | os.O_APPEND) for mount in (A, B)], random.Random(1), b""
+    for _ in range(60):
+        file, line = chance.choice(files), chance.randbytes(chance.choice([700, 10_000, -len(expected) % 4096 or 1]))
+        os.write(file, line)
+        expected += line
+        assert os.lseek(file, 0, os.SEEK_CUR) == len(expected)
+        assert os.pread(file, len(line) + 1, len(expected) - len(line)) == line
+    with mmap.mmap(files[0], 0, prot=mmap.PROT_READ) as mapped:
+        assert mapped[:] == expected[:len(mapped)]
+
+    lines = [b"a" * 1023 + b"\n", b"b" * 2999 + b"\n"]
+    with ThreadPoolExecutor(2) as pool:
+        list(pool.map(lambda file, line: [os.write(file, line) for _ in range(40)], files, lines))
+    for file in files:
+        os.close(file)
+    stored = read(f"{A}/log")
+    assert stored.startswith(expected) and sorted(stored[len(expected):].splitlines(True)) == sorted(lines * 40)
+
+
+def write_ahead():
+    first = sqlite3.connect(f"{A}/db", isolation_level=None)
+    first.executescript("pragma journal_mode=wal; create table t(n); insert into t values (1)")
+    insert = [sys.executable, "-c", f"import sqlite3; sqlite3.connect('{B}/db', 0).executescript('insert into t values (2)')"]
+    assert b"OperationalError" in subprocess.run(insert, capture_output=True).stderr
+    first.execute("insert into t values (3)")
+    first.close()
+    subprocess.run(insert, check=True)
+    assert sqlite3.connect(f"{A}/db").execute("select n from t order by n").fetchall() == [(1,), (2,), (3,)]
+
+
+def churned():
+    def replace(name):
+        for _ in range(40):
+            write(f"{A}/{name}", b"contents")
+            os.rename(f"{A}/{name}", f"{A}/f")
+
+    write(f"{A}/f", b"contents")
+    with ThreadPoolExecutor(3) as pool:
+        writers = [pool.submit(replace, name) for name in "abc"]
+        while not all(writer.done() for writer in writers):
+            assert read(f"{B}/f") == b"contents"
+        for writer in writers:
+            writer.result()
+
+
+def misnamed(mount):
+    """Another mount rotates a file whose name the kernel has cached."""
+    def rotate(name, flags=None):
+        write(f"{A}/{name}", b"old")
+        os.stat(f"{mount}/{name}")
+        file = None if flags is None else os.open(f"{mount}/{name}", flags)
+        os.rename(f"{A}/{name}", f"{A}/{name}.1")
+        write(f"{A}/{name}", b"new")
+        return file
+
+    def state(name):
+        os.close(os.open(f"{A}/{name}", os.O_WRONLY))
+        now = os.stat(f"{A}/{name}")
+        return now.st_mode, now.st_uid, now.st_mtime == 7, now.st_nlink, os.listxattr(f"{A}/{name}")
+
+    calls = {
+        "chmod": lambda path: os.chmod(path, 0o600),
+        "chown": lambda path: os.chown(path, 4001, 4001),
+        "utime": lambda path: os.utime(path, (7, 7)),
+        "setxattr": lambda path: os.setxattr(path, "user.a", b"1"),
+        "link": lambda path: os.link(path, f"{path}.link"),
+    }
+    write(f"{A}/untouched", b"")
+    changes = []
+    for call, change in calls.items():
+        for how in ("closed", "open") if call == "link" else ("closed", "open", "descriptor"):
+            name = f"{call}-{how}"
+            file = rotate(name, None if how == "closed" else os.O_RDONLY)
+            change(file if how == "descriptor" else f"{mount}/{name}")
+            changes.append((f"{name}.1", name) if how == "descriptor" else (name, f"{name}.1"))
+    time.sleep(1.1)
+    for changed, other in changes:
+        assert state(changed) != state("untouched") == state(other), changed
+
+    os.mkdir(f"{A}/d", 0o755)
+    os.stat(f"{mount}/d")
+    os.rename(f"{A}/d", f"{A}/d.1")
+    os.mkdir(f"{A}/d", 0o755)
+    os.chmod(f"{mount}/d", 0o700)
+    time.sleep(1.1)
+    assert [os.stat(f"{A}/{name}").st_mode & 0o777 for name in ("d", "d.1")] == [0o700, 0o755]
+
+    log = rotate("log", os.O_WRONLY | os.O_APPEND)
+    os.write(log, b" before")
+    os.close(log)
+    with open(f"{mount}/log", "ab") as reopened:
+        reopened.write(b" after")
+    assert (read(f"{A}/log.1"), read(f"{A}/log")) == (b"old before", b"new after")
+
+    lock = rotate("lock", os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    assert os.stat(f"{mount}/lock").st_ino == os.stat(f"{A}/lock").st_ino != os.fstat(lock).st_ino
+    os.unlink(f"{A}/lock.1")
+    fcntl.flock(lock, fcntl.LOCK_SH)
+    assert os.fstat(lock).st_nlink == 0
+
+    rotate("seen")
+    assert os.stat(f"{mount}/seen.1").st_ino != os.stat(f"{mount}/seen").st_ino
 
 
 def fails(number, call, *arguments):

@@ -18,7 +18,7 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("curl")]
-    public Task Writes_to_an_open_file_that_has_become_an_S3_version_are_discarded() =>
+    public Task Writes_to_an_open_file_that_has_become_an_S3_version_stay_in_the_spool() =>
         eos.RunAsync(
             """
             key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:)
@@ -27,8 +27,8 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
                 -X PUT --data-binary '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>' \
                 "$(eos status | grep -oPm1 ' s3=\K\S+')/kept?versioning="
             seq 50000 > $A/f; exec 3<> $A/f; echo new | eos cp -s - $E/f
-            read -r first <&3; is 1 "$first"; echo mine | dd conv=fsync status=none >&3; exec 3>&-
-            is new "$(eos cat $E/f)"
+            read -r first <&3; is 1 "$first"; echo $N | dd conv=fsync status=none >&3; exec 3>&-
+            is new "$(eos cat $E/f)"; soon grep -rqa $N $ROOT/spool
             """
         );
 
@@ -49,13 +49,56 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("python3", "pgrep")]
-    public Task A_paused_mount_loses_its_delegation_and_cannot_commit() =>
+    public Task A_paused_mount_stores_what_others_have_only_read_and_keeps_the_rest_in_its_spool() =>
         eos.RunAsync(
             $"""
-            mkdir m; eos mount m --path $E --foreground 2> log & server=$!; soon mountpoint -q m
-            {Calls} fenced $L/m $(pgrep -P $server); eos umount m; grep 'unresponsive for too long' log
+            mkdir m spool; eos mount m --path $E --spool spool --foreground 2> log & server=$!; soon mountpoint -q m
+            {Calls} paused $L/m $(pgrep -P $server); eos umount m; grep 'unresponsive for too long' log
             """
         );
+
+    [FuseFact("python3")]
+    public Task Locks_outlast_an_outage_of_all_nodes() =>
+        eos.RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E --foreground & server=$!; soon mountpoint -q m
+            {Calls} outage $L/m $(pgrep -P $server) $(eos status | grep -oP '^node\d pid=\K\d+'); eos umount m
+            """
+        );
+
+    [FuseFact("python3", "curl")]
+    public Task Copies_versions_and_the_recycle_bin_include_buffered_writes() =>
+        eos.RunAsync(
+            $$"""
+            key=$(eos s3 key add | grep -oP 'AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY)=\K\S+' | paste -sd:)
+            export KEY=$key S3=$(eos status | grep -oPm1 ' s3=\K\S+') DAV=$(eos status | grep -oPm1 ' dav=\K\S+')
+            {{Calls}} copied
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task Appends_from_two_mounts_through_read_write_descriptors_are_whole_and_report_their_position() =>
+        eos.RunAsync($"{Calls} appended");
+
+    [FuseFact("python3")]
+    public Task A_file_in_a_write_once_directory_can_be_written_until_it_is_closed() =>
+        eos.RunAsync(
+            """
+            mkdir -m 755 $A/d; eos attr set sys.acl=u:4001:rwox $E/d; cd $A/d
+            as 4001 bash -ec 'for part in 1 2 3; do echo $part | dd conv=fsync status=none; done > f'
+            fails denied as 4001 sh -c 'echo 4 >> f'; is "1 2 3" "$(xargs < $B/d/f)"
+            """
+        );
+
+    [FuseFact("python3")]
+    public Task SQLite_in_WAL_mode_works_from_one_mount_at_a_time() => eos.RunAsync($"{Calls} write_ahead");
+
+    [FuseFact("python3")]
+    public Task A_file_that_is_replaced_all_the_time_can_always_be_opened() => eos.RunAsync($"{Calls} churned");
+
+    [FuseFact("python3")]
+    public Task A_cached_name_does_not_change_link_or_lock_a_file_that_was_renamed_elsewhere() =>
+        eos.RunAsync($"mkdir m; eos mount m --path $E --cache 60; {Calls} misnamed $L/m; eos umount m");
 
     [FuseFact("fallocate")]
     public Task A_write_beyond_the_quota_fails_and_shrinking_works() =>

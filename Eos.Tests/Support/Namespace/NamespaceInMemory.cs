@@ -63,6 +63,9 @@ public sealed partial class NamespaceInMemory : IClock
         set => _view = value;
     }
 
+    /// <inheritdoc cref="DirectoryParts.Uptime"/>
+    public TimeSpan Uptime { get; set; } = TimeSpan.MaxValue;
+
     public List<IForDirectory> SentMessages { get; } = [];
 
     /// <summary>Called before a directory handles a message.</summary>
@@ -177,7 +180,11 @@ public sealed partial class NamespaceInMemory : IClock
         BeforeMessage(message);
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.AssertNoneMarkedAnswered(command.Call);
-        var facts = new Facts(Now, DirectoryModel.Settings) { DeletionPause = DeletionGate.PauseAt(Now) };
+        var facts = new Facts(Now, DirectoryModel.Settings)
+        {
+            DeletionPause = DeletionGate.PauseAt(Now),
+            Uptime = Uptime,
+        };
         var decision = Decide(message, facts);
         Follow(message.Directory, decision);
         Carry(message.Directory, OpenStateRules.SpareOpenFiles(decision, State(message.Directory), Now), facts);

@@ -28,11 +28,11 @@ public sealed class FuseFactAttribute : FactAttribute
 public sealed class MountedInstance : IAsyncLifetime
 {
     private const string Start = """
-        chmod 755 .; mkdir a b
+        chmod 755 .; mkdir a b spool
         eos up --nodes 3 > up.log
-        eos mount a --path /eos/dev --allow-other
+        eos mount a --path /eos/dev --allow-other --spool spool
         token=$(eos token --path /eos/dev/ --tree --permission rwxm --owner root --group root --expires $((EPOCHSECONDS + 9000)))
-        EOSAUTHZ=$token eos mount b --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | sed 's, http=,http://,' | paste -sd,)"
+        EOSAUTHZ=$token eos mount b --spool spool --path /eos/dev --mgm "$(eos status | grep -o ' http=[^ ]*' | sed 's, http=,http://,' | paste -sd,)"
         """;
 
     private StartScript? _script;

@@ -133,14 +133,61 @@ public sealed class MountRulesTests
     }
 
     [Fact]
-    public void Locks_that_are_not_renewed_are_removed_from_the_file()
+    public void An_expired_lock_survives_a_night_and_locks_that_do_not_conflict()
+    {
+        var own = new RangeLock(LockKind.Read, 0, 9);
+        _eos.Must(h => Hold(h, 1, own));
+        _eos.Now += TimeSpan.FromHours(12);
+        _eos.TickAll();
+
+        _eos.Must(h => Hold(h, 2, own, new(LockKind.Write, 10, 19)));
+
+        _eos.Must(h => Hold(h, 1) with { Claim = new LockClaim(1, [own], IsRenewal: true) });
+    }
+
+    [Fact]
+    public void After_an_outage_an_expired_lock_is_reserved_for_its_holder_for_30_s()
+    {
+        var all = new RangeLock(LockKind.Write, 0, long.MaxValue);
+        _eos.Must(h => Hold(h, 1, all));
+        _eos.Now += TimeSpan.FromMinutes(5);
+
+        _eos.Uptime = TimeSpan.FromSeconds(29);
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Hold(h, 2, all)));
+        _eos.Uptime = TimeSpan.FromSeconds(30);
+        _eos.Must(h => Hold(h, 2, all));
+    }
+
+    [Fact]
+    public void Only_one_mount_at_a_time_can_hold_locks_on_a_shared_memory_file()
+    {
+        const string shared = $"{D}/db-shm";
+        _eos.Must(h => new Rename(h, F, shared, false));
+        var inode = Assert.IsType<Status>(_eos.Do(h => new Stat(h, shared))).Entry.Id;
+        _eos.Must(h => Claim(h, 1, new RangeLock(LockKind.Read, 128, 128)));
+        _eos.Must(h => Claim(h, 1, new(LockKind.Read, 128, 128), new(LockKind.Write, 120, 120)));
+
+        Assert.Equal(Errno.TryAgain, _eos.Refusal(h => Claim(h, 2, new RangeLock(LockKind.Read, 5, 5))));
+        Assert.Contains(
+            Assert.IsType<Locks>(_eos.Do(h => new ReadLocks(h, shared, 2))).Held,
+            new RangeLock(LockKind.Read, 5, 5).ConflictsWith
+        );
+        _eos.Must(h => Claim(h, 1));
+        _eos.Must(h => Claim(h, 2, new RangeLock(LockKind.Read, 128, 128)));
+
+        IRequest Claim(Head head, ulong mount, params RangeLock[] locks) =>
+            new HoldLocks(head, shared, inode, new(mount, [.. locks], false));
+    }
+
+    [Fact]
+    public void Locks_that_are_not_renewed_for_a_week_are_removed_from_the_file()
     {
         _eos.Must(h => Hold(h, 1, new RangeLock(LockKind.Read, 0, 0)), Bob);
         _eos.Now += LockClaim.Lifetime;
         _eos.TickAll();
         Assert.True(File.Attributes.Extended);
 
-        _eos.Now += TimeSpan.FromMinutes(2);
+        _eos.Now += TimeSpan.FromDays(7);
         _eos.TickAll();
 
         Assert.False(File.Attributes.Extended);

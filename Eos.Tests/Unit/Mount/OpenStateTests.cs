@@ -79,7 +79,7 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void The_ticket_of_a_new_file_grants_no_update_rights_in_a_write_once_directory()
+    public void Only_the_open_that_creates_a_file_in_a_write_once_directory_can_commit_repeatedly()
     {
         _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.acl", $"u:{Ann}:rwx!u"), "", false));
 
@@ -92,7 +92,20 @@ public sealed class OpenStateTests
             }
         );
 
-        Assert.Equal((true, Needs.None), (Assert.IsType<FileHeld>(created).IsDelegated, ((FileHeld)created).Rights));
+        var held = Assert.IsType<FileHeld>(created);
+        var first = new OpenWrite(HeadOf(A, held), $"{D}/new", 3, true, null)
+        {
+            Replaces = new(held.Entry.Id),
+            Continues = true,
+        };
+        _eos.Commit(Assert.IsType<Redirect>(_eos.Do(first)), 3);
+
+        Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), $"{D}/new")));
+        Assert.IsType<Refused>(_eos.Do(new OpenUpdate(HeadOf(A), $"{D}/new")));
+        Assert.IsType<Refused>(
+            _eos.Do(new HoldFile(HeadOf(A), $"{D}/new", held.Entry.Id, HoldKind.Open, Needs.Write, false))
+        );
+        Assert.IsType<Refused>(_eos.Do(RequestOf(A, HoldKind.Open, Needs.Write, null)));
     }
 
     [Fact]
@@ -133,27 +146,143 @@ public sealed class OpenStateTests
         Assert.True(Hold(A, HoldKind.Delegate, Needs.Write).IsDelegated);
     }
 
-    [Fact]
-    public void An_unresponsive_mount_is_fenced_only_if_another_client_opens_the_file()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Readers_wait_under_30_s_for_a_silent_mount_which_can_still_commit_a_night_later(bool isCommitting)
     {
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
-        _eos.Now += TimeSpan.FromMinutes(10);
+        if (isCommitting)
+            Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), F)));
+
+        AwaitSilentMount();
+        Hold(B, HoldKind.Open, Needs.Read | Needs.Write);
+        _eos.Must(h => new Rename(h, F, $"{D}/g", false));
+        _eos.Now += TimeSpan.FromHours(12);
         _eos.AddFilesystem(1);
-        Commit(held, 4);
+        _eos.TickAll();
 
-        Hold(A, HoldKind.Delegate, Needs.Write, held);
-        _eos.Now += OpenStateRules.DelegationLifetime;
-        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
-        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
-        _eos.Now += OpenStateRules.Grace;
-        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
-        Assert.Equal(4ul, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, F))).Size);
+        Assert.IsType<FileHeld>(_eos.Do(RequestOf(A, HoldKind.Delegate, Needs.Write, held) with { HasChanges = true }));
+        Commit(held, 9);
+    }
 
+    [Fact]
+    public void Readers_wait_for_a_long_commit_while_its_mount_responds()
+    {
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+        Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), F)));
+        for (var renewals = 0; renewals < 6; renewals++)
+        {
+            Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+            _eos.Now += TimeSpan.FromSeconds(10);
+            Hold(A, HoldKind.Renew, Needs.Write, held);
+        }
+
+        AwaitSilentMount();
+    }
+
+    [Fact]
+    public void A_silent_mount_is_fenced_by_another_clients_commit_until_it_closes_the_file()
+    {
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+        AwaitSilentMount();
+
+        _eos.Commit(Assert.IsType<Redirect>(_eos.Do(h => new OpenUpdate(h, F))), 4);
+
+        AssertFenced(held);
         Assert.Equal(Errno.InputOutput, Assert.IsType<Refused>(_eos.Do(new OpenUpdate(HeadOf(A, held), F))).Why);
-        var again = RequestOf(A, HoldKind.Delegate, Needs.Write, held) with { HasChanges = true };
-        Assert.Equal(Errno.InputOutput, Assert.IsType<Refused>(_eos.Do(again)).Why);
         Hold(A, HoldKind.Close, Needs.None, held);
         Commit(held, 5);
+    }
+
+    [Theory]
+    [InlineData("remove")]
+    [InlineData("replace")]
+    [InlineData("replace from another directory")]
+    [InlineData("truncate")]
+    public void Taking_a_file_away_waits_for_its_delegation_and_then_fences_a_silent_mount(string how)
+    {
+        _eos.Put($"{D}/other");
+        _eos.Put("/eos/dev/other");
+        Hold(A, HoldKind.Renew, Needs.Write);
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+        Func<Head, IRequest> request = head => how switch
+        {
+            "remove" => new RemoveFile(head, F),
+            "replace" => new Rename(head, $"{D}/other", F, true),
+            "truncate" => new TouchFile(head, F, true, Truncate: true),
+            _ => new Rename(head, "/eos/dev/other", F, true),
+        };
+
+        Assert.IsType<Unknown>(_eos.Do(request));
+        Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+        AwaitSilentMount();
+
+        Assert.IsType<Done>(_eos.Do(request));
+        AssertFenced(held);
+    }
+
+    [Fact]
+    public void A_conversion_recalls_the_delegation_and_a_stat_only_reports_it()
+    {
+        var held = Hold(A, HoldKind.Delegate, Needs.Write);
+
+        Assert.True(Assert.IsType<Status>(_eos.Do(h => new Stat(h, F))).Entry.IsDelegated);
+        Assert.True(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+        Assert.IsType<Unknown>(_eos.Do(h => new ConvertFile(h, F, default)));
+        Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
+    }
+
+    [Fact]
+    public void A_mount_that_loses_its_lock_during_a_commit_cannot_complete_it()
+    {
+        var held = Hold(A, HoldKind.Open, Needs.Write);
+        _eos.Must(_ => Lock(A));
+        var commit = Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(HeadOf(A, held), F)));
+        _eos.Now += LockClaim.Lifetime;
+
+        _eos.Must(_ => Lock(B));
+
+        Assert.Equal(Errno.InputOutput, Assert.IsType<FstProtocol.CommitRefused>(_eos.Commit(commit, 9)).Why);
+
+        IRequest Lock(ulong mount) =>
+            new MountProtocol.HoldLocks(HeadOf(mount), F, _file.Id, new(mount, [new(LockKind.Write, 0, 9)], false));
+    }
+
+    [Fact]
+    public void A_shared_file_can_be_reserved_until_the_next_commit()
+    {
+        Hold(B, HoldKind.Renew, Needs.Write);
+        var held = Hold(A, HoldKind.Reserve, Needs.Write);
+
+        Assert.True(held.IsDelegated);
+        Assert.IsType<Unknown>(_eos.Do(RequestOf(B, HoldKind.Reserve, Needs.Write, null)));
+        Commit(held, 9);
+        Assert.True(Hold(B, HoldKind.Reserve, Needs.Write).IsDelegated);
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("3")]
+    public void A_rewritten_and_moved_file_is_found_by_its_inode_until_it_is_removed(string versions)
+    {
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", versions), "", false));
+        for (var size = 5ul; size < 7; size++)
+        {
+            var rewrite = new OpenWrite(HeadOf(B), F, size, true, null)
+            {
+                Replaces = new(ByInode()!.Entry.Id),
+                Continues = true,
+            };
+            _eos.Commit(Assert.IsType<Redirect>(_eos.Do(rewrite)), size);
+        }
+
+        _eos.Must(h => new Rename(h, F, "/eos/dev/g", false));
+        Assert.Equal(("/eos/dev/g", 6ul), (ByInode()!.Path, ByInode()!.Entry.Size));
+        _eos.Must(h => new RemoveFile(h, "/eos/dev/g"));
+        Assert.Null(ByInode());
+
+        Status? ByInode() => _eos.Do(h => new MountProtocol.Look(h, $"fid:{_file.Id}", Needs.None)) as Status;
     }
 
     [Fact]
@@ -198,6 +327,23 @@ public sealed class OpenStateTests
         operations.End(running);
 
         Assert.Equal(A, MountIds.Of(operations.Begin().Op));
+    }
+
+    /// <summary>Reads the file until the recall of its delegation is overdue.</summary>
+    private void AwaitSilentMount()
+    {
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        _eos.Now += TimeSpan.FromSeconds(24);
+        Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
+        _eos.Now += TimeSpan.FromSeconds(1);
+        _eos.AddFilesystem(1);
+        Assert.Equal(_file.Size, Assert.IsType<Redirect>(_eos.Do(h => new OpenRead(h, F))).Size);
+    }
+
+    private void AssertFenced(FileHeld held)
+    {
+        var again = RequestOf(A, HoldKind.Delegate, Needs.Write, held) with { HasChanges = true };
+        Assert.Equal(Errno.InputOutput, Assert.IsType<Refused>(_eos.Do(again)).Why);
     }
 
     private Head HeadOf(ulong mount, FileHeld? held = null, uint uid = Ann)
