@@ -25,6 +25,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     private readonly bool _ownsConnections = true;
 
+    /// <summary>The error with which the credentials were rejected, or null if a request has succeeded since.</summary>
+    private volatile Refusal? _rejection;
+
     /// <summary>Creates a client that shares the connections of <c>origin</c>, which still owns them.</summary>
     private EosClient(EosClient origin, IGatewayLink link, Claim claim, TimeSpan? timeout)
         : this(link, claim, timeout)
@@ -62,8 +65,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>The operation ids, shared with derived clients so that responses are acknowledged sooner.</summary>
     internal OpSequence Operations { get; } = new();
 
-    /// <summary>The connections to data ports.</summary>
-    internal Transfer DataPorts => _transfer.Value;
+    /// <summary>The connections to data ports. Rejected credentials end the use of earlier capabilities too.</summary>
+    internal Transfer DataPorts => _rejection is { } rejection ? throw rejection.ToException() : _transfer.Value;
 
     internal SuspectFilesystems Suspects => _suspects.Value;
 
@@ -373,12 +376,18 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                     case Elsewhere elsewhere:
                         throw new RoutedException(elsewhere);
                     case T answer:
+                        _rejection = null;
                         return answer;
                     default:
                         throw new EosException(Errno.BadMessage, $"unexpected response {reply.GetType().Name}");
                 }
             }
             throw new EosException(Errno.NoNetwork, "the connection to the gateway was closed");
+        }
+        catch (EosException rejected) when (rejected.Reason == ErrorReason.Credentials)
+        {
+            _rejection = new(rejected.Why, rejected.Message);
+            throw;
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested && !cancel.IsCancellationRequested)
         {

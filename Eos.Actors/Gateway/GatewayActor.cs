@@ -194,7 +194,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         var (who, refusal) = Identify(request);
         if (refusal is not null)
         {
-            client.Tell(new Refused(request.Head.Op, refusal.Why, refusal.Text));
+            client.Tell(Refused.For(request.Head.Op, refusal with { Reason = ErrorReason.Credentials }));
             Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), TimeSpan.Zero, false));
             return;
         }

@@ -20,6 +20,9 @@ internal enum ErrorReason
 
     /// <summary>The tree is read-only. Unlike with a read-only disk, a retry does not help.</summary>
     ReadOnlyTree = 3,
+
+    /// <summary>The caller's credentials are invalid, so every request with them fails.</summary>
+    Credentials = 4,
 }
 
 /// <summary>

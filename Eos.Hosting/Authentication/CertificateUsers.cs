@@ -14,6 +14,18 @@ internal sealed class CertificateUsers(ClientAuthorities authorities, VomsSigner
     /// <exception cref="CredentialException">The certificate is invalid or not trusted.</exception>
     public ClientIdentity Identify(Proof credentials, X509Certificate2 last, X509Certificate2Collection sent)
     {
+        var stamp = authorities.Stamp;
+        var identity = Verify(credentials, last, sent);
+        return identity with
+        {
+            Certificate = new([last, .. sent], authorities, stamp, clock, chain =>
+                Verify(credentials, chain[0], chain) == identity
+            ),
+        };
+    }
+
+    private ClientIdentity Verify(Proof credentials, X509Certificate2 last, X509Certificate2Collection sent)
+    {
         var proxies = new List<X509Certificate2>();
         var user = ProxyChain.FindUser(last, sent, clock.Now, proxies);
         if (!authorities.IsTrusted(user, sent))

@@ -35,6 +35,9 @@ internal sealed class ClientAuthorities
         _lastPoll = clock.Now;
     }
 
+    /// <summary>A text that changes whenever the authorities or their revocation lists do.</summary>
+    public string Stamp => GetCurrent().Stamp;
+
     /// <summary>Checks that a client certificate is currently valid, signed by a trusted CA and not revoked.</summary>
     public bool IsTrusted(X509Certificate2 certificate, X509Certificate2Collection sent) =>
         IsTrusted(certificate, sent, ClientAuthOid);

@@ -46,6 +46,9 @@ internal sealed record ClientIdentity(Proof Credentials, string Name)
 
     /// <summary>The attributes that VOMS or a token issuer asserts for the client, or null.</summary>
     public Endorsement? Endorsement { get; init; }
+
+    /// <summary>The certificate that must stay valid while the connection lasts, or null if there is none.</summary>
+    public ClientCertificate? Certificate { get; init; }
 }
 
 /// <summary>Thrown when a client fails to authenticate. The message is sent to the client.</summary>

@@ -34,12 +34,17 @@ internal static class HttpConnections
         }
     }
 
-    /// <summary>Charges a connection with a client certificate to its subject. Runs after TLS.</summary>
-    public static Task IdentifyAsync(ConnectionContext connection, ConnectionDelegate next)
+    /// <summary>
+    /// Charges a connection with a client certificate to its subject, and aborts it when the certificate expires or is
+    /// revoked. Runs after TLS.
+    /// </summary>
+    public static async Task IdentifyAsync(ConnectionContext connection, ConnectionDelegate next)
     {
+        var identity = HttpCaller.IdentityOf(connection.Features);
         var lease = connection.Features.GetRequiredFeature<ConnectionBudget.Lease>();
-        lease.MoveTo(HttpCaller.IdentityOf(connection.Features));
-        return RunAsync(lease, connection, next);
+        lease.MoveTo(identity);
+        await using var watch = identity.Certificate?.Watch(connection.Abort);
+        await RunAsync(lease, connection, next);
     }
 
     /// <summary>Rejects each request on a connection that exceeds the budget.</summary>

@@ -36,6 +36,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private ClientLogin? _login;
     private IRootRequests? _requests;
     private BoundConnection? _bound;
+    private Timer? _certificateWatch;
 
     private RequestRunner Runner => field ??= new RequestRunner(port, request => _requests?.Blocks(request) != false);
 
@@ -296,6 +297,8 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
             if (await authentications.CheckAsync(request.Payload, _login, cancel) is not { } client)
                 return new Reply(ResponseStatus.AuthMore, _login.Challenge);
             _session.Client = client;
+            await (_certificateWatch?.DisposeAsync() ?? default);
+            _certificateWatch = client.Certificate?.Watch(Abort);
             _requests ??= Serve(_session);
             return Reply.Done;
         }
@@ -344,6 +347,7 @@ internal sealed class RootConnection(RootPort port, Socket socket, ConnectionBud
     private async Task CloseAsync(CancellationTokenSource end)
     {
         await end.CancelAsync();
+        await (_certificateWatch?.DisposeAsync() ?? default);
         for (var i = 0; i < MaxConcurrent; i++)
             await _requestSlots.WaitAsync(CancellationToken.None);
         if (_requests is not null)

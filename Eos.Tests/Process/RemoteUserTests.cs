@@ -159,6 +159,59 @@ public sealed class RemoteUserTests(SecuredNode secured) : IClassFixture<Secured
         Assert.Equal(owners[1], owners[0]);
     }
 
+    [FuseFact("python3")]
+    public async Task Mounts_and_their_open_files_lose_access_when_their_certificate_or_token_is_revoked()
+    {
+        await File.WriteAllBytesAsync(Node.Scratch("large"), new byte[60 << 20]);
+        await AdministerAsync("mkdir -p /eos/dev/revoked");
+        await AdministerAsync($"cp {Node.Scratch("large")} /eos/dev/revoked/large");
+        await AdministerAsync("chown -r 4712:4712 /eos/dev/revoked");
+        await AdministerAsync("vid set map -https /DC=org/DC=example/CN=eve vuid:4712 vgid:4712");
+        var token = await AdministerAsync(
+            "token --path /eos/dev/revoked/ --tree --permission rwx --owner 4712 --group 4712 --expires 1d"
+        );
+        var eve = secured.Authority.Sign("eve");
+        var files = await FilesOfAsync(eve);
+        var script = $$"""
+            set -e; cd $(mktemp -d /tmp/eos-test-XXXXXX); mkdir certificate token
+            trap 'fusermount3 -uz certificate; fusermount3 -uz token; rm -rf $PWD' EXIT
+            attach() { dotnet $PROGRAM mount $1 --path /eos/dev/revoked --mgm https://localhost:{{secured.TlsPort}}; }
+            X509_USER_CERT={{files[0].Item2}} X509_USER_KEY={{files[1].Item2}} attach certificate
+            EOSAUTHZ={{token.Output.Trim()}} attach token
+            python3 - <<'END'
+            import os, subprocess, time
+            def is_denied(action):
+                try: action()
+                except PermissionError: return True
+            mounts = "certificate", "token"
+            readers = [os.open(f"{mount}/large", os.O_RDONLY) for mount in mounts]
+            writers = [os.open(f"{mount}/{mount}", os.O_WRONLY | os.O_CREAT) for mount in mounts]
+            for file in readers: os.pread(file, 1, 0)
+            for file in writers: os.write(file, b"x"); os.fsync(file)
+            print(os.environ["LIST"], file=open(os.environ["SSL_CERT_DIR"] + "/list.r0", "w"), flush=True)
+            subprocess.run(["dotnet", os.environ["PROGRAM"], "space", "config", "default", "space.token.generation=7"],
+                env={**os.environ, "EOS_SOCKET": "{{Path.Combine(Node.Data, "socket")}}"}, check=True)
+            for megabyte in range(59, 0, -1):
+                readers = [file for file in readers if not is_denied(lambda: os.pread(file, 1, megabyte << 20))]
+                if readers: time.sleep(1)
+            assert not readers, "an open file can still be read"
+            for file in writers: assert is_denied(lambda: (os.write(file, b"y"), os.fsync(file)))
+            for mount in mounts: assert is_denied(lambda: open(f"{mount}/new", "w"))
+            END
+            """;
+
+        var outcome = await Child.RunAsync(
+            "bash",
+            ["-c", script],
+            [
+                ("PROGRAM", Child.PathOf("eos.dll")),
+                ("LIST", secured.Authority.Revoke(eve)),
+                ("SSL_CERT_DIR", secured.Authorities),
+            ]
+        );
+        Assert.True(outcome.Code == 0, outcome.Error);
+    }
+
     [Fact]
     public async Task A_client_rejects_a_node_whose_certificate_has_no_trusted_CA() =>
         (await UserAsync("whoami", ("SSL_CERT_DIR", null))).MustBe(Errno.AccessDenied, "SSL_CERT_FILE");

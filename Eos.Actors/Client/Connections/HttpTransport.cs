@@ -71,7 +71,9 @@ internal sealed class HttpTransport(
             var text = string.Join("; ", problems.Select(problem => problem.Message));
             if (problems.TrueForAll(problem => problem is EosException))
             {
-                _credentials.TrySetException(new EosException(((EosException)problems[0]).Why, text));
+                var why = ((EosException)problems[0]).Why;
+                var reason = why == Errno.AccessDenied ? ErrorReason.Credentials : ErrorReason.None;
+                _credentials.TrySetException(new EosException(why, text) { Reason = reason });
                 if (!RetriesAfterRejection)
                 {
                     user.HandleClosed();

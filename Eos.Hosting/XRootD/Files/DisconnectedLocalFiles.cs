@@ -29,6 +29,15 @@ internal sealed class DisconnectedLocalFiles
     private sealed record OpenKey(string Process, ClientIdentity Client, string Token, string Path, bool Writes)
     {
         public static OpenKey Of(RootSession session, RootPath path, bool writes) =>
-            new($"{session.Process}@{session.Host}", session.Client, path.Value("authz"), path.Path, writes);
+            new(
+                $"{session.Process}@{session.Host}",
+                session.Client with
+                {
+                    Certificate = null,
+                },
+                path.Value("authz"),
+                path.Path,
+                writes
+            );
     }
 }

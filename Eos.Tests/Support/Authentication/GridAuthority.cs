@@ -39,6 +39,22 @@ internal sealed class GridAuthority
         );
     }
 
+    /// <summary>Returns a revocation list that contains the certificate, in PEM format.</summary>
+    public string Revoke(GridCertificate user)
+    {
+        var list = new CertificateRevocationListBuilder();
+        list.AddEntry(user.Certificate);
+        using var issuer = _own.Certificate.CopyWithPrivateKey(_own.Key);
+        var bytes = list.Build(
+            issuer,
+            1,
+            DateTimeOffset.UtcNow.AddDays(1),
+            HashAlgorithmName.SHA256,
+            RSASignaturePadding.Pkcs1
+        );
+        return PemEncoding.WriteString("X509 CRL", bytes);
+    }
+
     /// <param name="name">The proxy's subject, or null for a valid one.</param>
     /// <param name="mayLeadTo">The max number of further proxies in the chain, or null for no limit.</param>
     public static GridCertificate MakeProxy(
