@@ -23,6 +23,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
 
     public bool HasKeysBelow => path == tree.Buckets;
 
+    public bool HasReservedNames => true;
+
     public string PathOf(string name) => name.Length == 0 ? path : RemotePath.Join(path, name);
 
     /// <summary>Lists the visible entries and the S3 keys with escaped names, but no versions or uploads.</summary>
@@ -93,7 +95,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
             _ => wanted,
         };
 
-    /// <summary>Checks the rules that apply beside an entry's mode, unless only its owner can use it.</summary>
+    /// <summary>Checks whether this directory's ACL or mode would admit readers that the entry excludes.</summary>
     public string? FindWidening(SyncEntry entry)
     {
         var isOpenFile = entry.Kind == LocalKind.File && (entry.Mode & SyncAccess.GroupAndOthers) != 0;

@@ -31,6 +31,9 @@ internal interface ISyncDirectory : ISyncSource
     /// <summary>Whether the subdirectories are buckets or folders in one.</summary>
     bool HasKeysBelow => HoldsKeys;
 
+    /// <summary>Whether Eos reserves some names for its own entries in this directory.</summary>
+    bool HasReservedNames => false;
+
     ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
 
     new ISyncDirectory Open(SyncEntry directory);

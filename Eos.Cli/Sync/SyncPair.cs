@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Kernel;
 
@@ -51,7 +52,25 @@ internal sealed record SyncPair(
     /// <summary>Whether the target directory is in a bucket, or would be if a dry run had created it.</summary>
     private bool IsInBucket { get; init; }
 
+    /// <summary>Whether the target directory has reserved names, or would if a dry run had created it.</summary>
+    private bool HasReservedNames
+    {
+        get => Target?.HasReservedNames ?? field;
+        init;
+    }
+
     private string ParentPath { get; init; } = "";
+
+    /// <summary>Rejects a new entry whose name the target does not allow, also in a dry run.</summary>
+    public void RequireValidName()
+    {
+        if (Existing is not null)
+            return;
+        if (HasReservedNames && !EntryRoles.OfName(Name).IsListed())
+            throw new EosException(Errno.Invalid, $"{Path}: skipped because its name is reserved");
+        if (Target is { HasKeysBelow: true, HoldsKeys: false } && Entry!.IsDirectory && !BucketNames.IsValid(Name))
+            throw new EosException(Errno.Invalid, $"{Path}: skipped because {BucketNames.Rule}");
+    }
 
     /// <summary>Pairs the entries of two open directories, except for those that are excluded.</summary>
     public List<SyncPair> PairEntries(
@@ -85,6 +104,7 @@ internal sealed record SyncPair(
                 Relative = relative,
                 ParentPath = Path,
                 IsInBucket = holdsKeys,
+                HasReservedNames = HasReservedNames && !holdsKeys,
                 Unlock = unlock,
             };
         return [.. pairs];

@@ -63,6 +63,7 @@ internal sealed class SyncRun(SyncOptions options, SyncReport report) : IDisposa
 
     private Task CopyAsync(SyncPair pair, CancellationToken cancel)
     {
+        pair.RequireValidName();
         if (pair.Entry is { } entry)
             options.RejectWidening(
                 pair,

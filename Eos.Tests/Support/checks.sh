@@ -19,6 +19,9 @@ lacks() {
   [ "$status" -eq 1 ]
 }
 
+# uncache: waits until mounts have dropped the names and attributes that they cache for a second.
+uncache() { sleep 1.1; }
+
 # backoff [MIN_MS]: sleeps between two polls, for a third of the earlier pauses but at most 2 s.
 # It adds the pause to the variable waited_ms, which the caller sets to 0 before its loop.
 backoff() {

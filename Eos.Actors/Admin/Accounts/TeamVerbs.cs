@@ -55,7 +55,10 @@ internal static class TeamVerbs
         });
     }
 
-    /// <summary>Returns the gid from <c>--gid</c>, or else the free one that the name has at another site.</summary>
+    /// <summary>
+    /// Returns the gid from <c>--gid</c>. Without that option, returns the gid of a peer site's team of the same name
+    /// if it is unused here, so that the new team owns its mirrored files.
+    /// </summary>
     private static uint? WantedGid(AdminFacts f, InstanceState now) =>
         f.Users.Gid(f.Option("gid"))
         ?? (

@@ -18,7 +18,7 @@ internal static class ConsoleBuckets
             await foreach (
                 var entry in call
                     .Client.ListAsync(top, cancel: call.Cancel)
-                    .Where(entry => Buckets.IsValidName(entry.Name))
+                    .Where(entry => BucketNames.IsValid(entry.Name))
             )
             {
                 if (await FindAsync(call, $"{top}/{entry.Name}/") is not { Directory: var bucket } found)
@@ -45,8 +45,8 @@ internal static class ConsoleBuckets
     public static async Task AddAsync(ConsoleCall call)
     {
         var name = call["name"];
-        if (!Buckets.IsValidName(name))
-            throw new EosException(Errno.Invalid, Buckets.InvalidNameMessage);
+        if (!BucketNames.IsValid(name))
+            throw new EosException(Errno.Invalid, BucketNames.Rule);
         if (await NamespaceCall.UidAsync(call.Client, call.Cancel) == Identity.VirtualIdentity.NobodyId)
             throw new EosException(Errno.NotPermitted, "log in to create a bucket");
         var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);

@@ -144,6 +144,19 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task A_bucket_name_that_S3_refuses_is_not_created()
+    {
+        await using var server = await FakeS3Server.StartAsync();
+        server.Put("key", "text");
+
+        var outcome = await Node.CliAsync("sync", "s3://old", $"{Folder}_New", "--endpoint", server.Url);
+
+        Assert.NotEqual(0, outcome.Code);
+        Assert.Contains("a bucket name must be", outcome.Error, StringComparison.Ordinal);
+        (await Node.CliAsync("stat", $"{Folder}_New")).MustBe(Errno.NoEntry, "");
+    }
+
+    [Fact]
     public async Task A_bucket_that_is_a_link_can_be_the_target_and_the_source()
     {
         await using var server = await FakeS3Server.StartAsync();

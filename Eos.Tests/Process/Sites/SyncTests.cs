@@ -27,7 +27,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         eos.RunAsync(
             $$"""
             {{Tree}}
-            eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; test ! -e $A/t
+            eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; fails errc=2 eos stat $E/t
             eos sync in $E/t; eos sync $E/t out; same in out
             changes() { find $A/t out -printf '%C@ %p\n' | md5sum; }; before=$(changes)
             synced() { eos sync "$@" -v | sed '/ unchanged/d'; }
@@ -35,14 +35,14 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
                 silent synced in $E/t $how
                 silent synced $E/t out $how
             done
-            sleep 1.1; is "$before" "$(changes)"
+            uncache; is "$before" "$(changes)"
             fails denied as 4005 cat $A/t/d/private; is 'b c' "$(as 4005 cat "$A/t/b c")"
             fails denied as 4006 touch $A/t/d/f
 
             cd in; echo more >> a; rm d/large pipe; mkdir pipe; chmod 640 none; rm -r empty; echo file > empty
             rm d/e/hard; cp -p a d/e/hard; ln -sf other odd
             touch -r 'b c' ../time; echo 'B C' > 'b c'; touch -r ../time 'b c'; cd ..
-            fails 'use --delete to replace it' eos sync in $E/t; test -e $A/t/d/large
+            fails 'use --delete to replace it' eos sync in $E/t; eos stat $E/t/d/large
             eos sync in $E/t --delete --checksum; eos sync $E/t out --delete --checksum; same in out
             """
         );
@@ -71,11 +71,12 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             chmod 0 $A/own/d; mkdir -p out/d; echo kept > out/d/f
             fails "$E/own/d" eos -r 4001 4001 sync $E/own out --delete; is kept "$(cat out/d/f)"
 
-            printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; is 777 "$(stat -c %a $B)"
+            printf 'user 4001 4007 # ann\r\n' > map; eos sync in $E --map map; uncache; is 777 "$(stat -c %a $B)"
             is "4007 4002" "$(stat -c '%u %g' $A/private)"; fails denied as 4005 cat $A/private
             eos attr set 'sys.acl=u:4005:!r' $E/d
             fails '--widen to copy it' eos sync $E back; test ! -e back/d; eos sync $E back --widen; test -e back/d/f
             echo text > 'in/.sys.a#.z'; fails 'name is reserved' eos sync in $E/own
+            for to in own new; do fails 'name is reserved' eos sync in $E/$to --dry-run; done
             echo 'user ann 5' > map; fails 'line 1' eos sync in $E --map map; fails 'must be local' eos sync in out
             """
         );
@@ -89,10 +90,10 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos mkdir $E/shared; eos attr set sys.acl=u:4005:rx $E/shared
             fails 'in/group: skipped because the ACL' eos sync in $E/shared/t
             is "closed private public" "$(cd $A/shared/t; find * | sort | xargs)"
-            fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; test -e $A/shared/t/closed/f
+            fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; eos stat $E/shared/t/closed/f
 
             eos mkdir $E/open; eos chmod 755 $E/open; fails 'because the mode' eos sync in/closed $E/open
-            chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; test ! -e $A/open/f
+            chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; fails errc=2 eos stat $E/open/f
             """
         );
 
@@ -103,13 +104,13 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             mkdir -p in/d; echo text > in/d/f; eos user add ann --home $E/ann; eos team add lab ann --directory $E/lab
             access() { getfacl -pn $B/ann $B/lab; }; before=$(access)
             eos -r ann ann sync in $E/ann; eos sync in $E/ann --widen; eos -r ann ann sync in $E/lab; eos sync in $E/lab
-            mkdir all; cp -r in all/ann; eos sync all $E --widen; is "$before" "$(access)"
+            mkdir all; cp -r in all/ann; eos sync all $E --widen; uncache; is "$before" "$(access)"
             chmod 700 in; fails 'would let other users read' eos sync in $E/lab; chmod 755 in
 
             mkdir -m 700 out; eos sync $E/ann/d out 2>&1 | grep 'warning: .*stays closed'; is 700 "$(stat -c %a out)"
             eos sync in $E/t; chmod 700 $A/t/d; echo new > in/d/g
             fails 'd: stays closed' eos sync in $E/t; is "700 new" "$(stat -c %a $B/t/d) $(cat $B/t/d/g)"
-            eos sync in $E/t --widen; is 755 "$(stat -c %a $B/t/d)"
+            eos sync in $E/t --widen; uncache; is 755 "$(stat -c %a $B/t/d)"
 
             chmod 750 in; chgrp 4001 in; eos mkdir $E/group; eos chmod 750 $E/group; eos chown 0:4002 $E/group
             fails 'would let other users read' eos sync in $E/group
@@ -127,7 +128,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             for pair in "in $E/t $B/t" "$E/t out out"; do
                 set -- $pair; eos sync $1 $2 --delete --bwlimit 10K & soon test -e $3/a; kill -9 $!; wait $! || true
                 test -e $3/old; closed() { [ $(stat -c %a $1) = 700 ]; }; soon closed $3; test ! -e $3/large
-                eos sync $1 $2 --delete; is "a large" "$(ls -A $3 | xargs)"
+                eos sync $1 $2 --delete; uncache; is "a large" "$(ls -A $3 | xargs)"
             done
             """
         );
@@ -200,7 +201,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is 1 "$(eos ls "$E/.sys.v#.f" | wc -l)"; eos recycle ls --all -m | grep "restore-path=$E/g"
             eos quota set -u 4001 -v 100k -p $E --enforce; head -c 300000 /dev/zero > in/f; chown 4001 in/f
             refused() { ! sync 2> said && grep -i quota said; }; refused; is second "$(cat $B/f)"
-            mv in/f in/renamed; fails 'nothing was removed' sync --delete; is second "$(cat $B/f)"
+            mv in/f in/renamed; fails 'nothing was removed' sync --delete; is second "$(eos cat $E/f)"
             """
         );
 
@@ -219,7 +220,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "4001 700 4001 600" "$(stat -c '%u %a' $A/t/empty $A/t/f | xargs)"
             eos sync s3://old $E/t | grep '^0 created, 0 replaced, 0 updated, 0 removed'
             eos sync s3://old $E/t --widen --owner 4003:4003 | grep ' 0 unchanged'
-            is "4003 755 4003 644" "$(stat -c '%u %a' $B/t/empty $B/t/f | xargs)"
+            uncache; is "4003 755 4003 644" "$(stat -c '%u %a' $B/t/empty $B/t/f | xargs)"
             fails overlap eos sync s3://old/d /eos/dev/s3/old --delete; s3 old/f
             eos sync s3://old/ /eos/dev/s3/new
             heads() { s3 $1/f -I | grep -i '^etag\|^x-amz-meta\|^content-type' | sort; }
@@ -234,9 +235,9 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
 
             s3 old/f -X DELETE; s3 old/d -T small
             fails 'a directory has the same name' eos sync s3://old $E/t --delete
-            test ! -e $A/t/f; cmp large $A/t/d/large
+            fails errc=2 eos stat $E/t/f; eos cat $E/t/d/large | cmp large
             fails 'no key has this prefix' eos sync s3://old/none $E/t --delete
-            AWS_SECRET_ACCESS_KEY=wrong fails 'errc=13' eos sync s3://old $E/t --delete; test -e $A/t/d/large
+            AWS_SECRET_ACCESS_KEY=wrong fails 'errc=13' eos sync s3://old $E/t --delete; eos stat $E/t/d/large
             AWS_ENDPOINT_URL= fails 'specify --endpoint' eos sync s3://old $E/t
             """
         );
@@ -258,10 +259,10 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             is "$(stat -c %Y old/t/d/large)" "$(stat -c %Y $A/t/d/large)"
             eos sync $url $E/t --checksum | grep '^0 created, 0 replaced, 0 updated, 0 removed'
             chmod 0 old/t/closed; rm old/t/none; fails "$url/closed" eos sync "$url?authz=secret" $E/t --delete
-            test -e $B/t/closed/f; test -e $B/t/none; [[ $said != *secret* ]]
-            eos sync $url $E/t --delete --exclude closed; test -e $B/t/closed/f; test ! -e $B/t/none
+            eos stat $E/t/closed/f; eos stat $E/t/none; [[ $said != *secret* ]]
+            eos sync $url $E/t --delete --exclude closed; eos stat $E/t/closed/f; fails errc=2 eos stat $E/t/none
             ln -s .. old/t/d/up; ln -s .. old/t/up; fails 'link to a directory above' eos sync $url $E/t --exclude closed
-            is $A/t/d/large "$(find $A/t -name large)"
+            is $E/t/d/large "$(eos find -f $E/t | grep /large)"
             fails overlap eos sync root://$(eos status | grep -oPm1 ' root=\K\S+')/$E/t/d $E/t --delete
             fails 'errc=2' eos sync $url/missing $E/t --delete
             """
@@ -286,7 +287,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             soon grep -q 'service enabled' cmsd0.log; url=root://localhost:${ports[0]}//t
 
             eos sync $url $E/t --delete; is "a b both/a both/b own/b" "$(cd $B/t; find * -type f | sort | xargs)"
-            chmod 0 2/t/both; fails 'on the data server' eos sync $url $E/t --delete; test -e $B/t/both/b
+            chmod 0 2/t/both; fails 'on the data server' eos sync $url $E/t --delete; eos stat $E/t/both/b
             """
         );
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
@@ -16,19 +15,7 @@ internal static class Buckets
     private const uint OwnerOnlyMode = 0x1c0,
         SharedAndSticky = 0x3ff;
 
-    public const string InvalidNameMessage =
-        "a bucket name must be a DNS name of 3 to 63 lowercase letters, digits, dashes and dots";
-
     private const int MaxListed = 10_000;
-
-    public static bool IsValidName(string name) =>
-        name.Length is >= 3 and <= 63
-        && name.Split('.')
-            .All(label =>
-                label is [not '-', ..] and [.., not '-']
-                && label.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-')
-            )
-        && !(name.Count(c => c == '.') == 3 && IPAddress.TryParse(name, out _));
 
     /// <summary>Lists the caller's own buckets and the links that root created.</summary>
     public static async Task ListAsync(S3Call call)
@@ -102,8 +89,8 @@ internal static class Buckets
         var name = call.Request.Bucket;
         if (call.Uid is not { } uid)
             throw S3Error.Denied("creating a bucket requires an access key");
-        if (call.RequestedBucket is null && !IsValidName(name))
-            throw new S3Error(400, "InvalidBucketName", InvalidNameMessage);
+        if (call.RequestedBucket is null && !BucketNames.IsValid(name))
+            throw new S3Error(400, "InvalidBucketName", BucketNames.Rule);
         var wanted = await AttributesAsync(call, uid);
         if (
             call.RequestedBucket is null
