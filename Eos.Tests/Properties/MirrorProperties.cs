@@ -86,9 +86,11 @@ public sealed class MirrorProperties
         {
             var (old, next) = (RandomDirectory(chance), RandomDirectory(chance));
             var between = MirrorNarrowing.Between(old, next) ?? old;
+            var inConflict = PropertyConflicts.Narrow(next, old);
+            Assert.True(PropertyConflicts.Narrow(inConflict, old).HasPropertiesOf(inConflict));
             for (var uid = 70_000u; uid < 70_003; uid++)
             {
-                if (MayRead(uid, between))
+                if (MayRead(uid, between) || MayRead(uid, inConflict))
                     Assert.True(MayRead(uid, old) && MayRead(uid, next), $"uid {uid} in round {round}");
                 Assert.False(MayRead(uid, MirrorNarrowing.Between(old, next, hasMoved: true)!));
             }
@@ -144,7 +146,7 @@ public sealed class MirrorProperties
                 Assert.Equal(copy?.Uid != user.Uid, skipped.Contains($"user {user.Name} (uid {user.Uid})"));
                 Assert.Equal(
                     user.IsDisabled && copy is { IsDisabled: false } && copy.Uid == user.Uid,
-                    skipped.Contains($"the disabling of local user {user.Name}")
+                    Lockout.Find(SiteOf(source, "a"), AccountTable.Of(following)).Contains(new(user.Name))
                 );
                 if (copy?.Peer is null)
                     continue;
@@ -155,6 +157,45 @@ public sealed class MirrorProperties
             foreach (var uid in promoted.Teams.Where(team => team.Peer is not null).SelectMany(team => team.Members))
                 Assert.Equal(AccountTable.Of(source).User(uid)!.Name, promoted.User(uid)!.Name);
         }
+    }
+
+    [Fact]
+    public void Disabled_and_removed_users_and_former_members_are_lockouts_until_the_local_accounts_agree()
+    {
+        Account[] users = [.. Names.Take(4).Select((name, i) => new Account(name, 70_000 + (uint)i, 100))];
+        var team = new Team("lab", 70_010, [70_000, 70_003]);
+        var local = Apply(
+            InstanceState.Empty,
+            users.Aggregate(AccountTable.Store(Revision.None, team), AccountTable.Store)
+        );
+        Account[] changed =
+        [
+            users[1] with
+            {
+                IsDisabled = true,
+            },
+            users[2] with
+            {
+                IsRemoved = true,
+            },
+            users[3] with
+            {
+                IsDisabled = true,
+                AwaitsPromotion = true,
+            },
+        ];
+        var other = Apply(
+            local,
+            changed.Aggregate(AccountTable.Store(Revision.None, team with { Members = [70_003] }), AccountTable.Store)
+        );
+
+        var lockouts = Lockout.Find(SiteOf(other, "b"), AccountTable.Of(local)).ToList();
+
+        Assert.Equal(
+            "'eos user disable bob', 'eos user rm eve', 'eos team leave lab ann'",
+            Lockout.CommandsFor([.. lockouts])
+        );
+        Assert.All(lockouts, lockout => Assert.True(lockout.IsSettled(AccountTable.Of(other))));
     }
 
     [Fact]

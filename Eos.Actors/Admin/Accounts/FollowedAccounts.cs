@@ -35,12 +35,6 @@ internal sealed class FollowedAccounts(PeerSite site, UserBook system, string in
             var ours = users.Accounts.User(theirs.Uid);
             if (ours?.Peer == site.Store && ours.Name == theirs.Name && !ours.IsRemoved)
                 Store(Copy(theirs, ours), ours);
-            else if (
-                (theirs.IsRemoved || theirs.IsDisabled)
-                && ours is { IsRemoved: false, IsDisabled: false }
-                && ours.Name == theirs.Name
-            )
-                skipped.Add($"the {(theirs.IsRemoved ? "removal" : "disabling")} of local user {ours.Name}");
             else if (theirs.IsRemoved || (ours is { IsRemoved: false } && ours.Name == theirs.Name))
                 continue;
             else if (ours is null && CanAdd(theirs, users, closed, now) && names.Add(theirs.Name) && room-- > 0)
@@ -70,8 +64,6 @@ internal sealed class FollowedAccounts(PeerSite site, UserBook system, string in
                     ours with { Members = copy.Members } == copy && ours.Members.SequenceEqual(copy.Members)
                         ? revision
                         : AccountTable.Store(revision, copy);
-            else if (ours?.Name == theirs.Name && ours.Members.Where(same.Contains).Except(theirs.Members).Any())
-                skipped.Add($"the removal of members from local team {ours.Name}");
             else if (theirs.IsRemoved || (ours is { IsRemoved: false } && ours.Name == theirs.Name))
                 continue;
             else if (ours is null && CanAdd(theirs, users, closed) && names.Add(theirs.Name) && room-- > 0)

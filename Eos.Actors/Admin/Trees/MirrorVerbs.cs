@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
@@ -26,7 +27,7 @@ internal static class MirrorVerbs
         ChangeVerb("follow", (f, top, now) => Link(f, top, now, follows: true)),
         TreeOperation.Verb("mirror", "peer", PeerAsync),
         ChangeVerb("set", (f, top, now) =>
-            ValidateOptions(f) is { } wrong
+            (RequireOption(f) ?? ValidateOptions(f)) is { } wrong
                 ? Revision.Refuse(wrong.Why, wrong.Text)
                 : WithMirror(top, now, mirror => WithOptions(f, mirror))
         ),
@@ -139,6 +140,11 @@ internal static class MirrorVerbs
         return await operation.ChangeAsync((named, now) => Link(f, named, now, follows: false));
     }
 
+    private static Refusal? RequireOption(AdminFacts f) =>
+        Array.Exists(["accounts", "no-accounts", "bwlimit", "max-replaced"], f.Has)
+            ? null
+            : new(Errno.Invalid, "specify --accounts, --no-accounts, --bwlimit or --max-replaced");
+
     private static Refusal? ValidateOptions(AdminFacts f)
     {
         if (f.Format < Levels.TakeoverFormat && Array.Find(["accounts", "bwlimit", "max-replaced"], f.Has) is { } early)
@@ -201,7 +207,8 @@ internal static class MirrorVerbs
     }
 
     /// <summary>
-    /// Makes a tree writable. Fails with EAGAIN while the mirror may lack changes or the source accepts writes.
+    /// Makes a tree writable. Fails with EAGAIN while the mirror may lack changes or the source accepts writes, and
+    /// with EBUSY if users would regain access that the source has taken from them.
     /// </summary>
     private static async Task<IFinal> PromoteAsync(TreeOperation operation)
     {
@@ -213,6 +220,10 @@ internal static class MirrorVerbs
         var loss = view is { Tree.State: TreeState.Following, IsDrained: false }
             ? $"; it lacks the changes of up to {view.Lag} s"
             : "";
+        var lockouts = view?.LockoutsIn(AccountTable.Of(f.Instance)) ?? [];
+        var regained = lockouts.IsEmpty
+            ? ""
+            : $"users who lost access at the other site still have it here; run {Lockout.CommandsFor(lockouts)}";
         return await operation.ChangeAsync(
             (top, now) =>
                 top.SettingsIn(now) switch
@@ -227,6 +238,10 @@ internal static class MirrorVerbs
                         Errno.TryAgain,
                         $"{top.Path}: {view?.NotDrainedReason}; use --force to promote without waiting"
                     ),
+                    _ when !f.Has("force") && !lockouts.IsEmpty => Revision.Refuse(
+                        Errno.Busy,
+                        $"{top.Path}: {regained}, or add --force"
+                    ),
                     var tree => FollowedAccounts.Promote(
                         top.Set(
                             tree with
@@ -239,7 +254,7 @@ internal static class MirrorVerbs
                         PeerIds.SiteOf(now, top.Key)
                     ),
                 },
-            $"success: {operation.Top?.Path} takes writes{loss}"
+            $"success: {operation.Top?.Path} takes writes{loss}{(lockouts.IsEmpty ? "" : $"; {regained}")}"
         );
     }
 

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
@@ -101,6 +103,10 @@ internal sealed record MirrorView(
                 "The receivers must list the bucket to catch up."
             );
     }
+
+    /// <summary>Returns the lockouts that are not settled. The status may be older than the accounts.</summary>
+    public ImmutableArray<Lockout> LockoutsIn(AccountTable accounts) =>
+        Tree.State == TreeState.Following ? Details.Lockouts.RemoveAll(lockout => lockout.IsSettled(accounts)) : [];
 
     public IEnumerable<HealthProblem> Problems()
     {

@@ -16,6 +16,9 @@ internal sealed record PeerUser(string Name, uint Uid, uint Gid)
 
     public bool IsDisabled { get; init; }
 
+    /// <summary>Whether the user is disabled only because that site follows the account from another.</summary>
+    public bool AwaitsPromotion { get; init; }
+
     public bool IsRemoved { get; init; }
 
     public bool HasOwnGroup { get; init; }
@@ -62,6 +65,7 @@ internal sealed record PeerSite(
         {
             Home = user.Home,
             IsDisabled = user.IsDisabled,
+            AwaitsPromotion = user.AwaitsPromotion,
             IsRemoved = user.IsRemoved,
             HasOwnGroup = user.HasOwnGroup,
         });

@@ -202,6 +202,8 @@ internal sealed record MirrorDetails
     /// <summary>Describes the accounts that cannot be followed, or is empty.</summary>
     public string Unfollowed { get; init; } = "";
 
+    public ImmutableArray<Lockout> Lockouts { get; init; } = [];
+
     /// <summary>The number of entries that are being downloaded or wait for their turn.</summary>
     public ulong Waiting { get; init; }
 
@@ -221,6 +223,11 @@ internal sealed record MirrorDetails
             yield return (
                 $"cannot follow {Unfollowed}",
                 "Compare 'eos user ls' and 'eos team ls' at both sites, and change the local accounts."
+            );
+        if (!Lockouts.IsEmpty)
+            yield return (
+                "cannot be promoted, because users who lost access at the other site still have it here",
+                $"Run {Lockout.CommandsFor(Lockouts)}."
             );
         if (IsFull)
             yield return (

@@ -242,6 +242,16 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         return await MoveAsync(from, new(wrapper, LinkName));
     }
 
+    /// <summary>Creates an empty file aside, which records the properties and the path of an entry.</summary>
+    public async Task<bool> RecordAsideAsync(TreeName of, TreeEntry record, string prefix, DirectoryId aside)
+    {
+        var path = await PathOfAsync(of);
+        var name = await NameAsideAsync(prefix, path[(path.LastIndexOf('/') + 1)..], null);
+        await CopyAsync(aside, record with { Name = name });
+        await RecordPathAsync(new(aside, name), path);
+        return true;
+    }
+
     /// <summary>Moves aside the earlier versions of a file that leaves its name, if there are any.</summary>
     public async Task<bool> SetVersionsAsideAsync(TreeName file, string key, DirectoryId aside)
     {

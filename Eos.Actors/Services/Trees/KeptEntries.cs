@@ -37,6 +37,8 @@ internal sealed class KeptEntries(
     /// <summary>The directory for entries that are kept until an administrator removes them.</summary>
     public DirectoryId Conflicts { get; private set; }
 
+    public PropertyConflicts Properties { get; } = new(dependencies);
+
     public DirectoryId[] Both => [Replaced, Conflicts];
 
     private string Directory => MirrorSettings.DirectoryOf(dependencies.InstanceName, top);
@@ -59,6 +61,7 @@ internal sealed class KeptEntries(
             async steps => (await steps.CountAsync(Conflicts), steps.Capacity),
             cancel
         );
+        await Properties.RefreshAsync(Conflicts, conflicts, cancel);
         var limit = maxReplaced > 0 ? maxReplaced : capacity / CapacityShare;
         progress.Change(status => status with { Conflicts = conflicts });
         progress.ChangeDetails(details =>

@@ -107,7 +107,7 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     {
         var askedAt = dependencies.Now.Seconds;
         var changes = await ReadChangesAsync(cancel);
-        await Accounts.RefreshAsync(changes.Tree, isFollowing: true, cancel);
+        await Accounts.RefreshAsync(changes.Tree, isFollowing: true, cancel, isUrgent: changes.IsDemoted);
         _files ??= await OpenFilesAsync(changes.Tree, cancel);
         _files.Transfers.IsUrgent = changes.IsDemoted;
         WalkIfRulesChanged();
@@ -158,7 +158,7 @@ internal sealed class Mirror(TreeDependencies dependencies, DirectoryId top, Tre
     {
         var ids = Accounts.Ids;
         var text =
-            $"{ids.Signature}{(Source.HasHistory ? " history" : "")}{(settings.FollowsAccounts ? " accounts" : "")}";
+            $"{ids.Signature}{(Source.HasHistory ? " history" : "")}{(settings.FollowsAccounts ? " accounts" : "")}{Kept.Properties.Signature}";
         var rules = text.Length > 0 ? MirrorKeys.Digest(text) : "";
         if (rules != Progress.Details.Rules)
             Progress.Change(BeginWalk);

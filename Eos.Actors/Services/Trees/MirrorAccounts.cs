@@ -51,9 +51,15 @@ internal sealed class MirrorAccounts(
     public bool FollowsSettings => settings.FollowsAccounts;
 
     /// <param name="sourceTop">The top of the tree at the other site.</param>
-    public async Task RefreshAsync(DirectoryId sourceTop, bool isFollowing, CancellationToken cancel)
+    /// <param name="isUrgent">Whether a promotion may follow, which needs the latest accounts.</param>
+    public async Task RefreshAsync(
+        DirectoryId sourceTop,
+        bool isFollowing,
+        CancellationToken cancel,
+        bool isUrgent = false
+    )
     {
-        if ((dependencies.Now - _readAt).Duration() >= Interval)
+        if (isUrgent || (dependencies.Now - _readAt).Duration() >= Interval)
         {
             await source.ReadSiteAsync(sourceTop, cancel);
             _system = await dependencies.RunAsync(steps => Task.FromResult(steps.Users), cancel);
@@ -83,7 +89,19 @@ internal sealed class MirrorAccounts(
         var (revision, skipped) = Plan(instance);
         while (!revision.Values.IsEmpty)
             (revision, skipped) = Plan(await dependencies.ChangeInstanceAsync(now => Plan(now).Revision, cancel));
-        progress.ChangeDetails(details => details with { Unfollowed = ClosedIds.Summarize(skipped) });
+
+        // Without a failover or followed accounts, each site manages its own users.
+        var lockouts =
+            settings.FollowsAccounts || progress.Status.PeerTerm > 0
+                ? Lockout.Find(site, AccountTable.Of(dependencies.Instance))
+                : [];
+        progress.ChangeDetails(details =>
+            details with
+            {
+                Unfollowed = ClosedIds.Summarize(skipped),
+                Lockouts = [.. lockouts.Take(Lockout.MaxStored)],
+            }
+        );
         _stored = (site, instance);
 
         (Revision Revision, List<string> Skipped) Plan(InstanceState now)

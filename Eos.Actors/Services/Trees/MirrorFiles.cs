@@ -58,7 +58,10 @@ internal sealed record MirrorFiles(
     /// <summary>In a failback, what the other site never got. Null if that is unknown, so anything may be.</summary>
     public UnsentChanges? Unsent { get; init; }
 
-    /// <summary>Describes source entries as this site must store them.</summary>
+    /// <summary>Whether the first walk runs, and one of the sites has taken over from the other.</summary>
+    private bool IsFailback => Progress.IsReconciling && Progress.Status.PeerTerm > 0;
+
+    /// <summary>Reads source entries, with closed ids and with the permissions that conflicts leave them.</summary>
     public async Task<FeedProtocol.Described> DescribeSourceAsync(
         ImmutableArray<TreeName> names,
         bool isListing,
@@ -72,16 +75,46 @@ internal sealed record MirrorFiles(
             Entries =
             [
                 .. described.Entries.Select(one =>
-                    one.Entry is { } entry ? new(ids.Translate(entry.WithExplicitVersion())) : one
+                    one.Entry is { } entry
+                        ? new(Kept.Properties.Narrow(ids.Translate(entry.WithExplicitVersion())))
+                        : one
                 ),
             ],
         };
     }
 
-    /// <summary>Checks whether a file that seems equal to its source is unreadable or a conflict.</summary>
-    public async Task<bool> NeedsNewCopyAsync(MirrorJob job, CancellationToken cancel) =>
-        job is { Existing: { IsDirectory: false, IsLost: false } file, HasSameKey: true }
-        && (HasUnsentProperties(job) || (file.Size > 0 && !await IsReadableAsync(job.At, cancel)));
+    /// <summary>Checks whether a file that seems equal to its source has no readable replica.</summary>
+    public async Task<bool> IsUnreadableAsync(MirrorJob job, CancellationToken cancel) =>
+        job is { Existing: { IsDirectory: false, IsLost: false, Size: > 0 }, HasSameKey: true }
+        && !await IsReadableAsync(job.At, cancel);
+
+    /// <summary>Checks, in a failback, whether a directory may have properties that the source never got.</summary>
+    public bool MayBeUnsent(DirectoryId directory) => IsFailback && Unsent?.IncludesSelf(directory) != false;
+
+    /// <summary>
+    /// Reports a conflict if a failback is about to undo a change such as a <c>chmod</c>. If the unsent changes are
+    /// unknown, only permissions that would be widened count.
+    /// </summary>
+    /// <returns>The properties that the entry is to get.</returns>
+    public async Task<TreeEntry> KeepUnsentPropertiesAsync(MirrorJob job, CancellationToken cancel)
+    {
+        var wanted = Kept.Properties.Narrow(job.Wanted!);
+        if (!IsFailback || job is not { HasSameKey: true, IsHistory: false, Existing: { } old })
+            return wanted;
+
+        // A directory's time changes with its entries, which are compared separately.
+        if (old.IsDirectory)
+            old = old with { Properties = old.Properties with { Modified = wanted.Properties.Modified } };
+        var isConflict = Unsent is null
+            ? !PropertyConflicts.Narrow(wanted, old).HasPropertiesOf(wanted)
+            : Unsent.Includes(job.Target, old) && !old.HasPropertiesOf(wanted);
+        if (!isConflict)
+            return wanted;
+
+        Kept.RecordChange();
+        await Kept.Properties.AddAsync(job.At, old, Kept.Conflicts, cancel);
+        return Kept.Properties.Narrow(wanted);
+    }
 
     /// <summary>Moves a job's existing entry aside.</summary>
     /// <param name="at">Where the entry is now: at the job's name, or at a staged one.</param>
@@ -158,19 +191,12 @@ internal sealed record MirrorFiles(
         }
     }
 
-    /// <summary>Checks, in a failback, whether a change such as a <c>chmod</c> of a file never arrived.</summary>
-    private bool HasUnsentProperties(MirrorJob job) =>
-        Progress.IsReconciling
-        && job is { HasSameKey: true, IsHistory: false, Existing: { IsDirectory: false, IsShared: false } old }
-        && Unsent?.Includes(job.Target, old) == true
-        && !job.Wanted!.HasPropertiesOf(old.WithExplicitVersion());
-
     /// <summary>
     /// Checks whether the existing entry may be the only copy. Outside a failback, that is true of an S3 version from
     /// the time before mirrors copied those.
     /// </summary>
     private bool IsConflict(MirrorJob job, bool isWalk) =>
-        (!job.HasSameKey || HasUnsentProperties(job))
+        !job.HasSameKey
         && (
             Progress.IsReconciling
                 ? Unsent?.Includes(job.Target, job.Existing!) != false
@@ -193,7 +219,8 @@ internal sealed record MirrorFiles(
     /// <returns>False if the file waits for its download.</returns>
     private async Task<bool> PlaceAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
     {
-        var wanted = job.Wanted!;
+        var wanted = await KeepUnsentPropertiesAsync(job, cancel);
+        job = job with { Wanted = wanted };
         if (!job.Differs)
         {
             await CopyPropertiesAsync(job.At, job.Existing, wanted, cancel);
@@ -204,6 +231,7 @@ internal sealed record MirrorFiles(
         var at = isStaged ? Transfers.NewStagedName(job.Target) : job.At;
         if (await RestoreSetAsideAsync(wanted.Key, at, cancel) is { } restored)
         {
+            wanted = await KeepUnsentPropertiesAsync(job with { Existing = restored }, cancel);
             await CopyPropertiesAsync(at, restored, wanted, cancel);
             await Dependencies.RunAsync(steps => steps.RestoreVersionsAsync(Kept.Both, wanted.Key, job.At), cancel);
         }

@@ -74,6 +74,11 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
     public async Task WalkAsync(DirectoryId source, DirectoryId target, bool isKnown)
     {
         _walked[source] = target;
+        if (
+            files.MayBeUnsent(target)
+            && await FindJobsAsync([new(source, "")], new() { [source] = target }) is [var self]
+        )
+            await files.KeepUnsentPropertiesAsync(self, cancel);
         await TryAsync(new(source, MirrorProgress.Listing), target, async () =>
         {
             var theirs = await DescriptionPages.ListAsync(source, after =>
@@ -134,10 +139,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         return jobs;
     }
 
-    /// <summary>
-    /// Marks files as lost, so that they are copied again, if they are unreadable or a conflict. Applies in a failback
-    /// and in a verification that was requested.
-    /// </summary>
+    /// <summary>In a failback or a requested verification, marks unreadable files to be copied again.</summary>
     private async Task<List<MirrorJob>> CheckReplicasAsync(List<MirrorJob> jobs)
     {
         if (!isWalk || !(Progress.IsReconciling || Progress.Details.ChecksReplicas))
@@ -145,7 +147,7 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
         var result = jobs.ToArray();
         await EachAsync(jobs.Index(), _transfers, async one =>
         {
-            if (await files.NeedsNewCopyAsync(one.Item, cancel))
+            if (await files.IsUnreadableAsync(one.Item, cancel))
                 result[one.Index] = one.Item with { Existing = one.Item.Existing! with { IsLost = true } };
         });
         return [.. result];

@@ -68,6 +68,9 @@ internal sealed class UnsentChanges(bool hadHistory)
         || (entry.IsDirectory ? _directories.Contains(new(entry.Id)) : _files.Contains(entry.Id))
         || (!hadHistory && EntryRoles.OfName(entry.Name).IsObjectHistory());
 
+    /// <summary>Checks whether a directory's own properties have changed.</summary>
+    public bool IncludesSelf(DirectoryId directory) => _names.Contains(new(directory, ""));
+
     private void Add(TreeName name)
     {
         _names.Add(name);

@@ -239,7 +239,8 @@ internal static class MirrorCommand
         var directory = TreeCommand.Directory();
         var force = new Option<bool>("--force")
         {
-            Description = "Do not wait for the source. The mirror will lack any changes that have not been copied yet.",
+            Description =
+                "Do not wait for the source, and accept that users it has locked out keep their access here. The mirror will lack any changes that have not been copied yet.",
         };
         var command = new Command("promote", "Make a mirror writable once it has all changes from its demoted source.")
         {

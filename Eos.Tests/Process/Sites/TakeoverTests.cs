@@ -59,8 +59,16 @@ public sealed class TakeoverTests : IAsyncLifetime
             b -r bob bob rm /eos/b/home/bob/d/thesis; has thesis b -r bob bob recycle ls
             head -c 3000000 /dev/urandom > large; fails quota b -r bob bob cp large /eos/b/home/bob/
             b user disable bob; a mirror follow /eos/a/home --accounts; in_sync a home
-            soon has 'disabling of local user bob' a health
+            soon has 'eos user disable bob' a health
             is private "$(a -r ann ann cat /eos/a/home/ann/diary)"; is 0 "$(field a home conflicts)"
+            fails 'specify --accounts' a mirror set /eos/a/home
+
+            b team leave lab bob; b mirror demote /eos/b/home
+            fails "user disable bob', 'eos team leave lab bob', or add --force" a mirror promote /eos/a/home
+            has state=in-sync a mirror status /eos/a/home -m; is private "$(a cat /eos/a/home/ann/diary)"
+            a user disable bob; fails "run 'eos team leave lab bob'" a mirror promote /eos/a/home
+            a team leave lab bob; is "success: /eos/a/home takes writes" "$(a mirror promote /eos/a/home)"
+            put "a -r ann ann" /eos/a/home/ann/diary again
             """
         );
 
@@ -83,6 +91,8 @@ public sealed class TakeoverTests : IAsyncLifetime
             yes MARK | head -c 2000000 > large || true; a cp large $A/lost; a ln $A/link lost
             a user add ann --home $A/ann; a team add lab ann --directory $A/lab; put a $A/lab/plan plan
             a -r ann ann mkdir $A/ann/d; put "a -r ann ann" $A/ann/d/thesis text
+            a mkdir $A/open $A/opened; put a $A/open/f text; put a $A/opened/f text; a chmod 700 $A/opened
+            mkdir in; echo text > in/one; ln in/one in/two; chmod 644 in/one; a sync in $A/links
             a tree add $A; connect add b a s3; in_sync b s3; connect peer a b s3
             store a box/k three; s3 a "box/k?versionId=$second" -X DELETE; in_sync b s3
             is "$(versions a)" "$(versions b)"; is one "$(s3 b "box/k?versionId=$first")"
@@ -103,14 +113,19 @@ public sealed class TakeoverTests : IAsyncLifetime
             b mirror set $B --max-replaced 1M; soon has 'paused.*limit' b health; b mirror set $B --max-replaced 0
             in_sync b s3
 
-            b mirror pause $B; put a $A/log only-at-a; a chmod 600 $A/lab/plan; b mirror promote $B --force
+            b mirror pause $B; put a $A/log only-at-a; a chmod 600 $A/lab/plan
+            a chmod 700 $A/open; a chmod 600 $A/links/one; b mirror promote $B --force
+            b mv $B/open $B/moved; put b $B/moved/new text; b chmod 755 $B/opened
             put b $B/log new; put b $B/d/e/small new; b rm $B/v/f; store b box/k four
             b user add ann --uid 70000 --gid 70000 --home $B/ann --quota 1M; b team add lab ann --directory $B/lab
             is plan "$(b -r ann ann cat $B/lab/plan)"; fails quota b -r ann ann cp large $B/ann/
             b -r ann ann rm $B/ann/d/thesis; has thesis b -r ann ann recycle ls
-            a mirror follow $A; in_sync a s3; is 2 "$(field a s3 conflicts)"; has '2 conflicts' a health
+            a mirror follow $A; in_sync a s3; is 4 "$(field a s3 conflicts)"; has '4 conflicts' a health
+            other() { a -r 4001 4001 cat $A/$1; }; a mirror verify $A; is text "$(other opened/f)"
+            for file in moved/f moved/new links/one links/two; do fails errc= other $file; done
             is "$(versions b)" "$(versions a)"; is one "$(s3 a "box/k?versionId=$first")"
             lacks sys.v a ls -a $A/v; a rm "$(field a s3 kept)/conflicts/*"; soon has conflicts=0 a mirror status -m
+            soon other moved/new; soon other links/two
             """
         );
 }
