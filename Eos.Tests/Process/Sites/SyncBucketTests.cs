@@ -153,7 +153,7 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
 
         Assert.NotEqual(0, outcome.Code);
         Assert.Contains("a bucket name must be", outcome.Error, StringComparison.Ordinal);
-        (await Node.CliAsync("stat", $"{Folder}_New")).MustBe(Errno.NoEntry, "");
+        (await Node.CliAsync("ls", $"{Folder}_New")).MustBe(Errno.NoEntry, "");
     }
 
     [Fact]

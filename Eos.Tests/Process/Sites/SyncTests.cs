@@ -27,7 +27,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
         eos.RunAsync(
             $$"""
             {{Tree}}
-            eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; fails errc=2 eos stat $E/t
+            eos sync in $E/t --dry-run | grep -x "create $E/t/d/e/hard"; fails errc=2 eos ls $E/t
             eos sync in $E/t; eos sync $E/t out; same in out
             changes() { find $A/t out -printf '%C@ %p\n' | md5sum; }; before=$(changes)
             synced() { eos sync "$@" -v | sed '/ unchanged/d'; }
@@ -93,7 +93,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             fails denied as 4005 cat $A/shared/t/private; eos sync in $E/shared/t --widen; eos stat $E/shared/t/closed/f
 
             eos mkdir $E/open; eos chmod 755 $E/open; fails 'because the mode' eos sync in/closed $E/open
-            chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; fails errc=2 eos stat $E/open/f
+            chmod 604 in/public; fails 'in/public: skipped' eos sync in $E/open; fails errc=2 eos ls $E/open/f
             """
         );
 
@@ -235,7 +235,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
 
             s3 old/f -X DELETE; s3 old/d -T small
             fails 'a directory has the same name' eos sync s3://old $E/t --delete
-            fails errc=2 eos stat $E/t/f; eos cat $E/t/d/large | cmp large
+            fails errc=2 eos ls $E/t/f; eos cat $E/t/d/large | cmp large
             fails 'no key has this prefix' eos sync s3://old/none $E/t --delete
             AWS_SECRET_ACCESS_KEY=wrong fails 'errc=13' eos sync s3://old $E/t --delete; eos stat $E/t/d/large
             AWS_ENDPOINT_URL= fails 'specify --endpoint' eos sync s3://old $E/t
@@ -260,7 +260,7 @@ public sealed class SyncTests(MountedInstance eos) : IClassFixture<MountedInstan
             eos sync $url $E/t --checksum | grep '^0 created, 0 replaced, 0 updated, 0 removed'
             chmod 0 old/t/closed; rm old/t/none; fails "$url/closed" eos sync "$url?authz=secret" $E/t --delete
             eos stat $E/t/closed/f; eos stat $E/t/none; [[ $said != *secret* ]]
-            eos sync $url $E/t --delete --exclude closed; eos stat $E/t/closed/f; fails errc=2 eos stat $E/t/none
+            eos sync $url $E/t --delete --exclude closed; eos stat $E/t/closed/f; fails errc=2 eos ls $E/t/none
             ln -s .. old/t/d/up; ln -s .. old/t/up; fails 'link to a directory above' eos sync $url $E/t --exclude closed
             is $E/t/d/large "$(eos find -f $E/t | grep /large)"
             fails overlap eos sync root://$(eos status | grep -oPm1 ' root=\K\S+')/$E/t/d $E/t --delete

@@ -92,7 +92,7 @@ public sealed class TakeoverTests : IAsyncLifetime
             a user add ann --home $A/ann; a team add lab ann --directory $A/lab; put a $A/lab/plan plan
             a -r ann ann mkdir $A/ann/d; put "a -r ann ann" $A/ann/d/thesis text
             a mkdir $A/open $A/opened; put a $A/open/f text; put a $A/opened/f text; a chmod 700 $A/opened
-            mkdir in; echo text > in/one; ln in/one in/two; chmod 644 in/one; a sync in $A/links
+            mkdir in; echo text > in/one; ln in/one in/two; a sync in /eos/a/links; a mv /eos/a/links $A/links
             a tree add $A; connect add b a s3; in_sync b s3; connect peer a b s3
             store a box/k three; s3 a "box/k?versionId=$second" -X DELETE; in_sync b s3
             is "$(versions a)" "$(versions b)"; is one "$(s3 b "box/k?versionId=$first")"
