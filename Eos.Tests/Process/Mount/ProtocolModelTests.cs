@@ -11,6 +11,14 @@ public sealed class ProtocolModelTests
     [FuseFact("python3", "xrdcp", "zstdcat")]
     public Task Every_protocol_agrees_with_the_model_for_one_seed() => RunAsync(seeds: 1);
 
+    [FuseFact("python3")]
+    public Task Open_and_locked_files_agree_with_the_model_while_mounts_are_suspended() =>
+        Seeds.RunAsync(async seed =>
+        {
+            var outcome = await ProtocolModel.RunOpenFilesAsync(seed);
+            Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
+        });
+
     private static Task RunAsync(int seeds) =>
         Seeds.RunAsync(async seed =>
         {

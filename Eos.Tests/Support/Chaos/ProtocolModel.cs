@@ -2,20 +2,24 @@ using System.Globalization;
 
 namespace Eos.Tests.Support.Chaos;
 
-/// <summary>Runs <c>Support/Protocols/model.py</c>, which checks all interfaces of a node against one model.</summary>
+/// <summary>Runs the scripts in <c>Support/Protocols</c>, which check a node's interfaces against a model.</summary>
 internal static class ProtocolModel
 {
     /// <param name="amount">A number of seeds, or of minutes with the suffix <c>m</c>.</param>
-    public static async Task<Outcome> RunAsync(int firstSeed, string amount)
+    public static Task<Outcome> RunAsync(int firstSeed, string amount) =>
+        RunScriptAsync("model.py", $"{firstSeed} {amount}");
+
+    /// <summary>Checks programs that keep files open and locked while their mounts are suspended.</summary>
+    public static Task<Outcome> RunOpenFilesAsync(int seed) => RunScriptAsync("open_files.py", $"{seed}");
+
+    private static async Task<Outcome> RunScriptAsync(string name, string arguments)
     {
         using var script = StartScript.OfThisBuild();
         script["PYTHONDONTWRITEBYTECODE"] = "1";
         script["EOS_TESTS"] = typeof(ProtocolModel).Assembly.Location;
         script["EOS_DOTNET"] = StartScript.Dotnet;
-        var model = RepositoryFile.Path("Eos.Tests/Support/Protocols/model.py");
-        return await script.RunAsync(
-            $"chmod 755 .; PATH=$PWD/artifacts/host:$PATH python3 '{model}' {firstSeed} {amount}"
-        );
+        var model = RepositoryFile.Path($"Eos.Tests/Support/Protocols/{name}");
+        return await script.RunAsync($"chmod 755 .; PATH=$PWD/artifacts/host:$PATH python3 '{model}' {arguments}");
     }
 
     /// <summary>Implements <c>./eos chaos --protocols</c>.</summary>

@@ -59,7 +59,7 @@ class Node:
             settings.write(f'eos.audit.mode = modifications\neos.workflow.programs = "{folder}/programs"\n')
         os.environ.update(EOS_DATA=f"{folder}/data", EOS_HOST_CONFIG=f"{folder}/node.conf", EOS_ANY_PORTS="1")
 
-    def start(self):
+    def start(self, mounts=("a", "b")):
         run("eos", "up", "--nodes", 1, "--fs", 6)
         self.at = dict(re.findall(r"(\w+)=(\S+)", run("eos", "status").decode()))
         run("eos", "user", "add", "colleague", "--uid", COLLEAGUE)
@@ -71,7 +71,7 @@ class Node:
         )
         for uid in USERS:
             self.add_key(uid)
-        for name in "a", "b":
+        for name in mounts:
             os.mkdir(f"{self.folder}/{name}")
             run("eos", "mount", f"{self.folder}/{name}", "--allow-other", "--cache", 0)
             self.mounts.append(f"{self.folder}/{name}")
