@@ -20,7 +20,7 @@ internal sealed class HandleRequests(MountContext mount)
             Rights.None
         );
         var isAvailable = found is not null && (mount.Nodes.Find(found.Entry)?.Id ?? Node.InodeOf(found.Entry)) == id;
-        return Add(isAvailable ? found : null, askedAt);
+        return await AddAsync(isAvailable ? found : null, request, askedAt);
     }
 
     public async Task<Node> FindParentAsync(FuseRequest request)
@@ -29,11 +29,11 @@ internal sealed class HandleRequests(MountContext mount)
         await mount.Locator.LocateAsync(directory, request.Caller);
         var (askedAt, path) = (mount.Nodes.Tick(), NodeTable.PathOf(directory) ?? throw NodeTable.StaleError());
         var parent = path[..(path.LastIndexOf('/') + 1)];
-        return Add(await NodeLocator.FindAsync(request.Caller, parent, Rights.None), askedAt);
+        return await AddAsync(await NodeLocator.FindAsync(request.Caller, parent, Rights.None), request, askedAt);
     }
 
-    private Node Add(Status? found, long askedAt) =>
-        found is not null && mount.Nodes.IsInside(found.Path)
+    private async Task<Node> AddAsync(Status? found, FuseRequest request, long askedAt) =>
+        found is not null && await mount.Locator.IsInsideAsync(found.Path, request.Caller)
             ? mount.Nodes.Add(found, askedAt)
             : throw new EosException(Errno.NoEntry, "the file handle names nothing in the mounted directory");
 }

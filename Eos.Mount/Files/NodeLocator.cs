@@ -71,7 +71,10 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
         return false;
     }
 
-    /// <summary>Refreshes a node and its path, following renames. Fails with ESTALE if it was removed.</summary>
+    /// <summary>
+    /// Refreshes a node and its path, following renames. Fails with ESTALE if it was removed, or if it is a directory
+    /// that has left the mounted one, where its file handle must not lead.
+    /// </summary>
     /// <returns>The path of the node's <see cref="Address"/>.</returns>
     public async Task<string> LocateAsync(Node node, EosClient client, Rights needs = Rights.None)
     {
@@ -86,6 +89,13 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
             if (await TryRefreshAsync(node, client, Address.IdPathOf(node, number), needs) is not { } path)
                 continue;
 
+            if (node.IsDirectory && node != nodes.Root && !await IsInsideAsync(path, client))
+            {
+                nodes.ForgetNames(node);
+                node.FullPath = null;
+                break;
+            }
+
             // A rename by this mount may have completed in the meantime.
             if (path != NodeTable.PathOf(node))
             {
@@ -98,6 +108,14 @@ internal sealed class NodeLocator(NodeTable nodes, Leases leases, Action<string>
         }
 
         throw NodeTable.StaleError();
+    }
+
+    /// <summary>Checks whether a path is in the mounted directory, which may itself have been renamed.</summary>
+    public async Task<bool> IsInsideAsync(string path, EosClient client)
+    {
+        if (!nodes.IsInside(path))
+            await LocateAsync(nodes.Root, client);
+        return nodes.IsInside(path);
     }
 
     /// <summary>Looks up a path. Returns null if it does not exist or the server cannot resolve the id.</summary>

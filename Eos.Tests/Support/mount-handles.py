@@ -93,6 +93,7 @@ def checking(expected, path=E):
         yield handles
         time.sleep(1.5)  # Names and attributes are cached for a second.
         require(handles, expected, "with cached inodes")
+        require(handles, expected, "after the mount has noticed the changes")
         drop_inodes()
         require(handles, expected, "after the inodes were dropped")
     with mounted(path):
@@ -176,6 +177,12 @@ def outside():
         assert contents(handle_of(A / "in/stays")) == "in/stays"
         os.rename(B / "in/leaves", B / "left")
         os.rename(B / "in/d", B / "d")
+
+    create("in/e/f")
+    with mounted(f"{E}/in"), opened(handle_of(A / "in/e")) as directory:
+        os.rename(B / "in", B / "renamed")
+        os.mkdir("still-inside", dir_fd=directory)
+    assert (B / "renamed/e/still-inside").is_dir()
 
 
 def try_as_user(handle, flags):
