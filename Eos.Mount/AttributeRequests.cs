@@ -12,8 +12,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     private const uint Inherits = 0x400,
         NoInheritance = 0x800;
 
-    private const ulong BlockSize = 4096,
-        HasHandleFlag = 1;
+    private const ulong BlockSize = 4096;
 
     [Flags]
     private enum Fields : uint
@@ -31,16 +30,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     {
         var node = mount.Nodes[request.Node];
         var client = request.Caller;
-        var handle = (request.U64() & HasHandleFlag) != 0 && !node.IsDirectory ? files.Find(request.U64()) : null;
         await KernelNames.AwaitInvalidationAsync(node);
-
-        // The kernel takes the position of an append from this response.
-        if (handle is { IsCachedAppend: true } && await handle.File.Hold.TryRefreshSizeAsync(handle.Client))
-        {
-            request.Respond(new FuseResponse().Attributes(node.Attributes, TimeSpan.Zero));
-            return;
-        }
-
         var young = node.IsDirectory ? null : mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client);
         // A program that follows a growing file must see its new size within the cache lifetime.
         var margin = node.Open is { Readers.Count: > 0 } ? mount.Options.Cache / 2 : TimeSpan.Zero;

@@ -33,12 +33,6 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
         | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) == 0 ? default : Rights.Write);
 
-    /// <summary>
-    /// Checks whether appends pass through the page cache, which <c>mmap</c> needs. The kernel then asks for the file's
-    /// size before each append, and may split the data at a page boundary.
-    /// </summary>
-    public static bool IsCachedAppend(OpenFlags flags) => flags.HasFlag(OpenFlags.ReadWrite | OpenFlags.Append);
-
     public async Task OpenAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
@@ -81,12 +75,12 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
                 await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
             files.JournalHandle(handle);
             node.OpenedBy = request.Pid;
-            if (handle.IsCachedAppend)
-                mount.Channel.InvalidateAttributes(node.Id);
-            // The final offset of an append is unknown to the kernel, so bypass the page cache.
-            var isDirect = flags.HasFlag(OpenFlags.WriteOnly | OpenFlags.Append);
+            await handle.File.Position.WatchAsync(handle);
             isOpen = request.Respond(
-                answer.U64(handle.Id).U32((keepsCache ? KeepCacheFlag : 0) | (isDirect ? DirectIoFlag : 0)).U32(0)
+                answer
+                    .U64(handle.Id)
+                    .U32((keepsCache ? KeepCacheFlag : 0) | (IsDirect(handle) ? DirectIoFlag : 0))
+                    .U32(0)
             );
         }
         finally
@@ -117,8 +111,7 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var isMapped = (request.U32() & WriteCacheFlag) != 0;
         var isAppend = ((OpenFlags)request.Skip(8).U32()).HasFlag(OpenFlags.Append) && !isMapped;
         var page = Environment.SystemPageSize;
-        var mayContinue =
-            isAppend && handle.Rights.HasFlag(Rights.Read) && offset % page != 0 && (offset + size) % page == 0;
+        var mayContinue = isAppend && !IsDirect(handle) && offset % page != 0 && (offset + size) % page == 0;
         var file = handle.File;
         using (await file.Mutex.AcquireAsync())
         {
@@ -132,8 +125,12 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
                     request.Skip(4).ReadBytes(size),
                     mayContinue
                 );
+            await file.Position.WatchAsync(handle);
+            var isMisplaced = isAppend && file.End != offset + size;
+            if (isMisplaced)
+                mount.Channel.ExtendSize(request.Node, file.Length);
             request.Respond(new FuseResponse().U32((uint)size).U32(0));
-            if (!isAppend || file.End == offset + size)
+            if (!isMisplaced)
                 return;
         }
 
@@ -237,6 +234,13 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         if (!request.Respond())
             await locks.ReleaseAsync(wanted);
     }
+
+    /// <summary>
+    /// Checks whether a handle bypasses the page cache, in which the kernel would split appends and store them at an
+    /// outdated offset. A readable one does so only if it can still be mapped into memory.
+    /// </summary>
+    private bool IsDirect(Handle handle) =>
+        handle.Appends && (mount.Channel.MapsDirectFiles || !handle.ReadsAndAppends);
 
     /// <summary>Buffers a write, or commits it if the file is shared.</summary>
     /// <param name="offset">The file offset, or null for an append.</param>

@@ -23,7 +23,7 @@ internal sealed class MountSession(
     /// <summary>How long an outgoing worker waits for its requests. The next worker handles the rest.</summary>
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly Shape<(ulong Id, bool IsTrusted, LocalIds Ids)> MountCodec = new(
+    private static readonly Shape<MountRow> MountCodec = new(
         "mount",
         (v, w) =>
         {
@@ -31,8 +31,14 @@ internal sealed class MountSession(
             w.Flag(2, v.IsTrusted);
             w.Value(3, RecordShapes.Owner, v.Ids.Stored);
             w.Value(4, RecordShapes.Owner, v.Ids.Local);
+            w.Flag(5, v.MapsDirectFiles);
         },
-        r => (r.UInt(1), r.Flag(2), new LocalIds(r.Part(3, RecordShapes.Owner), r.Part(4, RecordShapes.Owner)))
+        r => new MountRow(
+            r.UInt(1),
+            r.Flag(2),
+            new LocalIds(r.Part(3, RecordShapes.Owner), r.Part(4, RecordShapes.Owner)),
+            r.Flag(5)
+        )
     );
 
     private readonly MountScheduler _scheduler = new();
@@ -62,9 +68,9 @@ internal sealed class MountSession(
         supervisor.Send(MessageKind.Serving);
         await ServeAsync(parts, system, toldToLeave);
 
-        MountContext Assemble((ulong Id, bool IsTrusted, LocalIds Ids) mount, FuseChannel channel, NodeTable nodes)
+        MountContext Assemble(MountRow mount, FuseChannel channel, NodeTable nodes)
         {
-            nodes.Ids = mount.Ids;
+            (nodes.Ids, channel.MapsDirectFiles) = (mount.Ids, mount.MapsDirectFiles);
             var callers = new Callers(client, options.AllowsOthers, mount.IsTrusted, logins, mount.Id);
             var spools = new Spools(options.Spool, supervisor, inherited);
             return new MountContext(mount.Id, options, client, callers, channel, nodes, journal, spools, log);
@@ -76,7 +82,7 @@ internal sealed class MountSession(
 
     private async Task<MountContext> MountAsync(
         Journal journal,
-        Func<(ulong, bool, LocalIds), FuseChannel, NodeTable, MountContext> assemble
+        Func<MountRow, FuseChannel, NodeTable, MountContext> assemble
     )
     {
         CheckSpool(options.Spool);
@@ -91,7 +97,7 @@ internal sealed class MountSession(
         var device = await Fusermount.MountAsync(options.Folder, FlagsOf(options, top));
         var channel = new FuseChannel(device);
         channel.Initialize();
-        var mount = (id, distrust is null, ids);
+        var mount = new MountRow(id, distrust is null, ids, channel.MapsDirectFiles);
         var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.ToLocal(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Leases.HasOpenState = hasOpenState;
@@ -231,4 +237,7 @@ internal sealed class MountSession(
             return new EosException(Errno.NotPermitted, "--allow-other needs root or a sudoer of the instance");
         }
     }
+
+    /// <summary>The journal record of what was determined when the file system was mounted.</summary>
+    private sealed record MountRow(ulong Id, bool IsTrusted, LocalIds Ids, bool MapsDirectFiles);
 }

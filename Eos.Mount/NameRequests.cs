@@ -141,14 +141,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
                 request,
                 node,
                 flags,
-                new FuseResponse().Entry(
-                    node.Id,
-                    attributes with
-                    {
-                        IsVolatile = FileRequests.IsCachedAppend(flags),
-                    },
-                    mount.Options.Cache
-                ),
+                new FuseResponse().Entry(node.Id, attributes, mount.Options.Cache),
                 made?.Answer
             );
         }

@@ -117,6 +117,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(Errno.Stale, $"{real}: the path now refers to a different file");
         if ((Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
             return Refuse(denied, real);
+        if (FileHolder.Recall(Op, found.Directory, entry, Facts, Context) is { } recalled)
+            return recalled;
 
         var (unshared, failed) = await UnshareAsync(home, entry);
         if (failed is not null)
@@ -202,6 +204,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(Errno.Stale, $"{path}: the path now refers to a different file");
         if (AccessRules.Check(Caller, found.Self, Intent.Delete, file) is { } denied)
             return Refuse(denied, path); // Checked before the versions are moved.
+        if (FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
+            return recalled; // The commit may change the id that the next steps rely on.
 
         var (versions, refused) = await RecycleVersionsAsync(real, found, file);
         if (refused is Refused)

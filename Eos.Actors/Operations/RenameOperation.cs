@@ -301,8 +301,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (!takes)
             return new(null, null);
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        if (target.Existing is not FileEntry { File: var file })
+        if (target.Existing is not FileEntry { File: var file } existing)
             return new DirectoryProtocol.Displacement(null, new DirectoryProtocol.BinPlan(default, null, none));
+        if (FileHolder.Recall(Op, target.Directory.Id, existing, Facts, Context) is { } recalled)
+            return new(recalled); // The commit may change the id that the plan relies on.
 
         var (bin, end) = await FindRoomAsync(
             path,

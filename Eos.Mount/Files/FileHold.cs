@@ -36,7 +36,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
     /// <summary>Whether the file is shared, and the delegation only keeps the parts of one append together.</summary>
     private bool _isReserved;
 
-    /// <summary>The last check of the delegation or size, and the directory whose lease covers it.</summary>
+    /// <summary>The last request that confirmed the delegation, and the directory whose lease covers it.</summary>
     private (RequestStamp Asked, Node? Directory)? _lastCheck;
 
     /// <summary>The creator of a new file, if it may defer <see cref="FileSettings"/> to the first commit.</summary>
@@ -52,6 +52,8 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         IsSupported
         && (_delegationHolder is null || _isReserved || _quota.Exceeds(file.Length, _quota.Granted))
         && !Node.IsRemoved;
+
+    public bool IsDelegated => _delegationHolder is not null;
 
     private bool IsSupported => mount.Leases.HasOpenState;
 
@@ -131,21 +133,6 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         }
     }
 
-    /// <summary>Makes the node's size include the writes of all other mounts. Returns false if it cannot.</summary>
-    public async Task<bool> TryRefreshSizeAsync(EosClient client)
-    {
-        var isLeased = _lastCheck is ({ } last, { } leased) && mount.Leases.IsCurrent(leased, last, client);
-        if (_delegationHolder is not null || isLeased)
-            return true;
-
-        var asked = mount.Leases.Stamp(client);
-        if (await TryHoldAsync(client, HoldKind.Open, Rights.Write) is not { } held)
-            return false;
-        if (_delegationHolder is null && RecordCheck(held, asked) is { } directory)
-            mount.Leases.AcquirePath(directory, asked, isUrgent: false);
-        return true;
-    }
-
     /// <summary>Makes other writers wait until the next commit. Requires the file's mutex.</summary>
     public async Task ReserveAsync(EosClient writer)
     {
@@ -204,17 +191,14 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             return;
         }
 
-        if (RecordCheck(held, asked) is { } directory)
+        _lastCheck = (asked, DirectoryOf(held));
+        if (DirectoryOf(held) is { } directory)
             mount.Leases.Acquire(directory, asked);
     }
 
-    /// <returns>The directory whose lease can cover the response, or null if there is none.</returns>
-    private Node? RecordCheck(FileHeld held, RequestStamp asked)
-    {
-        var isAtName = held is { HasMoved: false, Entry.IsSpread: false };
-        _lastCheck = (asked, isAtName && Node.Names is [.., var name] ? name.Parent : null);
-        return _lastCheck.Value.Directory;
-    }
+    /// <summary>Returns the directory whose lease can cover a response, or null if there is none.</summary>
+    private Node? DirectoryOf(FileHeld held) =>
+        held is { HasMoved: false, Entry.IsSpread: false } && Node.Names is [.., var name] ? name.Parent : null;
 
     /// <summary>Checks whether a removed file has a name again, as after a restore from the recycle bin.</summary>
     public async Task<bool> IsRestoredAsync(EosClient writer)
@@ -259,7 +243,8 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
             await TryHoldAsync(client, HoldKind.Close, Rights.None);
     }
 
-    public bool NeedsRenewal => IsSupported && !_isRenewing && BootClock.Instance.Now >= _renewAt;
+    public bool NeedsRenewal =>
+        IsSupported && !_isRenewing && (BootClock.Instance.Now >= _renewAt || file.Position.IsUnwatched);
 
     /// <summary>Whether the delegation is unused or may have been recalled with the directory lease.</summary>
     public bool NeedsCheck =>
@@ -280,8 +265,13 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
         try
         {
             foreach (var (client, rights) in users)
-                if (await TryHoldAsync(client, HoldKind.Renew, rights) is not null)
-                    _holder = client;
+            {
+                var asked = mount.Leases.Stamp(client);
+                if (await TryHoldAsync(client, HoldKind.Renew, rights) is not { } held)
+                    continue;
+                _holder = client;
+                file.Position.OnRenewed(asked, DirectoryOf(held));
+            }
         }
         finally
         {

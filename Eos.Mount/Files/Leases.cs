@@ -35,6 +35,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Recent positions in this epoch. A request sent after a tick reflects at least its position.</summary>
     private readonly List<(long Tick, ulong Position)> _positions = [];
 
+    /// <summary>The tasks that wait for the response to a renewal, by its sequence number.</summary>
+    private readonly Dictionary<ulong, TaskCompletionSource> _awaited = [];
+
     private ulong _epoch;
     private ulong _sentSequence;
     private ulong _acknowledgedSequence;
@@ -184,6 +187,15 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     /// <summary>Invalidates all cached responses, because one proved stale before its recall arrived.</summary>
     public void InvalidateAll() => _invalidatedAt = nodes.Tick();
 
+    /// <summary>Requests a renewal with the leases acquired so far, and waits for its response.</summary>
+    public Task RenewAsync()
+    {
+        if (!_awaited.TryGetValue(_sentSequence + 1, out var next))
+            _awaited[_sentSequence + 1] = next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        RequestRenewal();
+        return next.Task;
+    }
+
     /// <summary>Builds the next renewal request. Pass its response to <see cref="Accept"/>.</summary>
     public Renewal NextRenewal(ulong mount, string place)
     {
@@ -227,10 +239,13 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         if (_positions.Count > MaxPositions)
             _positions.RemoveAt(0);
         _acknowledgedSequence = _sentSequence;
+        if (_awaited.Remove(_sentSequence, out var awaited))
+            awaited.SetResult();
     }
 
+    /// <summary>Acquires a lease even if the directory has just changed.</summary>
     /// <param name="directory">The leased directory, or null for the lease on the configuration.</param>
-    private bool Acquire(ulong id, Node? directory, RequestStamp asked)
+    public bool Acquire(ulong id, Node? directory, RequestStamp asked)
     {
         if (_held.ContainsKey(id))
             return true;

@@ -155,7 +155,7 @@ internal sealed class Node(ulong id, Entry stored)
         {
             Holes = entry.Holes,
             Generation = Generation,
-            IsVolatile = Open is { CachedAppenders: > 0 } || StaleName is { Invalidated.Task.IsCompleted: false },
+            IsVolatile = StaleName is { Invalidated.Task.IsCompleted: false },
         };
     }
 }

@@ -39,8 +39,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// <summary>The last known path, for the log.</summary>
     public string Path => NodeTable.PathOf(node) ?? _lastPath ?? Address.IdPathOf(node, node.Stored.Id);
 
-    /// <summary>The number of descriptors for which <see cref="FileRequests.IsCachedAppend"/> holds.</summary>
-    public int CachedAppenders { get; set; }
+    public AppendPosition Position => field ??= new AppendPosition(this, mount);
 
     /// <summary>Whether the last write may be the first part of an append, and must not be committed yet.</summary>
     public bool AwaitsRestOfAppend

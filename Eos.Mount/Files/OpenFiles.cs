@@ -13,8 +13,10 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
     /// <summary>The access rights, which are empty if a request uses the file without a descriptor.</summary>
     public Rights Rights => (File.Readers.Contains(Reader) ? Rights.Read : default) | (Writes ? Rights.Write : default);
 
-    /// <inheritdoc cref="FileRequests.IsCachedAppend"/>
-    public bool IsCachedAppend { get; init; }
+    /// <summary>Whether the file was opened for appending.</summary>
+    public bool Appends { get; init; }
+
+    public bool ReadsAndAppends => Appends && Rights.HasFlag(Rights.Read);
 
     /// <summary>Whether the handle is recorded in the journal.</summary>
     public bool IsJournaled { get; set; }
@@ -53,7 +55,7 @@ internal sealed class OpenFiles(MountContext mount)
             client,
             rights.HasFlag(Rights.Read),
             rights.HasFlag(Rights.Write),
-            FileRequests.IsCachedAppend(flags)
+            rights.HasFlag(Rights.Write) && flags.HasFlag(OpenFlags.Append)
         );
     }
 
@@ -66,7 +68,7 @@ internal sealed class OpenFiles(MountContext mount)
             mount.Callers.LoginOf(handle.Client),
             reads,
             handle.Writes,
-            handle.IsCachedAppend
+            handle.Appends
         );
         mount.Journal.Put(Table.Handles, handle.Id, Row.Codec, row);
         handle.IsJournaled = true;
@@ -85,8 +87,7 @@ internal sealed class OpenFiles(MountContext mount)
                 continue;
             }
 
-            Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes, row.IsCachedAppend).IsJournaled =
-                true;
+            Add(id, node, mount.Callers.ClientOf(row.Login), row.Reads, row.Writes, row.Appends).IsJournaled = true;
         }
 
         var open = _files.ToDictionary(file => file.Node.Id);
@@ -126,8 +127,8 @@ internal sealed class OpenFiles(MountContext mount)
     {
         var file = handle.File;
         _handles.Remove(handle.Id);
+        file.Position.Descriptors -= handle.ReadsAndAppends ? 1 : 0;
         file.Readers.Remove(handle.Reader);
-        file.CachedAppenders -= handle.IsCachedAppend ? 1 : 0;
         await RunAndLogErrorsAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
 
         using var turn = await file.Mutex.AcquireAsync();
@@ -205,12 +206,13 @@ internal sealed class OpenFiles(MountContext mount)
                 .Where(file => file.Hold.NeedsCheck)
                 .ToList()
                 .Select(file => RunAndLogErrorsAsync(file, file.Hold.CheckDelegationAsync)),
-            .. RenewHolds(hold => hold.NeedsRenewal),
+            .. RenewHolds(file => file.Hold.NeedsRenewal),
         ];
     }
 
-    /// <summary>Reports the files that were opened under leases to the server, before those leases end.</summary>
-    public Task ReportOpensAsync() => Task.WhenAll(RenewHolds(hold => hold.IsUnreported));
+    /// <summary>Renews the files that rely on leases, before those leases end.</summary>
+    public Task ReportOpensAsync() =>
+        Task.WhenAll(RenewHolds(file => file.Hold.IsUnreported || file.Position.IsUnwatched));
 
     /// <summary>Commits all changes and releases all locks when the mount stops.</summary>
     public Task CloseAllAsync() => Task.WhenAll(_handles.Values.ToList().Select(CloseAsync));
@@ -234,21 +236,21 @@ internal sealed class OpenFiles(MountContext mount)
             || (changes.EmptiedVersion is not null && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate)
         );
 
-    private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes, bool isCachedAppend = false)
+    private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes, bool appends = false)
     {
         var file = node.Open ??= new OpenFile(node, mount);
         _files.Add(file);
         file.Users++;
-        var handle = new Handle(id, file, new StoredReader(node, client), writes) { IsCachedAppend = isCachedAppend };
-        file.CachedAppenders += isCachedAppend ? 1 : 0;
+        var handle = new Handle(id, file, new StoredReader(node, client), writes) { Appends = appends };
         if (reads)
             file.Readers.Add(handle.Reader);
+        file.Position.Descriptors += handle.ReadsAndAppends ? 1 : 0;
         return _handles[id] = handle;
     }
 
-    private IEnumerable<Task> RenewHolds(Predicate<FileHold> isDue) =>
+    private IEnumerable<Task> RenewHolds(Predicate<OpenFile> isDue) =>
         _handles
-            .Values.Where(handle => handle.IsJournaled && isDue(handle.File.Hold))
+            .Values.Where(handle => handle.IsJournaled && isDue(handle.File))
             .GroupBy(handle => handle.File)
             .ToList()
             .Select(RenewAsync);
@@ -280,7 +282,7 @@ internal sealed class OpenFiles(MountContext mount)
         }
     }
 
-    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool IsCachedAppend)
+    private sealed record Row(ulong Node, Login Login, bool Reads, bool Writes, bool Appends)
     {
         public static readonly Shape<Row> Codec = new(
             "mount-handle",
@@ -290,7 +292,7 @@ internal sealed class OpenFiles(MountContext mount)
                 w.Part(2, Login.Codec, v.Login);
                 w.Flag(3, v.Reads);
                 w.Flag(4, v.Writes);
-                w.Flag(5, v.IsCachedAppend);
+                w.Flag(5, v.Appends);
             },
             r => new Row(r.UInt(1), r.Part(2, Login.Codec), r.Flag(3), r.Flag(4), r.Flag(5))
         );

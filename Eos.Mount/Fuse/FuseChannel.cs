@@ -14,10 +14,15 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     private const int InvalidateInode = 2,
         InvalidateEntry = 3,
+        Store = 4,
         Resend = 7,
         Prune = 9;
 
     private const uint ExpireOnly = 1;
+
+    /// <summary>The <c>FUSE_INIT</c> flag for a second word of flags, and DIRECT_IO_ALLOW_MMAP in that word.</summary>
+    private const uint HasMoreFlags = 1 << 30,
+        AllowsDirectMapping = 1 << 4;
 
     /// <summary>
     /// The <c>FUSE_INIT</c> flags: POSIX_LOCKS, ATOMIC_O_TRUNC, EXPORT_SUPPORT, BIG_WRITES, DONT_MASK, FLOCK_LOCKS,
@@ -46,6 +51,9 @@ internal sealed class FuseChannel(SafeFileHandle device)
     /// <summary>A callback that runs before each response is sent to the kernel.</summary>
     public ResponseCallback? BeforeResponse { get; set; }
 
+    /// <summary>Whether a file that bypasses the page cache can be mapped into memory, as from Linux 6.6 on.</summary>
+    public bool MapsDirectFiles { get; set; }
+
     /// <summary>Replies to <c>FUSE_INIT</c>, negotiating protocol version 7.33 and its features.</summary>
     public void Initialize()
     {
@@ -53,8 +61,11 @@ internal sealed class FuseChannel(SafeFileHandle device)
         using var request = Receive(null)
             ?? throw new EosException(Errno.NoDevice, "the file system was unmounted before it was initialized");
         var readAhead = request.Skip(8).U32();
-        var answer = new FuseResponse().U32(7).U32(33).U32(readAhead).U32(request.U32() & Features);
-        request.Respond(answer.U32(backgroundRequests).U32(MaxWriteSize).U32(1).U32(256).Zeros(32));
+        var flags = request.U32() & (Features | HasMoreFlags);
+        var moreFlags = (flags & HasMoreFlags) == 0 ? 0 : request.U32() & AllowsDirectMapping;
+        MapsDirectFiles = moreFlags != 0;
+        var answer = new FuseResponse().U32(7).U32(33).U32(readAhead).U32(flags).U32(backgroundRequests);
+        request.Respond(answer.U32(MaxWriteSize).U32(1).U32(256).U32(moreFlags).Zeros(28));
     }
 
     /// <summary>Blocks until a request arrives. Only one thread may call this method.</summary>
@@ -98,6 +109,10 @@ internal sealed class FuseChannel(SafeFileHandle device)
 
     /// <summary>Invalidates the kernel's cached attributes of a node.</summary>
     public void InvalidateAttributes(ulong node) => Invalidate(node, -1);
+
+    /// <summary>Raises the size that the kernel has cached for a file, by storing no data at that offset.</summary>
+    public void ExtendSize(ulong node, long size) =>
+        Send(0, Store, new FuseResponse().U64(node).U64((ulong)size).U64(0).Bytes);
 
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
     public Task InvalidateDataAsync(ulong node) => Task.Run(() => Invalidate(node, 0));

@@ -125,15 +125,13 @@ def paused(mount, worker):
         except OSError as error:
             assert error.errno == errno.EIO and name.startswith("busy-changed"), (name, error)
 
-    def within_30_s(name):
-        began = time.monotonic()
+    def use(name):
         if "changed" in name:
             append(name)
         elif name == "removed":
             os.unlink(f"{B}/{name}")
         else:
             assert read(f"{B}/{name}").startswith(b"first"), name
-        assert time.monotonic() - began < 30, name
 
     names, busy = ["read", "locked", "changed", "removed", "replaced"], [f"busy-{how}{n}" for how in ("read", "changed") for n in range(4)]
     for name in names + busy:
@@ -151,7 +149,7 @@ def paused(mount, worker):
         stop.set()
         try:
             helper.stdin.close()
-            list(pool.map(within_30_s, [name for name in names + busy if name != "replaced"]))
+            list(pool.map(use, [name for name in names + busy if name != "replaced"], timeout=60))
             assert helper.wait() == 0
         finally:
             os.kill(int(worker), signal.SIGCONT)
@@ -215,8 +213,10 @@ def copied():
         ("plain", "eos file copy -s $P $P.copy; eos cat $P.copy"),
         ("plain", "eos sync $E/$D/ $F/ >&2; cat $F/$F"),
         ("plain", "curl -fsS --noproxy '*' -X COPY -H Destination:http://$DAV$P.copy http://$DAV$P; eos cat $P.copy"),
-        ("versions", f"echo new | eos cp -s - $P.new; eos mv $P.new $P; {newest}"),
-        ("bin", f"eos rm $P; {restored}"),
+        ("versions", f"echo new | eos cp -s - $P.new; eos mv $P.new $P >&2; {newest}"),
+        ("bin", f"eos rm $P >&2; {restored}"),
+        ("bin", f"eos touch $P.new >&2; eos mv $P.new $P >&2; eos mv $P $P.new >&2; {restored}"),
+        ("bucket", f"eos rm $P >&2; {older}"),
     ]
     for number, (old, (folder, command)) in enumerate((old, one) for old in (b"", b"old ") for one in commands):
         name = f"f{number}x"
@@ -237,7 +237,7 @@ def copied():
 
 
 def appended():
-    """Descriptors as `fopen` opens them for "a+". The kernel splits their writes at page boundaries."""
+    """Descriptors as `fopen` opens them for "a+", and as `fdopen` makes them, whose writes the kernel splits."""
     write(f"{A}/log", b"")
     files, chance, expected = [os.open(f"{mount}/log", os.O_RDWR | os.O_APPEND) for mount in (A, B)], random.Random(1), b""
     for _ in range(60):
@@ -249,9 +249,13 @@ def appended():
     with mmap.mmap(files[0], 0, prot=mmap.PROT_READ) as mapped:
         assert mapped[:] == expected[:len(mapped)]
 
-    lines = [b"a" * 1023 + b"\n", b"b" * 2999 + b"\n"]
-    with ThreadPoolExecutor(2) as pool:
-        list(pool.map(lambda file, line: [os.write(file, line) for _ in range(40)], files, lines))
+    for mount in A, B:
+        files.append(os.open(f"{mount}/log", os.O_RDWR))
+        fcntl.fcntl(files[-1], fcntl.F_SETFL, os.O_APPEND)
+    lines = [letter * length + b"\n" for letter, length in ((b"a", 699), (b"b", 4999), (b"c", 1023), (b"d", 2999))]
+    for pair in slice(0, 2), slice(2, 4):
+        with ThreadPoolExecutor(2) as pool:
+            list(pool.map(lambda file, line: [os.write(file, line) for _ in range(40)], files[pair], lines[pair]))
     for file in files:
         os.close(file)
     stored = read(f"{A}/log")

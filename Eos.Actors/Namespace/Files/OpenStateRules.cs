@@ -27,7 +27,7 @@ internal static class OpenStateRules
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(5);
 
     /// <summary>The max wait for a silent holder. With the delay of retries, a client waits less than 30 s.</summary>
-    private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan RecallTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The longest time past a delegation's expiry that a failover can account for.</summary>
     private static readonly TimeSpan MaxFailover = TimeSpan.FromSeconds(90);

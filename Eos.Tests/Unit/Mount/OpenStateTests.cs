@@ -206,13 +206,14 @@ public sealed class OpenStateTests
         _eos.Put("/eos/dev/other");
         Hold(A, HoldKind.Renew, Needs.Write);
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
-        Func<Head, IRequest> request = head => how switch
-        {
-            "remove" => new RemoveFile(head, F),
-            "replace" => new Rename(head, $"{D}/other", F, true),
-            "truncate" => new TouchFile(head, F, true, Truncate: true),
-            _ => new Rename(head, "/eos/dev/other", F, true),
-        };
+        Func<Head, IRequest> request = head =>
+            how switch
+            {
+                "remove" => new RemoveFile(head, F),
+                "replace" => new Rename(head, $"{D}/other", F, true),
+                "truncate" => new TouchFile(head, F, true, Truncate: true),
+                _ => new Rename(head, "/eos/dev/other", F, true),
+            };
 
         Assert.IsType<Unknown>(_eos.Do(request));
         Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
@@ -333,7 +334,7 @@ public sealed class OpenStateTests
     private void AwaitSilentMount()
     {
         Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
-        _eos.Now += TimeSpan.FromSeconds(24);
+        _eos.Now += TimeSpan.FromSeconds(19);
         Assert.IsType<Unknown>(_eos.Do(h => new OpenRead(h, F)));
         _eos.Now += TimeSpan.FromSeconds(1);
         _eos.AddFilesystem(1);
