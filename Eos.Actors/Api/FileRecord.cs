@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -135,6 +136,7 @@ public sealed record DirectoryRecord(
     ImmutableSortedDictionary<string, string> Attributes
 )
 {
+    [NotEncoded]
     private Derived _derived;
 
     /// <summary>Whether usage below this directory is accounted here and not to a higher quota node.</summary>

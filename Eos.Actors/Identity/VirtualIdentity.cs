@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Wire;
 
 namespace Eos.Identity;
 
@@ -56,15 +57,19 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     public const uint NobodyId = 99;
 
     /// <summary>The uids that the caller may assume, including the current one.</summary>
+    [NotEncoded("handle-holder")]
     public ImmutableArray<uint> Uids { get; init; } = [Caller.Uid];
 
     /// <summary>The caller's geotag, or empty if it is unknown.</summary>
+    [NotEncoded("handle-holder")]
     public string Geotag { get; init; } = "";
 
     /// <summary>The token that the caller presented in addition to its credentials, or null.</summary>
+    [NotEncoded("handle-holder")]
     public EosToken? Token { get; init; }
 
     /// <summary>The restrictions from a macaroon or an issuer's token, or null if there are none.</summary>
+    [NotEncoded("handle-holder")]
     internal Scopes? Scopes { get; init; }
 
     /// <inheritdoc cref="Identity.Lineage"/>
@@ -78,12 +83,15 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
         Uid != NobodyId && Caller.Token is null && Proof is not (Proof.Password or Proof.AccessKey);
 
     /// <summary>Whether another user, who is not root, has assumed this identity as a role.</summary>
+    [NotEncoded("handle-holder")]
     internal bool IsRoleOfUser { get; init; }
 
     /// <summary>The authenticated identity that acts as this user by a role, token or grant, or null.</summary>
+    [NotEncoded("handle-holder")] // Only its caller is encoded.
     internal VirtualIdentity? Principal { get; init; }
 
     /// <summary>Whether the <see cref="Principal"/> has a bucket owner's permissions by an S3 grant.</summary>
+    [NotEncoded("handle-holder")]
     internal bool IsByGrant { get; init; }
 
     /// <summary>The identity that is recorded in workflow events and in the recycle bin.</summary>

@@ -36,8 +36,9 @@ public sealed class FieldReader
 
     public FieldReader(ReadOnlyMemory<byte> body) => Open(body);
 
-    /// <summary>Creates a reader of an empty message that records the fields read in the contract.</summary>
-    internal FieldReader(WireContract contract) => _contract = contract;
+    /// <summary>Creates a reader that records the fields read in the contract.</summary>
+    internal FieldReader(ReadOnlyMemory<byte> body, WireContract contract)
+        : this(body) => _contract = contract;
 
     /// <summary>Reads a whole message. The codec must not use the reader afterwards.</summary>
     public static T Read<T>(ReadOnlyMemory<byte> body, Shape<T> shape)
@@ -283,18 +284,12 @@ public sealed class FieldReader
         return null;
     }
 
-    private void RecordField(int field, string kind) => _contract?.Field(field, kind);
+    private void RecordField(int field, string kind) => _contract?.Fields[field] = kind;
 
     private void RecordField<T>(int field, Shape<T> codec, string suffix = "")
     {
-        if (_contract is not null)
-            Describe(_contract, field, codec, suffix);
-    }
-
-    private static void Describe<T>(WireContract contract, int field, Shape<T> codec, string suffix)
-    {
-        contract.Field(field, codec.Name + suffix);
-        contract.Describe(codec.Name, r => codec.Read(r));
+        _contract?.Fields[field] = codec.Name + suffix;
+        _contract?.Parts.Add(codec.Name);
     }
 
     private ReadOnlyMemory<byte> Slice(Field field) => _body.Slice((int)(field.Value >> 32), (int)(uint)field.Value);

@@ -29,8 +29,6 @@ public abstract record Manifest(string Name, Type Type)
 
     public abstract object Decode(ReadOnlyMemory<byte> body);
 
-    internal abstract void Describe(WireContract contract);
-
     /// <summary>Creates the manifest for <typeparamref name="T"/>.</summary>
     public static Manifest Create<T>(string name, Action<T, FieldWriter> write, Func<FieldReader, T> read)
         where T : class => new Typed<T>(new Shape<T>(name, write, read));
@@ -43,7 +41,5 @@ public abstract record Manifest(string Name, Type Type)
         public override void Write(object message, FieldWriter writer) => Codec.Write((T)message, writer);
 
         public override object Decode(ReadOnlyMemory<byte> body) => Codec.Decode(body);
-
-        internal override void Describe(WireContract contract) => contract.Describe(Name, r => Codec.Read(r));
     }
 }

@@ -1,32 +1,11 @@
 namespace Eos.Wire;
 
-/// <summary>
-/// Generates wire.contract.txt, which lists the fields of every message, by reading an empty one of each.
-/// </summary>
+/// <summary>Records the fields that a codec reads, which make up its line in wire.contract.txt.</summary>
 internal sealed class WireContract
 {
-    private readonly SortedDictionary<string, SortedDictionary<int, string>> _rows = new(StringComparer.Ordinal);
-    private readonly Stack<SortedDictionary<int, string>> _open = new();
+    /// <summary>The kind of each field, by its number.</summary>
+    public SortedDictionary<int, string> Fields { get; } = [];
 
-    /// <summary>Returns one sorted line per message or nested type, in the form <c>name 1:kind 2:kind</c>.</summary>
-    public static string Write(IEnumerable<Manifest> manifests)
-    {
-        var contract = new WireContract();
-        foreach (var manifest in manifests)
-            manifest.Describe(contract);
-        return string.Concat(
-            contract._rows.Select(r => $"{r.Key}{string.Concat(r.Value.Select(f => $" {f.Key}:{f.Value}"))}\n")
-        );
-    }
-
-    public void Field(int number, string kind) => _open.Peek()[number] = kind;
-
-    public void Describe(string name, Action<FieldReader> read)
-    {
-        if (_rows.ContainsKey(name))
-            return;
-        _open.Push(_rows[name] = []);
-        read(new FieldReader(this));
-        _open.Pop();
-    }
+    /// <summary>The names of the codecs of nested messages.</summary>
+    public HashSet<string> Parts { get; } = [];
 }

@@ -1,15 +1,10 @@
 using Eos.Kv;
 using Eos.Tests.Support;
-using Eos.Wire;
 
 namespace Eos.Tests.Golden;
 
 public class WireContractTests
 {
-    [Fact]
-    public void The_fields_of_every_message_match_the_wire_contract() =>
-        RepositoryFile.MustEqual("Eos.Actors/Wire/wire.contract.txt", WireContract.Write(Manifests.All));
-
     /// <summary>
     /// Each line of stored.txt has a manifest and its bytes in hex. Lines may be added, but never changed.
     /// </summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Api;
 
@@ -15,9 +16,11 @@ internal sealed record PolicyRequest(
 )
 {
     /// <summary>Whether the request did not come through S3. Statements with S3-only conditions are skipped.</summary>
+    [NotEncoded]
     public bool IsForeign { get; init; }
 
     /// <summary>Whether the request covers all objects whose keys start with <see cref="Key"/>.</summary>
+    [NotEncoded]
     public bool IsTree { get; init; }
 }
 

@@ -60,9 +60,11 @@ internal sealed record TreeEntry(string Name, bool IsDirectory, ulong Id, FileIm
     public string Settings { get; init; } = "";
 
     /// <summary>Whether a local file has no readable replica. Not sent to other sites.</summary>
+    [NotEncoded]
     public bool IsLost { get; init; }
 
     /// <summary>Whether a local file was written at this site. Not sent to other sites.</summary>
+    [NotEncoded]
     public bool IsOriginal { get; init; }
 
     public string Key => Properties.MirrorKey;

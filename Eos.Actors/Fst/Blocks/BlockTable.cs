@@ -12,7 +12,11 @@ namespace Eos.Fst;
 /// <param name="BlockSize">The size of a block, in bytes.</param>
 /// <param name="Crcs">The CRC32C of each block, which every read verifies.</param>
 /// <param name="Sums">The per-block parts of the file checksum. Empty for CRC32C and non-combinable types.</param>
-public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, ImmutableArray<ulong> Sums)
+public sealed record BlockTable(
+    int BlockSize,
+    [property: NotEncoded("described-block-table")] ImmutableArray<uint> Crcs,
+    [property: NotEncoded("described-block-table")] ImmutableArray<ulong> Sums
+)
 {
     /// <summary>
     /// The default block size in bytes, which is the unit of verified reads. It equals the transfer buffer size, so
@@ -38,9 +42,11 @@ public sealed record BlockTable(int BlockSize, ImmutableArray<uint> Crcs, Immuta
         )
     );
 
+    [NotEncoded("block-table")]
     internal BlockHoles Holes { get; init; } = BlockHoles.None;
 
     /// <summary>The checksums left on disk while <see cref="Crcs"/> is empty; otherwise null.</summary>
+    [NotEncoded]
     internal UnreadSums? Unread { get; init; }
 
     /// <summary>Checks whether a block's data matches its checksum, or is all zeros for a hole.</summary>

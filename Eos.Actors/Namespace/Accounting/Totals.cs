@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Namespace;
 
@@ -52,6 +53,7 @@ public sealed record Totals
         ImmutableDictionary<DirectoryId, ChildTotals>.Empty;
 
     /// <summary>The sum of the children's rows. Its modification time never decreases.</summary>
+    [NotEncoded] // Only its modification time is encoded.
     public TreeTotals Below { get; init; } = TreeTotals.None;
 
     /// <summary>The report version, which increases with each event that changes the report to the parent.</summary>

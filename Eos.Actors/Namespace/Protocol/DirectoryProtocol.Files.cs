@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Namespace;
 
@@ -176,6 +177,7 @@ public static partial class DirectoryProtocol
     public sealed record FileOpened(DirectoryId Directory, OpId Op, OpenRecord Open) : IRememberedReply
     {
         /// <inheritdoc cref="FstProtocol.CommitFile.Receipt"/>
+        [NotEncoded("remembered")]
         internal string Receipt { get; init; } = "";
     }
 

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Namespace;
 
@@ -107,6 +108,7 @@ public static partial class DirectoryProtocol
     /// <summary>Indicates that the rename is permanently aborted.</summary>
     public sealed record MoveRefused(DirectoryId Directory, OpId Op, Errno Why, string Text) : IRememberedReply
     {
+        [NotEncoded("remembered")]
         internal ErrorReason Reason { get; init; }
 
         internal Refusal Refusal => new(Why, Text) { Reason = Reason };

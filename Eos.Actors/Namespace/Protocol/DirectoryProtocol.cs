@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Namespace;
 
@@ -146,6 +147,7 @@ public static partial class DirectoryProtocol
     public sealed record Done(DirectoryId Directory, OpId Op) : IRememberedReply
     {
         /// <summary>The hidden file whose links are now all elsewhere. Empty if none, and on a retry.</summary>
+        [NotEncoded("remembered")]
         internal string Stranded { get; init; } = "";
     }
 

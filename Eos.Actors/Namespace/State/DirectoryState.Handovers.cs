@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -22,6 +23,7 @@ public sealed partial record DirectoryState
     public ImmutableQueue<(FileId File, Instant At)> Departed { get; init; } = [];
 
     /// <summary>The file ids in <see cref="Departed"/>, for fast lookup.</summary>
+    [NotEncoded]
     public ImmutableHashSet<FileId> Away { get; init; } = [];
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -45,6 +46,7 @@ public sealed partial record DirectoryState
     public ImmutableDictionary<OpenId, OpenRecord> Opens { get; init; } = ImmutableDictionary<OpenId, OpenRecord>.Empty;
 
     /// <summary>The current open of each name that has one.</summary>
+    [NotEncoded]
     public ImmutableDictionary<string, OpenId> Current { get; init; } = ImmutableDictionary<string, OpenId>.Empty;
 
     /// <summary>
