@@ -106,6 +106,9 @@ internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock cl
             return;
 
         var retry = _retries.GetValueOrDefault(request.Pid);
+
+        // A link follows the failed lookup of its new name.
+        var mayContinue = retry is { HasEnded: false } || request.Opcode == Opcode.Link;
         foreach (var at in NodeTable.WithAncestors([node]))
         {
             if (at.StaleName is not { } stale || now >= stale.Until)
@@ -116,7 +119,7 @@ internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock cl
                 request.Pid == 0
                     ? stale.WasReported
                     : retry is not null
-                        && (retry.Since >= stale.LearnedAt || (!retry.HasEnded && at.LookedUpAt >= retry.Since));
+                        && (retry.Since >= stale.LearnedAt || (mayContinue && at.LookedUpAt >= retry.Since));
             stale.WasReported = true;
             if (!isRetry)
                 throw NodeTable.StaleError();

@@ -23,6 +23,10 @@ public sealed class MountHandleTests(MountedInstance eos) : IClassFixture<Mounte
     [FuseFact("python3")]
     public Task A_handle_opens_nothing_outside_the_mounted_directory() => eos.RunAsync($"{Calls} outside");
 
+    [FuseFact]
+    public Task A_file_can_be_linked_by_each_of_its_cached_names() =>
+        eos.RunAsync("cd $A; touch a; link a b; link a c; link b d; link a e; link c f; is 6 $(stat -c %h $B/a)");
+
     [FuseFact("python3", "setpriv")]
     public Task A_handle_grants_no_more_access_than_the_path() =>
         eos.RunAsync(
