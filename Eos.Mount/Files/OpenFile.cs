@@ -225,6 +225,17 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         }
     }
 
+    /// <summary>Gives up committing the changes, and leaves their writes in the spool.</summary>
+    public void AbandonChanges()
+    {
+        if (Changes is null)
+            return;
+        KeepChanges();
+        DropChanges();
+        node.Cached = null;
+        mount.Channel.InvalidateAttributes(node.Id);
+    }
+
     private async Task StoreAsync()
     {
         if (Changes is not { } changes || (node.IsRemoved && !await Hold.IsRestoredAsync(changes.Writer)))
@@ -299,9 +310,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 
     public void Dispose()
     {
-        if (Changes is not null)
-            node.Cached = null;
-        DropChanges();
+        AbandonChanges();
         DropLocalCopy();
     }
 

@@ -137,7 +137,8 @@ internal sealed class OpenFiles(MountContext mount)
             await RunAndLogErrorsAsync(file, file.CommitAsync);
         if (file.Users == 1)
         {
-            file.KeepChanges();
+            // The close ends the server's fence, so an open that is already waiting must not find rejected writes.
+            file.AbandonChanges();
             await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
         }
 
@@ -146,8 +147,6 @@ internal sealed class OpenFiles(MountContext mount)
         if (--file.Users > 0)
             return;
 
-        if (file.Changes is not null)
-            mount.Channel.InvalidateAttributes(file.Node.Id);
         _files.Remove(file);
         (file.Node.Open, file.Node.OpenedBy) = (null, null);
         file.Locks.RemoveFromJournal();
