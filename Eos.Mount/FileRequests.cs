@@ -58,24 +58,10 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var isOpen = false;
         try
         {
-            using var turn = await handle.File.Mutex.AcquireAsync();
-            var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
-            var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
-            var keepsCache = isLeased
-                ? await RefreshAsync(handle)
-                : made is null && await RevalidateAsync(handle, request);
-            if (made is HoldProtocol.FileHeld held)
-                handle.File.Hold.Accept(handle.Client, held);
-            else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
-                await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
-            await files.HoldForReadersAsync(handle.File);
-            if (made is null && path is not null && path == NodeTable.PathOf(node))
-                mount.LeasedOpens.RecordOpen(handle, asked);
-            if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
-                await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
+            var keepsCache = await PrepareAsync(request, handle, flags, made);
+            await handle.File.Position.WatchAsync(handle);
             files.JournalHandle(handle);
             node.OpenedBy = request.Pid;
-            await handle.File.Position.WatchAsync(handle);
             isOpen = request.Respond(
                 answer
                     .U64(handle.Id)
@@ -113,6 +99,7 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var page = Environment.SystemPageSize;
         var mayContinue = isAppend && !IsDirect(handle) && offset % page != 0 && (offset + size) % page == 0;
         var file = handle.File;
+        bool isMisplaced;
         using (await file.Mutex.AcquireAsync())
         {
             if (mount.PendingRequests.WasSent(request))
@@ -125,17 +112,18 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
                     request.Skip(4).ReadBytes(size),
                     mayContinue
                 );
-            await file.Position.WatchAsync(handle);
-            var isMisplaced = isAppend && file.End != offset + size;
+            isMisplaced = isAppend && file.End != offset + size;
             if (isMisplaced)
-                mount.Channel.ExtendSize(request.Node, file.Length);
-            request.Respond(new FuseResponse().U32((uint)size).U32(0));
-            if (!isMisplaced)
-                return;
+                file.Position.KernelSize = offset + size;
         }
 
+        if (IsDirect(handle)) // Otherwise the kernel keeps a page locked until the response.
+            await file.Position.WatchAsync(handle);
+        request.Respond(new FuseResponse().U32((uint)size).U32(0));
+
         // The kernel used an outdated file size and cached the data at the wrong offset.
-        await mount.Channel.InvalidateDataAsync(request.Node);
+        if (isMisplaced)
+            await mount.Channel.InvalidateDataAsync(request.Node);
     }
 
     /// <summary>Handles <c>fallocate</c>: checks the quota and sets the size, but reserves no space.</summary>
@@ -241,6 +229,32 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     /// </summary>
     private bool IsDirect(Handle handle) =>
         handle.Appends && (mount.Channel.MapsDirectFiles || !handle.ReadsAndAppends);
+
+    /// <summary>Checks an open with the server or a lease, and truncates the file if requested.</summary>
+    /// <inheritdoc cref="RevalidateAsync"/>
+    private async Task<bool> PrepareAsync(
+        FuseRequest request,
+        Handle handle,
+        OpenFlags flags,
+        GatewayProtocol.IFinal? made
+    )
+    {
+        var node = handle.File.Node;
+        using var turn = await handle.File.Mutex.AcquireAsync();
+        var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
+        var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
+        var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await RevalidateAsync(handle, request);
+        if (made is HoldProtocol.FileHeld held)
+            handle.File.Hold.Accept(handle.Client, held);
+        else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
+            await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
+        await files.HoldForReadersAsync(handle.File);
+        if (made is null && path is not null && path == NodeTable.PathOf(node))
+            mount.LeasedOpens.RecordOpen(handle, asked);
+        if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
+            await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
+        return keepsCache;
+    }
 
     /// <summary>Buffers a write, or commits it if the file is shared.</summary>
     /// <param name="offset">The file offset, or null for an append.</param>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Cli.Copying;
 using Eos.Client;
@@ -11,9 +10,6 @@ namespace Eos.Cli.Sync;
 /// <param name="self">The directory's own entry, or null for the parent of the synced tree.</param>
 internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = null) : ISyncDirectory
 {
-    /// <summary>The prefix that replaces <c>user.</c> in attributes that would otherwise take effect in Eos.</summary>
-    private const string ImportedPrefix = "user.imported.";
-
     private const uint ModeMask = 0x3ff,
         Readers = 0x24;
 
@@ -131,7 +127,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
                 Creator is null ? file.Owner : null,
                 file.Mode,
                 file.Modified,
-                ToStored(file.Attributes)
+                StoredAttributes
+                    .ToStored(file.Attributes)
                     .SetItems(file.ObjectMetadata.Where(one => Creator is null || one.Key != ObjectAttributes.ETag))
             ),
         };
@@ -197,7 +194,10 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     public async Task SetAsync(SyncEntry wanted, SyncEntry existing, CancellationToken cancel)
     {
         var at = PathOf(existing);
-        var (attributes, before) = (ToStored(wanted.Attributes), ToStored(existing.Attributes));
+        var (attributes, before) = (
+            StoredAttributes.ToStored(wanted.Attributes),
+            StoredAttributes.ToStored(existing.Attributes)
+        );
         if (wanted.Owner != existing.Owner)
             await _client.ChangeOwnerAsync(
                 at,
@@ -243,39 +243,6 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     public void Flush() { }
 
     public void Dispose() { }
-
-    private static ImmutableSortedDictionary<string, string> ToStored(
-        ImmutableSortedDictionary<string, string> attributes
-    ) =>
-        NoOptions.AddRange(
-            attributes.Select(one =>
-                KeyValuePair.Create(
-                    PosixAcl.IsKey(one.Key)
-                    || (AttributeKeys.IsPlain(one.Key) && !one.Key.StartsWith(ImportedPrefix, StringComparison.Ordinal))
-                        ? one.Key
-                        : ImportedPrefix + one.Key["user.".Length..],
-                    one.Value
-                )
-            )
-        );
-
-    private static ImmutableSortedDictionary<string, string> FromStored(
-        ImmutableSortedDictionary<string, string> stored,
-        uint mode
-    )
-    {
-        var attributes = NoOptions.SetItems(
-            from one in stored
-            where one.Key == PosixAcl.DefaultKey || AttributeKeys.IsPlain(one.Key)
-            select KeyValuePair.Create(
-                one.Key.StartsWith(ImportedPrefix, StringComparison.Ordinal)
-                    ? $"user.{one.Key[ImportedPrefix.Length..]}"
-                    : one.Key,
-                one.Value
-            )
-        );
-        return PosixAcl.Of(stored, mode) is { } acl ? attributes.Add(PosixAcl.AccessKey, $"{acl}") : attributes;
-    }
 
     /// <summary>
     /// Drops the folders of a source that would be errors, but hold only the versions of deleted keys.
@@ -364,7 +331,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
                 || (kind != LocalKind.Directory && self is { HasPosixRules: true });
             return described with
             {
-                Attributes = FromStored(stored, mode),
+                Attributes = StoredAttributes.FromStored(stored, mode),
                 HasPosixRules = isPosix,
                 KeepsPermissions =
                     described.IsDirectory

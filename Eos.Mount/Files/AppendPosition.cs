@@ -1,3 +1,6 @@
+using Eos.Client;
+using Eos.Kernel;
+
 namespace Eos.Mount;
 
 /// <summary>
@@ -16,6 +19,9 @@ internal sealed class AppendPosition(OpenFile file, MountContext mount)
     /// <summary>The number of descriptors that are open for reading and appending.</summary>
     public int Descriptors { get; set; }
 
+    /// <summary>The size that the kernel is known to have cached.</summary>
+    public long KernelSize { get; set; } = (long)file.Node.Stored.Size;
+
     /// <summary>Whether another client could append without this mount noticing.</summary>
     public bool IsUnwatched =>
         Descriptors > 0
@@ -23,7 +29,7 @@ internal sealed class AppendPosition(OpenFile file, MountContext mount)
         && mount.Leases.HasOpenState
         && (_lastCheck is not ({ } asked, { } directory) || mount.Leases.TtlOf(directory, asked, asked.Caller) is null);
 
-    /// <summary>Fetches the size and acquires the lease, if needed.</summary>
+    /// <summary>Fetches the size and acquires the lease, if needed. Do not hold the file's mutex.</summary>
     public async Task WatchAsync(Handle handle)
     {
         for (var attempt = 0; attempt < (mount.Leases.AreBinding ? MaxAttempts : 1) && IsUnwatched; attempt++)
@@ -34,14 +40,38 @@ internal sealed class AppendPosition(OpenFile file, MountContext mount)
     }
 
     /// <param name="directory">The directory whose lease can cover the renewal, or null if there is none.</param>
-    public void OnRenewed(RequestStamp asked, Node? directory)
+    public async Task OnRenewedAsync(RequestStamp asked, Node? directory)
     {
-        if (Descriptors == 0)
+        if (Descriptors == 0 || !await TryExtendAsync(asked.Caller))
             return;
 
-        mount.Channel.ExtendSize(file.Node.Id, file.Length);
         _lastCheck = (asked, directory);
         if (directory is not null)
             mount.Leases.Acquire(directory.Stored.Id, directory, asked);
+    }
+
+    /// <summary>Raises the kernel's size by storing the file's last byte in the page cache.</summary>
+    private async Task<bool> TryExtendAsync(EosClient client)
+    {
+        var (node, version, last) = (file.Node, file.Node.Stored, new byte[1]);
+        if ((long)version.Size > KernelSize && file.Changes is null)
+        {
+            try
+            {
+                using var reader = new StoredReader(node, client);
+                await reader.ReadAsync((long)version.Size - 1, last, new TransferRetryPolicy(client));
+            }
+            catch (Exception failure) when (failure is EosException or TransferFault)
+            {
+                return false;
+            }
+
+            if (file.Changes is not null || !Node.IsSameVersion(version, node.Stored))
+                return false;
+            await mount.Channel.StoreAsync(node.Id, (long)version.Size - 1, last);
+        }
+
+        KernelSize = (long)version.Size;
+        return true;
     }
 }

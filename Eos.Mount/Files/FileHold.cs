@@ -270,7 +270,7 @@ internal sealed class FileHold(OpenFile file, MountContext mount)
                 if (await TryHoldAsync(client, HoldKind.Renew, rights) is not { } held)
                     continue;
                 _holder = client;
-                file.Position.OnRenewed(asked, DirectoryOf(held));
+                await file.Position.OnRenewedAsync(asked, DirectoryOf(held));
             }
         }
         finally

@@ -41,7 +41,9 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     private ImmutableArray<RangeLock> _claimed = [];
     private Instant _claimedAt;
     private EosClient? _holder;
-    private bool _areLost;
+
+    /// <summary>Whether another mount has taken a conflicting lock while this one was silent.</summary>
+    public bool AreLost { get; private set; }
 
     public bool NeedRenewal => _claimMutex.IsFree && IsRenewalDue;
 
@@ -63,7 +65,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
             file.Locks._held = [.. row.Held];
             file.Locks._claimed = RangesOf(row.Held);
             file.Locks._holder = parts.Callers.ClientOf(row.Holder);
-            file.Locks._areLost = row.AreLost;
+            file.Locks.AreLost = row.AreLost;
             locked.Add(file);
         }
 
@@ -74,7 +76,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     public async Task ReclaimAsync()
     {
         using var turn = await _claimMutex.AcquireAsync();
-        if (!_areLost)
+        if (!AreLost)
             await SendClaimAsync(_claimed);
         ThrowIfLost();
     }
@@ -84,6 +86,15 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     {
         _claimed = [];
         return ClaimAsync(_held);
+    }
+
+    /// <summary>Allows writes again, after all descriptors that had lost their locks are closed.</summary>
+    public void ForgetLoss()
+    {
+        if (!AreLost)
+            return;
+        AreLost = false;
+        SaveLocks([]);
     }
 
     /// <summary>Removes the locks of a closed file from the journal.</summary>
@@ -158,7 +169,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
 
     public void ThrowIfLost()
     {
-        if (_areLost)
+        if (AreLost)
             throw new EosException(
                 Errno.InputOutput,
                 "the file's locks were not renewed in time; writes are rejected until it is closed"
@@ -192,7 +203,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     private void SaveLocks(ImmutableList<LocalLock> locks)
     {
         _held = locks;
-        var row = new Row([.. locks], mount.Callers.LoginOf(_holder!), _areLost);
+        var row = new Row([.. locks], mount.Callers.LoginOf(_holder!), AreLost);
         mount.Journal.Put(Table.Locks, file.Node.Id, Row.Codec, row);
         mount.Save();
     }
@@ -227,7 +238,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     {
         using var turn = await _claimMutex.AcquireAsync();
         var ranges = RangesOf(locks);
-        if (_areLost || ranges.SequenceEqual(_claimed))
+        if (AreLost || ranges.SequenceEqual(_claimed))
             return;
 
         var isRelease = ranges.IsEmpty;
@@ -268,7 +279,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
             }
             catch (EosException late) when (late.Why == Errno.TimedOut)
             {
-                _areLost = true;
+                AreLost = true;
                 _claimed = [];
                 SaveLocks(_held);
                 return;

@@ -248,6 +248,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
             return;
         }
 
+        Position.KernelSize = Length;
         await Locks.ConfirmAsync();
         var commit = new FileCommit(this, mount, changes).RunAsync();
         try

@@ -135,13 +135,23 @@ internal sealed class OpenFiles(MountContext mount)
         handle.Reader.Dispose();
         if (handle.Writes || file.Users == 1)
             await RunAndLogErrorsAsync(file, file.CommitAsync);
-        if (file.Users == 1)
+
+        // An open that is already waiting must not find the rejected writes or lost locks of earlier descriptors.
+        if (
+            file.Users == 1
+            || (
+                handle.Writes
+                && file is { Node.IsRemoved: false } and ({ Changes: not null } or { Locks.AreLost: true })
+                && !HasDescriptors(file)
+            )
+        )
         {
-            // The close ends the server's fence, so an open that is already waiting must not find rejected writes.
             file.AbandonChanges();
-            await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
+            file.Locks.ForgetLoss();
         }
 
+        if (file.Users == 1)
+            await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
         if (handle.IsJournaled)
             mount.Journal.Remove(Table.Handles, handle.Id);
         if (--file.Users > 0)
@@ -235,6 +245,8 @@ internal sealed class OpenFiles(MountContext mount)
             || (changes.EmptiedVersion is not null && SystemClock.Instance.Now - changes.Modified > MaxIdleTruncate)
         );
 
+    private bool HasDescriptors(OpenFile file) => _handles.Values.Any(one => one.File == file && one.IsJournaled);
+
     private Handle Add(ulong id, Node node, EosClient client, bool reads, bool writes, bool appends = false)
     {
         var file = node.Open ??= new OpenFile(node, mount);
@@ -277,7 +289,11 @@ internal sealed class OpenFiles(MountContext mount)
         }
         catch (Exception failure) when (failure is EosException or IOException)
         {
-            mount.Log($"{file.Path}: {failure.Message}");
+            mount.Log(
+                failure.Message.StartsWith(file.Path, StringComparison.Ordinal)
+                    ? failure.Message
+                    : $"{file.Path}: {failure.Message}"
+            );
         }
     }
 

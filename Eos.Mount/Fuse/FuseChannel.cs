@@ -110,9 +110,15 @@ internal sealed class FuseChannel(SafeFileHandle device)
     /// <summary>Invalidates the kernel's cached attributes of a node.</summary>
     public void InvalidateAttributes(ulong node) => Invalidate(node, -1);
 
-    /// <summary>Raises the size that the kernel has cached for a file, by storing no data at that offset.</summary>
-    public void ExtendSize(ulong node, long size) =>
-        Send(0, Store, new FuseResponse().U64(node).U64((ulong)size).U64(0).Bytes);
+    /// <summary>Stores data in the page cache, which may raise the size. This waits for pending reads.</summary>
+    public Task StoreAsync(ulong node, long offset, byte[] bytes) =>
+        Task.Run(() =>
+            Send(
+                0,
+                Store,
+                new FuseResponse().U64(node).U64((ulong)offset).U32((uint)bytes.Length).U32(0).Add(bytes).Bytes
+            )
+        );
 
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
     public Task InvalidateDataAsync(ulong node) => Task.Run(() => Invalidate(node, 0));

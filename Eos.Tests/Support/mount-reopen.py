@@ -4,7 +4,6 @@ The arguments are the mount point of a mount that can be suspended, and its proc
 """
 
 import concurrent.futures
-import contextlib
 import errno
 import os
 import signal
@@ -43,7 +42,7 @@ def main():
 
         # Linux releases a file after its close has returned. The pauses make the opens meet each stage of that.
         time.sleep(int(name) / 1000)
-        with contextlib.suppress(OSError), open(SLEEPER / name, "r+b", buffering=0) as again:
+        with open(SLEEPER / name, "r+b", buffering=0) as again:
             again.write(b".")
 
     contents = [(B / name).read_text() for name in NAMES]
