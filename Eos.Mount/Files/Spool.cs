@@ -116,10 +116,10 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
     {
         var path = _keptAs ?? all.NewNameToKeep();
         MayHaveName = true;
-        RandomAccess.FlushToDisk(Handle);
         if (_keptAs is null ? !Libc.TryLink(Handle, path) : _isKeptAsCopy)
             CopyTo(path, ranges);
         (var isNew, _keptAs) = (_keptAs is null, path);
+        StableStorage.FlushFile(Handle, path);
         return isNew ? path : null;
     }
 
@@ -148,7 +148,7 @@ internal sealed class Spool(Spools all, MessageKind id, SafeFileHandle handle) :
             }
         }
 
-        RandomAccess.FlushToDisk(copy);
+        StableStorage.FlushFile(copy, path);
         _isKeptAsCopy = true;
     }
 }
