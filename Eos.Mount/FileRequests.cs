@@ -29,15 +29,11 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     /// <summary>ENXIO.</summary>
     private const Errno BeyondData = (Errno)6;
 
-    public static Rights RightsOf(OpenFlags flags) =>
-        (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
-        | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) == 0 ? default : Rights.Write);
-
     public async Task OpenAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
         var flags = (OpenFlags)request.U32();
-        request.Opens = RightsOf(flags);
+        request.Opens = OpenFiles.RightsOf(flags);
         mount.Names.ThrowIfStale(node, request);
         if ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite)) != 0)
             await ProcessLogin.RequireNoSecretAsync(request.Pid);

@@ -111,7 +111,7 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
         var umask = request.U32();
         var name = request.Skip(4).ReadName();
         await ProcessLogin.RequireNoSecretAsync(request.Pid);
-        var rights = request.Opens = FileRequests.RightsOf(flags & ~OpenFlags.Truncate);
+        var rights = request.Opens = OpenFiles.RightsOf(flags & ~OpenFlags.Truncate);
         (Node Node, IFinal Answer)? made = null;
         try
         {

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Eos.Client;
 using Eos.Kernel;
 using Entry = Eos.Gateway.GatewayProtocol.Entry;
 
@@ -48,6 +49,7 @@ internal sealed partial class FileCopier
     {
         if (there.Kind == Gateway.GatewayProtocol.EntryKind.Directory)
             throw new EosException(Errno.IsADirectory, $"{copy.To} is a directory");
+        there = await client.StatForCopyAsync(copy.To.Path, there, cancel);
         var old = new FileCopy(
             copy.To with
             {

@@ -70,12 +70,7 @@ internal sealed partial class FileCopier(EosClient client, Terminal terminal, Fi
             && copy.To.Kind == TransferPathKind.Remote
             && await StatOrNullAsync(copy.To.Path, cancel) is { } there
         )
-            return await AppendAsync(
-                await client.StatForCopyAsync(copy.To.Path, there, cancel),
-                copy,
-                progress,
-                cancel
-            );
+            return await AppendAsync(there, copy, progress, cancel);
         return await (
             (copy.From.Kind, copy.To.Kind) switch
             {

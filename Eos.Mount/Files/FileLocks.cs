@@ -42,6 +42,9 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     private Instant _claimedAt;
     private EosClient? _holder;
 
+    /// <summary>Whether the server has recorded the last claim, which it does not for a removed file.</summary>
+    private bool _isRecorded;
+
     /// <summary>Whether another mount has taken a conflicting lock while this one was silent.</summary>
     public bool AreLost { get; private set; }
 
@@ -279,15 +282,28 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
             }
             catch (EosException late) when (late.Why == Errno.TimedOut)
             {
-                AreLost = true;
-                _claimed = [];
-                SaveLocks(_held);
+                Lose();
                 return;
             }
         }
 
-        _claimed = ranges;
-        _claimedAt = sentAt;
+        // Whoever removed the file while the locks were expired may have taken them first.
+        var isRemovedElsewhere = path is null && file.Node is not { IsRemoved: true, IsRemovedElsewhere: false };
+        if (
+            isRemovedElsewhere
+            && _isRecorded
+            && claim.IsRenewal
+            && SystemClock.Instance.Now - _claimedAt > LockClaim.Lifetime - TimeSpan.FromSeconds(1)
+        )
+            Lose();
+        else
+            (_claimed, _claimedAt, _isRecorded) = (ranges, sentAt, path is not null);
+
+        void Lose()
+        {
+            (AreLost, _claimed) = (true, []);
+            SaveLocks(_held);
+        }
 
         async Task<string?> PathAsync() =>
             NodeTable.PathOf(file.Node) is null ? await TryLocateAsync(_holder!) : Address.Of(file.Node).Path;

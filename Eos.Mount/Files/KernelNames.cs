@@ -98,7 +98,7 @@ internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock cl
             || (SystemCalls.TakesPath(request.Pid) ?? request.Pid != node.OpenedBy);
     }
 
-    /// <summary>Fails with ESTALE if the request may have come through an old name of the node or an ancestor.</summary>
+    /// <summary>Fails with ESTALE if the request may have used an old name of the node or an ancestor.</summary>
     public void ThrowIfStale(Node node, FuseRequest request)
     {
         var now = clock.Now;

@@ -43,12 +43,16 @@ internal sealed class OpenFiles(MountContext mount)
 
     public Handle this[ulong id] => _handles[id];
 
+    public static Rights RightsOf(OpenFlags flags) =>
+        (flags.HasFlag(OpenFlags.WriteOnly) ? default : Rights.Read)
+        | ((flags & (OpenFlags.WriteOnly | OpenFlags.ReadWrite | OpenFlags.Truncate)) == 0 ? default : Rights.Write);
+
     /// <summary>Returns the handle, or null if it is closed.</summary>
     public Handle? Find(ulong id) => _handles.GetValueOrDefault(id);
 
     public Handle Open(Node node, EosClient client, OpenFlags flags)
     {
-        var rights = FileRequests.RightsOf(flags);
+        var rights = RightsOf(flags);
         return Add(
             ++_lastId,
             node,

@@ -129,6 +129,7 @@ def paused(mount, worker):
         if "changed" in name:
             append(name)
         elif name == "removed":
+            read(f"{B}/{name}")
             os.unlink(f"{B}/{name}")
         else:
             assert read(f"{B}/{name}").startswith(b"first"), name
@@ -266,14 +267,25 @@ def appended():
     assert stored.startswith(expected) and sorted(stored[len(expected):].splitlines(True)) == sorted(lines * 40)
 
 
-def write_ahead():
-    first = sqlite3.connect(f"{A}/db", isolation_level=None)
+def write_ahead(mount, worker):
+    first = sqlite3.connect(f"{mount}/db", isolation_level=None)
     first.executescript("pragma journal_mode=wal; create table t(n); insert into t values (1)")
     insert = [sys.executable, "-c", f"import sqlite3; sqlite3.connect('{B}/db', 0).executescript('insert into t values (2)')"]
     assert b"OperationalError" in subprocess.run(insert, capture_output=True).stderr
     first.execute("insert into t values (3)")
-    first.close()
-    subprocess.run(insert, check=True)
+    other = subprocess.Popen(["sh", "-c", 'read _; "$@"', "sh", *insert], stdin=subprocess.PIPE)
+    os.kill(int(worker), signal.SIGSTOP)
+    try:
+        time.sleep(31)
+        other.stdin.close()
+        assert other.wait() == 0
+    finally:
+        os.kill(int(worker), signal.SIGCONT)
+    try:
+        first.execute("insert into t values (4)")
+        raise AssertionError("the insert into a deleted log has succeeded")
+    except sqlite3.OperationalError:
+        first.close()
     assert sqlite3.connect(f"{A}/db").execute("select n from t order by n").fetchall() == [(1,), (2,), (3,)]
 
 

@@ -74,16 +74,17 @@ internal static class OpenStateRules
     }
 
     /// <summary>
-    /// Decides on a command. If it would remove, replace or empty a file that is delegated to another mount, the
-    /// delegation is recalled first, so that a version or a recycled file includes the buffered writes.
+    /// Decides on a command. If it would take a file from the mount that has its delegation, that is recalled first, so
+    /// that a version or a recycled file includes the buffered writes. A file that is deleted outright is not recalled,
+    /// and its writes stay in the mount's spool.
     /// </summary>
     public static Decision Guard(DirectoryState s, ICommand c, Facts facts, Func<DirectoryState, Decision> decide)
     {
         var decision = decide(s);
-        if (FindDisplaced(s, c, decision) is not { File.Opened: { } before } entry)
+        if (FindDisplaced(s, c, decision) is not ({ File.Opened: { } before } entry, var needsRecall))
             return decision;
         if (!before.IsOverdue(facts.Now))
-            return AwaitRecall(c, entry, facts);
+            return needsRecall ? AwaitRecall(c, entry, facts) : decision;
 
         var fenced = EventFor(c.StampAt(facts), entry.Name, entry.File, Revoke(before, facts.Now));
         decision = Guard(s.Apply(fenced), c, facts, decide);
@@ -170,7 +171,7 @@ internal static class OpenStateRules
         WriterRules.FindOpen(s, name) is { Plan.Converts: null } open ? MountIds.Of(open.Id.Op) : null;
 
     /// <summary>Finds a file that is delegated to another mount and that the decision takes from its users.</summary>
-    private static FileEntry? FindDisplaced(DirectoryState s, ICommand c, Decision decision)
+    private static (FileEntry Entry, bool NeedsRecall)? FindDisplaced(DirectoryState s, ICommand c, Decision decision)
     {
         if (
             decision.Events.IsEmpty
@@ -181,23 +182,33 @@ internal static class OpenStateRules
         List<string> names = c is PrepareMove target
             ? [target.Name]
             : [.. decision.Events.SelectMany(e => e.TouchedIn(s).Names)];
-        return FilesIn(s)
-            .FirstOrDefault(entry =>
-                entry.File.Opened?.Delegation is { } held
-                && held.Mount != MountIds.Of(c.Call.Op)
-                && (c is PrepareMove || !Remains(entry.File))
-            );
+        foreach (var entry in FilesIn(s))
+        {
+            var file = entry.File;
+            if (file.Opened?.Delegation is not { } held || held.Mount == MountIds.Of(c.Call.Op))
+                continue;
+            if (c is PrepareMove move)
+                return (entry, move.Displaces is not null);
+
+            var after = decision.Events.Aggregate(s, (state, e) => state.Apply(e));
+            if (FilesIn(after).FirstOrDefault(other => other.File.Id == file.Id) is not { } now)
+                return (
+                    entry,
+                    c is RemoveFile { Unwritten: not null }
+                        || after.Outbox.Values.Any(leaving => leaving.File.Id == file.Id)
+                );
+            if (
+                now.File.Content.Size != file.Content.Size
+                || (now.File.IsOffline() && !file.IsOffline())
+                || (now.Name != entry.Name && EntryRoles.OfName(now.Name).IsObjectHistory())
+            )
+                return (entry, true);
+        }
+
+        return null;
 
         IEnumerable<FileEntry> FilesIn(DirectoryState state) =>
             names.Select(name => state.Entries.Find(name)).OfType<FileEntry>();
-
-        bool Remains(FileRecord file) =>
-            FilesIn(decision.Events.Aggregate(s, (state, e) => state.Apply(e)))
-                .Any(now =>
-                    (now.File.Id, now.File.Content.Size) == (file.Id, file.Content.Size)
-                    && (file.IsOffline() || !now.File.IsOffline())
-                    && !EntryRoles.OfName(now.Name).IsObjectHistory()
-                );
     }
 
     /// <summary>Recalls a file's delegation, and makes the sender repeat its command.</summary>

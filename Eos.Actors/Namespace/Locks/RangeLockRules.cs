@@ -22,7 +22,13 @@ internal static class RangeLockRules
 
     private const int MaxSwept = 64;
 
-    public static Decision Set(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
+    /// <param name="fence">Returns the events that fence the mounts that lose their locks on the file.</param>
+    public static Decision Set(
+        DirectoryState s,
+        PosixProtocol.SetLocks c,
+        Facts facts,
+        Func<FileRecord, IEnumerable<ulong>, IEnumerable<DirectoryProtocol.IEvent>> fence
+    )
     {
         if (s.Entries.Find(c.Name) is not FileEntry { File: var file } || file.Id != c.File)
             return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
@@ -45,7 +51,7 @@ internal static class RangeLockRules
             others.Concat(c.Claim.Locks.Select(own => new MountRangeLock(c.Claim.Mount, own, until)))
         );
         var set = new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text);
-        return new Decision([.. OpenStateRules.FenceWriters(s, c, file, losers, facts), set], c.Done(), []);
+        return new Decision([.. fence(file, losers), set], c.Done(), []);
     }
 
     private static bool Conflicts(PosixProtocol.SetLocks c, MountRangeLock held) =>

@@ -24,7 +24,10 @@ internal static class PosixProtocol
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
-        Decision ICommand.Decide(DirectoryState directory, Facts facts) => RangeLockRules.Set(directory, this, facts);
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            RangeLockRules.Set(directory, this, facts, (file, mounts) =>
+                OpenStateRules.FenceWriters(directory, this, file, mounts, facts)
+            );
     }
 
     public sealed record Exchange(DirectoryId Directory, Call Call, string One, string Other) : ICommand

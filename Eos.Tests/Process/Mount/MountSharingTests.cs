@@ -33,7 +33,8 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
         );
 
     [FuseFact("python3")]
-    public Task A_new_file_stays_usable_when_another_mount_removes_it() => eos.RunAsync($"{Calls} emptied");
+    public Task A_new_file_that_another_mount_removes_stays_usable_and_its_writes_stay_in_the_spool() =>
+        eos.RunAsync($"{Calls} emptied; soon grep -rqax onetwo $ROOT/spool");
 
     [FuseFact("python3")]
     public Task An_open_file_keeps_its_permissions() => eos.RunAsync($"{Calls} permissions");
@@ -90,8 +91,14 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             """
         );
 
-    [FuseFact("python3")]
-    public Task SQLite_in_WAL_mode_works_from_one_mount_at_a_time() => eos.RunAsync($"{Calls} write_ahead");
+    [FuseFact("python3", "pgrep")]
+    public Task SQLite_in_WAL_mode_works_from_one_mount_at_a_time_also_when_that_mount_sleeps() =>
+        eos.RunAsync(
+            $"""
+            mkdir m; eos mount m --path $E --spool $L --foreground & server=$!; soon mountpoint -q m
+            {Calls} write_ahead $L/m $(pgrep -P $server); eos umount m
+            """
+        );
 
     [FuseFact("python3")]
     public Task A_file_that_is_replaced_all_the_time_can_always_be_opened() => eos.RunAsync($"{Calls} churned");

@@ -196,20 +196,19 @@ public sealed class OpenStateTests
     }
 
     [Theory]
-    [InlineData("remove")]
     [InlineData("replace")]
     [InlineData("replace from another directory")]
     [InlineData("truncate")]
-    public void Taking_a_file_away_waits_for_its_delegation_and_then_fences_a_silent_mount(string how)
+    public void Versioning_or_emptying_a_file_waits_for_its_delegation_and_then_fences_a_silent_mount(string how)
     {
         _eos.Put($"{D}/other");
         _eos.Put("/eos/dev/other");
+        _eos.Must(h => new ChangeAttributes(h, D, NoOptions.Add("sys.versioning", "3"), "", false));
         Hold(A, HoldKind.Renew, Needs.Write);
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
         Func<Head, IRequest> request = head =>
             how switch
             {
-                "remove" => new RemoveFile(head, F),
                 "replace" => new Rename(head, $"{D}/other", F, true),
                 "truncate" => new TouchFile(head, F, true, Truncate: true),
                 _ => new Rename(head, "/eos/dev/other", F, true),
@@ -221,6 +220,17 @@ public sealed class OpenStateTests
 
         Assert.IsType<Done>(_eos.Do(request));
         AssertFenced(held);
+    }
+
+    [Fact]
+    public void Deleting_a_file_does_not_wait_for_its_delegation()
+    {
+        var held = Hold(A, HoldKind.Renew, Needs.Write);
+        Hold(A, HoldKind.Delegate, Needs.Write, held);
+
+        _eos.Must(h => new RemoveFile(h, F));
+
+        Assert.True(Hold(A, HoldKind.Delegate, Needs.Write, held) is { IsDelegated: true, IsRemoved: true });
     }
 
     [Fact]
