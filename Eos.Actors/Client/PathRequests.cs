@@ -48,7 +48,10 @@ internal static class PathRequests
         var after = "";
         while (true)
         {
-            var page = await client.AskAsync<Listing>(head => new List(head, path, after, detailed), cancel);
+            var page = await client.AskAsync<Listing>(
+                head => new List(head, path, after, detailed) { FlushesMounts = true },
+                cancel
+            );
             foreach (var entry in page.Entries)
                 yield return entry;
             if (!page.More || page.Entries.Length == 0)

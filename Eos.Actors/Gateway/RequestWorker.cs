@@ -37,6 +37,13 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
         return ReceiveAsync<StepDone>(again => ReferenceEquals(again, done));
     }
 
+    Task IOperationContext.DelayAsync(TimeSpan time)
+    {
+        var done = new StepDone(_run, null);
+        Timers.StartSingleTimer(nameof(StepDone), done, time);
+        return ReceiveAsync<StepDone>(again => ReferenceEquals(again, done));
+    }
+
     private void StartRequest(GatewaySignals.Run request)
     {
         _request = request;

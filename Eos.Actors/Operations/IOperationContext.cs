@@ -53,6 +53,9 @@ public interface IOperationContext
     /// <summary>Waits for work that runs outside the operation, and resumes in the operation's context.</summary>
     internal Task WaitAsync(Task work) => work;
 
+    /// <summary>Pauses the operation.</summary>
+    internal Task DelayAsync(TimeSpan time) => Task.CompletedTask;
+
     /// <summary>Moves a directory to another parent, retrying until there is a reply.</summary>
     Task<MoverProtocol.IReply> MoveDirectoryAsync(MoverProtocol.MoveDirectory order);
 

@@ -36,8 +36,26 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         if (AccessRules.Check(Caller, page.Self, Intent.Read) is { } denied)
             return Refuse(denied, path);
 
+        var entries = await ResolveHardLinksAsync(page);
+        if (await RepeatIfFlushedAsync(page.Directory, entries) is { } again)
+            return again;
+
         var known = request.Long ? await QuerySubdirectoriesAsync(page) : [];
-        return new Listing(Op, [.. (await ResolveHardLinksAsync(page)).Select(entry => Row(entry, known))], page.More);
+        return new Listing(Op, [.. entries.Select(entry => Row(entry, known))], page.More);
+    }
+
+    /// <returns>The page after mounts have committed their buffered writes, or null if there are none.</returns>
+    private async Task<IFinal?> RepeatIfFlushedAsync(DirectoryId directory, IEnumerable<DirectoryEntry?> entries)
+    {
+        if (!request.FlushesMounts)
+            return null;
+
+        var writes = new BufferedWrites(Op, Facts, Context);
+        foreach (var file in entries.OfType<FileEntry>())
+            writes.Add(directory, file.Name, file.File);
+        return await writes.FlushAsync()
+            ? await new ListOperation(request with { FlushesMounts = false }, Who, Facts).RunAsync(Context)
+            : null;
     }
 
     /// <summary>Returns the page's entries, with hard links replaced by their target files.</summary>
@@ -63,7 +81,8 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         if (end is not null || found is not FoundFile file)
             return end ?? new Unknown(Op, $"{path}: changed concurrently");
         var shown = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
-        return new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
+        return await RepeatIfFlushedAsync(file.Parent, [shown])
+            ?? new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
     }
 
     /// <summary>Queries each subdirectory on the page for its current record and totals.</summary>
@@ -103,6 +122,13 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         if (refused is not null)
             return refused;
         var (found, end) = await FindAsync(path, follow: true);
+        if (found is FoundFile { Record.Opened.Delegation: not null } delegated)
+        {
+            var writes = new BufferedWrites(Op, Facts, Context);
+            writes.Add(delegated.Parent, delegated.Entry.Name, delegated.Record);
+            if (await writes.FlushAsync())
+                (found, end) = await FindAsync(path, follow: true);
+        }
         if (found is FoundFile { Writer: { } fs } open && !request.IsOfStored)
         {
             if (await AskAnsweredLengthAsync(open, fs) is { } answered && answered > open.Record.Content.Size)

@@ -122,7 +122,10 @@ public sealed class EosFileProvider : IFileProvider
             for (var (after, more) = ("", true); more; )
             {
                 var page = Blocking.Run(() =>
-                    client.AskAsync<Listing>(head => new List(head, path, after, Long: false), CancellationToken.None)
+                    client.AskAsync<Listing>(
+                        head => new List(head, path, after, Long: false) { FlushesMounts = true },
+                        CancellationToken.None
+                    )
                 );
                 foreach (var entry in page.Entries.Where(entry => IsListed(entry.Name)))
                 {

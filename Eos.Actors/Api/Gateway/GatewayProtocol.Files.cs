@@ -192,6 +192,9 @@ public static partial class GatewayProtocol
     [EditorBrowsable(EditorBrowsableState.Never)]
     public sealed record List(Head Head, string Path, string After, bool Long) : ILook, IPathRequest
     {
+        /// <summary>Whether sizes include the writes that mounts have buffered. Mounts do not set it.</summary>
+        internal bool FlushesMounts { get; init; }
+
         string IRequest.Command => "Ls";
     }
 

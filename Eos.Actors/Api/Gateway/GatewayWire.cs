@@ -224,8 +224,9 @@ public static partial class GatewayWire
                     w.Text(2, m.Path);
                     w.Text(3, m.After);
                     w.Flag(4, m.Long);
+                    w.Flag(5, m.FlushesMounts);
                 },
-                r => new List(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4))
+                r => new List(HeadOf(r), r.Text(2), r.Text(3), r.Flag(4)) { FlushesMounts = r.Flag(5) }
             ),
             Request<Stat>(
                 "gw.stat",

@@ -46,11 +46,10 @@ internal sealed class BucketExpiryJob(WalkedDirectory bucket, JobStart start)
     {
         for (KeyRange? range = new("", "", KeyOrder.MaxRows, WithVersions: true); range is not null; )
         {
-            var answer = await new ListKeysOperation(
-                new ListKeys(start.Head, _bucketAddress, "", range),
-                Who,
-                Facts
-            ).RunAsync(Context);
+            var answer = await new ListKeysOperation(new ListKeys(start.Head, _bucketAddress, "", range), Who, Facts)
+            {
+                FlushesMounts = false,
+            }.RunAsync(Context);
             if (answer is not KeyListing page)
                 return answer;
             var rows = page.Next is null ? page.Rows.Append<KeyRow?>(null) : page.Rows.AsEnumerable<KeyRow?>();

@@ -34,6 +34,10 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private bool _isAtEnd;
     private bool _ownsBucket;
     private Refusal? _denied;
+    private BufferedWrites? _writes;
+
+    /// <inheritdoc cref="List.FlushesMounts"/>
+    public bool FlushesMounts { get; init; } = true;
 
     private string Prefix => request.At.Key;
 
@@ -62,9 +66,12 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         if (await ValidateReadingAsync(Folder, page) is { } denied)
             return Refuse(denied, Folder);
 
+        _writes = FlushesMounts ? new(Op, Facts, Context) : null;
         await ListAsync(Folder, top, page);
         if (_denied is not null)
             return Refuse(_denied);
+        if (_writes is not null && await _writes.FlushAsync())
+            return await new ListKeysOperation(request, Who, Facts) { FlushesMounts = false }.RunAsync(Context);
 
         var next = request.Range with { From = _from, AfterVersion = _afterVersion, Limit = _limit - _rows.Count };
         return new KeyListing(Op, _rows.ToImmutable(), IsFull && !_isAtEnd ? next : null);
@@ -138,14 +145,12 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             if (!key.StartsWith(Prefix, StringComparison.Ordinal))
                 _isAtEnd = true;
             else if (row.File is not null)
-                Add(
-                    row with
-                    {
-                        Key = key,
-                        File = (await FileOfAsync(page.Directory, row.File))?.ForListing() ?? row.File,
-                    },
-                    row.File
-                );
+            {
+                var file = await FileOfAsync(page.Directory, row.File) ?? row.File;
+                if (CommonPrefix(key) is null && _writes?.Add(page.Directory, row.Key, file) == true)
+                    _writes.Add(page.Directory, ObjectNames.EscapedFile + row.Key, file); // The key's other name.
+                Add(row with { Key = key, File = file.ForListing() }, row.File);
+            }
             else
             {
                 if (!ahead.ContainsKey(row.Folder))

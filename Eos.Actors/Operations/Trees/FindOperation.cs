@@ -28,6 +28,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         var visitor = new Visitor(request.Query, rules, report, Facts, limits)
         {
             Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { AvoidsLoading = true },
+            Writes = new(Op, Facts, Context),
         };
         if (found is FoundDirectory directory)
         {
@@ -40,7 +41,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             await walk.RunAsync(way);
         }
         else if (found is FoundFile file && request.After.Length == 0)
-            await visitor.AddAsync(path.ToString(), file.Parent, file.Entry);
+            await visitor.AddAsync(path.ToString(), file.Parent, file.Entry, []);
         await report.SendAsync();
         return visitor.HasEnough
             ? Refuse(
@@ -58,9 +59,12 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         FindLimits limits
     ) : ITreeVisitor
     {
-        private (string Path, DirectoryId Parent, FileEntry Entry)? _hardLink;
+        /// <summary>A hard link or delegated file, which needs further queries.</summary>
+        private (TreeNode Directory, FileEntry Entry)? _deferred;
 
         public required SharedFiles Shared { get; init; }
+
+        public required BufferedWrites Writes { get; init; }
 
         /// <summary>Whether the results exceed the limits.</summary>
         public bool HasEnough => limits.AreOver(report.Files, report.Directories);
@@ -96,17 +100,36 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         {
             if (query.MaxDepth is { } deepest && directory.Depth >= deepest)
                 return;
-            if (file.File.IsHardLink)
-                _hardLink = (directory.PathOf(file.Name), directory.Id, file);
-            else if (!HardLinkRules.IsShared(file))
+            if (HardLinkRules.IsShared(file))
+                return;
+            if (file.File is { IsHardLink: true } or { Opened.Delegation: not null })
+                _deferred = (directory, file);
+            else
                 Add(directory.PathOf(file.Name), directory.Id, file);
         }
 
         /// <summary>Adds a file to the results. A hard link is shown as its target file.</summary>
-        public async Task AddAsync(string path, DirectoryId parent, FileEntry entry)
+        /// <param name="following">The rest of the page, whose buffered writes are flushed at the same time.</param>
+        public async Task AddAsync(
+            string path,
+            DirectoryId parent,
+            FileEntry entry,
+            IEnumerable<DirectoryEntry> following
+        )
         {
-            if (await Shared.ResolveAsync(parent, entry) is FileEntry file)
-                Add(path, parent, file);
+            if (await Shared.ResolveAsync(parent, entry) is not FileEntry file)
+                return;
+
+            if (Writes.Add(parent, file.Name, file.File))
+            {
+                foreach (var next in following.OfType<FileEntry>())
+                    Writes.Add(parent, next.Name, next.File);
+                await Writes.FlushAsync();
+                if (await Writes.LookUpAsync(parent, file.Name) is { Entry: FileEntry flushed })
+                    file = flushed with { Name = file.Name };
+            }
+
+            Add(path, parent, file);
         }
 
         private void Add(string path, DirectoryId parent, FileEntry file)
@@ -137,9 +160,9 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
 
         public async Task PauseAsync()
         {
-            if (_hardLink is var (path, parent, entry))
-                await AddAsync(path, parent, entry);
-            _hardLink = null;
+            if (_deferred is var (directory, entry))
+                await AddAsync(directory.PathOf(entry.Name), directory.Id, entry, directory.Remaining);
+            _deferred = null;
             await report.SendIfDueAsync();
         }
     }

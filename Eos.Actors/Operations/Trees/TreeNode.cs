@@ -64,6 +64,9 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     /// <summary>Whether more entries follow the current page.</summary>
     public bool HasMore { get; private set; }
 
+    /// <summary>The entries of the current page that the walk has not reached yet.</summary>
+    internal IEnumerable<DirectoryEntry> Remaining => _page?.Entries.Skip(_next) ?? [];
+
     public string PathOf(string name) => path.Length == 1 ? "/" + name : path + "/" + name;
 
     internal void SetPage(DirectoryProtocol.Page page)

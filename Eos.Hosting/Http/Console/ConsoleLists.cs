@@ -18,7 +18,7 @@ internal static class ConsoleLists
     public static async Task DirectoryAsync(ConsoleCall call)
     {
         var page = await call.Client.AskAsync<Listing>(
-            head => new List(head, call["path"], call["after"], Long: true),
+            head => new List(head, call["path"], call["after"], Long: true) { FlushesMounts = true },
             call.Cancel
         );
         var users = await call.Dependencies.Names.ReadAsync();

@@ -129,6 +129,16 @@ public sealed partial class NamespaceInMemory
 
         public void TellDirectory(IForDirectory message) => _told.Add(message);
 
+        /// <summary>Delivers the one-way messages and advances the time.</summary>
+        Task IOperationContext.DelayAsync(TimeSpan time)
+        {
+            _told.ForEach(message => eos.Tell(message));
+            _told.Clear();
+            eos.Now += time;
+            eos.Delaying();
+            return Task.CompletedTask;
+        }
+
         public Task NextAnswerAsync()
         {
             _isWalk = true;

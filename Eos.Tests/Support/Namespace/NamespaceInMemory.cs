@@ -99,6 +99,9 @@ public sealed partial class NamespaceInMemory : IClock
     /// <summary>Called while data ports are probed.</summary>
     public Action Probing { get; set; } = () => { };
 
+    /// <summary>Called while an operation pauses.</summary>
+    public Action Delaying { get; set; } = () => { };
+
     /// <summary>Directories that are unresponsive: every query to them that has a timeout times out.</summary>
     public HashSet<DirectoryId> Silent { get; } = [];
 

@@ -234,11 +234,11 @@ public sealed class OpenStateTests
     }
 
     [Fact]
-    public void A_conversion_recalls_the_delegation_and_a_stat_only_reports_it()
+    public void A_conversion_recalls_the_delegation_and_a_lookup_by_a_mount_only_reports_it()
     {
         var held = Hold(A, HoldKind.Delegate, Needs.Write);
 
-        Assert.True(Assert.IsType<Status>(_eos.Do(h => new Stat(h, F))).Entry.IsDelegated);
+        Assert.True(Assert.IsType<Status>(_eos.Do(new MountProtocol.Look(HeadOf(B), F, Needs.None))).Entry.IsDelegated);
         Assert.True(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
         Assert.IsType<Unknown>(_eos.Do(h => new ConvertFile(h, F, default)));
         Assert.False(Hold(A, HoldKind.Delegate, Needs.Write, held).IsDelegated);
