@@ -149,6 +149,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether the update only appends. It is then recorded in <see cref="AppendMarks"/>.</summary>
         internal bool IsAppend { get; init; }
 
+        /// <summary>Whether the client of a transfer can commit repeatedly, as over <c>root://</c>.</summary>
+        internal bool MaySync { get; init; }
+
         string IRequest.Command => "OpenUpdate";
     }
 

@@ -193,12 +193,14 @@ public static partial class GatewayWire
                     w.UInt(3, (ulong)m.Opening);
                     w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
                     w.Flag(40, m.IsAppend);
+                    w.Flag(41, m.MaySync);
                 },
                 r => new OpenUpdate(HeadOf(r), r.Text(2))
                 {
                     Opening = (Opening)r.UInt(3),
                     Modified = MountProtocol.TimeOf(r, 30),
                     IsAppend = r.Flag(40),
+                    MaySync = r.Flag(41),
                 }
             ),
             Request<OpenRead>(

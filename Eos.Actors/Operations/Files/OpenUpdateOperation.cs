@@ -72,6 +72,11 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return missing;
         if (!isLook && Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
             return Refuse(unsupported, path);
+        // Only the commits of a handle pass a gateway, which keeps the S3 version that each one replaces.
+        if (request is { Opening: Opening.Transfer, MaySync: true } && BucketRulesOf(directory) is not null)
+            return await new OpenUpdateOperation(request with { Opening = Opening.Handle }, Who, Facts).RunAsync(
+                Context
+            );
 
         var attributes = AttributeRules.Effective(Caller, found.Self);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;

@@ -102,7 +102,10 @@ internal sealed partial class NameRequests
         {
             try
             {
-                return await caller.OpenUpdateAsync(path.Path, opening, cancel);
+                return await caller.AskAsync<GatewayProtocol.Redirect>(
+                    head => new GatewayProtocol.OpenUpdate(head, path.Path) { Opening = opening, MaySync = true },
+                    cancel
+                );
             }
             catch (EosException missing) when (missing.Why == Errno.NoEntry && path.AnnouncedLength.Length > 0)
             {

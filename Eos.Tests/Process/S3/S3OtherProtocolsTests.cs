@@ -40,6 +40,43 @@ public sealed class S3OtherProtocolsTests(OneNode one) : S3Test(one)
         Assert.Equal("second", await Ann.ReadAsync(B, "doc", second.VersionId));
     }
 
+    [Fact]
+    public async Task Each_sync_of_an_XRootD_update_with_an_announced_size_creates_a_version()
+    {
+        const int open = 3010,
+            close = 3003,
+            sync = 3016,
+            write = 3019;
+        await Ann.PutBucketVersioningAsync(
+            new()
+            {
+                BucketName = B,
+                VersioningConfig = new() { Status = VersionStatus.Enabled },
+            }
+        );
+        await MustAsync("attr", "set", "sys.acl=u:99:rwx", Folder);
+        await Ann.PutAsync(B, "k", "zero");
+        var path = $"{Folder}/k?oss.asize=9";
+        using var names = await RootClient.OpenedAsync(int.Parse(Node.Status.Values["root"].Split(':')[^1]));
+        var redirect = await names.AskAsync(open, "0000 0020", path);
+        using var data = await RootClient.OpenedAsync(redirect.Number);
+        var opened = await data.AskAsync(open, "0000 0020", $"{path}&{redirect.WholeMessage.Split('?')[1]}");
+        var handle = Convert.ToHexString(opened.Body[..4]);
+
+        foreach (var text in (string[])["first", "second", "the third"])
+        {
+            await data.AskAsync(write, handle, text);
+            await data.AskAsync(sync, handle);
+        }
+        await data.AskAsync(close, handle);
+
+        var versions = (await Ann.ListVersionsAsync(B)).Versions;
+        Assert.Equal(
+            ["the third", "second", "first", "zero"],
+            await Task.WhenAll(versions.Select(version => Ann.ReadAsync(B, "k", version.VersionId)))
+        );
+    }
+
     [Theory]
     [InlineData("dav")]
     [InlineData("http")]
