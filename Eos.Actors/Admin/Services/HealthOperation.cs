@@ -22,6 +22,9 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
     /// <summary>The stored filesystems of an earlier report, for reuse. If null, they are read.</summary>
     public StoredFilesystems? Stored { get; init; }
 
+    /// <summary>The policy problems of an earlier report, for reuse. If null, the buckets are read.</summary>
+    public PolicyProblems? Policies { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         var statuses = await ServiceRows.ReadServicesAsync(Context);
@@ -41,6 +44,10 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Backups = [.. BackupNote.Read(rows.Values)],
             Mirrors = [.. await ReadMirrorsAsync()],
             NotificationProblems = [.. await CheckNotificationsAsync()],
+            Policies =
+                Facts.Now - Policies?.ReadAt < PolicyHealth.MaxAge
+                    ? Policies
+                    : await new PolicyHealth(Context, Facts).ReadAsync(),
         };
         report = WithProblems(
             statuses is null
@@ -116,6 +123,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             .. BackupNote.Problems(report.Backups, Facts.Now),
             .. report.Mirrors.SelectMany(mirror => mirror.Problems()),
             .. report.NotificationProblems,
+            .. report.Policies?.Problems ?? [],
         ];
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };
     }

@@ -22,7 +22,7 @@ internal enum HealthLevel
 
 /// <summary>One problem in a health report.</summary>
 /// <param name="Section">
-/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c> or <c>backup</c>.
+/// <c>files</c>, <c>nodes</c>, <c>drain</c>, <c>placement</c>, <c>deletion</c>, <c>buckets</c> or <c>backup</c>.
 /// </param>
 internal sealed record HealthProblem(HealthLevel Level, string Section, string Text, string Advice)
 {
@@ -57,6 +57,8 @@ internal sealed record HealthReport(
 
     /// <summary>The problems with bucket notifications.</summary>
     public ImmutableArray<HealthProblem> NotificationProblems { get; init; } = [];
+
+    public PolicyProblems? Policies { get; init; }
 
     /// <summary>The numbers of unhealthy files, by the keys of <see cref="HealthCounts"/>.</summary>
     public ImmutableSortedDictionary<string, long> Counts { get; init; } =

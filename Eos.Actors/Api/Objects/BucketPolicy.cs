@@ -15,6 +15,9 @@ internal sealed record PolicyRequest(
     ImmutableSortedDictionary<string, string> Context
 )
 {
+    /// <summary>Further actions that the request performs. They need no Allow, but a Deny of one rejects it.</summary>
+    public ImmutableArray<string> SideActions { get; init; } = [];
+
     /// <summary>Whether the request did not come through S3. Statements with S3-only conditions are skipped.</summary>
     [NotEncoded]
     public bool IsForeign { get; init; }
@@ -80,7 +83,8 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
             {
                 Context = request.Context.SetItem("aws:userid", $"{uid}").SetItem("aws:username", caller.Name),
             };
-        if (request.Actions.Any(action => Statements.Any(one => !one.Allows && one.Applies(caller, action, request))))
+        var performed = request.Actions.Concat(request.SideActions);
+        if (performed.Any(action => Statements.Any(one => !one.Allows && one.Applies(caller, action, request))))
             return PolicyEffect.Deny;
         return request.Actions.All(action => Statements.Any(one => one.Allows && one.Applies(caller, action, request)))
             ? PolicyEffect.Allow
@@ -94,7 +98,9 @@ internal sealed record PolicyList(ImmutableArray<string> Values, bool IsNegated)
     public bool Matches(Func<string, bool> fits) => Values.Any(fits) != IsNegated;
 }
 
-/// <param name="Principals">Each is <c>*</c>, <c>user/NAME</c>, <c>user/UID</c> or <c>group/NAME</c>.</param>
+/// <param name="Principals">
+/// Each is <c>*</c>, <c>group/NAME</c>, or a user's name or uid after <c>user/</c> or <c>account/</c>.
+/// </param>
 /// <param name="Resources">The resources: empty for the bucket, or <c>/PATTERN</c> for objects.</param>
 internal sealed record PolicyStatement(
     bool Allows,
@@ -104,22 +110,24 @@ internal sealed record PolicyStatement(
     ImmutableArray<PolicyCondition> Conditions
 )
 {
+    /// <summary>The statement's id, or empty if it has none.</summary>
+    public string Sid { get; init; } = "";
+
+    public bool Names(string action) => Actions.Matches(pattern => PolicyActions.IsMatch(pattern, action));
+
     public bool Applies(PolicyCaller caller, string action, PolicyRequest request) =>
-        Actions.Matches(pattern => PolicyPattern.IsMatch(pattern.ToLowerInvariant(), $"s3:{action}".ToLowerInvariant()))
+        Names(action)
         && Principals.Matches(name => MatchesPrincipal(name, caller))
         && Covers(request)
         && Conditions.All(test => test.IsMetBy(request));
 
     private static bool MatchesPrincipal(string name, PolicyCaller caller) =>
-        name == "*"
-        || (
-            caller.Uid is { } uid
-            && (
-                name == $"user/{uid}"
-                || name == $"user/{caller.Name}"
-                || caller.Groups.Any(group => name == $"group/{group}")
-            )
-        );
+        name.Split('/', 2) switch
+        {
+            ["group", var group] => caller.Uid is not null && caller.Groups.Contains(group),
+            [_, var user] => caller.Uid is { } uid && (user == $"{uid}" || user == caller.Name),
+            _ => name == "*",
+        };
 
     private bool Covers(PolicyRequest request)
     {

@@ -80,12 +80,16 @@ internal static class KeyWire
             w.Flag(2, v.Key is not null);
             w.Text(3, v.Key ?? "");
             w.Map(4, v.Context);
+            w.Text(5, string.Join(' ', v.SideActions));
         },
         r => new PolicyRequest(
             [.. r.Text(1).Split(' ')],
             (r.Flag(2), r.Text(3)) is (true, var key) ? key : null,
             r.Map(4)
         )
+        {
+            SideActions = [.. r.Text(5).Split(' ', StringSplitOptions.RemoveEmptyEntries)],
+        }
     );
 
     public static readonly Shape<GrantQuery> Grant = new(

@@ -37,13 +37,21 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         "s3:versionid",
     ];
 
+    /// <summary>The operator as the policy spells it.</summary>
+    public required string Name { get; init; }
+
     public bool IsNegated { get; init; }
 
     /// <summary>Whether the condition is met by a request that lacks the key.</summary>
-    public bool IfExists { get; init; }
+    public bool IsMetWithoutKey =>
+        Operator == "Null"
+            ? Values.Any(bool.Parse)
+            : Name.EndsWith("IfExists", StringComparison.Ordinal)
+                || Name.StartsWith("ForAllValues:", StringComparison.Ordinal)
+                || (IsNegated && !Name.StartsWith("ForAnyValue:", StringComparison.Ordinal));
 
     /// <summary>Whether the condition limits a statement to specific users or networks.</summary>
-    public bool RestrictsCallers => !IsNegated && !IfExists && Key is SourceIp or "aws:userid" or "aws:username";
+    public bool RestrictsCallers => !IsNegated && !IsMetWithoutKey && Key is SourceIp or "aws:userid" or "aws:username";
 
     /// <summary>Returns the context values that every request has.</summary>
     public static ImmutableSortedDictionary<string, string> ContextOf(string host, Instant now) =>
@@ -72,9 +80,7 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         var test = new PolicyCondition(plain.Replace("Not", ""), key, values)
         {
             IsNegated = plain.Contains("Not", StringComparison.Ordinal),
-            IfExists =
-                name.EndsWith("IfExists", StringComparison.Ordinal)
-                || name.StartsWith("ForAllValues:", StringComparison.Ordinal),
+            Name = name,
         };
         return values.FirstOrDefault(value => test.Compare(value, "") is null) is { } wrong
             ? throw PolicyParser.Malformed($"the operator '{name}' is unknown or does not accept the value '{wrong}'")
@@ -85,12 +91,11 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
     {
         if (request.IsForeign && !CommonKeys.Contains(Key))
             return false;
-        var isSet = request.Context.TryGetValue(Key, out var actual);
-        if (Operator == "Null")
-            return Values.Any(value => bool.Parse(value) != isSet);
-        return isSet
-            ? Values.Any(value => Compare(PolicyPattern.Expand(value, request.Context), actual!) == true) != IsNegated
-            : IfExists || IsNegated;
+        if (!request.Context.TryGetValue(Key, out var actual))
+            return IsMetWithoutKey;
+        return Operator == "Null"
+            ? !Values.All(bool.Parse)
+            : Values.Any(value => Compare(PolicyPattern.Expand(value, request.Context), actual) == true) != IsNegated;
     }
 
     private static decimal? NumberOf(string text) =>

@@ -4,7 +4,10 @@ using Eos.Kernel;
 
 namespace Eos.Api;
 
-/// <summary>Parses a bucket policy. Unknown fields are errors: an ignored condition could expose the bucket.</summary>
+/// <summary>
+/// Parses a bucket policy. Unknown fields are errors: an ignored condition could expose the bucket. Stored policies
+/// must remain parsable, so new restrictions belong in <c>PolicyValidator</c>.
+/// </summary>
 internal static class PolicyParser
 {
     private const string ResourcePrefix = "arn:aws:s3:::",
@@ -70,7 +73,10 @@ internal static class PolicyParser
             List("Action", value => ReadStrings(value).Select(ActionOf)),
             List("Resource", value => ReadStrings(value).SelectMany(text => ResourcesOf(text, bucket))),
             [.. conditions]
-        );
+        )
+        {
+            Sid = fields.TryGetValue("Sid", out var sid) ? $"{sid}" : "",
+        };
 
         PolicyList List(string name, Func<JsonElement, IEnumerable<string>> read) =>
             fields.ContainsKey(name) != fields.TryGetValue($"Not{name}", out var negated)
@@ -103,7 +109,7 @@ internal static class PolicyParser
                 : []
         ) switch
         {
-            [{ Length: > 0 } account, "root"] => $"user/{account}",
+            [{ Length: > 0 } account, "root"] => $"account/{account}",
             [_, var name] when name.Split('/') is ["user" or "group", { Length: > 0 }] => name,
             _ => throw Malformed($"'{text}' is not a valid principal; use a form such as {PrincipalPrefix}:user/NAME"),
         };

@@ -39,7 +39,7 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         Receive<HealthPoll>(_ =>
             gateway.Tell(
                 new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
-                    new HealthOperation(head, facts) { Stored = last.Report?.Stored }
+                    new HealthOperation(head, facts) { Stored = last.Report?.Stored, Policies = last.Report?.Policies }
                 )
             )
         );

@@ -11,6 +11,9 @@ internal sealed record S3Action(string Name, string? Key)
     /// <summary>The form fields that replace the headers, or null to use the request's headers.</summary>
     public IReadOnlyDictionary<string, string>? Headers { get; init; }
 
+    /// <summary>The tags to be set, encoded like <c>x-amz-tagging</c>, or null to use that header.</summary>
+    public string? Tags { get; init; }
+
     private bool IsReading =>
         Name.StartsWith("Get", StringComparison.Ordinal) || Name.StartsWith("List", StringComparison.Ordinal);
 
@@ -35,6 +38,7 @@ internal sealed record S3Action(string Name, string? Key)
     public PolicyRequest ToRequest(S3Call call)
     {
         var (request, headers) = (call.Request, Headers ?? call.Request.Headers);
+        var tags = ObjectAttributes.ParseTags(Tags ?? headers.GetValueOrDefault("x-amz-tagging", "")).ToList();
         (string Key, string? Value)[] values =
         [
             ("aws:securetransport", call.Http.Request.IsHttps ? "true" : "false"),
@@ -56,9 +60,7 @@ internal sealed record S3Action(string Name, string? Key)
                         one.Key == "x-amz-copy-source" ? S3Request.Decode(one.Value).TrimStart('/') : one.Value
                     )
                 ),
-            .. ObjectAttributes
-                .ParseTags(headers.GetValueOrDefault("x-amz-tagging", ""))
-                .Select(tag => (PolicyCondition.RequestTag + tag.Key, tag.Value)),
+            .. tags.Select(tag => (PolicyCondition.RequestTag + tag.Key, tag.Value)),
         ];
         var context = PolicyCondition.ContextOf(
             CallerCredentials.HostOf(call.Http.Connection.RemoteIpAddress!),
@@ -70,7 +72,10 @@ internal sealed record S3Action(string Name, string? Key)
             context.SetItems(
                 values.Where(one => one.Value is not null).Select(one => KeyValuePair.Create(one.Key, one.Value!))
             )
-        );
+        )
+        {
+            SideActions = [.. SideActionsOf(request, headers, hasTags: tags.Count > 0)],
+        };
     }
 
     /// <summary>Checks an access key's scope. Bucket scopes cannot share; prefix scopes cannot edit settings.</summary>
@@ -109,7 +114,7 @@ internal sealed record S3Action(string Name, string? Key)
             (_, "delete") => "DeleteObjects",
             (_, "versions") => "ListBucketVersions",
             (_, "uploads") => "ListBucketMultipartUploads",
-            (_, "lifecycle") => $"{verb}LifecycleConfiguration",
+            (_, "lifecycle" or "encryption" or "replication") => $"{verb}{Capitalized(part)}Configuration",
             (_, "object-lock") => $"{verb}BucketObjectLockConfiguration",
             _ => $"{verb}Bucket{Capitalized(part)}",
         };
@@ -128,6 +133,21 @@ internal sealed record S3Action(string Name, string? Key)
 
     private static string Capitalized(string name) =>
         name.Length == 0 ? "" : char.ToUpperInvariant(name[0]) + name[1..];
+
+    /// <inheritdoc cref="PolicyRequest.SideActions"/>
+    private IEnumerable<string> SideActionsOf(
+        S3Request request,
+        IReadOnlyDictionary<string, string> headers,
+        bool hasTags
+    )
+    {
+        if (Name == "PutObject" && hasTags)
+            yield return "PutObjectTagging";
+        if (Name == "PutObject" && headers.GetValueOrDefault("x-amz-acl") is not (null or "" or "private"))
+            yield return "PutObjectAcl";
+        if (Name is "GetObject" or "GetObjectVersion" && request.Has("attributes"))
+            yield return $"{Name}Attributes";
+    }
 
     /// <summary>Returns the additional actions that the request's headers imply.</summary>
     private IEnumerable<string> ImpliedBy(IReadOnlyDictionary<string, string> headers)

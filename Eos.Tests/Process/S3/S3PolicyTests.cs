@@ -259,6 +259,77 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
             (await Ann.GetBucketPolicyStatusAsync(new() { BucketName = B })).PolicyStatus.IsPublic;
     }
 
+    [Fact]
+    public async Task A_Deny_that_cannot_apply_is_rejected()
+    {
+        await RefusedAsync("MalformedPolicy", Ann.PutBucketPolicyAsync(B, PolicyOf(Deny("s3:DeleteObject", ""))));
+        await RefusedAsync("MalformedPolicy", Ann.PutBucketPolicyAsync(B, PolicyOf(Deny("s3:DeleteObjects", "/*"))));
+    }
+
+    [Theory]
+    [InlineData("s3:PutObjectTagging", "{}")]
+    [InlineData("s3:PutObject*", """{"StringEquals":{"s3:RequestObjectTag/class":"open"}}""")]
+    public async Task A_Deny_of_tags_rejects_every_request_that_sets_them(string action, string condition)
+    {
+        List<Tag> tags = [new() { Key = "class", Value = "open" }];
+        await Ann.PutAsync(B, "tagged", "text", put => put.TagSet = tags);
+        await Ann.PutBucketPolicyAsync(B, PolicyOf(Deny(action, "/*", condition)));
+        await Ann.PutAsync(B, "plain", "text");
+        await Ann.CopyObjectAsync(B, "plain", B, "copy");
+
+        await RefusedAsync("AccessDenied", Ann.PutAsync(B, "k", "text", put => put.TagSet = tags));
+        await RefusedAsync("AccessDenied", Ann.CopyObjectAsync(B, "tagged", B, "k"));
+        await RefusedAsync(
+            "AccessDenied",
+            Ann.InitiateMultipartUploadAsync(
+                new()
+                {
+                    BucketName = B,
+                    Key = "k",
+                    TagSet = tags,
+                }
+            )
+        );
+        await RefusedAsync(
+            "AccessDenied",
+            Ann.PutObjectTaggingAsync(
+                new()
+                {
+                    BucketName = B,
+                    Key = "plain",
+                    Tagging = new() { TagSet = tags },
+                }
+            )
+        );
+    }
+
+    [Fact]
+    public async Task A_Deny_of_ACLs_or_attributes_rejects_the_requests_that_use_them()
+    {
+        await Ann.PutBucketPolicyAsync(
+            B,
+            PolicyOf(Deny("s3:PutObjectAcl", "/*"), Deny("s3:GetObjectAttributes", "/*"))
+        );
+        await Ann.PutAsync(B, "k", "text", put => put.CannedACL = S3CannedACL.Private);
+        Assert.Equal("text", await Ann.ReadAsync(B, "k"));
+
+        await RefusedAsync(
+            "AccessDenied",
+            Ann.PutAsync(B, "k", "", put => put.CannedACL = S3CannedACL.BucketOwnerRead)
+        );
+        await RefusedAsync(
+            "AccessDenied",
+            Ann.GetObjectAttributesAsync(
+                new()
+                {
+                    BucketName = B,
+                    Key = "k",
+                    ObjectAttributes = [ObjectAttributes.ETag],
+                }
+            )
+        );
+    }
+
     private string Deny(string action, string keys, string condition = "{}") =>
         Allow(action, keys, condition).Replace("Allow", "Deny");
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using System.Xml.Linq;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 
@@ -31,7 +32,10 @@ internal static class BucketPolicies
         {
             if (bytes.Length > BucketPolicy.MaxBytes || !Utf8.IsValid(bytes))
                 throw PolicyParser.Malformed($"the document must be UTF-8 and at most {BucketPolicy.MaxBytes} bytes");
-            PolicyParser.Parse(text, call.Bucket.Name);
+            var policy = PolicyParser.Parse(text, call.Bucket.Name);
+            var users = await PolicyValidator.AddSystemUsersAsync(policy, call.Users);
+            if (PolicyValidator.FindErrors(policy, users).FirstOrDefault().Text is { } wrong)
+                throw PolicyParser.Malformed(wrong);
         }
         catch (EosException error)
         {

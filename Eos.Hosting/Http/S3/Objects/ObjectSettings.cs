@@ -31,13 +31,14 @@ internal static class ObjectSettings
 
     public static async Task SetTagsAsync(S3Call call)
     {
-        var found = await FindAsync(call, S3Right.FULL_CONTROL);
         var isRemoval = call.Request.Method == "DELETE";
         var set = isRemoval
             ? null
             : (await S3Xml.ReadAsync(call, "Tagging")).Element("TagSet")
                 ?? throw S3Error.Malformed("TagSet is missing");
-        await SetAsync(call, found, ObjectAttributes.Tags, TagList.Of(set, TagList.MaxPerObject));
+        var tags = TagList.Of(set, TagList.MaxPerObject);
+        call = call.For(call.Action with { Tags = tags });
+        await SetAsync(call, await FindAsync(call, S3Right.FULL_CONTROL), ObjectAttributes.Tags, tags);
         if (isRemoval)
             call.AnswerNoContent();
     }

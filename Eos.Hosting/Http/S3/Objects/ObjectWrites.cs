@@ -26,8 +26,15 @@ internal static class ObjectWrites
     private static async Task CopyOnceAsync(S3Call call)
     {
         var request = call.Request;
-        var target = NewObject.Of(call, request.Key);
         var (source, isItself) = await FindSourceAsync(call);
+        if (!ObjectHeaders.Replaces(request.Headers, "x-amz-tagging-directive"))
+            call = call.For(
+                call.Action with
+                {
+                    Tags = source.File.Attributes.GetValueOrDefault(ObjectAttributes.Tags, ""),
+                }
+            );
+        var target = NewObject.Of(call, request.Key);
         if (
             isItself
             && !ObjectHeaders.Replaces(request.Headers, "x-amz-metadata-directive")
