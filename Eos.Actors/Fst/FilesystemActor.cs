@@ -30,6 +30,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
 
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromSeconds(1);
 
+    private readonly DeletionGate _deletionGate = DeletionGate.Of(Context.System);
     private readonly DiskJobQueue _diskQueue;
     private readonly Dictionary<TransferId, IActorRef> _waiting = [];
     private readonly LoadGauge _load;
@@ -205,7 +206,10 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             : _dependencies.Identity;
 
     private FilesystemFacts RuleContext =>
-        new(_dependencies.Clock.Now, _session, Identity, _dependencies.Status, _settings);
+        new(_dependencies.Clock.Now, _session, Identity, _dependencies.Status, _settings)
+        {
+            DeletionPause = _deletionGate.PauseAt(_dependencies.Clock.Now),
+        };
 
     private void Handle(object input)
     {

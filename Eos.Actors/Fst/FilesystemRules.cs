@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Eos.Instance;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
 
@@ -17,6 +18,8 @@ public sealed record FilesystemFacts(
     FilesystemSettings Settings
 )
 {
+    internal DeletionPause DeletionPause { get; init; } = DeletionPause.None;
+
     /// <summary>Returns the configured status, or else the status that the filesystem was started with.</summary>
     public FstProtocol.ConfigStatus StatusOf(FilesystemState s) => s.Configured.Status ?? Status;
 

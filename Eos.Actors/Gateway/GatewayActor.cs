@@ -242,19 +242,20 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private void RunForService(GatewaySignals.RunForService request)
     {
         if (!IsServing)
-        {
             Sender.Tell(new Unknown(request.Op, "the gateway is starting"));
-            return;
+        else if (!_operationContext.DeletionPause.Allows(request.Service))
+            Sender.Tell(Refused.For(request.Op, DeletionPause.Refusal));
+        else
+        {
+            var facts = _operationContext with { Turn = ++_turn };
+            var head = new Head(request.Op, 0, new Claim(0, 0, "root", "localhost", "service"));
+            Run(
+                new GatewaySignals.Run(request.Create(head, facts), request.Op, request.Command, Sender, facts)
+                {
+                    IsForService = true,
+                }
+            );
         }
-
-        var facts = _operationContext with { Turn = ++_turn };
-        var head = new Head(request.Op, 0, new Claim(0, 0, "root", "localhost", "service"));
-        Run(
-            new GatewaySignals.Run(request.Create(head, facts), request.Op, request.Command, Sender, facts)
-            {
-                IsForService = true,
-            }
-        );
     }
 
     private void Run(GatewaySignals.Run run)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -38,7 +39,9 @@ public static class DirectoryRules
     public static Decision Tick(DirectoryState s, Facts facts, OpId op)
     {
         var expired = OpenRules.Expired(s, facts.ExpiryTime);
-        var deletions = facts.DeletionPause.StopsCleanup ? [] : DeletionRules.Repeat(s, facts.Settings.OrdersPerTick);
+        var deletions = facts.DeletionPause.Allows(DeletionKind.Cleanup)
+            ? DeletionRules.Repeat(s, facts.Settings.OrdersPerTick)
+            : [];
         var stamp = new Stamp(op, 0, facts.Now);
         IEvent[] swept =
         [

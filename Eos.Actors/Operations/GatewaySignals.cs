@@ -89,8 +89,10 @@ public static class GatewaySignals
     /// Runs an operation as root for a local service, which receives the response. Client limits and access rules do
     /// not apply; services have their own limits.
     /// </summary>
+    /// <param name="Service">The class whose declaration applies while automatic deletion is paused.</param>
     /// <param name="Command">The name in the statistics, or empty to not count the operation.</param>
     internal sealed record RunForService(
+        Type Service,
         OpId Op,
         string Command,
         Func<GatewayProtocol.Head, OperationFacts, Operation> Create

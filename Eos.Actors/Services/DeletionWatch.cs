@@ -101,7 +101,7 @@ internal sealed class DeletionWatch : ReceiveActor, IWithTimers
 
         var running = _node.Nodes().Select(node => $"{node.Host}:{node.Port}").Append(_node.Place).ToHashSet();
         var pause = DeletionRows.PauseOf(rows, restores, running);
-        Log(pause.StopsExpiry);
+        Log(!pause.Allows(DeletionKind.Expiry));
         var awaitsOthers =
             running.Count > 1
             && BootClock.Instance.Now < _learningEnds

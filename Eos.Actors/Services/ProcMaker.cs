@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Gateway;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
@@ -14,6 +15,7 @@ namespace Eos.Services;
 /// local gateway. Existing directories are left unchanged. Lost requests are retried.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
+[Deletion(DeletionKind.Exempt, "Only creates directories.")]
 public sealed class ProcMaker : ReceiveActor, IWithTimers
 {
     public const string Name = "proc-maker";

@@ -16,6 +16,7 @@ namespace Eos.Services;
 /// </summary>
 [Obsolete("The master runs this service automatically; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
+[Deletion(DeletionKind.Exempt, "'recycle clean' checks the pause itself.")]
 public sealed class RecycleCleaner : ReceiveActor, IWithTimers
 {
     public const string Name = "recycle-cleaner";

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using Akka.Actor;
 using Akka.Event;
 using Eos.Gateway;
+using Eos.Instance;
 using Eos.Journal;
 using Eos.Kernel;
 using Eos.Kv;
@@ -19,6 +20,7 @@ namespace Eos.Services;
 /// </summary>
 [Obsolete("The master runs this service automatically; see `eos service ls`.")]
 [EditorBrowsable(EditorBrowsableState.Never)]
+[Deletion(DeletionKind.Exempt, "Only repairs files that lack stripes.")]
 public sealed class StripeKeeper : ReceiveActor, IWithTimers
 {
     public const string Name = "stripe-keeper";

@@ -13,6 +13,7 @@ using Eos.Host.Http;
 using Eos.Host.Local;
 using Eos.Host.XRootD;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
@@ -81,6 +82,7 @@ internal sealed class NodeRuntime(
             {
                 Filesystems = () => _mayCommit ? Filesystems.Values.Select(filesystem => filesystem.Gate) : [],
                 Gateway = () => Root,
+                Deletion = DeletionGate.Of(system),
                 Ring = KeyRing.Find(system),
                 Carried = Transfers.InlineFileTransfers.Of(system),
             }

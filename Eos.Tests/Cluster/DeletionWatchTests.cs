@@ -29,7 +29,7 @@ public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
         var settings = InstanceSettings.From(new Settings(Settings.Reference, "eos.configuration"));
         var instance = _system.ActorOf(InstanceActor.Props(this, settings, this, ActorRefs.Nobody));
         _system.ActorOf(DeletionWatch.Props(new ServiceParts(_system, "host:1", ActorRefs.Nobody, instance, this)));
-        await Eventually.True(() => !Pause.IsStarting && !_rows.Rows.IsEmpty, "the clock is recorded");
+        await Eventually.True(() => Pause.Allows(DeletionKind.Cleanup) && !_rows.Rows.IsEmpty, "the clock is recorded");
     }
 
     public Task DisposeAsync() => _system.Terminate();
@@ -37,15 +37,15 @@ public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
     [Fact]
     public async Task A_clock_jump_pauses_expiry_immediately_and_until_the_clock_is_set_back()
     {
-        Assert.False(Pause.StopsExpiry);
+        Assert.True(Pause.Allows(DeletionKind.Expiry));
 
         _daysAhead = 3;
-        Assert.True(Pause.StopsExpiry);
-        Assert.False(Pause.StopsCleanup);
+        Assert.False(Pause.Allows(DeletionKind.Expiry));
+        Assert.True(Pause.Allows(DeletionKind.Cleanup));
         await Eventually.True(() => DeletionRows.Clocks(_rows.Rows).Single().Value.Jump > 0, "the jump is recorded");
 
         _daysAhead = 0;
-        await Eventually.True(() => !Pause.StopsExpiry, "expiry continues");
+        await Eventually.True(() => Pause.Allows(DeletionKind.Expiry), "expiry continues");
     }
 
     [Fact]
@@ -55,7 +55,8 @@ public sealed class DeletionWatchTests : IClock, IInstanceBook, IAsyncLifetime
         _daysAhead = 3;
         await InitializeAsync();
 
-        Assert.Equal(3, Math.Round(Assert.Single(Pause.WrongClocks).Jump / 86_400.0));
+        var jump = Assert.Single(Pause.DescribeJumps()).Text.Split(' ');
+        Assert.Equal((3, "forward"), (Math.Round(double.Parse(jump[^3], null) / 86_400), jump[^1]));
     }
 
     Task<IAnswer> IInstanceBook.ReadAsync(ReadConfiguration question, TimeSpan within) =>

@@ -172,6 +172,21 @@ public sealed class OpenHandleTests : IDisposable
         Assert.Equal(Errno.InputOutput, (await _handles.OpenAsync(_capability, true, default)).Refusal?.Why);
     }
 
+    [Fact]
+    public async Task A_draft_does_not_expire_while_deletion_is_paused()
+    {
+        await _handles.DisconnectAsync(await CreateAsync("a", Opening.HandleAllOrNothing));
+        await PauseAsync(2 * SimProcess.ResumeTimeout);
+
+        Node.Process.Parts.Deletion.Set(new() { AwaitsOtherClocks = true }, null, TimeSpan.Zero);
+        await _handles.SweepAsync(Gate);
+        Assert.Single(Gate.Drafts.List());
+
+        Node.Process.Parts.Deletion.Set(new(), null, TimeSpan.Zero);
+        await _handles.SweepAsync(Gate);
+        Assert.Empty(Gate.Drafts.List());
+    }
+
     [Theory]
     [InlineData(Errno.Communication)]
     [InlineData(Errno.AccessDenied)]

@@ -41,7 +41,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
         var sweeping = _online.Where(fs => places.View.Filesystems[fs].Report.Health.IsSweeping).Order().ToList();
-        if (after == 0 && sweeping.Count > 0 && Facts.DeletionPause.StopsCleanup)
+        if (after == 0 && sweeping.Count > 0 && !Facts.DeletionPause.Allows(DeletionKind.Cleanup))
             return Refuse(
                 Errno.Busy,
                 $"{HealthRules.FormatSubject("filesystem", sweeping)} still recovering the last uploads; try again later"

@@ -16,7 +16,7 @@ internal static class DeletionVerbs
 
     public static IEnumerable<HealthProblem> Problems(DeletionPause pause)
     {
-        if (pause.IsStarting)
+        if (pause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
             yield return Warning(
                 "this node has not yet checked whether deletion is paused",
                 "Try again in a moment."
@@ -24,22 +24,16 @@ internal static class DeletionVerbs
             {
                 IsTransient = true,
             };
-        if (pause.IsAfterRestore)
+        if (pause.Check(DeletionKind.Cleanup) == PauseCause.Restore)
             yield return Warning(
                 "automatic deletion is paused after a restore of the metadata",
                 "Run 'eos ns salvage', rescue what LRU rules or the recycle bin would remove, "
                     + "and run 'eos service release'."
             );
 
-        foreach (var clock in pause.WrongClocks.Where(clock => clock.Jump != 0))
-            yield return Warning(
-                $"nothing expires, because the clock of {clock.Node} has jumped {Math.Abs(clock.Jump)} s "
-                    + (clock.Jump > 0 ? "forward" : "back"),
-                clock.NeedsRelease
-                    ? "When the time is correct, run 'eos service release'."
-                    : "Set the clock back to resume expiry. If the new time is correct, run 'eos service release'."
-            );
-        if (FindDisagreement(pause) is { } clocks)
+        foreach (var (jump, advice) in pause.DescribeJumps())
+            yield return Warning($"nothing expires, because {jump}", advice);
+        if (pause.Disagreement is { } clocks)
             yield return Warning(
                 $"nothing expires, because {clocks}",
                 "Synchronize the clocks; expiry continues when they agree."
@@ -48,19 +42,14 @@ internal static class DeletionVerbs
 
     private static AdminVerdict Release(DeletionPause pause)
     {
-        if (pause.IsStarting)
+        if (pause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
             return Refuse(Errno.TryAgain, "the node is still starting; try again in a moment");
 
-        var text = FindDisagreement(pause) is { } clocks
+        var text = pause.Disagreement is { } clocks
             ? $"success: automatic deletion has resumed, but nothing expires while {clocks}"
             : "success: automatic deletion has resumed";
         return Look(DeletionRows.Prefix, rows => Change(_ => DeletionRows.Release(rows, pause.Restores), text));
     }
-
-    private static string? FindDisagreement(DeletionPause pause) =>
-        pause.WrongClocks.FirstOrDefault(clock => clock.DiffersFrom.Length > 0) is { } first
-            ? $"the clocks of {first.Node} and {first.DiffersFrom} disagree"
-            : null;
 
     private static HealthProblem Warning(string text, string advice) => new(HealthLevel.Warning, Section, text, advice);
 }

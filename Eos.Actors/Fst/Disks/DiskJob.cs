@@ -50,7 +50,7 @@ internal sealed record DiskJob(Func<object> Run, Func<Refusal, object> Failed)
     private static Measured Measure(IDisk disk, FilesystemFacts facts)
     {
         disk.CheckLabel();
-        disk.DropInterrupted(facts.Now + -facts.Settings.InterruptedLife);
+        disk.DropInterrupted(facts.DeletionPause.ExpiryTime(facts.Now) + -facts.Settings.InterruptedLife);
         var space = disk.Space();
         if (!space.IsReadOnly)
             disk.TakeCleanStop(); // The disk may have been read-only when it was attached.

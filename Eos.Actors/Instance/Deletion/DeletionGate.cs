@@ -29,12 +29,7 @@ internal sealed class DeletionGate
             return pause;
 
         var jump = ClockReading.At(now).BootTime - own.BootTime;
-        return Math.Abs(jump) > maxError.TotalSeconds
-            ? pause with
-            {
-                WrongClocks = pause.WrongClocks.Add(own with { Jump = jump }),
-            }
-            : pause;
+        return Math.Abs(jump) > maxError.TotalSeconds ? pause.WithWrongClock(own with { Jump = jump }) : pause;
     }
 
     /// <inheritdoc cref="DeletionPause.ExpiryTime"/>

@@ -5,6 +5,7 @@ using System.Globalization;
 using System.Text;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -220,7 +221,7 @@ public static class HandoverRules
     /// <summary>Selects the versions to purge. No permissions are checked, so only real versions qualify.</summary>
     private static ImmutableArray<string> VersionsToDrop(DirectoryState s, FileEntry newest, int keep, Facts facts)
     {
-        if (keep == VersionRules.All || facts.DeletionPause.StopsExpiry)
+        if (keep == VersionRules.All || !facts.DeletionPause.Allows(DeletionKind.Expiry))
             return [];
         var versions = s
             .Entries.All.OfType<FileEntry>()

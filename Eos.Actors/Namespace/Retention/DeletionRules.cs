@@ -66,8 +66,8 @@ public static class DeletionRules
         return Decision.Answer(
             new FstProtocol.Owned(q.Asked, q.Directory, [.. q.Replicas.Select(Judge)])
             {
-                IsDeletionPaused = pause.StopsCleanup,
-                IsAfterRestore = pause.IsAfterRestore,
+                IsDeletionPaused = !pause.Allows(DeletionKind.Cleanup),
+                IsAfterRestore = pause.Check(DeletionKind.Cleanup) == PauseCause.Restore,
             }
         );
 

@@ -73,7 +73,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         {
             SpaceRules = facts.View().Configuration.SpaceRules(facts.Settings.Usual.Space),
             AsksAt = facts.Now.Seconds,
-            IsExpiryPaused = facts.DeletionPause.StopsExpiry,
+            IsExpiryPaused = !facts.DeletionPause.Allows(DeletionKind.Expiry),
             LockIds = head.Claim.LockIds,
         };
 

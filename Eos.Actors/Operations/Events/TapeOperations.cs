@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Workflows;
@@ -174,6 +175,7 @@ internal sealed class CauseEventOperation(
         var attributes = await EffectiveAsync(directory);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
         return Facts.View().Configuration.SpaceKeys(space).GetValueOrDefault("filearchivedgc") == "on"
+            && Facts.DeletionPause.Allows(DeletionKind.Cleanup)
             && attributes.GetValueOrDefault(KeepKey) != "0";
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Traffic;
@@ -134,7 +135,10 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             DroppedVersion = file.TapeVersion(),
         };
         var atOnce = what with { Name = WorkflowNames.Sync + name };
-        var runsNow = ActionOf(atOnce) == action && SwitchesOf(Facts).RunsActions && !Facts.DeletionPause.StopsCleanup;
+        var runsNow =
+            ActionOf(atOnce) == action
+            && SwitchesOf(Facts).RunsActions
+            && Facts.DeletionPause.Allows(DeletionKind.Cleanup);
         return runsNow && await RunAsync(atOnce, action, path) is null ? null : await QueueAsync(what, action);
     }
 

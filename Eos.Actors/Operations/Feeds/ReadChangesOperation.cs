@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
 using Eos.Namespace;
@@ -22,7 +23,7 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     protected override async Task<IFinal> RunAsync(DirectoryRecord directory, TreeSettings tree)
     {
         var (id, pause) = (directory.Tree, Facts.DeletionPause);
-        if (pause.IsStarting)
+        if (pause.Check(DeletionKind.Cleanup) == PauseCause.Starting)
             return new Unknown(Op, "the node is starting");
         var store = $"{Store} {pause.Restores}";
         var feed = MirrorKeys.Digest($"{store} {id} {tree.Number}")[..12];

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -20,6 +21,7 @@ internal sealed record MarkedPage(ImmutableArray<ChildEntry> Children, Immutable
 /// The steps that the master's services perform in trees, addressed by directory id. They bypass workflows, versioning
 /// and the recycle bin. Each operation runs one step, which throws on failure.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Moves entries aside, and removes only empty directories.")]
 internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, OperationFacts facts)
     : Operation(head, Mirror, facts)
 {

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -45,6 +46,9 @@ internal sealed class VersionMover(OperationFacts facts, IOperationContext conte
         await AskAsync(Lookup(others.Id, ""));
         await MergeAsync(versions.Id, others.Id);
         await WithOwnIdAsync(call => RemoveDirectoryAsync(order.Name, parent.Self, versions, call));
+        if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
+            return;
+
         var merged = to.Parent.Child(order.NewName);
         await WithOwnIdAsync(call =>
             new PurgeVersionsOperation(HeadOf(call), merged, null, Who, Facts).RunAsync(Context)

@@ -1,3 +1,4 @@
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -7,6 +8,7 @@ namespace Eos.Operations;
 /// <summary>
 /// Removes a row without a file from a filesystem's index. The directory verifies that the file is missing.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Removes an index row of a file that does not exist, and no data.")]
 internal sealed class GhostJob(SourceItem item, FsId fs, JobStart start) : JobOperation(item, start)
 {
     protected override async Task<IFinal> RunAsync()

@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
@@ -19,6 +20,8 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     /// <summary>Removes a file unless it changed after it was selected. Returns EBUSY if it is being written.</summary>
     protected async Task<Refusal?> RemoveAsync(EosPath path, DirectoryId directory, FileRecord judged)
     {
+        if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
+            return DeletionPause.Refusal;
         if (
             await AskAsync(Lookup(directory, path.Name)) is not DirectoryProtocol.Found { Entry: FileEntry entry } found
         )
@@ -59,6 +62,9 @@ internal abstract class LruJob(JobStart start) : Operation(start.Head, RecycleBi
     /// <summary>Removes an empty directory. A missing or non-empty directory is not an error.</summary>
     protected async Task<Refusal?> RemoveEmptyAsync(EosPath path)
     {
+        if (!Facts.DeletionPause.Allows(DeletionKind.Expiry))
+            return DeletionPause.Refusal;
+
         var answer = await WithOwnIdAsync(call =>
             new RemoveDirectoryOperation(new RemoveDirectory(HeadOf(call), path.ToString()), Who, Facts).RunAsync(
                 Context

@@ -108,7 +108,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         var content = found.Record.Content;
         switch (Repairs ? await PlanAsync(found, health) : null)
         {
-            case { } step when Facts.DeletionPause.StopsCleanup && DestroysBytes(step, health):
+            case { } step when !Facts.DeletionPause.Allows(DeletionKind.Cleanup) && DestroysBytes(step, health):
                 return ResultWithFindings(health, DeletionPause.Refusal);
             case RepairStep.Copy when PlanRebuild(found, health) is { Count: > 0 } stripes:
                 return await RebuildAsync(found, health, stripes);

@@ -39,7 +39,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             return ResultWithTag("");
         if (await FindAsync() is not { } found)
             return await ConcludeOrphanAsync(record);
-        if (!Repairs || Facts.DeletionPause.StopsCleanup)
+        if (!Repairs || !Facts.DeletionPause.Allows(DeletionKind.Cleanup))
             return ResultWithTag(Finding.UnregisteredTag);
 
         var failure = await RepairAsync(found, record);
@@ -65,7 +65,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
 
         if (!DeletesOrphan)
             return ResultWithTag(Finding.OrphanTag);
-        if (Facts.DeletionPause.StopsCleanup)
+        if (!Facts.DeletionPause.Allows(DeletionKind.Cleanup))
             return ResultWithTag(Finding.OrphanTag, DeletionPause.Refusal);
 
         // This order has no reply. The job succeeds when a retry no longer finds the copy.

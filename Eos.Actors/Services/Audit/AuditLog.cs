@@ -32,7 +32,8 @@ internal sealed class AuditLog : ReceiveActor, IWithTimers
     public AuditLog(AuditSettings settings, TrafficSettings files, IClock clock)
     {
         var system = Context.System;
-        (_settings, _client, _clock) = (settings, new(() => LocalRootClient.Connect(system, Name)), clock);
+        (_settings, _clock) = (settings, clock);
+        _client = new(() => LocalRootClient.Connect(system, Name, typeof(AuditLog), clock));
         _files = new AuditFiles(Path.Combine(files.Folder, AuditFiles.Folder), settings.Rotation);
         Receive<AuditRecord>(
             _ => settings.Mode == AuditSettings.ByAttribute,

@@ -24,6 +24,7 @@ internal sealed record PlannedMove(Job Job, string Target, double Bytes);
 /// The base class of balancers. Each round plans from one snapshot of the fill levels and tracks its own moves. The
 /// next round starts once reports reflect those moves, so that nothing is moved back and forth.
 /// </summary>
+[Deletion(DeletionKind.Cleanup, "Moves copies by disk usage, regardless of their age.")]
 internal abstract class Balancer : IService
 {
     /// <summary>The max duration of a round. Users also change the fill levels, so a plan goes stale.</summary>
@@ -48,8 +49,6 @@ internal abstract class Balancer : IService
     public bool TakesBatches => true;
 
     public bool IsOn(ServiceContext facts) => facts.SpacesWith(Name).Any();
-
-    public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
     public int MaxConcurrency(ServiceContext facts) =>
         (int)facts.SpacesWith(Name).Sum(space => MaxJobsIn(space, facts));

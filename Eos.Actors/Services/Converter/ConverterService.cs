@@ -5,6 +5,7 @@ using Eos.Scheduling;
 namespace Eos.Services;
 
 /// <summary>Runs the conversions that commands and policies have requested. They stay queued while it is off.</summary>
+[Deletion(DeletionKind.Cleanup, "Replaces the copies of queued files, regardless of their age.")]
 internal sealed class ConverterService : IService
 {
     public string Name => RunnerProtocol.Converter;
@@ -12,8 +13,6 @@ internal sealed class ConverterService : IService
     public bool TakesBatches => true;
 
     public bool IsOn(ServiceContext facts) => facts.IsOn("converter.status");
-
-    public bool WaitsFor(DeletionPause pause) => pause.StopsCleanup;
 
     public int MaxConcurrency(ServiceContext facts) => facts.Number("converter.max-thread-pool-size");
 

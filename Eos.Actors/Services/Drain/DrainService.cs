@@ -14,6 +14,7 @@ namespace Eos.Services;
 /// The base class of filesystem and group drains. It makes passes over a filesystem until it is empty, and records the
 /// drain state in the filesystem's configuration.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Drops a copy only after replacing it, and the disk may be failing.")]
 internal abstract class DrainService : IService
 {
     /// <summary>

@@ -1,5 +1,6 @@
 using Eos.Admin;
 using Eos.Api;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -8,6 +9,7 @@ using Eos.Views;
 namespace Eos.Services;
 
 /// <summary>Counts all files by layout, age, size and owner for <c>eos inspector</c>. It runs no jobs.</summary>
+[Deletion(DeletionKind.Exempt, "Only counts files.")]
 internal sealed class InspectorService : IService
 {
     /// <summary>The max number of counters that fit in one stored row. Further owners are counted together.</summary>

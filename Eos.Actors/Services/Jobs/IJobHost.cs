@@ -18,8 +18,9 @@ internal interface IJobHost
     HashSet<FileId> Claims { get; }
 
     /// <summary>Runs an operation on this node's gateway. Calls back once, even if it is abandoned.</summary>
+    /// <param name="service">The service, whose declaration applies while automatic deletion is paused.</param>
     /// <param name="command">The operation's name in the statistics, or empty to leave it uncounted.</param>
-    OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered);
+    OpId Run(IService service, string command, Func<JobStart, Operation> create, Action<IFinal> answered);
 
     void Abandon(OpId op);
 

@@ -7,7 +7,8 @@ namespace Eos.Services;
 
 /// <summary>
 /// A background service on the master. A service lists its sources of files and plans a job for each file. The runner
-/// manages cursors, limits, claims, retries and the status.
+/// manages cursors, limits, claims, retries and the status. It runs no jobs while automatic deletion is paused, unless
+/// the service has a <see cref="DeletionAttribute"/>.
 /// </summary>
 internal interface IService
 {
@@ -22,9 +23,6 @@ internal interface IService
     bool TakesBatches => false;
 
     bool IsOn(ServiceContext facts);
-
-    /// <summary>Checks whether the service deletes data that the pause protects, and so must run no jobs.</summary>
-    bool WaitsFor(DeletionPause pause) => false;
 
     /// <summary>Returns the max number of concurrent jobs.</summary>
     int MaxConcurrency(ServiceContext facts);

@@ -115,14 +115,14 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
                 .WithSupervisorStrategy(new OneForOneStrategy(_ => Directive.Stop))
         );
 
-    public OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered)
+    public OpId Run(IService service, string command, Func<JobStart, Operation> create, Action<IFinal> answered)
     {
         var op = _ops.Next();
         var terms = new JobOptions(_token, _dependencies.Settings.OrderLease, CurrentContext.Places.Overdue);
         _pending[op] = answered;
         if (_dependencies.Node.Holds())
             _gateway.Tell(
-                new GatewaySignals.RunForService(op, command, (head, facts) =>
+                new GatewaySignals.RunForService(service.GetType(), op, command, (head, facts) =>
                     create(new JobStart(head, facts, terms))
                 ),
                 Self

@@ -67,7 +67,7 @@ internal sealed class ServiceRun(
     {
         var facts = host.CurrentContext;
         var isWanted = service.IsOn(facts);
-        _isPaused = isWanted && service.WaitsFor(facts.DeletionPause);
+        _isPaused = isWanted && !facts.DeletionPause.Allows(service.GetType());
         _isOn = isWanted && !_isPaused;
         _maxConcurrency = service.MaxConcurrency(facts);
         var before = _passes;
@@ -195,6 +195,7 @@ internal sealed class ServiceRun(
         var began = host.Now;
         var files = pass.Source.Files;
         host.Run(
+            service,
             "",
             start => new SourceReader(files, cursor, start.Head, start.Facts),
             answer =>
@@ -305,6 +306,7 @@ internal sealed class ServiceRun(
     {
         var rate = (ulong)host.CurrentContext.Number($"{Name}.rate") * 1_000_000;
         var op = host.Run(
+            service,
             _command,
             start => job.Start(start with { Options = start.Options with { Bandwidth = rate } }),
             End

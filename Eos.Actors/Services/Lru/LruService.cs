@@ -22,8 +22,6 @@ internal sealed class LruService : IService
 
     public bool IsOn(ServiceContext facts) => facts.View.Configuration.IsOn(LayoutPolicy.DefaultSpace, Name);
 
-    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
-
     public int MaxConcurrency(ServiceContext facts) => facts.Number("lru.ntx");
 
     public IEnumerable<Source> Sources(ServiceContext facts)

@@ -11,8 +11,6 @@ internal sealed class TrackerService : IService
 
     public bool IsOn(ServiceContext facts) => ServiceKeys.IsOn(facts.Instance, "tracker.status");
 
-    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
-
     public int MaxConcurrency(ServiceContext facts) => 4;
 
     public IEnumerable<Source> Sources(ServiceContext facts) =>

@@ -17,8 +17,6 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 
     public bool IsOn(ServiceContext facts) => true;
 
-    public bool WaitsFor(DeletionPause pause) => pause.StopsExpiry;
-
     public int MaxConcurrency(ServiceContext facts) => 1;
 
     public IEnumerable<Source> Sources(ServiceContext facts) =>

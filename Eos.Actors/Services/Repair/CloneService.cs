@@ -1,8 +1,10 @@
+using Eos.Instance;
 using Eos.Operations;
 
 namespace Eos.Services;
 
 /// <summary>Makes copies for <c>fs clone</c>, and finishes slow <c>file move</c> or <c>replicate</c> copies.</summary>
+[Deletion(DeletionKind.Exempt, "Copies and moves only what an administrator has named.")]
 internal sealed class CloneService : IService
 {
     public string Name => RunnerProtocol.Clone;

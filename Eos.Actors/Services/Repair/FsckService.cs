@@ -1,5 +1,6 @@
 using System.Globalization;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
@@ -12,6 +13,7 @@ namespace Eos.Services;
 /// unregistered copies. With <c>repair</c> on, repairs the findings, and corrects wrong copy counts without waiting for
 /// the grace period.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Its jobs check the pause before they drop or overwrite a copy.")]
 internal sealed class FsckService : IService
 {
     public string Name => RunnerProtocol.Fsck;

@@ -1,4 +1,5 @@
 using Eos.Admin;
+using Eos.Instance;
 using Eos.Operations;
 using Eos.Scheduling;
 
@@ -7,6 +8,7 @@ namespace Eos.Services;
 /// <summary>
 /// Counts unhealthy files and the failures that files can survive, for <c>eos health</c>. Runs no jobs.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Only counts files.")]
 internal sealed class HealthService : IService
 {
     private static readonly TimeSpan MinCensusInterval = TimeSpan.FromSeconds(30);

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Eos.Admin;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
@@ -25,6 +26,7 @@ internal sealed class LastHealth
 }
 
 /// <summary>Polls the local gateway for the instance's health, for <c>/health</c> and <c>/metrics</c>.</summary>
+[Deletion(DeletionKind.Exempt, "Only reads, and reports the pause.")]
 internal sealed class HealthWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "health-watch";
@@ -38,7 +40,7 @@ internal sealed class HealthWatch : ReceiveActor, IWithTimers
         _last = last;
         Receive<HealthPoll>(_ =>
             gateway.Tell(
-                new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
+                new GatewaySignals.RunForService(typeof(HealthWatch), _ops.Next(), "", (head, facts) =>
                     new HealthOperation(head, facts) { Stored = last.Report?.Stored, Policies = last.Report?.Policies }
                 )
             )

@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Scheduling;
@@ -9,6 +10,7 @@ namespace Eos.Services;
 /// Rebuilds bad and missing copies and corrects surplus and misplaced ones, starting with the files most at risk.
 /// </summary>
 /// <param name="incompleteInterval">How often to search for files that were written with too few copies.</param>
+[Deletion(DeletionKind.Exempt, "Must rebuild missing copies. Its jobs check before they destroy one.")]
 internal sealed class RepairService(TimeSpan incompleteInterval) : IService
 {
     /// <summary>The poll interval for an empty source, such as a dead filesystem, which gets no new files.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Eos.Api;
 using Eos.Client;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Operations;
 using Eos.Workflows;
@@ -37,6 +38,7 @@ internal readonly record struct CopyBackoff(Instant CopiedAt, TimeSpan Pause)
 
 /// <summary>Downloads a mirror's files within its rate limit. Large ones are downloaded in the background.</summary>
 /// <param name="maxRate">The limit in bytes per second, or 0 for none.</param>
+[Deletion(DeletionKind.Exempt, "Removes only its own downloads, which the source still has.")]
 internal sealed class MirrorTransfers(
     TreeDependencies dependencies,
     MirrorSource source,

@@ -41,7 +41,8 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
     public DeletionPause Pause => DeletionGate.Of(node.System).PauseAt(Now);
 
     /// <summary>A root client that is allowed to write to mirrors.</summary>
-    public EosClient Client { get; } = LocalRootClient.Connect(node.System, TreeRules.MirrorApp);
+    public EosClient Client { get; } =
+        LocalRootClient.Connect(node.System, TreeRules.MirrorApp, typeof(TreeService), node.Clock);
 
     public static IndexOp Set<T>(byte[] key, T value) =>
         new(TreeRows.Index, key, IndexChange.Set, ServiceRows.Encode(value), 0);
@@ -59,7 +60,7 @@ internal sealed class TreeDependencies(ServiceParts node, KvClient store, ulong 
         if (!node.Holds())
             throw Unavailable();
         var gateway = _gateway ??= await FindGatewayAsync();
-        var run = new GatewaySignals.RunForService(_ops.Next(), "", (head, facts) =>
+        var run = new GatewaySignals.RunForService(typeof(TreeService), _ops.Next(), "", (head, facts) =>
             new TreeSteps(head, async steps => await step(steps), facts)
         );
         return await gateway.Ask<GatewayProtocol.IFinal>(run, cancel) switch

@@ -19,6 +19,7 @@ internal interface ITreeWorker : IAsyncDisposable
 /// A master service that runs one worker per tree and per bucket with notifications, and restarts a worker when its
 /// settings change.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Mirrors move entries aside, and check before they expire them.")]
 internal sealed class TreeService : ReceiveActor, IWithTimers
 {
     public const string Name = "trees";

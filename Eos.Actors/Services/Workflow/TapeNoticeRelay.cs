@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
@@ -10,6 +11,7 @@ namespace Eos.Services;
 /// Delivers the tape notices of this node's directories through the gateway. Directories resend notices, so duplicates
 /// of one in progress are ignored, and a failed one gets no reply.
 /// </summary>
+[Deletion(DeletionKind.Exempt, "Its operation queues the event while cleanup is paused.")]
 internal sealed class TapeNoticeRelay : ReceiveActor
 {
     private readonly Dictionary<OpId, IActorRef> _directories = [];
@@ -21,7 +23,7 @@ internal sealed class TapeNoticeRelay : ReceiveActor
             if (!_directories.TryAdd(notice.Op, Sender))
                 return;
             gateway.Tell(
-                new GatewaySignals.RunForService(notice.Op, "", (head, facts) =>
+                new GatewaySignals.RunForService(typeof(TapeNoticeRelay), notice.Op, "", (head, facts) =>
                     new TapeDeleteOperation(notice, head, facts)
                 )
             );

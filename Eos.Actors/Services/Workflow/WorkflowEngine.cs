@@ -13,6 +13,7 @@ namespace Eos.Services;
 /// A master service that runs due workflow queue entries. It starts nothing while workflows are off or paused. Running
 /// programs are interrupted when workflows are turned off or the master role ends.
 /// </summary>
+[Deletion(DeletionKind.Cleanup, "Events do not depend on the time, but restored ones may delete tape or disk copies.")]
 internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
 {
     public const string Name = "workflow-engine";
@@ -43,7 +44,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
     public WorkflowEngine(WorkflowDependencies parts)
     {
         _dependencies = parts;
-        _client = LocalRootClient.Connect(Context.System, Name);
+        _client = LocalRootClient.Connect(Context.System, Name, typeof(WorkflowEngine), parts.Clock);
         _queue = new WorkflowQueue(_client, parts.InstanceName);
         _jobs = new QueuedJobs(_client, _queue, parts);
         Receive<InstanceProtocol.Published>(p =>
@@ -82,7 +83,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
             {
                 State =
                     !_switches.RecordsEvents ? "off"
-                    : !_switches.RunsActions || IsCleanupPaused ? "paused"
+                    : !_switches.RunsActions || IsPaused ? "paused"
                     : running > 0 ? "running"
                     : "idle",
                 Queued = _switches.RecordsEvents ? _waiting : 0,
@@ -91,10 +92,9 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Whether cleanup is paused: a restored queue's stale events may delete tape or disk copies.</summary>
-    private bool IsCleanupPaused => _dependencies.Deletion.PauseAt(_dependencies.Clock.Now).StopsCleanup;
+    private bool IsPaused => !_dependencies.Deletion.PauseAt(_dependencies.Clock.Now).Allows(typeof(WorkflowEngine));
 
-    private bool MayRun => _switches.RunsActions && _dependencies.MayAct() && !IsCleanupPaused;
+    private bool MayRun => _switches.RunsActions && _dependencies.MayAct() && !IsPaused;
 
     protected override void PreStart()
     {
@@ -119,7 +119,8 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         )
             return;
         var prunes =
-            (now - _lastPruneAt).Duration() >= PruneInterval && !_dependencies.Deletion.PauseAt(now).StopsExpiry;
+            (now - _lastPruneAt).Duration() >= PruneInterval
+            && _dependencies.Deletion.PauseAt(now).Allows(DeletionKind.Expiry);
         _lastPruneAt = prunes ? now : _lastPruneAt;
         _pass = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
         PassAsync(now, prunes, _pass.Token).PipeTo(Self, failure: failure => new WorkflowPassEnded(false, failure));
@@ -133,6 +134,7 @@ internal sealed class WorkflowEngine : ReceiveActor, IWithTimers
         await foreach (
             var left in _queue
                 .ListAsync(WorkflowNames.Running, new Instant(long.MaxValue), cancel)
+                .TakeWhile(_ => !IsPaused)
                 .ConfigureAwait(false)
         )
             _self.Tell(await _jobs.RecoverAsync(left, cancel).ConfigureAwait(false));

@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
@@ -14,6 +15,8 @@ internal sealed record HandleDependencies(
     TimeSpan Timeout
 )
 {
+    public DeletionGate Deletion { get; init; } = new();
+
     public RenewFile Renew { get; init; } = (_, _, _) => Task.CompletedTask;
 
     /// <summary>Reports a close to a gateway, given the capability of the open.</summary>

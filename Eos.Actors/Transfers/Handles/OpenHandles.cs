@@ -133,7 +133,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
     private async Task SweepAsync(IFilesystemGate gate, string name, Instant changed)
     {
         var shelf = gate.Drafts;
-        var age = dependencies.Server.Clock.Now - changed;
+        var age = dependencies.Deletion.ExpiryTime(dependencies.Server.Clock.Now) - changed;
         try
         {
             _settled.TryRemove(name, out _);

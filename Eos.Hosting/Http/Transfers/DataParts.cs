@@ -1,5 +1,6 @@
 using Eos.Client;
 using Eos.Fst;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Remoting;
 using Eos.Transfers;
@@ -32,12 +33,15 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     /// <summary>The gateway's in-process access to this data server, or null if it has none.</summary>
     internal InlineFileTransfers? Carried { get; init; }
 
+    internal DeletionGate Deletion { get; init; } = new();
+
     internal DataServerParts With(IPeers peers, ILogger log) =>
         new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
 
     internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
         new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitTimeout)
         {
+            Deletion = Deletion,
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),
             Closed = (capability, file) => Gateway().ClosedAsync(capability, file),
         };

@@ -78,7 +78,7 @@ internal sealed class SimMaster : IJobHost
         Array.ForEach(_runs, run => run.Wake(new FileSource.Queue(service)));
     }
 
-    public OpId Run(string command, Func<JobStart, Operation> create, Action<IFinal> answered)
+    public OpId Run(IService service, string command, Func<JobStart, Operation> create, Action<IFinal> answered)
     {
         var head = _world.Eos.HeadOfAnother();
         var job = new SimJob(

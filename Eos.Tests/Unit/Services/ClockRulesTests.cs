@@ -87,8 +87,8 @@ public sealed class ClockRulesTests
 
         var left = Assert.Single(DeletionVerbs.Problems(DeletionRows.PauseOf(rows, 1, ["b:1"])));
         Assert.Equal("nothing expires, because the clocks of node1 and node3 disagree", left.Text);
-        Assert.False(DeletionRows.PauseOf(rows, 1, []).StopsExpiry);
-        Assert.True(DeletionRows.PauseOf(rows, 2, []).StopsCleanup);
+        Assert.True(DeletionRows.PauseOf(rows, 1, []).Allows(DeletionKind.Expiry));
+        Assert.False(DeletionRows.PauseOf(rows, 2, []).Allows(DeletionKind.Cleanup));
     }
 
     private static ClockRecord Next(ClockRecord last, string boot, long bootTime, long now, long lastUptime = Start) =>

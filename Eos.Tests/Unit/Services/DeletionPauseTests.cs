@@ -4,7 +4,9 @@ using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Services;
 using Eos.Tests.Support;
+using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Services;
@@ -53,6 +55,78 @@ public sealed class DeletionPauseTests
         Memory.Put("/eos/dev/f", versions: 1);
         Assert.Single(Memory.Ls("/eos/dev/.sys.v#.f"));
     }
+
+    [Theory]
+    [InlineData(true, 4)]
+    [InlineData(false, 1)]
+    public void A_rename_purges_merged_versions_only_if_deletion_is_not_paused(bool isPaused, int versions)
+    {
+        Memory.Must(h => new MakeDirectory(h, "/eos/dev/d", false, null));
+        foreach (var name in "fffgg")
+            Memory.Put($"/eos/dev/d/{name}", versions: 9);
+        Memory.Must(h => new ChangeAttributes(h, "/eos/dev/d", NoOptions.Add("sys.versioning", "1"), "", false));
+
+        Set(isPaused ? AfterJump : DeletionPause.None);
+        Memory.Must(h => new Rename(h, "/eos/dev/d/f", "/eos/dev/d/g", true));
+
+        Assert.Equal(versions, Memory.Ls("/eos/dev/d/.sys.v#.g").Count);
+    }
+
+    [Fact]
+    public void A_planned_expiry_removes_nothing_once_deletion_is_paused()
+    {
+        Memory.Must(h => new MakeDirectory(h, $"{B}/d", false, null));
+        Memory.Put($"{B}/f");
+        var entries = Memory.State(_bucket.Record.Id).Entries;
+        var file = (FileEntry)entries.Find("f")!;
+        var empty = Memory.State(((ChildEntry)entries.Find("d")!).Id).Self!;
+        var item = new SourceItem(file.File.Id, _bucket.Record.Id, file)
+        {
+            Walked = new(EosPath.ParseUnchecked(B), _bucket.Record, NoOptions, IsEmpty: false),
+        };
+
+        Set(AfterJump);
+        Assert.Equal(DeletionPause.Refusal, Run(new ExpiryJob(item, JobStart)));
+        Assert.Equal(
+            DeletionPause.Refusal,
+            Run(new EmptyDirectoryJob(new(EosPath.ParseUnchecked($"{B}/d"), empty, NoOptions, true), JobStart))
+        );
+        Assert.Equal(2, Memory.Ls(B).Count);
+
+        Refusal? Run(Operation job) => JobResult.Of(Memory.Do(job.RunAsync)).Failure;
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void An_archived_file_keeps_its_disk_copy_only_after_a_restore(bool isAfterRestore, int copies)
+    {
+        Memory.Instance.Set("global", "/config/eosdev/space/default#filearchivedgc", "on");
+        Memory.Put("/eos/dev/f");
+        Set(isAfterRestore ? AfterRestore : AfterJump);
+
+        var version = TapeCopy.VersionOf(Record());
+        Memory.Must(h => new WorkflowProtocol.CauseEvent(h, "/eos/dev/f", "default", WorkflowNames.Archived, version));
+
+        Assert.True(Record().IsOnTape());
+        Assert.Equal(copies, Record().Content.Locations.Length);
+
+        FileRecord Record() => Assert.IsType<FileInformation>(Memory.Do(h => new Inform(h, "/eos/dev/f"))).File;
+    }
+
+    [Theory]
+    [InlineData(true, "repair health drain groupdrain clone fsck inspector")]
+    [InlineData(
+        false,
+        "repair health drain groupdrain clone converter fsck balancer groupbalancer geobalancer inspector"
+    )]
+    public void Repair_and_drains_continue_while_deletion_is_paused(bool isAfterRestore, string running) =>
+        Assert.Equal(
+            running.Split(' '),
+            from service in ServiceTable.IndexedFileServices(TimeSpan.Zero)
+            where (isAfterRestore ? AfterRestore : AfterJump).Allows(service.GetType())
+            select service.Name
+        );
 
     [Fact]
     public void The_recycle_bin_cleaner_removes_nothing_while_deletion_is_paused()

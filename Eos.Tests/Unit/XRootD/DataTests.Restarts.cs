@@ -43,6 +43,24 @@ public sealed partial class DataTests
         Assert.Empty(PartFiles());
     }
 
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 0)]
+    public async Task Interrupted_uploads_expire_only_if_deletion_is_not_paused(bool isPaused, int files)
+    {
+        await InterruptAsync();
+        var settings = FilesystemSettings.From(new Settings(Settings.Reference, "eos.fst"));
+        var later = SystemClock.Instance.Now + (2 * settings.InterruptedLife);
+        var facts = new FilesystemFacts(later, default, null!, default, settings)
+        {
+            DeletionPause = new() { IsAfterRestore = isPaused },
+        };
+
+        DiskJob.For(new FilesystemEffect.Measure(), _port.Gate.Disk, facts, () => default!).Run();
+
+        Assert.Equal(files, PartFiles().Length);
+    }
+
     [Fact]
     public async Task Interrupted_uploads_survive_the_sweep_and_are_deleted_when_they_expire()
     {
