@@ -20,6 +20,13 @@ internal sealed class DeletionGate
     public void Set(DeletionPause pause, ClockRecord? ownClock, TimeSpan maxClockError) =>
         _state = new(pause, ownClock, maxClockError);
 
+    /// <summary>Pauses expiry if the clock jumps from now on. For nodes that cannot read the stored pause.</summary>
+    public void WatchOwnClock(Instant now, TimeSpan maxClockError)
+    {
+        var (boot, bootTime, time) = ClockReading.At(now);
+        Set(DeletionPause.None, new("", boot, bootTime, time), maxClockError);
+    }
+
     /// <summary>Returns the current pause, including a jump of this node's clock that is not recorded yet.</summary>
     /// <param name="now">The time that the caller has just read and will base its decision on.</param>
     public DeletionPause PauseAt(Instant now)

@@ -204,5 +204,15 @@ public sealed class DeletionPauseTests
             JobResult.Of(Memory.Do(new RepairJob(new(file.Id, _bucket.Record.Id, Entry()), JobStart).RunAsync)).Failure;
     }
 
+    [Fact]
+    public void A_node_without_a_gateway_pauses_expiry_while_its_own_clock_has_jumped()
+    {
+        var (gate, clock) = (new DeletionGate(), SystemClock.Instance);
+        gate.WatchOwnClock(clock.Now, TimeSpan.FromSeconds(30));
+
+        Assert.False(gate.PauseAt(clock.Now + TimeSpan.FromDays(30)).Allows(DeletionKind.Expiry));
+        Assert.True(gate.PauseAt(clock.Now).Allows(DeletionKind.Expiry));
+    }
+
     private void Set(DeletionPause pause) => Memory.DeletionGate.Set(pause, null, TimeSpan.Zero);
 }
