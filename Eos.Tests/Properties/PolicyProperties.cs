@@ -98,6 +98,7 @@ public sealed class PolicyProperties
                 _ => ifExists || isNegated,
             };
             Assert.Equal(isMetWithout, condition.IsMetBy(without));
+            Assert.Equal(isMetWithout || isNegated, (condition with { IsOfDeny = true }).IsMetBy(without));
             Assert.Equal(
                 (value is 1 or 2) != isNegated,
                 condition.IsMetBy(without with { Context = without.Context.Add("aws:referer", $"{value}") })

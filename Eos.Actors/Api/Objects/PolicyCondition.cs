@@ -42,13 +42,16 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
 
     public bool IsNegated { get; init; }
 
+    /// <summary>Whether the statement is a Deny, in which a negated operator always matches a missing key.</summary>
+    public bool IsOfDeny { get; init; }
+
     /// <summary>Whether the condition is met by a request that lacks the key.</summary>
     public bool IsMetWithoutKey =>
         Operator == "Null"
             ? Values.Any(bool.Parse)
             : Name.EndsWith("IfExists", StringComparison.Ordinal)
                 || Name.StartsWith("ForAllValues:", StringComparison.Ordinal)
-                || (IsNegated && !Name.StartsWith("ForAnyValue:", StringComparison.Ordinal));
+                || (IsNegated && (IsOfDeny || !Name.StartsWith("ForAnyValue:", StringComparison.Ordinal)));
 
     /// <summary>Whether the condition limits a statement to specific users or networks.</summary>
     public bool RestrictsCallers => !IsNegated && !IsMetWithoutKey && Key is SourceIp or "aws:userid" or "aws:username";

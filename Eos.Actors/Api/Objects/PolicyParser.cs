@@ -64,7 +64,11 @@ internal static class PolicyParser
                 .EnumerateObject()
                 .SelectMany(
                     test => test.Value.EnumerateObject(),
-                    (test, key) => PolicyCondition.Parse(test.Name, key.Name, ReadStrings(key.Value))
+                    (test, key) =>
+                        PolicyCondition.Parse(test.Name, key.Name, ReadStrings(key.Value)) with
+                        {
+                            IsOfDeny = effect == "Deny",
+                        }
                 )
             : [];
         return new(
