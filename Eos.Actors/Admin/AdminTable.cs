@@ -29,6 +29,7 @@ public static class AdminTable
         CredentialVerbs.All,
         LoginVerbs.All,
         PermissionsOperation.Verbs,
+        ExplainOperation.Verbs,
         SpaceVerbs.All,
         GroupVerbs.All,
         NodeVerbs.All,

@@ -223,7 +223,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             Vid = _vid,
             Access = access,
             ForwardedFrom = HomeRelay.GeotagOf(client, _parts.Roster),
-            Elsewhere = request is ILook ? why => AccessJudge.After(access, who, why) : _ => null,
+            Elsewhere = request is ILook ? why => access.RedirectAfter(who, why) : _ => null,
         };
         var operation =
             _missingTopDirectories.Count == 1
@@ -287,7 +287,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         {
             HostName = _hostNames.NameOf(who.Host),
         };
-        return AccessJudge.Judge(_access, question) switch
+        return Authorization.Admit(_access, question) switch
         {
             AccessVerdict.Stall stall => new Stalled(op, stall.Pause, stall.Text) { Why = stall.Why },
             AccessVerdict.No no => new Refused(op, no.Why.Why, no.Why.Text),

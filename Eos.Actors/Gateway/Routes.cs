@@ -4,6 +4,7 @@ using System.Reflection;
 using Eos.Admin;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -21,13 +22,13 @@ public static class Routes
     /// <summary>Returns the operation for a request, or null if the gateway answers it directly.</summary>
     public static Operation? FindOperation(IRequest request, VirtualIdentity who, OperationFacts facts)
     {
-        if (who.Scopes is { } scopes)
+        if (who.Scopes is not null)
         {
             var closed = new Refusal(
                 Errno.NotPermitted,
                 "this request is not permitted with a macaroon or a token from an external issuer"
             );
-            if (ScopeRules.Narrow(request, who, scopes, facts.Instance()) is not { } narrowed)
+            if (Authorization.Restrict(request, who, path => PathMap.Apply(facts.Instance(), path)) is not { } narrowed)
                 return new RejectedRequestOperation(request.Head, closed, who, facts);
             (request, who) = narrowed;
         }

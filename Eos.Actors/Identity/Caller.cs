@@ -50,10 +50,10 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>The rights from a token, which replace all other rights, or null if there is no token.</summary>
     public TokenGrant? Token { get; init; }
 
-    /// <summary>The request time for lock and retention checks, in Unix seconds. 0 skips the checks.</summary>
+    /// <summary>The request time in Unix seconds, without which a directory of format 5 ignores locks.</summary>
     internal long AsksAt { get; init; }
 
-    /// <summary>Whether <see cref="AsksAt"/> is unreliable, in which case no retention period expires.</summary>
+    /// <summary>Whether <see cref="AsksAt"/> is unreliable. Only directories of format 5 read it.</summary>
     internal bool IsExpiryPaused { get; init; }
 
     /// <summary>The space-separated ids of the WebDAV locks that the request presents.</summary>
@@ -68,19 +68,37 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>Whether the rights come from a bucket grant or policy, which excludes owner-only files.</summary>
     internal bool IsLent { get; init; }
 
-    /// <summary>Whether the caller is root. Like all roles, it does not apply to the bearer of a token.</summary>
-    public bool IsRoot => Uid == 0 && Token is null;
+    /// <summary>The S3 grant by which another user has this caller's permissions, or null.</summary>
+    internal S3Grant? Grant { get; init; }
 
-    public bool IsAdmin => Token is null && (Uid == AdminUser || IsIn(AdminGroup));
+    /// <summary>Whether the caller is root. Like all roles, it does not apply to a token bearer or grantee.</summary>
+    public bool IsRoot => Uid == 0 && HasRoles;
+
+    public bool IsAdmin => HasRoles && (Uid == AdminUser || IsIn(AdminGroup));
 
     /// <summary>Whether the caller is the daemon user, which may read everything.</summary>
-    public bool IsDaemon => Uid == DaemonUser && Token is null;
+    public bool IsDaemon => Uid == DaemonUser && HasRoles;
 
     /// <summary>Whether the caller is root, a sudoer or an administrator.</summary>
     public bool IsPrivileged => IsRoot || IsSudoer || IsAdmin;
 
+    private bool HasRoles => Token is null && Grant is null;
+
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
+
+    /// <summary>Returns another user as a caller, with the space and linked attributes that this one carries.</summary>
+    internal Caller As(TokenIssuer user) =>
+        new(user.Uid, user.Gid)
+        {
+            Gids = user.Gids,
+            Groups = user.Groups,
+            SpaceRules = SpaceRules,
+            Links = Links,
+        };
 }
+
+/// <summary>The permission that a bucket policy or an S3 ACL gives a user for one request.</summary>
+internal sealed record S3Grant(uint Grantee, bool IsReadOnly);
 
 /// <summary>A file with hard links, and the directory that holds its record.</summary>
 internal sealed record LinkedFile(DirectoryId Home, FileId File);

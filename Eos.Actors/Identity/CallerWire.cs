@@ -96,6 +96,8 @@ public static class CallerWire
             w.Flag(22, v.IsLent);
             w.UInt(23, v.Linked?.Home.Value ?? 0);
             w.UInt(24, v.Linked?.File.Value ?? 0);
+            w.Optional(25, v.Grant?.Grantee);
+            w.Flag(26, v.Grant?.IsReadOnly ?? false);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -114,6 +116,7 @@ public static class CallerWire
             Versions = r.OptionalPart(21, VersionsCodec),
             IsLent = r.Flag(22),
             Linked = r.UInt(24) == 0 ? null : new(new(r.UInt(23)), new(r.UInt(24))),
+            Grant = r.Optional(25) is { } grantee ? new(checked((uint)grantee), r.Flag(26)) : null,
         }
     );
 

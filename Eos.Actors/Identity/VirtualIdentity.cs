@@ -91,11 +91,10 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     internal VirtualIdentity? Principal { get; init; }
 
     /// <summary>Whether the <see cref="Principal"/> has a bucket owner's permissions by an S3 grant.</summary>
-    [NotEncoded("handle-holder")]
-    internal bool IsByGrant { get; init; }
+    internal bool IsByGrant => Caller.Grant is not null;
 
     /// <summary>The identity that is recorded in workflow events and in the recycle bin.</summary>
-    internal VirtualIdentity Author => IsByGrant ? Principal! : this;
+    internal VirtualIdentity Author => IsByGrant ? Principal ?? this : this;
 
     public uint Uid => Caller.Uid;
     public uint Gid => Caller.Gid;
@@ -121,6 +120,8 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
                 Token = Caller.Token is { } token ? token with { Paths = ["/"], Tree = true } : null,
             },
         };
+
+    internal PolicyCaller ToPolicyCaller() => new(Uid == NobodyId ? null : Uid, Name, Caller.Groups);
 
     public static VirtualIdentity Nobody(string host, string app) =>
         new(new Caller(NobodyId, NobodyId) { App = app }, "nobody", host, Proof.None);

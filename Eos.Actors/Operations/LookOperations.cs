@@ -21,7 +21,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var ((_, reply), end) = await AskAtAsync(path, directory => new DirectoryProtocol.ReadPage(
+        var ((place, reply), end) = await AskAtAsync(path, directory => new DirectoryProtocol.ReadPage(
             directory,
             Facts.NewOp(),
             request.After,
@@ -33,7 +33,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             return end;
         if (reply is not DirectoryProtocol.Page page)
             return Refuse(reply, path);
-        if (AccessRules.Check(Caller, page.Self, Intent.Read) is { } denied)
+        if (Authorize(EntryAction.List, place.Path, page.Self) is { } denied)
             return Refuse(denied, path);
 
         var entries = await ResolveHardLinksAsync(page);

@@ -68,16 +68,20 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance));
 
     /// <summary>Checks read access. An earlier version of a key also requires access to the current one.</summary>
-    private protected async Task<Refusal?> CheckReadAsync(DirectoryProtocol.Found found)
+    private protected async Task<Refusal?> CheckReadAsync(
+        EntryAction action,
+        EosPath real,
+        DirectoryProtocol.Found found
+    )
     {
-        var denied = AccessRules.Check(Caller, found.Self, Intent.Read, found.Entry);
+        var denied = Authorize(action, real, found.Self, found.Entry);
         if (denied is not null || found.Entry is not { Name: var name } || !EntryRoles.OfName(name).IsObjectHistory())
             return denied;
 
         var latest = await AskAsync(
             new KeyCommands.LookupKey(found.Directory, Facts.NewOp(), EntryRoles.VisibleName(name), "")
         );
-        return AccessRules.Check(Caller, found.Self, Intent.Read, (latest as DirectoryProtocol.Found)?.Entry);
+        return Authorize(EntryAction.Inspect, real, found.Self, (latest as DirectoryProtocol.Found)?.Entry);
     }
 
     /// <summary>
@@ -88,16 +92,14 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         Head head,
         EosPath real,
         DirectoryRecord directory,
-        FileRecord file,
+        FileEntry file,
         MountProtocol.Rights wanted
     )
     {
         var reads =
             wanted.HasFlag(MountProtocol.Rights.Read)
             && !real.Role.IsObjectHistory()
-            && (Who.Scopes?.At($"{real}").HasFlag(Activities.Download) ?? true)
-            && (AccessRules.Check(Caller, directory, Intent.Read, file) ?? Limits.Denials.Object(real, "GetObject"))
-                is null
+            && Authorize(EntryAction.Read.WithoutLocks, real, directory, file) is null
             && (
                 WorkflowEvents.For(head, Who, null, Facts, Context) is not { } events
                 || !await events.HasAsync(WorkflowNames.Open, directory)
@@ -116,11 +118,11 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             entry is not FileEntry { File.IsHardLink: true } link
             || BucketRulesOf(directory) is null
             || !EntryRoles.OfName(link.Name).HasKey()
-            || !AccessRules.May(Caller, directory.Record, Intent.Update)
+            || Facts.Authorize(Caller, EntryAction.Touch, directory.Record) is not null
             || await LookAtAsync(directory.Path.Child(link.Name), follow: true)
                 is not
-                ((_, { Entry: FileEntry { File.IsLink: false } file } home), null)
-            || AccessRules.Check(Caller, home.Self, Intent.Read, file) is not null
+                ((var real, { Entry: FileEntry { File.IsLink: false } file } home), null)
+            || Authorize(EntryAction.Inspect, real, home.Self, file) is not null
         )
             return false;
 
@@ -218,7 +220,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
                 break;
             await LearnLinkAsync(found.Self);
-            if (!AccessRules.May(Caller, found.Self, Intent.Read))
+            if (Facts.Authorize(Caller, EntryAction.List, found.Self) is not null)
                 break;
             node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child) { WasReported = true };
             way.Add(node);

@@ -4,6 +4,7 @@ using Eos.Api;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Roster;
 using Eos.Scheduling;
 using Eos.Views;
@@ -63,7 +64,7 @@ public sealed record OperationFacts(
     internal Instant ExpiryTime => Deletion.ExpiryTime(Now);
 
     /// <summary>The active directories that can be read without sending a message, or null.</summary>
-    internal Namespace.AwakeDirectories? Awake { get; init; }
+    internal AwakeDirectories? Awake { get; init; }
 
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
@@ -114,6 +115,24 @@ public sealed record OperationFacts(
 
     /// <summary>Returns the keys that authenticate a location's data port, or none if it is unencrypted.</summary>
     internal KeyPins KeysOf(Fst.ReplicaPlace place) => place.IsEncrypted ? ServerKeys() : new KeyPins("");
+
+    /// <summary>Decides on an entry whose path was checked as part of a whole. Returns null if it is allowed.</summary>
+    internal Refusal? Authorize(
+        Caller caller,
+        EntryAction action,
+        DirectoryRecord directory,
+        DirectoryEntry? entry = null
+    ) => Authorization.Authorize(new(caller, action, directory, entry) { Now = Now, ExpiryTime = ExpiryTime }).Denial;
+
+    /// <summary>Returns an error if a user other than the caller is disabled, banned or not allowed, or null.</summary>
+    internal Refusal? CheckAccount(VirtualIdentity user) =>
+        Authorization.Admit(Access, new(user, "", false, 0, 0, default, Users(), 0)) switch
+        {
+            _ when Users().Accounts.IsDisabled(user.Uid) => new(Errno.NotPermitted, "the account is disabled"),
+            AccessVerdict.No no => no.Why,
+            AccessVerdict.Stall { Why: not Errno.None } ban => new(ban.Why, "the user is banned"),
+            _ => null,
+        };
 
     /// <summary>Verifies a token's signature and validity, and returns its contents.</summary>
     internal TokenCheck OpenToken(string text)

@@ -10,7 +10,7 @@ namespace Eos.Operations;
 /// because versions belong to their files regardless of their directory's permissions. Other entries in a version
 /// directory are checked normally.
 /// </summary>
-internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
+internal sealed class RemovalCheck(Func<Caller> caller, OperationFacts facts) : ITreeVisitor
 {
     /// <summary>The first denial, or null if there has been none.</summary>
     public Refusal? Denied { get; private set; }
@@ -25,7 +25,7 @@ internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
             return;
         if (directory is { Parent: { } parent, Entry: { } entry })
             CheckEntry(parent, entry);
-        Deny(AccessRules.Check(caller(), directory.Self!, Intent.Read), directory.Path);
+        Deny(facts.Authorize(caller(), EntryAction.List, directory.Self!), directory.Path);
     }
 
     public void File(TreeNode directory, FileEntry file)
@@ -46,8 +46,8 @@ internal sealed class RemovalCheck(Func<Caller> caller) : ITreeVisitor
     private void CheckEntry(TreeNode directory, DirectoryEntry entry)
     {
         if (RoleOf(directory) == EntryRole.VersionDirectory)
-            Deny(AccessRules.Check(caller(), directory.Self!, Intent.Read), directory.Path);
-        Deny(AccessRules.Check(caller(), directory.Self!, Intent.Delete, entry), directory.PathOf(entry.Name));
+            Deny(facts.Authorize(caller(), EntryAction.List, directory.Self!), directory.Path);
+        Deny(facts.Authorize(caller(), EntryAction.Delete, directory.Self!, entry), directory.PathOf(entry.Name));
     }
 
     private void Deny(Refusal? why, string path) =>

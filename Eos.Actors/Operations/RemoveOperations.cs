@@ -69,12 +69,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             || successor.File.Id == file.Id
             || (request.Only ?? file.Id) != file.Id
             || Unwritten is not null
-            || (
-                Limits.RemoveFile(real)
-                ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file)
-                ?? AccessRules.Check(Caller, found.Self, Intent.Replace, successor)
-            )
-                is not null
+            || Authorize(EntryAction.Delete, real, found.Self, found.Entry) is not null
+            || Authorize(EntryAction.Replace, real.Parent.Child(name), found.Self, successor) is not null
         )
             return null;
 
@@ -115,7 +111,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
             return Refuse(Errno.Stale, $"{real}: the path now refers to a different file");
-        if ((Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, entry)) is { } denied)
+        if (Authorize(EntryAction.Delete, real, found.Self, entry) is { } denied)
             return Refuse(denied, real);
         if (FileHolder.Recall(Op, found.Directory, entry, Facts, Context) is { } recalled)
             return recalled;
@@ -148,7 +144,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var ((_, found), end) = await LookAtAsync(real);
         if (end is not null || found.Entry is not FileEntry file)
             return end;
-        var denied = Limits.RemoveFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Delete, file);
+        var denied = Authorize(EntryAction.Delete, real, found.Self, file);
         return denied is not null || file.File.IsLink || (request.Only ?? file.File.Id) != file.File.Id
             ? null
             : await events.FireAsync(name, real, found.Self, file.File);
@@ -192,8 +188,6 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         }
         if (end is not null)
             return end;
-        if (Limits.RemoveFile(at) is { } limit)
-            return Refuse(limit);
         if (found.Earlier is DirectoryProtocol.Done)
             return new Done(Op);
         if (found.Entry is ChildEntry)
@@ -202,7 +196,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (request.Only is { } only && !file.File.IsLink && only != file.File.Id)
             return Refuse(Errno.Stale, $"{path}: the path now refers to a different file");
-        if (AccessRules.Check(Caller, found.Self, Intent.Delete, file) is { } denied)
+        if (Authorize(EntryAction.Delete, at, found.Self, file) is { } denied)
             return Refuse(denied, path); // Checked before the versions are moved.
         if (FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
             return recalled; // The commit may change the id that the next steps rely on.
@@ -256,8 +250,8 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
         var ((real, found), end) = await LookAtAsync(path, Op);
         if (end is not null)
             return end;
-        if (Limits.ChangeDirectory(real) is { } limit)
-            return Refuse(limit);
+        if (Authorize(EntryAction.DeleteDirectory, real) is { } denied)
+            return Refuse(denied, path);
         if (found.Earlier is DirectoryProtocol.Done)
             return new Done(Op);
         if (found.Entry is FileEntry)

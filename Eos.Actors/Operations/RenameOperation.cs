@@ -47,10 +47,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
             return Refuse(Errno.NotADirectory, $"{from}: is not a directory");
-        if ((moved is ChildEntry ? Limits.TakeTree(source) : Limits.TakeFile(source)) is { } limitOfSource)
-            return Refuse(limitOfSource);
         if (
-            (AccessRules.Check(Caller, found.Self, Intent.RenameOut, moved) ?? EntryMover.CheckTreeTop(Facts, moved)) is
+            (
+                Authorize(EntryAction.MoveOutOf(moved), source, found.Self, moved)
+                ?? EntryMover.CheckTreeTop(Facts, moved)
+            ) is
             { } denied
         )
             return Refuse(denied, from);
@@ -60,10 +61,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             : await FindTargetAsync(from, to, moved);
         if (end is not null)
             return end;
+        await LearnLinkAsync(target.Directory);
+        var moveIn = moved is ChildEntry ? EntryAction.MoveTreeIn : EntryAction.MoveIn;
         if (
             (
-                LimitOf(moved, target.Path)
-                ?? Limits.Move(source, target.Path, isDirectory: moved is ChildEntry)
+                Authorize(moveIn with { From = source }, target.Path, target.Directory)?.At(to)
                 ?? ReservedNames.CheckRename(source, target.Path, moved)
                 ?? (
                     target.Path.Parent.Role.IsUnfinished()
@@ -74,9 +76,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             { } limit
         )
             return Refuse(limit);
-        await LearnLinkAsync(target.Directory);
-        if (AccessRules.Check(Caller, target.Directory, Intent.RenameIn) is { } closed)
-            return Refuse(closed, from);
         if (
             moved is ChildEntry
             && found.Self.IsPosix()
@@ -116,7 +115,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
     private async Task<Refusal?> CheckReparentPermissionAsync(EosPath directory) =>
         (await KnowAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
-            ? AccessRules.Check(Caller, record, Intent.RenameIn)
+            ? Authorize(EntryAction.MoveTreeIn, directory, record)
             : null;
 
     private async Task<IFinal> MoveTreeAsync(MoveOrder order, ChildEntry tree, DirectoryRecord parent, Target target)
@@ -215,7 +214,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         {
             if (!request.Overwrite)
                 return Refuse(Errno.Exists, $"{target.Path}: file exists");
-            if (AccessRules.Check(Caller, target.Directory, Intent.Replace, there) is { } denied)
+            if (Authorize(EntryAction.Replace, target.Path, target.Directory, there) is { } denied)
                 return Refuse(denied, target.Path);
         }
 
@@ -236,9 +235,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         && !request.Overwrite
         && !to.MustBeDirectory
         && from.Parent.Names.AsSpan().SequenceEqual(to.Parent.Names.AsSpan());
-
-    private Refusal? LimitOf(DirectoryEntry moved, EosPath path) =>
-        moved is ChildEntry ? Limits.TakeTree(path) : Limits.ChangeFile(path);
 
     /// <summary>Resolves the destination: the given path, or the old name inside it if it is a directory.</summary>
     private async Task<Result<Target>> FindTargetAsync(EosPath from, EosPath to, DirectoryEntry moved)

@@ -32,8 +32,8 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         if (found.Directory == target.Directory)
             return Refuse(Errno.Invalid, $"{path}: is already in {directory}");
         var moved = target.Path.Child(path.Name);
-        if ((Limits.ChangeFile(real) ?? Limits.TakeFile(real) ?? Limits.ChangeFile(moved)) is { } limit)
-            return Refuse(limit);
+        if (Authorize(EntryAction.Create, real) is { } denied)
+            return Refuse(denied, path); // The rename checks the rest.
 
         var source = found.Directory;
         var rename = new Rename(request.Head, $"{real}", $"{moved}", Overwrite: false);

@@ -51,6 +51,12 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
         /// <summary>A placeholder id for a user or group that no owner or ACL entry refers to.</summary>
         private const uint UnlistedId = uint.MaxValue - 1;
 
+        private static readonly (EntryAction, string)[] Actions =
+        [
+            (EntryAction.Read.WithoutLocks, "read"),
+            (EntryAction.Write.WithoutLocks, "write"),
+        ];
+
         private readonly SortedDictionary<string, (string Who, string Change, ulong Files, string Example)> _counts =
             new(StringComparer.Ordinal);
 
@@ -78,10 +84,10 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
                 return;
             var after = before with { Attributes = before.Attributes.SetItem(PosixRules.Key, PosixRules.Posix) };
             foreach (var (who, caller) in CallersOf(before, file.File))
-            foreach (var (intent, right) in new[] { (Intent.Read, "read"), (Intent.Update, "write") })
+            foreach (var (action, right) in Actions)
             {
-                var may = AccessRules.Check(caller, after, intent, file) is null;
-                if (may == AccessRules.Check(caller, before, intent, file) is null)
+                var may = Authorization.Authorize(caller, action, after, file.File).IsAllowed;
+                if (may == Authorization.Authorize(caller, action, before, file.File).IsAllowed)
                     continue;
                 var change = $"{(may ? "gains" : "loses")} {right}";
                 var row = _counts.GetValueOrDefault(
@@ -118,7 +124,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
                     .Select(gid => ($"group {users.Group(gid)}", others with { Gid = gid })),
                 ("others", others),
             ];
-            return all.Select(one => (one.Who, AccessRules.WithoutToken(one.User, root())));
+            return all.Select(one => (one.Who, root().As(one.User)));
         }
     }
 }

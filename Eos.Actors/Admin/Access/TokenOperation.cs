@@ -85,8 +85,10 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         if (traced.Directories is not [.., { Owner: { Uid: not 0 } owner }])
             return null;
         var user = Mapping.WithGroups(owner.Uid, owner.Gid, Facts.Users());
-        var caller = AccessRules.WithoutToken(user, Caller);
-        return traced.Directories.All(directory => AccessRules.May(caller, directory, Intent.Enter)) ? owner : null;
+        var caller = Caller.As(user);
+        return traced.Directories.All(directory => Facts.Authorize(caller, EntryAction.Enter, directory) is null)
+            ? owner
+            : null;
     }
 
     private IFinal Show(string text)

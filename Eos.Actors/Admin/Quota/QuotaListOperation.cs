@@ -49,8 +49,8 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         var (place, end) = await KnowAsync(path);
         if (end is not null)
             return new(end);
-        if (Limits.Look(place.Path) is { } limit)
-            return Refuse(limit);
+        if (Authorize(EntryAction.Stat, place.Path) is { } denied)
+            return Refuse(denied, path);
         if (place.DeepestQuotaNode is not { } node || (admin.Has("q") && node != place.Directory))
             return Refuse(Errno.NoEntry, $"{path}: there is no quota node");
         return new List<(DirectoryId, string)> { (node, place.DeepestQuotaPath.ToString()) };

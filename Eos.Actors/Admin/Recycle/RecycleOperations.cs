@@ -31,8 +31,8 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
             : null;
 
     /// <summary>Returns a filter for the selected bins.</summary>
-    /// <param name="intent">The access to check against a project bin's permissions.</param>
-    protected async Task<Result<Predicate<string>>> SelectBinsAsync(Intent intent)
+    /// <param name="action">The access to check against a project bin's permissions.</param>
+    protected async Task<Result<Predicate<string>>> SelectBinsAsync(EntryAction action)
     {
         var (bin, end) = await FindBinAsync();
         if (end is not null)
@@ -40,7 +40,7 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
         if (bin.StartsWith("rid:", StringComparison.Ordinal) && !Who.IsRoot && !Caller.IsAdmin)
         {
             var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
-            _isOwnOnly = project is null || !AccessRules.May(Caller, project.Self, intent);
+            _isOwnOnly = project is null || Facts.Authorize(Caller, action, project.Self) is not null;
         }
         return new Predicate<string>(name => selection.All || name == bin);
     }
@@ -112,7 +112,7 @@ internal sealed class RecycleListOperation(
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (bins, end) = await SelectBinsAsync(Intent.Read);
+        var (bins, end) = await SelectBinsAsync(EntryAction.List);
         if (end is not null)
             return end;
         var listing = new RecycleListing(bins, date, IsAccessible, Facts, Context);
@@ -174,7 +174,7 @@ internal sealed class RecyclePurgeOperation(
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (bins, end) = await SelectBinsAsync(Intent.Delete);
+        var (bins, end) = await SelectBinsAsync(EntryAction.Delete);
         if (end is not null)
             return end;
         var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context)

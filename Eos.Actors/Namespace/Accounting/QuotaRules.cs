@@ -22,8 +22,8 @@ public static class QuotaRules
 
     public static Decision SetQuota(DirectoryState s, SetQuota c, Facts facts)
     {
-        if (!c.Call.Caller.IsPrivileged && !AccessRules.RightsOf(c.Call.Caller, s.Self!).Grants(AclFlags.SetQuota))
-            return c.Refuse(Errno.NotPermitted, "you are not a quota administrator");
+        if (c.Authorize(s, facts, EntryAction.SetQuota) is { } denied)
+            return c.Refuse(denied);
         if (c.Volume is null && c.Inodes is null)
             return c.Refuse(Errno.Invalid, "a volume limit or an inode limit is required");
         var limit = s.Quota.Limits.GetValueOrDefault(c.Subject);

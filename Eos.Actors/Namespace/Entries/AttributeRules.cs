@@ -52,7 +52,7 @@ public static class AttributeRules
         var isOfDav = c.Removed.IsEmpty && !c.Set.IsEmpty && c.Set.Keys.All(DavRules.IsKey);
         refusal ??= ValidateKeys(s, c, file, isOfDav);
         if (refusal is null && isOfDav)
-            (c, refusal) = DavRules.Resolve(s.Self!, file, c, facts.Now);
+            (c, refusal) = DavRules.Resolve(s, file, c, facts);
         refusal ??= ValidateValues(c, attributes);
         refusal ??= ValidateSize(attributes, attributes.RemoveRange(c.Removed).SetItems(c.Set));
         if (c.Set.Keys.FirstOrDefault(RequiresAccountsFormat) is { } recent)
@@ -108,7 +108,7 @@ public static class AttributeRules
         if (
             (
                 shares
-                    ? OwnershipRules.MayShare(c.Call.Caller, s.Self!, file)
+                    ? Authorization.Authorize(c.Call.Caller, EntryAction.Share, s.Self!, file).Denial
                     : OwnershipRules.ChangeAttribute(c.Call.Caller, s.Self!, file, key)
             ) is
             { } denied

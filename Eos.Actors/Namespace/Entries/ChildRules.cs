@@ -29,7 +29,7 @@ public static class ChildRules
         if (s.Entries.Find(c.Name) is not null)
             return c.Refuse(Errno.Exists, $"'{c.Name}' exists");
         var parent = s.Self!;
-        if (AccessRules.Check(c.Call.Caller, parent, Intent.Create) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.CreateDirectory) is { } denied)
             return c.Refuse(denied);
 
         var seed = new DirectoryRecord(

@@ -23,7 +23,7 @@ public static class EntryRules
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         if (entry is not FileEntry { File: var file })
             return c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, entry) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Delete, entry) is { } denied)
             return c.Refuse(denied);
         if (HardLinkRules.ValidateRemoval(s, entry) is { } shared)
             return c.Refuse(shared);
@@ -69,7 +69,7 @@ public static class EntryRules
             return c.Refuse(bad);
         if (s.Entries.Find(c.From) is not { } source)
             return c.Refuse(Errno.NoEntry, $"no such file or directory '{c.From}'");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, source) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.MoveOut, source) is { } denied)
             return c.Refuse(denied);
         if (c.From == c.To)
             return Decision.Answer(c.Done());
@@ -78,7 +78,7 @@ public static class EntryRules
         if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode && !TreeRules.IsMirror(c.Call.Caller))
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
         var target = s.Entries.Find(c.To);
-        if (ValidateReplacing(s, c, source, target) is { } kept)
+        if (ValidateReplacing(s, c, source, target, facts) is { } kept)
             return c.Refuse(kept);
 
         var (leaves, effects) = HandoverRules.Displaced(s, target, c.Displaces, c.Call.Op, source, facts);
@@ -104,7 +104,7 @@ public static class EntryRules
         {
             if (s.Entries.Find(name) is not { } entry)
                 return c.Refuse(Errno.NoEntry, $"no such file or directory '{name}'");
-            if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameOut, entry) is { } denied)
+            if (c.Authorize(s, facts, EntryAction.MoveOut, entry) is { } denied)
                 return c.Refuse(denied);
         }
 
@@ -129,16 +129,17 @@ public static class EntryRules
         DirectoryState s,
         Rename c,
         DirectoryEntry source,
-        DirectoryEntry? target
+        DirectoryEntry? target,
+        Facts facts
     ) =>
         (source, target) switch
         {
             (_, null) => null,
             (ChildEntry, FileEntry) => new Refusal(Errno.NotADirectory, $"'{c.To}' is not a directory"),
-            (FileEntry, FileEntry replaced) when c.Overwrite => AccessRules.Check(
-                c.Call.Caller,
-                s.Self!,
-                IsPublication(c) ? Intent.Update : Intent.Replace,
+            (FileEntry, FileEntry replaced) when c.Overwrite => c.Authorize(
+                s,
+                facts,
+                IsPublication(c) ? EntryAction.Write : EntryAction.Replace,
                 replaced
             ) ?? HandoverRules.AgainstDisplacing(s, replaced, c.Displaces),
             _ => new Refusal(Errno.Exists, $"'{c.To}' exists"),
@@ -151,8 +152,7 @@ public static class EntryRules
         var old = s.Entries.Find(c.Name);
         if (old is ChildEntry || (old is not null && !c.Replace))
             return c.Refuse(Errno.Exists, $"'{c.Name}' exists");
-        var intent = old is null ? Intent.Create : Intent.Replace;
-        if (AccessRules.Check(c.Call.Caller, s.Self!, intent, old) is { } denied)
+        if (c.Authorize(s, facts, old is null ? EntryAction.Create : EntryAction.Replace, old) is { } denied)
             return c.Refuse(denied);
         if (HardLinkRules.ValidateRemoval(s, old) is { } shared)
             return c.Refuse(shared);
@@ -176,19 +176,19 @@ public static class EntryRules
             null when c.MustExist => c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'"),
             null => MakeEmpty(s, c, facts),
             _ when c.NewMode is not null => c.Refuse(Errno.Exists, $"'{c.Name}' exists"),
-            FileEntry { File.IsLink: true } link => TouchLink(s, c, link),
+            FileEntry { File.IsLink: true } link => TouchLink(s, c, link, facts),
             FileEntry file => TouchExisting(s, c, file, facts),
             _ => c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory"),
         };
 
-    private static Decision TouchLink(DirectoryState s, TouchFile c, FileEntry link) =>
-        AccessRules.Check(c.Call.Caller, s.Self!, Intent.Enter) is { } denied
+    private static Decision TouchLink(DirectoryState s, TouchFile c, FileEntry link, Facts facts) =>
+        c.Authorize(s, facts, EntryAction.Enter) is { } denied
             ? c.Refuse(denied)
             : Decision.Answer(LinkMet.Of(c, link.File));
 
     private static Decision TouchExisting(DirectoryState s, TouchFile c, FileEntry file, Facts facts)
     {
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file) is { } denied)
+        if (c.Authorize(s, facts, c.Truncate ? EntryAction.Write : EntryAction.Touch, file) is { } denied)
             return c.Refuse(denied);
 
         var stamp = c.StampAt(facts);
@@ -211,7 +211,7 @@ public static class EntryRules
 
     private static Decision MakeEmpty(DirectoryState s, TouchFile c, Facts facts)
     {
-        if ((EosPath.CheckName(c.Name) ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Create)) is { } refusal)
+        if ((EosPath.CheckName(c.Name) ?? c.Authorize(s, facts, EntryAction.Create)) is { } refusal)
             return c.Refuse(refusal);
         var file = EmptyFile(
             s,

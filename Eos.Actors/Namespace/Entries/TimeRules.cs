@@ -8,11 +8,11 @@ internal static class TimeRules
     /// <summary>Sets the times if the caller may change the mode or write, as uploads can set times too.</summary>
     public static Decision Set(DirectoryState s, PosixProtocol.SetTimes c, Facts facts)
     {
-        var caller = c.Call.Caller;
         var (file, refusal) = OwnershipRules.FindFileOrSelf(s, c);
-        refusal ??= AccessRules.CheckHeldOpen(caller, s.Self!, file);
-        if (refusal is null && OwnershipRules.MayChangeMode(caller, s.Self!, file) is not null)
-            refusal = AccessRules.Check(caller, s.Self!, Intent.Update, file is null ? null : s.Entries.Find(c.Name));
+        var entry = file is null ? null : new FileEntry(c.Name, file);
+        refusal ??= c.Authorize(s, facts, EntryAction.KeepOpen, entry);
+        if (refusal is null && c.Authorize(s, facts, EntryAction.ChangeMode, entry) is not null)
+            refusal = c.Authorize(s, facts, EntryAction.Touch, entry);
         return refusal is null
             ? Decision.Accept(new PosixProtocol.TimesSet(c.StampAt(facts), c.Name, c.Accessed, c.Modified), c.Done())
             : c.Refuse(refusal);

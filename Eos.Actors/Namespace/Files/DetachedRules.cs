@@ -27,7 +27,7 @@ public static class DetachedRules
             return Decision.Answer(earlier);
         if (s.DetachedOf(c.File) is not { } file)
             return c.Refuse(Errno.NoEntry, $"file {c.File} is not waiting for deletion");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Delete, file) is { } denied)
             return c.Refuse(denied);
         if (c.Forget && !c.Call.Caller.IsRoot)
             return c.Refuse(Errno.NotPermitted, "only root can forget files whose replicas are not deleted yet");

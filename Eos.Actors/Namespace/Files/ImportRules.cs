@@ -28,7 +28,7 @@ internal static class ImportRules
             return new Refusal(Errno.NotPermitted, "only root can set the owner of an uploaded file");
 
         var file = Apply(directory, EntryRules.EmptyFile(s, c.Call, c.Plan.File, 0, default, facts), import);
-        return (replaced is null ? null : AccessRules.Check(caller, directory, Intent.Replace, replaced))
+        return (replaced is null ? null : c.Authorize(s, facts, EntryAction.Replace, replaced))
             ?? import
                 .Attributes.Select(one => ValidateAttribute(one.Key, one.Value))
                 .FirstOrDefault(refusal => refusal is not null)

@@ -20,7 +20,7 @@ public static class OpenRules
     public static Decision OpenFile(DirectoryState s, OpenFile c, Facts facts)
     {
         var entry = s.Entries.Find(c.Name);
-        c = KeyRules.Restrict(s, c, entry);
+        c = KeyRules.Restrict(s, c, entry, facts);
         c = c with
         {
             Plan = RewriteRules.CheckSettings(
@@ -30,15 +30,12 @@ public static class OpenRules
                 entry
             ),
         };
-        if (ValidateOpening(s, c, entry) is { } refusal)
+        if (ValidateOpening(s, c, entry, facts) is { } refusal)
             return c.Refuse(refusal);
         if (entry is FileEntry { File.IsLink: true } link)
             return Decision.Answer(LinkMet.Of(c, link.File));
         if (
-            (
-                ValidateWriting(s, c, entry as FileEntry, facts)
-                ?? ImportRules.Validate(s, c, entry as FileEntry, facts)
-            ) is
+            (ValidateWriting(s, c, entry as FileEntry) ?? ImportRules.Validate(s, c, entry as FileEntry, facts)) is
             { } error
         )
             return c.Refuse(error);
@@ -59,7 +56,7 @@ public static class OpenRules
     }
 
     /// <summary>Checks the name, any existing entry and the caller's permissions.</summary>
-    private static Refusal? ValidateOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry)
+    private static Refusal? ValidateOpening(DirectoryState s, OpenFile c, DirectoryEntry? entry, Facts facts)
     {
         if (EosPath.CheckName(c.Name) is { } bad)
             return bad;
@@ -70,27 +67,24 @@ public static class OpenRules
         if (entry is not null && !c.Overwrite)
             return new Refusal(Errno.Exists, $"'{c.Name}' exists");
         if (c.Plan.IsHeldOpen)
-            return AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, (entry as FileEntry)?.File);
-        var isNew = entry is null || RewriteRules.FillsOwnEmptyFile(s.Self!, c, entry);
+            return c.Authorize(s, facts, EntryAction.WriteOpenFile, entry);
+        var isNew = entry is null || RewriteRules.FillsOwnEmptyFile(s, c, entry, facts);
         var judged = c.Plan.Continues || c.Plan.Updates is not null ? PosixRules.AsOpened(c.Call.Caller, entry) : entry;
-        var denied = AccessRules.Check(c.Call.Caller, s.Self!, isNew ? Intent.Create : Intent.Update, judged);
+        var denied = c.Authorize(s, facts, isNew ? EntryAction.Create : EntryAction.Write, judged);
         var takesOver = entry is not null && c.Plan.Headers?.ContainsKey(PosixRules.Key) == true;
-        return denied ?? (takesOver ? AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, entry) : null);
+        return denied ?? (takesOver ? c.Authorize(s, facts, EntryAction.Replace, entry) : null);
     }
 
     /// <summary>Checks whether new data may be written. <c>replaced</c> is null for a new file.</summary>
-    private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced, Facts facts)
+    private static Refusal? ValidateWriting(DirectoryState s, OpenFile c, FileEntry? replaced)
     {
-        var caller = c.Call.Caller;
         if (IsUnexpectedFile(c.Plan, replaced))
             return new Refusal(Errno.Stale, $"'{c.Name}' was replaced or modified");
-        if (replaced is not null && LockRules.Against(replaced.File, caller.Uid, caller.App, facts.Now) is { } locked)
-            return locked;
         if (KeyRules.ValidateNew(s, c.Name, c.Plan) is { } taken)
             return taken;
         if (c.Plan.Size is { } size)
         {
-            var attributes = AttributeRules.Effective(caller, s.Self!);
+            var attributes = AttributeRules.Effective(c.Call.Caller, s.Self!);
             if (SizeRules.Against(attributes, size) is { } wrong)
                 return wrong;
         }
@@ -145,8 +139,7 @@ public static class OpenRules
     {
         if (!s.Opens.TryGetValue(c.Open, out var open) || open.Expires <= facts.Now)
             return c.Refuse(Errno.Busy, "the open has expired or was closed");
-        var file = (s.Entries.Find(open.Name) as FileEntry)?.File;
-        if (AccessRules.CheckHeldOpen(c.Call.Caller, s.Self!, file) is { } refusal)
+        if (c.Authorize(s, facts, EntryAction.KeepOpen, s.Entries.Find(open.Name)) is { } refusal)
             return c.Refuse(refusal);
         var done = new Done(c.Directory, c.Call.Op);
         var life = facts.Settings.OpenExpiry;
@@ -170,8 +163,12 @@ public static class OpenRules
         if (open.Plan.Converts is not null)
             return ConversionRules.Commit(s, c, open, facts);
         var entry = s.Entries.Find(open.Name);
-        var locked = RetentionRules.ValidateCommit((entry as FileEntry)?.File, facts.ExpiryTime);
-        if ((ValidateReplacing(s, c, open, entry) ?? locked) is { } refusal)
+        // An object lock may have been set since the open.
+        var replacing = new AccessRequest(Identity.Caller.Root, EntryAction.Discard, s.Self, entry)
+        {
+            ExpiryTime = facts.ExpiryTime,
+        };
+        if ((ValidateReplacing(s, c, open, entry) ?? Authorization.Authorize(replacing).Denial) is { } refusal)
             return Refuse(c, refusal);
 
         var stamp = new Stamp(c.Op, 0, facts.Now);

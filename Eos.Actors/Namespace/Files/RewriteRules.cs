@@ -73,11 +73,11 @@ internal static class RewriteRules
             : old;
 
     /// <summary>Checks whether the caller is filling their own empty file, which needs no update right.</summary>
-    public static bool FillsOwnEmptyFile(DirectoryRecord directory, OpenFile c, DirectoryEntry entry) =>
+    public static bool FillsOwnEmptyFile(DirectoryState s, OpenFile c, DirectoryEntry entry, Facts facts) =>
         c.Plan.Continues
         && entry is FileEntry { File: { Content: { Size: 0, Locations.IsEmpty: true }, IsLink: false } file }
         && file.Owner.Uid == c.Call.Caller.Uid
-        && (!directory.IsPosix() || AccessRules.May(c.Call.Caller, directory, Intent.Create));
+        && (!s.Self!.IsPosix() || c.Authorize(s, facts, EntryAction.Create) is null);
 
     /// <summary>Checks whether the old file was just truncated by a mount, and so is not an S3 version.</summary>
     public static bool FillsEmptied(OpenPlan plan, FileRecord old) => plan.Continues && IsPlaceholder(old);

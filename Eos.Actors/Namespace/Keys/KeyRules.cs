@@ -25,14 +25,14 @@ internal static class KeyRules
     {
         var change = c.Change;
         if (change.Action == KeyAction.Discard)
-            return FindUpload(s, c) is { } upload ? WithRemoval(Done(c), upload, c, facts) : Done(c);
+            return FindUpload(s, c, facts) is { } upload ? WithRemoval(Done(c), upload, c, facts) : Done(c);
         if (ValidateAttributes(change.Attributes) is { } bad)
             return c.Refuse(bad);
         if (change.Action == KeyAction.Describe && HardLinkRules.FindShared(s, change.Source) is { } shared)
             return SetVersionAttributes(s, c, shared, facts);
 
         var key = new StoredKey(s, c.Name);
-        if (change.Action == KeyAction.Publish && WasPublished(key, change) && FindUpload(s, c) is { } repeated)
+        if (change.Action == KeyAction.Publish && WasPublished(key, change) && FindUpload(s, c, facts) is { } repeated)
             return WithRemoval(Done(c), repeated, c, facts);
 
         var meant = change.Version.Length > 0 ? key.Find(change.Version) : key.Current;
@@ -66,7 +66,7 @@ internal static class KeyRules
         if (StoredKey.PlainFile(s, c.Name) is { } file)
         {
             var aside = ObjectNames.EscapedFile + c.Name;
-            if ((ValidateName(s, aside) ?? ValidateMoving(s, c.Call.Caller, Intent.RenameOut, file)) is { } refusal)
+            if ((ValidateName(s, aside) ?? c.Authorize(s, facts, EntryAction.MoveOut.KeepingData, file)) is { } refusal)
                 return c.Refuse(refusal);
             steps = [new EntryRenamed(c.StampAt(facts), c.Name, aside)];
             s = s.WithoutEntry(c.Name);
@@ -90,7 +90,7 @@ internal static class KeyRules
     /// Lets an upload that takes its key at commit replace only a plain, unversioned file with no other upload in
     /// progress. The open is pinned to that file, because the permissions were checked for it.
     /// </summary>
-    public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry)
+    public static OpenFile Restrict(DirectoryState s, OpenFile c, DirectoryEntry? entry, Facts facts)
     {
         if (c.Plan.OfNewKey is null || !c.Overwrite)
             return c;
@@ -100,7 +100,7 @@ internal static class KeyRules
             || file.Special != default
             || c.Plan is not { Bucket: null, Versions: null }
             || s.Current.ContainsKey(c.Name)
-            || !AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
+            || c.Authorize(s, facts, EntryAction.Create) is not null
         )
             return c with { Overwrite = false };
 
@@ -134,13 +134,13 @@ internal static class KeyRules
 
     private static Decision Publish(DirectoryState s, AlterKey c, StoredKey key, Facts facts)
     {
-        if (FindUpload(s, c) is not { } upload)
+        if (FindUpload(s, c, facts) is not { } upload)
             return c.Refuse(Errno.NoEntry, "the upload no longer exists");
         // Versioning may have been enabled during the upload.
         var hasVersions = key.Current?.File.IsNullVersion() == false || key.Earlier.Any();
         if (c.Change.Versioning == BucketVersioning.Off && hasVersions)
             c = c with { Change = c.Change with { Versioning = BucketVersioning.Suspended } };
-        var (decision, refusal) = RetireCurrentVersion(s, c, key, Intent.Update, facts);
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, EntryAction.Write, facts);
         if ((refusal ?? (key.Current is null ? ValidateName(s, key.EntryName) : null)) is { } no)
             return c.Refuse(no);
 
@@ -176,11 +176,10 @@ internal static class KeyRules
         )
             return c.Refuse(Errno.NotSupported, $"copying '{c.Name}' onto itself requires a new file");
 
-        var denied = AccessRules.Check(caller, s.Self!, Intent.Create)
-            ?? AccessRules.Check(caller, s.Self!, Intent.Update, current)
-            ?? RetentionRules.Validate(caller, Intent.Update, file)
-            ?? LockRules.Against(file, caller.Uid, caller.App, facts.Now);
-        if (denied is not null)
+        if (
+            (c.Authorize(s, facts, EntryAction.Create) ?? c.Authorize(s, facts, EntryAction.Write, current)) is
+            { } denied
+        )
             return c.Refuse(denied);
 
         var attributes = ObjectAttributes
@@ -233,7 +232,7 @@ internal static class KeyRules
     {
         if (c.Change.Versioning == BucketVersioning.Off)
             return c.Refuse(Errno.Invalid, "an unversioned bucket cannot have delete markers");
-        var (decision, refusal) = RetireCurrentVersion(s, c, key, Intent.Delete, facts);
+        var (decision, refusal) = RetireCurrentVersion(s, c, key, EntryAction.DeleteKey, facts);
         if (refusal is not null)
             return c.Refuse(refusal);
 
@@ -245,22 +244,21 @@ internal static class KeyRules
     }
 
     /// <summary>Moves the current file into the history, and removes the null version if a new one follows.</summary>
-    /// <param name="intent">The action to authorize on the current file.</param>
+    /// <param name="action">The action to authorize on the current file.</param>
     private static (Decision Steps, Refusal? Refusal) RetireCurrentVersion(
         DirectoryState s,
         AlterKey c,
         StoredKey key,
-        Intent intent,
+        EntryAction action,
         Facts facts
     )
     {
-        var (caller, steps) = (c.Call.Caller, Done(c));
+        var (steps, isKept) = (Done(c), c.Change.Versioning != BucketVersioning.Off);
         var refusal = key.Current is { } current
-            ? ValidateMoving(s, caller, intent, current)
-                ?? LockRules.Against(current.File, caller.Uid, caller.App, facts.Now)
-            : AccessRules.Check(caller, s.Self!, Intent.Create);
-        if (c.Change.Versioning == BucketVersioning.Off)
-            return (steps, refusal ?? RetentionRules.Validate(caller, intent, key.Current?.File));
+            ? c.Authorize(s, facts, isKept ? action.KeepingData : action, current)
+            : c.Authorize(s, facts, EntryAction.Create);
+        if (!isKept)
+            return (steps, refusal);
 
         var (first, second) = key.NextVersions();
         refusal ??=
@@ -272,7 +270,7 @@ internal static class KeyRules
         var goes = c.Change.Versioning == BucketVersioning.Suspended ? key.Find(ObjectAttributes.NullVersion) : null;
         if (goes is not null)
         {
-            refusal ??= AccessRules.Check(caller, s.Self!, intent, goes);
+            refusal ??= c.Authorize(s, facts, action, goes);
             steps = WithRemoval(steps, goes, c, facts);
         }
 
@@ -285,7 +283,7 @@ internal static class KeyRules
     private static Decision RemoveVersion(DirectoryState s, AlterKey c, StoredKey key, FileEntry version, Facts facts)
     {
         var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Delete, version with { File = file }) is { } denied)
             return c.Refuse(denied);
 
         var steps = WithRemoval(Done(c), version, c, facts);
@@ -299,18 +297,18 @@ internal static class KeyRules
 
     private static Decision SetVersionAttributes(DirectoryState s, AlterKey c, FileEntry version, Facts facts)
     {
-        var (caller, wanted) = (c.Call.Caller, c.Change.Attributes);
+        var wanted = c.Change.Attributes;
         if (
             wanted.Keys.FirstOrDefault(key => key != ObjectAttributes.Tags && !OwnerOnlyAttributes.Contains(key)) is
             { } other
         )
             return c.Refuse(Errno.Invalid, $"'{other}' can only be set by an upload");
-        if (ValidateMoving(s, caller, Intent.Update, version) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Touch.KeepingData, version) is { } denied)
             return c.Refuse(denied);
         if (
             wanted.Keys.Any(OwnerOnlyAttributes.Contains)
-            && !Owns(caller, s.Self!.Owner)
-            && !Owns(caller, version.File.Owner)
+            && c.Authorize(s, facts, EntryAction.Own) is not null
+            && c.Authorize(s, facts, EntryAction.Own, version) is not null
         )
             return c.Refuse(Errno.NotPermitted, "only the owner of the file or its directory can share or lock it");
         var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
@@ -332,12 +330,12 @@ internal static class KeyRules
             .Aggregate(steps.And(new FileRemoved(c.StampAt(facts), file.Name)), (all, order) => all.And(order));
 
     /// <summary>Finds an unpublished upload of the caller, or any for root. Needs no rename or delete right.</summary>
-    private static FileEntry? FindUpload(DirectoryState s, AlterKey c) =>
+    private static FileEntry? FindUpload(DirectoryState s, AlterKey c, Facts facts) =>
         c.Change.Source.StartsWith(ObjectNames.Unpublished, StringComparison.Ordinal)
         && s.Entries.Find(c.Change.Source) is FileEntry { File.IsLink: false } upload
         && (c.Call.Caller.IsRoot || upload.File.Owner.Uid == OwnershipRules.OwnerOfNew(c.Call.Caller, s.Self!).Uid)
-        && AccessRules.May(c.Call.Caller, s.Self!, Intent.Create)
-        && RetentionRules.Validate(c.Call.Caller, Intent.Delete, upload.File) is null
+        && c.Authorize(s, facts, EntryAction.Create) is null
+        && c.Authorize(s, facts, EntryAction.Discard, upload) is null
             ? upload
             : null;
 
@@ -348,9 +346,6 @@ internal static class KeyRules
                 ObjectAttributes.Versioned,
                 change.Attributes.GetValueOrDefault(ObjectAttributes.Versioned, ObjectAttributes.OwnId)
             );
-
-    private static Refusal? ValidateMoving(DirectoryState s, Caller caller, Intent intent, FileEntry entry) =>
-        AccessRules.Check(caller, s.Self!, intent, RetentionRules.Unlocked(entry.File));
 
     private static Refusal? ValidateName(DirectoryState s, string name) =>
         EosPath.CheckName(name)
@@ -370,7 +365,4 @@ internal static class KeyRules
             ? new Refusal(Errno.TooBig, $"the attributes exceed the limit of {AttributeRules.MaxAll / 2} bytes")
             : null;
     }
-
-    public static bool Owns(Caller caller, Owner owner) =>
-        caller.IsRoot || (caller.Token is null && caller.Uid == owner.Uid);
 }

@@ -54,13 +54,12 @@ internal static class HardLinkRules
 
     public static Decision Link(DirectoryState s, AddName c, Facts facts)
     {
-        var caller = c.Call.Caller;
-        if ((EosPath.CheckName(c.To) ?? AccessRules.Check(caller, s.Self!, Intent.Create)) is { } refusal)
+        if ((EosPath.CheckName(c.To) ?? c.Authorize(s, facts, EntryAction.Create)) is { } refusal)
             return c.Refuse(refusal);
         if (s.Entries.Find(c.To) is not null)
             return c.Refuse(Errno.Exists, $"'{c.To}' exists");
         var source = FindSource(s, c.From);
-        if (ValidateLinking(s, caller, source, c.From) is { } error)
+        if (ValidateLinking(s, c, source, c.From, facts) is { } error)
             return c.Refuse(error);
         if (c.To == HiddenOf(source!))
             return c.Refuse(Errno.Busy, $"the name '{c.To}' is taken");
@@ -76,7 +75,7 @@ internal static class HardLinkRules
         if (MoveRules.ReplyWithoutCommit(s, c, facts) is { } answer)
             return answer;
         var source = FindSource(s, c.Name);
-        if (ValidateLinking(s, c.Call.Caller, source, c.Name) is { } error)
+        if (ValidateLinking(s, c, source, c.Name, facts) is { } error)
             return MoveRules.Abort(c, error, facts);
 
         var stamp = c.StampAt(facts);
@@ -119,8 +118,7 @@ internal static class HardLinkRules
     private static string HiddenOf(FileEntry source) =>
         IsShared(source) ? source.Name : HiddenNames.SharedOf(source.File);
 
-    /// <summary>Checks that a file may be linked. A link adds no rights, so the owner needs only read access.</summary>
-    private static Refusal? ValidateLinking(DirectoryState s, Caller caller, FileEntry? source, string name)
+    private static Refusal? ValidateLinking(DirectoryState s, ICommand c, FileEntry? source, string name, Facts facts)
     {
         if (source is not { File: var file })
             return new Refusal(Errno.Stale, $"'{name}' was renamed or removed");
@@ -133,10 +131,7 @@ internal static class HardLinkRules
         if (hidden != source.Name && (s.Entries.Find(hidden) is not null || s.Prepared.ContainsKey(hidden)))
             return new Refusal(Errno.Busy, $"the name '{hidden}' is taken");
 
-        var isOwn = caller.Token is null && caller.Uid == file.Owner.Uid;
-        return isOwn && AccessRules.Check(caller, s.Self!, Intent.Read, file) is null
-            ? AccessRules.CheckHeldOpen(caller, s.Self!, file)
-            : AccessRules.Check(caller, s.Self!, Intent.Update, file);
+        return c.Authorize(s, facts, EntryAction.Link, source);
     }
 
     /// <summary>Returns a new link and the events that register its id with the target file.</summary>

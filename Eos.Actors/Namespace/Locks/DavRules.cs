@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Identity;
 using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
@@ -23,17 +22,6 @@ internal static class DavRules
     public static Refusal Locked(WriteLock by) =>
         new(Errno.Busy, $"locked by a WebDAV client of uid {by.Uid}") { Reason = ErrorReason.WebDavLock };
 
-    /// <summary>Checks WebDAV locks. A directory's lock guards its names, and a deep lock also its files.</summary>
-    public static Refusal? Validate(Caller caller, DirectoryRecord directory, Intent intent, FileRecord? file)
-    {
-        if (caller.AsksAt == 0 || intent is Intent.Enter or Intent.Read)
-            return null;
-
-        var ofNames = intent == Intent.Update ? [] : WriteLock.In(directory.Attributes, caller.AsksAt);
-        return Validate(caller, ofNames)
-            ?? (file is null ? null : Validate(caller, ActiveLocks(directory, file, caller.AsksAt)));
-    }
-
     /// <summary>Adds the parent's deep locks to the attributes that a new directory inherits.</summary>
     public static ImmutableSortedDictionary<string, string> InheritDeepLocks(
         ImmutableSortedDictionary<string, string> inherited,
@@ -48,19 +36,18 @@ internal static class DavRules
 
     /// <summary>Resolves a command with only WebDAV keys into the values to store and the keys to remove.</summary>
     public static (SetAttributes Command, Refusal? Refusal) Resolve(
-        DirectoryRecord directory,
+        DirectoryState s,
         FileRecord? file,
         SetAttributes c,
-        Instant now
+        Facts facts
     )
     {
-        var caller = c.Call.Caller;
+        var (caller, directory, now) = (c.Call.Caller, s.Self!, facts.Now);
         var attributes = file?.Attributes ?? directory.Attributes;
-        if (
-            ValidateCaller(c.Set.Keys.All(WriteLock.IsKey) ? caller with { AsksAt = 0 } : caller, directory, file) is
-            { } no
-        )
-            return (c, no);
+        var action = file is null ? EntryAction.SetDavProperties : EntryAction.Touch;
+        var entry = file is null ? null : new FileEntry(c.Name, file);
+        if (c.Authorize(s, facts, c.Set.Keys.All(WriteLock.IsKey) ? action.WithoutLocks : action, entry) is { } denied)
+            return (c, denied);
 
         var held = (
             file is null ? WriteLock.In(attributes, now.Seconds) : ActiveLocks(directory, file, now.Seconds)
@@ -96,17 +83,12 @@ internal static class DavRules
         );
     }
 
-    /// <summary>Checks write access. Only its owner may change a sticky directory itself.</summary>
-    private static Refusal? ValidateCaller(Caller caller, DirectoryRecord directory, FileRecord? file)
-    {
-        if (file is not null)
-            return AccessRules.Check(caller, directory, Intent.Update, file);
-        var isOthers = (directory.Mode & Permission.Sticky) != 0 && caller.Uid != directory.Owner.Uid && !caller.IsRoot;
-        return isOthers
-            ? new Refusal(Errno.NotPermitted, "the directory is sticky and belongs to another user")
-            : AccessRules.Check(caller, directory, Intent.Create)
-                ?? AccessRules.Check(caller, directory, Intent.Update);
-    }
+    /// <summary>Returns a file's locks. They lapse if a file without hard links leaves its directory.</summary>
+    public static IEnumerable<WriteLock> ActiveLocks(DirectoryRecord directory, FileRecord file, long now) =>
+        WriteLock
+            .In(file.Attributes, now)
+            .Where(held => held.Directory == directory.Id.Value || SharedNames.HasLinks(file))
+            .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
 
     private static Refusal? ValidateNewLock(WriteLock wanted, List<WriteLock> others)
     {
@@ -115,28 +97,5 @@ internal static class DavRules
         return others.Count < MaxLocks
             ? null
             : new Refusal(Errno.NoSpace, $"an entry can have at most {MaxLocks} locks");
-    }
-
-    private static IEnumerable<WriteLock> ActiveLocks(DirectoryRecord directory, FileRecord file, long now) =>
-        WriteLock
-            .In(file.Attributes, now)
-            .Where(held => held.Directory == directory.Id.Value)
-            .Concat(WriteLock.In(directory.Attributes, now).Where(held => held.IsDeep));
-
-    /// <summary>Checks that the caller holds every exclusive lock and one of the shared locks, if any.</summary>
-    private static Refusal? Validate(Caller caller, IEnumerable<WriteLock> locks)
-    {
-        WriteLock? shared = null;
-        var shares = false;
-        foreach (var held in locks)
-        {
-            var isOwn = (held.Uid == caller.Uid || caller.IsRoot) && caller.LockIds.Split(' ').Contains(held.Id);
-            if (!held.IsShared && !isOwn)
-                return Locked(held);
-            shared = held.IsShared ? held : shared;
-            shares |= held.IsShared && isOwn;
-        }
-
-        return shared is null || shares ? null : Locked(shared);
     }
 }

@@ -38,10 +38,8 @@ public static class LockRules
     {
         if (s.Entries.Find(c.Name) is not FileEntry file)
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Update, file) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Write, file) is { } denied)
             return c.Refuse(denied);
-        if (Against(file.File, c.Call.Caller.Uid, c.Call.Caller.App, facts.Now) is { } held)
-            return c.Refuse(held);
         var caller = c.Call.Caller;
         var text = c.Audience is { } audience
             ? new FileLock(
@@ -55,12 +53,11 @@ public static class LockRules
 
     /// <summary>Returns EBUSY if an unexpired lock excludes the caller, or null.</summary>
     public static Refusal? Against(FileRecord file, uint uid, string app, Instant now) =>
-        file.Attributes.TryGetValue(Key, out var text)
-        && Parse(text) is { } held
-        && held.Expires > now.Seconds
-        && ((held.Uid is { } owner && owner != uid) || (held.App is { } program && program != app))
-            ? new Refusal(Errno.Busy, $"the file is locked by {text}")
-            : null;
+        Authorization
+            .Authorize(
+                new(new(uid, uid) { App = app }, EntryAction.Resume, null, new FileEntry("", file)) { Now = now }
+            )
+            .Denial;
 
     public static FileLock? Parse(string text)
     {

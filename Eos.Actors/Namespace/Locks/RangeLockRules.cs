@@ -30,7 +30,7 @@ internal static class RangeLockRules
         Func<FileRecord, IEnumerable<ulong>, IEnumerable<DirectoryProtocol.IEvent>> fence
     )
     {
-        if (s.Entries.Find(c.Name) is not FileEntry { File: var file } || file.Id != c.File)
+        if (s.Entries.Find(c.Name) is not FileEntry { File: var file } entry || file.Id != c.File)
             return c.Refuse(Errno.Stale, $"'{c.Name}' was removed or replaced");
 
         var all = Read(file);
@@ -42,7 +42,7 @@ internal static class RangeLockRules
             .Select(held => held.Mount)
             .ToHashSet();
         others.RemoveAll(held => losers.Contains(held.Mount));
-        if (Validate(s, c, file, all.Exists(held => held.Mount == c.Claim.Mount), others) is { } refusal)
+        if (Validate(s, c, entry, all.Exists(held => held.Mount == c.Claim.Mount), others, facts) is { } refusal)
             return c.Refuse(refusal);
 
         var until = (facts.Now + LockClaim.Lifetime).Seconds;
@@ -67,15 +67,15 @@ internal static class RangeLockRules
     private static Refusal? Validate(
         DirectoryState s,
         PosixProtocol.SetLocks c,
-        FileRecord file,
+        FileEntry file,
         bool holds,
-        List<MountRangeLock> others
+        List<MountRangeLock> others,
+        Facts facts
     )
     {
         var (_, locks, isRenewal) = c.Claim;
-        var caller = c.Call.Caller;
-        var mayWrite = AccessRules.Check(caller, s.Self!, Intent.Update, file) is null;
-        if (!holds && !mayWrite && AccessRules.Check(caller, s.Self!, Intent.Read, file) is { } denied)
+        var mayWrite = c.Authorize(s, facts, EntryAction.Touch, file) is null;
+        if (!holds && !mayWrite && c.Authorize(s, facts, EntryAction.Inspect, file) is { } denied)
             return denied;
         if (isRenewal && !holds)
             return new Refusal(Errno.TimedOut, "the locks were lost because they were not renewed in time");

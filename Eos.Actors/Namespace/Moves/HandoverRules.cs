@@ -131,7 +131,7 @@ public static class HandoverRules
             return c.Refuse(Errno.NoEntry, $"no such file '{c.Name}'");
         if (entry is not FileEntry file)
             return c.Refuse(Errno.IsADirectory, $"'{c.Name}' is a directory");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, file) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.Delete, file) is { } denied)
             return c.Refuse(denied);
         if (file.File.Id != c.File)
             return c.Refuse(Errno.TryAgain, $"'{c.Name}' was replaced by another file");

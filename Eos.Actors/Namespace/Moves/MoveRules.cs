@@ -86,8 +86,12 @@ public static class MoveRules
             return c.Refuse(Errno.TryAgain, "too many unacknowledged operations");
 
         var refusal = EosPath.CheckName(c.Name)
-            ?? AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn)
-            ?? (c.Exchanges is { } other ? ValidateLeaving(s, c.Call, c.Name, other.Child) : ValidateReplacing(s, c));
+            ?? c.Authorize(s, facts, EntryAction.MoveIn)
+            ?? (
+                c.Exchanges is { } other
+                    ? ValidateLeaving(s, c, c.Name, other.Child, facts)
+                    : ValidateReplacing(s, c, facts)
+            );
         if (refusal is not null)
             return c.Refuse(refusal);
         var prepared = new MovePrepared(c.StampAt(facts), c.Name, c.Source) { Displaces = c.Displaces };
@@ -102,7 +106,7 @@ public static class MoveRules
     }
 
     /// <summary>Checks whether the incoming entry may replace an existing entry of the same name.</summary>
-    private static Refusal? ValidateReplacing(DirectoryState s, PrepareMove c)
+    private static Refusal? ValidateReplacing(DirectoryState s, PrepareMove c, Facts facts)
     {
         switch (s.Entries.Find(c.Name))
         {
@@ -113,7 +117,7 @@ public static class MoveRules
             case FileEntry when c.IsDirectory:
                 return new Refusal(Errno.NotADirectory, $"'{c.Name}' is not a directory");
             case FileEntry file when c.Overwrite:
-                return AccessRules.Check(c.Call.Caller, s.Self!, Intent.Replace, file)
+                return c.Authorize(s, facts, EntryAction.Replace, file)
                     ?? HandoverRules.AgainstDisplacing(s, file, c.Displaces);
             default:
                 return new Refusal(Errno.Exists, $"'{c.Name}' exists");
@@ -126,8 +130,8 @@ public static class MoveRules
         if (ReplyWithoutCommit(s, c, facts) is { } answer)
             return answer;
 
-        var refusal = ValidateLeaving(s, c.Call, c.Name, c.Child)
-            ?? (c.Incoming is null ? null : AccessRules.Check(c.Call.Caller, s.Self!, Intent.RenameIn));
+        var refusal = ValidateLeaving(s, c, c.Name, c.Child, facts)
+            ?? (c.Incoming is null ? null : c.Authorize(s, facts, EntryAction.MoveIn));
         if (refusal is not null)
             return Abort(c, refusal, facts);
         var entry = s.Entries.Find(c.Name)!;
@@ -149,14 +153,14 @@ public static class MoveRules
     /// <param name="meant">
     /// The expected sub-directory, or 0 for a file. The entry may have changed since the gateway's lookup.
     /// </param>
-    private static Refusal? ValidateLeaving(DirectoryState s, Call call, string name, DirectoryId meant)
+    private static Refusal? ValidateLeaving(DirectoryState s, IMove c, string name, DirectoryId meant, Facts facts)
     {
         var entry = s.Entries.Find(name);
         if (entry is null || ((entry as ChildEntry)?.Id ?? default) != meant)
             return new Refusal(Errno.NoEntry, $"no such file or directory '{name}'");
-        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode && !TreeRules.IsMirror(call.Caller)
+        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode && !TreeRules.IsMirror(c.Call.Caller)
             ? new Refusal(Errno.AccessDenied, $"'{name}' is a quota node and can't be renamed")
-            : AccessRules.Check(call.Caller, s.Self!, Intent.RenameOut, entry);
+            : c.Authorize(s, facts, EntryAction.MoveOutOf(entry), entry);
     }
 
     private static IReply ReplyOf(IMove c, MoveOutcome outcome) =>

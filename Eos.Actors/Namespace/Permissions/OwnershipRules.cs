@@ -7,10 +7,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
 
-/// <summary>
-/// Decides on changes to an entry's mode and owner. A directory is governed by its own ACLs, a file by its directory's
-/// and its own. Checks return EPERM, or null if allowed.
-/// </summary>
+/// <summary>Changes an entry's mode and owner. Checks return EPERM, or null if allowed.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class OwnershipRules
 {
@@ -92,63 +89,16 @@ public static class OwnershipRules
     }
 
     /// <summary>Allows a mode change for the owner, unless denied by !m, and for anyone granted m.</summary>
-    public static Refusal? MayChangeMode(Caller caller, DirectoryRecord directory, FileRecord? file)
-    {
-        if (caller.IsRoot || caller.IsAdmin)
-            return null;
-        var rights = AccessRules.RightsOf(caller, directory, file);
-        var owns = caller.Uid == (file?.Owner ?? directory.Owner).Uid && caller.Token is null;
-        var isKept =
-            rights.Denies(AclFlags.ChangeMode) && !AttributeRules.Effective(caller, directory).ContainsKey(MaskKey);
-        return (owns && !isKept) || rights.Grants(AclFlags.ChangeMode)
-            ? null
-            : NotPermitted("no permission to change the mode");
-    }
+    public static Refusal? MayChangeMode(Caller caller, DirectoryRecord directory, FileRecord? file) =>
+        Authorization.Authorize(caller, EntryAction.ChangeMode, directory, file).Denial;
 
-    /// <summary>
-    /// Allows an owner change with <c>c</c> in <c>sys.acl</c>. With <c>c</c> in <c>user.acl</c>, owners may give away
-    /// files (not directories) and others may take ownership. POSIX owners may switch to one of their groups.
-    /// </summary>
-    public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted)
-    {
-        if (caller.IsPrivileged)
-            return null;
-        var rights = AccessRules.RightsOf(caller, directory, file);
-        var now = file?.Owner ?? directory.Owner;
-        var isSelf = wanted.Uid == caller.Uid && (wanted.Gid == now.Gid || caller.IsIn(wanted.Gid));
-        var ownsFile = file is not null && caller.Uid == now.Uid;
-        var changesOwnGroup =
-            isSelf
-            && caller.Uid == now.Uid
-            && caller.Token is null
-            && !rights.Denies(AclFlags.ChangeOwner)
-            && (directory.IsPosix() || (file is not null && PosixRules.ModeApplies(directory, file)));
-        return changesOwnGroup || rights.Grants(AclFlags.ChangeOwner) || (rights.TakesOwnership && (ownsFile || isSelf))
-            ? null
-            : NotPermitted("no permission to change the owner");
-    }
+    /// <summary>Allows an owner change with <c>c</c>, and lets POSIX owners switch to one of their groups.</summary>
+    public static Refusal? MayChangeOwner(Caller caller, DirectoryRecord directory, FileRecord? file, Owner wanted) =>
+        Authorization.Authorize(caller, EntryAction.ChangeOwner(wanted), directory, file).Denial;
 
-    /// <summary>
-    /// Checks an attribute change: <c>sys.acl</c> needs <c>A</c>, other <c>sys.*</c> keys <c>X</c>, and <c>user.*</c>
-    /// ownership; sudoers are exempt. A link to another directory imports its ACLs and needs both rights.
-    /// </summary>
-    public static Refusal? ChangeAttribute(Caller caller, DirectoryRecord directory, FileRecord? file, string key)
-    {
-        if (PosixAcl.IsKey(key))
-            return PosixRules.MayChangeAcl(caller, directory, file, key);
-        if (caller.IsRoot || caller.IsSudoer)
-            return null;
-        var needed = key switch
-        {
-            EntryAcl.SysKey => AclFlags.SysAcl,
-            AttributeRules.LinkKey => AclFlags.SysAcl | AclFlags.SysAttributes,
-            _ => AclFlags.SysAttributes,
-        };
-        var may = key.StartsWith("sys.", StringComparison.Ordinal)
-            ? AccessRules.RightsOf(caller, directory, file).Granted.HasFlag(needed)
-            : caller.Uid == (file?.Owner ?? directory.Owner).Uid && caller.Token is null;
-        return may ? null : NotPermitted($"no permission to change '{key}'");
-    }
+    /// <summary>Allows a change of <c>sys.*</c> keys by ACL flags, and of <c>user.*</c> keys by ownership.</summary>
+    public static Refusal? ChangeAttribute(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
+        Authorization.Authorize(caller, EntryAction.ChangeAttribute(key), directory, file).Denial;
 
     /// <summary>
     /// Returns the owner of a new entry: the caller, or the directory's owner if <see cref="OwnerKey"/> lists the
@@ -163,27 +113,9 @@ public static class OwnershipRules
                 (directory.SetIds & SetIds.Group) != 0 && directory.IsPosix() ? directory.Owner.Gid : caller.Gid
             );
 
-    /// <summary>Allows owners to share an entry only if they could make it public through its mode.</summary>
-    internal static Refusal? MayShare(Caller caller, DirectoryRecord directory, FileRecord? file)
-    {
-        var owner = (file?.Owner ?? directory.Owner).Uid;
-        if (caller.Uid != owner)
-            return NotPermitted($"only the owner (uid {owner}) can share or unshare it");
-        if (caller.Token is not null)
-            return NotPermitted("a token does not allow sharing or unsharing; log in as the owner");
-        if (AttributeRules.Effective(caller, directory).ContainsKey(MaskKey))
-            return NotPermitted($"the directory has {MaskKey}, so only an administrator can share or unshare it");
-        if (file is not null && !PosixRules.ModeApplies(directory, file))
-            return NotPermitted("the file has no POSIX permissions of its own; share or unshare its directory instead");
-        return MayChangeMode(caller, directory, file);
-    }
-
     /// <summary>Checks whether the caller may see <c>sys.*</c> attributes, by being allowed to change some.</summary>
     public static bool SeesSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file = null) =>
-        caller.IsRoot
-        || caller.IsSudoer
-        || caller.IsAdmin
-        || AccessRules.RightsOf(caller, directory, file).Grants(AclFlags.SysAcl | AclFlags.SysAttributes);
+        Authorization.Authorize(caller, EntryAction.SeeSystemAttributes, directory, file).IsAllowed;
 
     /// <summary>Parses an octal number of at most four digits. Returns null if the text is invalid.</summary>
     public static uint? Octal(string text)
@@ -205,6 +137,4 @@ public static class OwnershipRules
             _ => (null, new Refusal(Errno.IsADirectory, $"'{c.Name}' is a directory")),
         };
     }
-
-    private static Refusal NotPermitted(string text) => new(Errno.NotPermitted, text);
 }

@@ -7,8 +7,8 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Enforces per-file modes. They apply in directories with <see cref="Key"/>, which is always inherited, and to private
-/// files moved out of such a directory, which take the attribute along.
+/// Determines where per-file modes count: in directories with <see cref="Key"/>, which is always inherited, and for
+/// private files moved out of such a directory, which take the attribute along.
 /// </summary>
 internal static class PosixRules
 {
@@ -16,8 +16,7 @@ internal static class PosixRules
         Posix = "posix";
 
     private const uint OwnerWrites = 0x80,
-        OthersRead = 0x4,
-        GroupAndOthers = 0x3f;
+        OthersRead = 0x4;
 
     public static bool IsPosix(this DirectoryRecord directory) => IsSet(directory.Attributes);
 
@@ -26,41 +25,6 @@ internal static class PosixRules
 
     public static bool IsPrivate(DirectoryRecord directory, FileRecord file) =>
         (file.Mode & OthersRead) == 0 && ModeApplies(directory, file);
-
-    /// <summary>Returns the permissions that a directory's mode and POSIX ACL give the caller.</summary>
-    public static Need BitsOf(Caller caller, DirectoryRecord directory) =>
-        BitsOf(caller, directory.Owner, directory.Mode, directory.Attributes);
-
-    /// <summary>
-    /// Checks whether the caller may read or write a file whose mode applies. The file's own EOS ACLs apply in full.
-    /// Directory ACLs and tokens grant at most the owner's permissions, and none on an owner-only file.
-    /// </summary>
-    /// <param name="granted">The combined rights from the directory's and file's EOS ACLs, or a token.</param>
-    public static bool Allows(Caller caller, FileRecord file, Need need, AclRights granted)
-    {
-        var flag = need == Need.Read ? AclFlags.Read : AclFlags.Write;
-        var isOwnerOnly = (file.Mode & GroupAndOthers) == 0;
-        var ownerMay = ((Need)(file.Mode >> 6)).HasFlag(need);
-        if (caller.Token is { } token)
-            return granted.Grants(flag)
-                && (
-                    token.Issuer is not null
-                    || caller.Uid == 0
-                    || (ownerMay && (!isOwnerOnly || caller.Uid == file.Owner.Uid))
-                );
-        if (caller.IsLent && isOwnerOnly)
-            return false;
-        if (BitsOf(caller, file.Owner, file.Mode, file.Attributes).HasFlag(need))
-            return true;
-        var own = EntryAcl.Parse(file.Attributes);
-        return caller.Uid != file.Owner.Uid
-            && (
-                (ownerMay && !isOwnerOnly && granted.Grants(flag))
-                || AclRights
-                    .Evaluate(caller, [], own.Sys.About(caller).AsSpan(), own.Shared.About(caller).AsSpan())
-                    .Grants(flag)
-            );
-    }
 
     /// <summary>Returns the entry as writable for its owner, who has it open, whatever its mode is now.</summary>
     public static DirectoryEntry? AsOpened(Caller caller, DirectoryEntry? entry) =>
@@ -123,32 +87,6 @@ internal static class PosixRules
             _ => null,
         };
 
-    /// <summary>Allows a POSIX ACL change where such ACLs apply and the caller may change the mode.</summary>
-    public static Refusal? MayChangeAcl(Caller caller, DirectoryRecord directory, FileRecord? file, string key) =>
-        (file is null ? directory.IsPosix() : ModeApplies(directory, file) && key == PosixAcl.AccessKey)
-            ? OwnershipRules.MayChangeMode(caller, directory, file)
-            : new Refusal(
-                Errno.NotSupported,
-                $"POSIX ACLs require {Key}={Posix}, and only directories can have a default ACL"
-            );
-
     private static bool IsSet(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.TryGetValue(Key, out var value) && value == Posix;
-
-    private static Need BitsOf(
-        Caller caller,
-        Owner owner,
-        uint mode,
-        ImmutableSortedDictionary<string, string> attributes
-    )
-    {
-        if (caller.Uid == owner.Uid || PosixAcl.Of(attributes, mode) is not { } acl)
-            return Permission.FindNeeds(mode, owner.Uid, owner.Gid, caller);
-        var matching = acl.Entries.RemoveAll(entry => entry.Tag != 'u' || entry.Id != caller.Uid);
-        if (matching.IsEmpty)
-            matching = acl.Entries.RemoveAll(entry => entry.Tag != 'g' || !caller.IsIn(entry.Id ?? owner.Gid));
-        return (Need)(
-            matching.IsEmpty ? mode & 7 : matching.Aggregate(0u, (all, entry) => all | entry.Bits) & (mode >> 3)
-        );
-    }
 }

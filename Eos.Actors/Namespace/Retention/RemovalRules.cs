@@ -56,7 +56,7 @@ public static class RemovalRules
             return c.Refuse(Errno.Busy, "the removal took too long and was aborted");
         if (s.Entries.Find(c.Name) is not ChildEntry child || child.Id != c.Child)
             return c.Refuse(Errno.NoEntry, $"no such directory '{c.Name}'");
-        if (AccessRules.Check(c.Call.Caller, s.Self!, Intent.Delete, child) is { } denied)
+        if (c.Authorize(s, facts, EntryAction.DeleteDirectory, child) is { } denied)
             return c.Refuse(denied);
         var removed = new ChildRemoved(c.StampAt(facts), c.Name, c.Child);
         return Decision.Accept(removed, c.Done());

@@ -95,16 +95,10 @@ internal static class TapeRules
     }
 
     /// <summary>Requires <c>p</c> in the directory's <c>sys.acl</c>; only admins may report results.</summary>
-    public static Refusal? Validate(Caller caller, DirectoryRecord directory, TapeStep step)
-    {
-        if (caller.IsPrivileged)
-            return null;
-        if (step is TapeStep.Archived or TapeStep.ArchiveFailed or TapeStep.RetrieveFailed)
-            return new Refusal(Errno.NotPermitted, "only administrators can report results for the tape system");
-        return AccessRules.RightsOf(caller, directory).Grants(AclFlags.Prepare)
-            ? null
-            : new Refusal(Errno.NotPermitted, "the ACL permission 'p' is required on the directory");
-    }
+    public static Refusal? Validate(Caller caller, DirectoryRecord directory, TapeStep step) =>
+        !caller.IsPrivileged && step is TapeStep.Archived or TapeStep.ArchiveFailed or TapeStep.RetrieveFailed
+            ? new Refusal(Errno.NotPermitted, "only administrators can report results for the tape system")
+            : Authorization.Authorize(caller, EntryAction.Prepare, directory, null).Denial;
 
     private static Decision Stage(ChangeTape c, FileRecord file, Facts facts)
     {

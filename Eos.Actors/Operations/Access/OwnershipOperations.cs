@@ -39,8 +39,8 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (end is not null)
             return end;
         var file = found as FoundFile;
-        if ((file is null ? Limits.Open(found.Path) : Limits.ChangeFile(found.Path)) is { } limit)
-            return Refuse(limit);
+        if (Authorize(file is null ? EntryAction.ChangeDirectory : EntryAction.Touch, found.Path) is { } denied)
+            return Refuse(denied, path);
         var directory = (found as FoundDirectory)?.Record;
         if (request.Recursive)
         {
@@ -60,9 +60,22 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         );
         if (directory is not null)
             Facts.Cache.Forget(directory.Id);
+        else if (reply is DirectoryProtocol.Done && found.Path.Role == EntryRole.HardLinkTarget)
+            await LockHardLinkAsync(path, command);
         return reply is DirectoryProtocol.Done
             ? new Done(Op) { Warning = await WarnAsync(directory) }
             : Refuse(reply, path);
+    }
+
+    /// <summary>Repeats the change of a WebDAV lock on the hard link, whose directory guards the locked name.</summary>
+    private async Task LockHardLinkAsync(EosPath path, OwnershipCommands.Make command)
+    {
+        if (
+            request is ChangeAttributes change
+            && change.Set.Keys.Append(change.Removed).Any(WriteLock.IsKey)
+            && await LookAtAsync(path) is ((_, { Entry: FileEntry { File.IsHardLink: true } link } found), null)
+        )
+            await ChangeWithOwnIdAsync(call => command(found.Directory, call, link.Name));
     }
 
     private string? FindBucketSetting() =>
@@ -197,8 +210,8 @@ public sealed class FoldAttributesOperation(FoldAttributes request, VirtualIdent
         var (found, end) = await FindAsync(path, follow: true);
         if (end is not null)
             return end;
-        if (Limits.Open(found.Path) is { } limit)
-            return Refuse(limit);
+        if (Authorize(EntryAction.ChangeDirectory, found.Path) is { } denied)
+            return Refuse(denied, path);
         if (found is not FoundDirectory { Record: var record })
             return Refuse(Errno.NotADirectory, $"{path}: is not a directory");
         if (!record.Attributes.TryGetValue(AttributeRules.LinkKey, out var target))

@@ -33,18 +33,20 @@ public static class TokenRules
             : 0;
 
     public static bool MayIssue(Caller caller, DirectoryRecord directory) =>
-        caller.Uid == directory.Owner.Uid || AccessRules.RightsOf(caller, directory).Grants(AclFlags.IssueTokens);
+        Authorization.Authorize(caller, EntryAction.IssueToken, directory, null).IsAllowed;
 
     /// <summary>Checks whether a token's permission grants a right that the issuer lacks.</summary>
     public static bool Exceeds(Caller caller, DirectoryRecord directory, string permission) =>
-        (permission.Contains('r') && !AccessRules.May(caller, directory, Intent.Read))
-        || (permission.Contains('x') && !AccessRules.May(caller, directory, Intent.Enter))
-        || (
-            permission.Contains('w')
-            && !(
-                AccessRules.May(caller with { AsksAt = 0 }, directory, Intent.Create)
-                && AccessRules.May(caller, directory, Intent.Update)
-            )
-        )
-        || permission.Any(letter => "miqcaAXpt".Contains(letter, StringComparison.Ordinal));
+        permission.Any(letter =>
+            letter switch
+            {
+                'r' => EntryAction.List,
+                'x' => EntryAction.Enter,
+                'w' => EntryAction.Write,
+                _ => null,
+            }
+                is { } action
+                ? !Authorization.Authorize(caller, action, directory, null).IsAllowed
+                : "miqcaAXpt".Contains(letter, StringComparison.Ordinal)
+        );
 }

@@ -121,7 +121,7 @@ public class DirectoryClient
     protected OpId Op => _session.Op;
     protected VirtualIdentity Who => _session.Who;
     protected OperationFacts Facts => _session.Facts;
-    protected PathLimits Limits => _session.Limits;
+    protected PathLimits Limits => new(_session.Paths);
     protected Caller Caller => _session.Caller;
     protected bool HasIndexes => _session.HasIndexes;
     protected (DirectoryId Keeper, FileEntry File)? Detached => _parser.Detached;
@@ -133,6 +133,22 @@ public class DirectoryClient
 
     /// <summary>The call with this request's operation id, for changes that must happen only once.</summary>
     protected DirectoryProtocol.Call Call => new(Op, _session.Head.AnsweredBelow, Caller);
+
+    /// <inheritdoc cref="DirectorySession.Decide"/>
+    private protected Verdict Decide(
+        EntryAction action,
+        EosPath real,
+        DirectoryRecord? directory,
+        DirectoryEntry? entry
+    ) => _session.Decide(action, real, directory, entry);
+
+    /// <inheritdoc cref="DirectorySession.Authorize"/>
+    private protected Refusal? Authorize(
+        EntryAction action,
+        EosPath real,
+        DirectoryRecord? directory = null,
+        DirectoryEntry? entry = null
+    ) => _session.Authorize(action, real, directory, entry);
 
     protected Refused Refuse(Errno why, string text) => _session.Refuse(why, text);
 
@@ -280,7 +296,7 @@ public class DirectoryClient
         (var place, end) = await KnowAsync(path);
         if (end is not null)
             return new(end);
-        return Limits.Look(place.Path) is { } limit ? Refuse(limit) : place.Record;
+        return Authorize(EntryAction.Stat, place.Path) is { } denied ? Refuse(denied, path) : place.Record;
     }
 
     /// <summary>Returns a check of the caller's path limits for the directories of a walk.</summary>
@@ -288,7 +304,7 @@ public class DirectoryClient
     /// <param name="real">The top directory with symbolic links resolved.</param>
     protected Func<TreeNode, Refusal?> LimitBelow(EosPath top, EosPath real)
     {
-        return Limits.AreNone ? _ => null : node => Limits.Open(RealPathOf(node));
+        return _session.Paths.IsUnrestricted ? _ => null : node => Authorize(EntryAction.List, RealPathOf(node));
 
         EosPath RealPathOf(TreeNode node)
         {

@@ -64,8 +64,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     public void LearnLinkedFile(EosPath home, LinkedFile file) =>
         (LinkedHome, _caller) = ($"{home}", Caller with { Linked = file });
 
-    /// <summary>The limits on the paths that the caller may access.</summary>
-    public PathLimits Limits { get; } = new(who, facts.PublicAccessLevel) { Denials = new(who, facts.Clock) };
+    public PathContext Paths { get; } = new(who, facts.PublicAccessLevel);
 
     /// <summary>The caller, with the access rules that spaces add to directories.</summary>
     public Caller Caller =>
@@ -79,6 +78,27 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>Whether the instance has indexes. True until an index read shows otherwise.</summary>
     public bool HasIndexes { get; private set; } = true;
+
+    /// <summary>Decides on an action of the caller.</summary>
+    /// <param name="real">The path with links resolved.</param>
+    /// <param name="directory">The entry's directory, or null to leave permissions and locks to the directory.</param>
+    public Verdict Decide(EntryAction action, EosPath real, DirectoryRecord? directory, DirectoryEntry? entry) =>
+        Authorization.Authorize(
+            new(Caller, action, directory, entry)
+            {
+                Path = (real, Paths),
+                Now = facts.Now,
+                ExpiryTime = facts.ExpiryTime,
+            }
+        );
+
+    /// <summary>Returns the error of <see cref="Decide"/>, or null if the action is allowed.</summary>
+    public Refusal? Authorize(
+        EntryAction action,
+        EosPath real,
+        DirectoryRecord? directory = null,
+        DirectoryEntry? entry = null
+    ) => Decide(action, real, directory, entry).Denial;
 
     public Refused Refuse(Errno why, string text) => new(head.Op, why, text);
 

@@ -39,7 +39,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
             var ((real, there), missing) = await walker.LookAtAsync(path, follow: follow || path.MustBeDirectory);
             if (missing is not null)
                 return new(missing);
-            if (AccessRules.Check(session.Caller, there.Self, Intent.Enter, there.Entry) is { } denied)
+            if (session.Authorize(EntryAction.Enter, real, there.Self, there.Entry) is { } denied)
                 return session.Refuse(denied, path);
             if (there.Entry is null)
                 return walker.NotFoundError(path);

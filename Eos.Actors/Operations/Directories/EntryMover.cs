@@ -48,8 +48,8 @@ internal sealed class EntryMover(DirectorySession session)
         DirectoryProtocol.Call call
     )
     {
-        if (AccessRules.Check(session.Caller, parent, Intent.Delete, child) is { } denied)
-            return denied with { Text = $"{path}: {denied.Text}" };
+        if (session.Facts.Authorize(session.Caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
+            return denied.At(path);
         session.Learn(parent.Id, child);
         var seal = new DirectoryProtocol.Seal(child.Id, call);
         var isSealed = await session.AskAsync(seal);

@@ -43,8 +43,8 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         var (path, refusal) = EosPath.Parse(PathMap.Apply(session.Facts.Instance(), text));
         if (path is null)
             return session.Refuse(refusal!);
-        if (session.Limits.Look(path) is { } limit)
-            return session.Refuse(limit);
+        if (session.Authorize(EntryAction.Stat, path) is { } denied)
+            return session.Refuse(denied, path);
         if (PathRoute.Find(session.Facts.Instance(), session.Facts.Endpoints(), path.ToString()) is { } route)
             return new(new Elsewhere(session.Op, path.ToString(), route.Host, route.Port, route.HttpPort));
         return path;
@@ -66,7 +66,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         var (there, missing) = await walker.LookAtAsync(path, follow: true);
         if (missing is not null)
             return new(missing);
-        if (AccessRules.Check(session.Caller, there.Found.Self, Intent.Enter, there.Found.Entry) is { } denied)
+        if (session.Authorize(EntryAction.Enter, there.Path, there.Found.Self, there.Found.Entry) is { } denied)
             return session.Refuse(denied, path);
         return there.Found.Entry switch
         {
@@ -84,7 +84,8 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         var (parent, end) = await FindByIdAsync(directory);
         if (end is not null)
             return new(end);
-        return session.Limits.Look(parent.Child(name)) is { } limit ? session.Refuse(limit) : parent.Child(name);
+        var path = parent.Child(name);
+        return session.Authorize(EntryAction.Stat, path) is { } denied ? session.Refuse(denied, path) : path;
     }
 
     private async Task<Result<EosPath>> FindByIdAsync(string text)

@@ -80,11 +80,8 @@ internal sealed class PathWalker(DirectorySession session)
             }
             await session.LearnLinkAsync(point.Record);
             if (point.Record.Attributes.ContainsKey(BucketPolicy.Key))
-                session.Limits.Denials.Learn(way.Above(depth), point.Record);
-            if (
-                AccessRules.Check(session.Caller, point.Record, Intent.Enter) is { } denied
-                && session.LinkedHome != $"{way}"
-            )
+                session.Paths.AddDirectory(way.Above(depth), point.Record);
+            if (session.Authorize(EntryAction.Enter, way, point.Record) is { } denied && session.LinkedHome != $"{way}")
                 return session.Refuse(denied, path);
             switch (point.Entry)
             {
@@ -102,7 +99,7 @@ internal sealed class PathWalker(DirectorySession session)
                     break;
                 case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
                     if (link.File.Owner.Uid == 0 && point.Record.Owner.Uid == 0)
-                        session.Limits.FollowLinkOfRoot(way.Above(depth + 1), link.File.Link);
+                        session.Paths.FollowLinkOfRoot(way.Above(depth + 1), link.File.Link);
                     (way, var end) = FollowLink(way, depth, link.File.Link, ++links);
                     if (end is not null)
                         return new(end);
@@ -162,7 +159,7 @@ internal sealed class PathWalker(DirectorySession session)
         var file = await SharedFiles.Of(session).LocateAsync(place.Directory, link, target) ?? link;
         if (place.Links > 0)
             InvalidateCachedPath(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
-        session.Limits.Denials.FollowHardLink(link, file);
+        session.Paths.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
         return isElsewhere && !await MayReachAsync(file) && !await TryGrantLinkAccessAsync(place, name, file)
             ? session.Refuse(
@@ -188,8 +185,8 @@ internal sealed class PathWalker(DirectorySession session)
     public Refused NotFoundError(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
 
     /// <summary>
-    /// Resolves a directory and gets its record, from the cache if recent. The record is for internal decisions; check
-    /// <c>Limits</c> before showing it to the caller.
+    /// Resolves a directory and gets its record, from the cache if recent. The record is for internal decisions;
+    /// authorize the path before showing it to the caller.
     /// </summary>
     /// <param name="links">The number of links already followed.</param>
     public async Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0)
@@ -200,7 +197,7 @@ internal sealed class PathWalker(DirectorySession session)
         if (session.Facts.Cache.Record(place.Directory, session.Facts.Now) is { } known)
         {
             await session.LearnLinkAsync(known);
-            session.Limits.Denials.Learn(place.Path, known);
+            session.Paths.AddDirectory(place.Path, known);
             return new KnownPlace(place, known);
         }
         (var asked, end) = await AskAtAsync(path, directory => session.Lookup(directory, ""), links, isLimited: false);
@@ -246,20 +243,23 @@ internal sealed class PathWalker(DirectorySession session)
             var (place, end) = await ResolveAsync(path, links);
             if (end is not null)
                 return new(end);
-            if (isLimited && session.Limits.Denials.NeedsPolicyOf(place.Path))
-                await KnowAsync(path, links);
             var message = messageTo(place.Directory);
-            if (isLimited && session.Limits.Tell(place.Path, message) is { } limit)
-                return session.Refuse(limit);
+            if (isLimited && message is DirectoryProtocol.IFileCommand && session.Paths.NeedsPolicyOf(place.Directory))
+                await KnowAsync(path, links);
+            if (isLimited && Authorize(place.Path, message) is { } denied)
+                return denied;
             var reply = await session.AskAsync(message);
-            if (((reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self) is { } self)
-                session.Limits.Denials.Learn(place.Path, self);
-            if (
-                isLimited
-                && reply is DirectoryProtocol.Page
-                && session.Limits.Denials.Listing(place.Path) is { } unlisted
-            )
-                return session.Refuse(unlisted);
+            var self = reply switch
+            {
+                DirectoryProtocol.Found found => found.Self,
+                DirectoryProtocol.Page page => page.Self,
+                KeyCommands.KeyPage keys => keys.Self,
+                _ => null,
+            };
+            if (self is not null)
+                session.Paths.AddDirectory(place.Path, self);
+            if (isLimited && reply is DirectoryProtocol.Page && Authorize(place.Path, message) is { } unlisted)
+                return unlisted; // The reply has brought the directory's own bucket policy.
             answered = (place, reply);
             if (reply is DirectoryProtocol.LinkWanted wanted)
                 await session.LearnLinkAsync(wanted.Link);
@@ -270,6 +270,13 @@ internal sealed class PathWalker(DirectorySession session)
         }
         return answered;
     }
+
+    private Refused? Authorize(EosPath directory, IForDirectory message) =>
+        !session.Paths.IsUnrestricted
+        && EntryAction.Of(message, directory) is var (action, path)
+        && session.Authorize(action, path) is { } denied
+            ? session.Refuse(denied, path)
+            : null;
 
     /// <summary>Looks up the last name of a path in its parent.</summary>
     /// <param name="earlier">An operation whose outcome in that directory is returned too.</param>
@@ -307,7 +314,7 @@ internal sealed class PathWalker(DirectorySession session)
                 return session.Refuse(reply, path);
             if (!follow || found.Entry is not FileEntry { File.IsLink: true } link)
                 return (place.Path.Child(target.Name), found);
-            if (AccessRules.Check(session.Caller, found.Self, Intent.Enter) is { } denied)
+            if (session.Authorize(EntryAction.Enter, place.Path, found.Self) is { } denied)
                 return session.Refuse(denied, target);
             hardLink = link.File.IsHardLink ? target : null;
             (target, end) = await FollowAsync(place, link.Name, link.File.Link, link.File.IsHardLink);
@@ -336,14 +343,14 @@ internal sealed class PathWalker(DirectorySession session)
     /// <summary>Checks whether the caller may see the entry, so that an error may show its path.</summary>
     public async Task<bool> MayReachAsync(EosPath path)
     {
-        if (session.Limits.Look(path) is not null)
+        if (session.Authorize(EntryAction.Stat, path) is not null)
             return false;
         if (session.Caller.IsRoot || path.IsRoot)
             return true;
 
         var (parent, end) = await KnowAsync(path.Parent);
         return end is null
-            ? AccessRules.May(session.Caller, parent.Record, Intent.Enter)
+            ? session.Authorize(EntryAction.Enter, parent.Path, parent.Record) is null
             : end is not Refused { Why: Errno.AccessDenied };
     }
 
@@ -351,13 +358,13 @@ internal sealed class PathWalker(DirectorySession session)
     private async Task<bool> TryGrantLinkAccessAsync(Place place, string name, EosPath file)
     {
         if (
-            session.Limits.Look(file) is not null
+            session.Authorize(EntryAction.Stat, file) is not null
             || session.Caller.Token is not null
             || session.LinkedHome is not null
             || await session.AskAsync(session.Lookup(place.Directory, name))
                 is not DirectoryProtocol.Found { Entry: FileEntry link } found
             || !found.Self.IsPosix()
-            || !AccessRules.May(session.Caller, found.Self, Intent.Enter)
+            || session.Authorize(EntryAction.Enter, place.Path, found.Self) is not null
             || await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home
             || HardLinkRules.CreatorOf(link.File)?.Uid is not { } maker
             || (maker != 0 && maker != home.File.File.Owner.Uid)
@@ -371,6 +378,6 @@ internal sealed class PathWalker(DirectorySession session)
     {
         var reply = await session.AskAsync(session.Lookup(parent.Id, EntryRoles.VisibleName(versions.Name)));
         var file = (reply as DirectoryProtocol.Found)?.Entry as FileEntry;
-        session.LearnVersionAccess(AccessRules.ForVersions(session.Caller, parent, versions, file));
+        session.LearnVersionAccess(Authorization.ForVersions(session.Caller, parent, versions, file));
     }
 }

@@ -176,11 +176,8 @@ internal sealed class SharedFiles(DirectorySession session)
         {
             if (await session.AskAsync(session.Lookup(at, "")) is not DirectoryProtocol.Found { Self: var directory })
                 return false;
-            var caller = AccessRules.WithoutToken(user, session.Caller);
-            var denied =
-                at == home.Directory
-                    ? AccessRules.Check(caller, directory, Intent.Read, home.File)
-                    : AccessRules.Check(caller, directory, Intent.Enter);
+            var (action, entry) = at == home.Directory ? (EntryAction.Inspect, home.File) : (EntryAction.Enter, null);
+            var denied = session.Facts.Authorize(session.Caller.As(user), action, directory, entry);
             if (denied is not null || directory.Attributes.ContainsKey(RecycleNames.PathKey))
                 return denied is null;
             at = directory.Parent;

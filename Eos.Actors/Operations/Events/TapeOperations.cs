@@ -22,7 +22,7 @@ internal abstract class TapeOperation(Head head, string named, VirtualIdentity w
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, Intent.Enter)) is { } denied)
+        if (Authorize(EntryAction.UseTape, real, found.Self) is { } denied)
             return Refuse(denied, path);
         return found.Entry switch
         {

@@ -24,7 +24,7 @@ internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who,
             !Caller.IsRoot
             && (
                 Caller.Token is not { Tree: true, Issuer: null, DirectoryOwner: null }
-                || (Limits.Open(found.Path) ?? AccessRules.Check(Caller, directory, Intent.Read)) is not null
+                || Authorize(EntryAction.List, found.Path, directory) is not null
             )
         )
             return Refuse(Errno.AccessDenied, $"{path}: needs root, or a token from 'eos token --tree --owner root'");

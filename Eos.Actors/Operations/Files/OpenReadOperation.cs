@@ -32,7 +32,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.DisplayPath, held.Path, held.Found, RequestOptions.None);
+            return Authorize(EntryAction.Resume, held.Path, held.Found.Self, held.Found.Entry) is { } locked
+                ? Refuse(locked, held.DisplayPath)
+                : await OpenAsync(held.DisplayPath, held.Path, held.Found, RequestOptions.None);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -42,9 +44,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var ((real, found), end) = await LookAtAsync(path, follow: !IsPrefetch);
         if (end is not null)
             return end;
-        if (Limits.Denials.Object(real, "GetObject") is { } byPolicy)
-            return Refuse(byPolicy);
-        return await CheckReadAsync(found) is { } denied
+        return await CheckReadAsync(EntryAction.Read, real, found) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found, options);
     }
@@ -61,8 +61,6 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
         if (found.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        if (LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now) is { } locked)
-            return Refuse(locked, path);
 
         if (IsPrefetch && !await MayPrefetchAsync(found, file.File))
             return Refuse(Errno.NotSupported, $"{path}: cannot be prefetched; open it separately");

@@ -30,7 +30,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return await OpenAsync(held.DisplayPath, held.Path, held.Found);
+            return Facts.Authorize(Writer.Caller, EntryAction.Resume, held.Found.Self, held.Found.Entry) is { } locked
+                ? Refuse(locked, held.DisplayPath)
+                : await OpenAsync(held.DisplayPath, held.Path, held.Found);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -39,7 +41,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return end;
         // Only a mount sends a modification time.
         var judged = request.Modified is null ? found.Entry : PosixRules.AsOpened(Caller, found.Entry);
-        return AccessRules.Check(Caller, found.Self, Intent.Update, judged) is { } denied
+        return Authorize(EntryAction.Write, real, found.Self, judged) is { } denied
             ? Refuse(denied, path)
             : await OpenAsync(path, real, found);
     }
@@ -173,11 +175,11 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         );
     }
 
-    private Refusal? ValidateUpdating(FileRecord file) =>
+    private static Refusal? ValidateUpdating(FileRecord file) =>
         file.IsOffline() ? new Refusal(Errno.NoMedium, "it is on tape only; stage it first")
         : file.Content.Locations.IsEmpty
             ? new Refusal(Errno.NoDevice, "it has no replica to update; upload the whole file instead")
-        : LockRules.Against(file, Writer.Uid, Writer.App, Facts.Now);
+        : null;
 
     /// <summary>
     /// Excludes locations on drained nodes, which may stop during the update, unless too few others exist or can be
@@ -301,9 +303,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             new CapabilityGrant(Writer.Uid, Writer.Gid, Facts.Now + Facts.Settings.CapabilityLife)
         )
         {
-            IsWriteOnly =
-                (AccessRules.Check(Caller, found.Self, Intent.Read, file) ?? Limits.Denials.Object(real, "GetObject"))
-                    is not null,
+            IsWriteOnly = Authorize(EntryAction.Read.WithoutLocks, real, found.Self, found.Entry) is not null,
             Updates = file.Open,
             Generation = content.Generation + 1,
             Modified = Held?.Modified ?? request.Modified,

@@ -14,8 +14,8 @@ internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, Virtu
         var ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
-        var intent = found.Entry is null ? Intent.Create : Intent.Update;
-        if ((Limits.ChangeFile(real) ?? AccessRules.Check(Caller, found.Self, intent, found.Entry)) is { } denied)
+        var action = found.Entry is null ? EntryAction.Create : EntryAction.Write;
+        if (Authorize(action, real, found.Self, found.Entry) is { } denied)
             return Refuse(denied, path);
         if (ReservedNames.CheckWrite(real) is { } reserved)
             return Refuse(reserved);

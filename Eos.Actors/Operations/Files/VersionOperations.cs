@@ -94,7 +94,7 @@ public sealed class PurgeFileOperation(
         var (path, refused) = await ParseFileAsync(text);
         if (refused is not null)
             return refused;
-        var ((_, found), end) = await LookAtAsync(path);
+        var ((real, found), end) = await LookAtAsync(path);
         if (end is not null)
             return end;
         var versions =
@@ -103,7 +103,7 @@ public sealed class PurgeFileOperation(
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
         if (found.Entry is ChildEntry && versions != path)
             return Refuse(Errno.IsADirectory, $"{path}: is a directory");
-        if (AccessRules.Check(Caller, found.Self, Intent.Update, found.Entry) is { } denied)
+        if (Authorize(EntryAction.Touch, real, found.Self, found.Entry) is { } denied)
             return Refuse(denied, path);
         var purged = await new PurgeVersionsOperation(request.Head, versions, keep, Who, Facts).RunAsync(Context);
         return purged is Done ? new Report(Op, [], []) : purged;
@@ -128,9 +128,7 @@ public sealed class GrabVersionOperation(
         var ((real, there), missing) = await LookAtAsync(path);
         if (missing is not null)
             return missing;
-        if (Limits.ChangeFile(real) is { } limit)
-            return Refuse(limit);
-        if (AccessRules.Check(Caller, there.Self, Intent.Update, there.Entry) is { } denied)
+        if (Authorize(EntryAction.Write, real, there.Self, there.Entry) is { } denied)
             return Refuse(denied, path);
 
         var versions = path.Parent.Child(HiddenNames.VersionsOf(path.Name));
@@ -184,10 +182,13 @@ public sealed class LockOperation(
         var (path, refused) = await ParseFileAsync(text);
         if (refused is not null)
             return refused;
-        var done = await ChangeAtAsync(path.Parent, path, directory => new DirectoryProtocol.LockFile(
+        var ((real, _), end) = await LookAtAsync(path, follow: true);
+        if (end is not null)
+            return end;
+        var done = await ChangeAtAsync(real.Parent, path, directory => new DirectoryProtocol.LockFile(
             directory,
             Call,
-            path.Name,
+            real.Name,
             audience,
             lifetime
         ));

@@ -14,6 +14,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 {
     private const int MaxTries = 8;
 
+    private int _removals;
+
     private KeyChange Change { get; set; } = request.Change;
 
     /// <summary>Whether the change retains the current version, which must be immutable from then on.</summary>
@@ -29,7 +31,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             var (bucket, end) = await KnowEffectiveAsync(Bucket);
             if (end is not null)
                 return end;
-            Change = Change with { BypassesGovernance = KeyRules.Owns(Caller, bucket.Record.Owner) };
+            Change = Change with { BypassesGovernance = Authorize(EntryAction.Own, Bucket, bucket.Record) is null };
         }
 
         if (
@@ -223,7 +225,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (found, end) = await LookUpAsync(Change.Version);
         if (end is not null)
             return end;
-        if (found is not null && AccessRules.Check(Caller, found.Self, Intent.Create) is { } denied)
+        if (found is not null && Facts.Authorize(Caller, EntryAction.Create, found.Self) is { } denied)
             return Refuse(denied, Folder);
         if (found?.Entry is not FileEntry entry)
             return new KeyFound(Op, "", null);
@@ -241,7 +243,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         return await new RemoveFileOperation(removal, Who, Facts).RunAsync(Context) switch
         {
             Done or Refused { Why: Errno.NoEntry } => null,
-            Refused { Why: Errno.Stale or Errno.IsADirectory } when Change.Expects is null => await RemoveAsync(),
+            Refused { Why: Errno.Stale or Errno.IsADirectory } when Change.Expects is null && ++_removals < MaxTries =>
+                await RemoveAsync(),
             var other => other,
         };
     }

@@ -135,7 +135,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
             return Refuse(Errno.Exists, $"{path}: a file exists where a directory is needed");
         if (
             (
-                Limits.ChangeDirectory(path)
+                Authorize(EntryAction.CreateDirectory, path)?.At(path)
                 ?? (request.At.UploadOf.Length > 0 ? ReservedNames.CheckMakeDirectory(path) : null)
             ) is
             { } limit
@@ -176,7 +176,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         var (found, end) = await LookUpAsync(request.Version);
         if (end is not null)
             return end;
-        if (found is not null && await CheckReadAsync(found) is { } denied)
+        if (found is not null && await CheckReadAsync(EntryAction.Inspect, Folder.Child(Name), found) is { } denied)
             return Refuse(denied, Folder.Child(Name));
 
         var bucket = request.WantsBucket ? await ReadBucketAsync(found?.Self) : null;
@@ -238,7 +238,7 @@ internal sealed class CheckOwnerOperation(CheckOwner request, VirtualIdentity wh
 {
     protected override async Task<IFinal> RunInBucketAsync() =>
         await AskAsync(Lookup(request.At.BucketId, "")) is DirectoryProtocol.Found found
-        && KeyRules.Owns(Caller, found.Self.Owner)
+        && Authorize(EntryAction.Own, Bucket, found.Self) is null
             ? new Done(Op)
             : Refuse(Errno.AccessDenied, "only the bucket's owner may perform this operation");
 }

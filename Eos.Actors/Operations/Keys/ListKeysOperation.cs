@@ -62,7 +62,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
         _ownsBucket =
             $"{Bucket.Parent}" == ObjectNames.BucketsOf(Facts.Settings.Instance)
             && await KnowAsync(Bucket) is ({ } bucket, null)
-            && KeyRules.Owns(Caller, bucket.Record.Owner);
+            && Authorize(EntryAction.Own, Bucket, bucket.Record) is null;
         if (await ValidateReadingAsync(Folder, page) is { } denied)
             return Refuse(denied, Folder);
 
@@ -107,12 +107,8 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private async Task<Refusal?> ValidateReadingAsync(EosPath path, KeyPage page)
     {
         await LearnLinkAsync(page.Self);
-        return Limits.Open(path)
-            ?? (
-                _ownsBucket && page.Directory != request.At.BucketId
-                    ? null
-                    : AccessRules.Check(Caller, page.Self, Intent.Read)
-            );
+        var isOpenToOwner = _ownsBucket && page.Directory != request.At.BucketId;
+        return Authorize(EntryAction.List, path, isOpenToOwner ? null : page.Self);
     }
 
     private async Task ListAsync(EosPath path, string folder, KeyPage page)

@@ -22,7 +22,7 @@ internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity 
         ));
         if (reply is not DirectoryProtocol.Page page)
             return end ?? Refuse(reply, Bucket);
-        if (AccessRules.Check(Caller, page.Self, Intent.Read) is { } denied)
+        if (Authorize(EntryAction.List, Bucket, page.Self) is { } denied)
             return Refuse(denied, Bucket);
 
         var entries = page.Entries.TakeWhile(one => one.Name.StartsWith(ObjectNames.Parts, StringComparison.Ordinal));
@@ -43,7 +43,7 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
         var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, request.At.PartsName));
         if (reply is not DirectoryProtocol.Found { Entry: ChildEntry parts } bucket)
             return end ?? Refuse(Errno.NoEntry, "no such upload");
-        if (AccessRules.Check(Caller, bucket.Self, Intent.Delete, parts) is { } denied)
+        if (Authorize(EntryAction.DeleteDirectory, Folder, bucket.Self, parts) is { } denied)
             return Refuse(denied, Bucket);
 
         Learn(bucket.Directory, parts);

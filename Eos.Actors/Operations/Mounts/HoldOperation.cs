@@ -36,7 +36,7 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
             return denied;
 
         var earlier = OpenTicket.Verify(request.Head.Open?.Ticket, Who.Uid, Facts.SigningKeys(), Facts.Now);
-        var rights = await FindLastingRightsAsync(request.Head, file.Path, directory, file.Record, request.Needs);
+        var rights = await FindLastingRightsAsync(request.Head, file.Path, directory, file.Entry, request.Needs);
         rights |= earlier?.Inode == file.Record.Inode ? earlier.Rights : Rights.None;
         return await new FileHolder(request.Head, Who, Facts, Context).HoldAsync(
             request,

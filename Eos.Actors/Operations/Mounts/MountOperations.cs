@@ -30,9 +30,6 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
 
     protected abstract Task<IFinal> RunAsync(FoundEntry found);
 
-    protected Refusal? CheckChangeLimits(FoundEntry found) =>
-        found is FoundFile ? Limits.ChangeFile(found.Path) : Limits.Open(found.Path);
-
     /// <returns>An error, or null if the caller has the required rights.</returns>
     protected Refused? CheckRights(FoundEntry found, Rights needs)
     {
@@ -42,14 +39,13 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
             file is { File.Content: { Size: 0, Locations.IsEmpty: true } }
             && file.File.Owner.Uid == Who.Uid
             && !PosixRules.ModeApplies(directory, file.File);
-        var refusal = Check(Rights.Enter, Intent.Enter)
-            ?? Check(Rights.Read, Intent.Read)
-            ?? (file is not null && needs.HasFlag(Rights.Read) ? Limits.Denials.Object(found.Path, "GetObject") : null)
-            ?? Check(Rights.Write, file is null || isOwnAndEmpty ? Intent.Create : Intent.Update)
-            ?? (needs.HasFlag(Rights.Write) ? CheckChangeLimits(found) : null)
-            ?? (
-                file is null || needs == Rights.Enter ? null : LockRules.Against(file.File, Who.Uid, Who.App, Facts.Now)
-            );
+        var write =
+            file is null ? EntryAction.ChangeDirectory
+            : isOwnAndEmpty ? EntryAction.Create
+            : EntryAction.Write;
+        var refusal = Check(Rights.Enter, EntryAction.Enter)
+            ?? Check(Rights.Read, file is null ? EntryAction.OpenDirectory : EntryAction.Read)
+            ?? Check(Rights.Write, write);
         return refusal is null
             ? null
             : Refuse(
@@ -57,8 +53,8 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
                 found.Path
             );
 
-        Refusal? Check(Rights right, Intent intent) =>
-            needs.HasFlag(right) ? AccessRules.Check(Caller, directory, intent, file) : null;
+        Refusal? Check(Rights right, EntryAction action) =>
+            needs.HasFlag(right) ? Authorize(action, found.Path, directory, file) : null;
     }
 
     private async Task<Result<EosPath>> ParseCurrentAsync(string text)
@@ -85,29 +81,20 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
 {
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (request.Needs != Rights.None && (CheckRights(found, RequiredRights(found)) ?? Recall(found)) is { } refused)
+        if (request.Needs != Rights.None && (CheckRights(found, request.Needs) ?? Recall(found)) is { } refused)
             return refused;
 
         var status = Describe(found);
         return
             request.Needs.HasFlag(Rights.Read)
             && found is FoundFile { Above: { } directory } file
-            && await FindLastingRightsAsync(request.Head, file.Path, directory, file.Record, Rights.Read) == Rights.None
+            && await FindLastingRightsAsync(request.Head, file.Path, directory, file.Entry, Rights.Read) == Rights.None
             ? status with
             {
                 Entry = status.Entry with { NeedsOpen = true },
             }
             : status;
     }
-
-    /// <summary>POSIX allows opening a directory with <c>r</c> but no <c>x</c>. Listing is checked later.</summary>
-    private Rights RequiredRights(FoundEntry found) =>
-        found is FoundDirectory { Record: var directory }
-        && directory.IsPosix()
-        && Caller.Token is null
-        && (PosixRules.BitsOf(Caller, directory) & (Need.Read | Need.Enter)) == Need.Read
-            ? request.Needs & ~Rights.Read
-            : request.Needs;
 
     private IFinal? Recall(FoundEntry found) =>
         found is FoundFile file ? FileHolder.Recall(Op, file.Parent, file.Entry, Facts, Context) : null;
@@ -145,8 +132,8 @@ internal sealed class ChangeTimesOperation(ChangeTimes request, VirtualIdentity 
 {
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
-        if (CheckChangeLimits(found) is { } limit)
-            return Refuse(limit);
+        if (Authorize(found is FoundFile ? EntryAction.Touch : EntryAction.ChangeDirectory, found.Path) is { } denied)
+            return Refuse(denied, found.Path);
 
         var (directory, name) = found is FoundFile file
             ? (file.Parent, file.Entry.Name)
@@ -180,9 +167,8 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         var link = directory.Path.Child(to.Name);
         if (
             (
-                Limits.ChangeFile(file.Path)
-                ?? Limits.TakeFile(file.Path)
-                ?? Limits.ChangeFile(link)
+                Authorize(EntryAction.Link, file.Path)?.At(request.Path)
+                ?? Authorize(EntryAction.Create, link)?.At(to)
                 ?? ReservedNames.CheckTarget(link)
                 ?? CheckTreeBoundary(file.Path, file.Above ?? directory.Record, directory.Record)
             ) is
@@ -244,6 +230,12 @@ internal sealed class HoldLocksOperation(HoldLocks request, VirtualIdentity who,
         if (found is not FoundFile file || file.Record.Inode != request.Inode)
             return Refuse(Errno.Stale, $"{found.Path}: the path now refers to a different file");
 
+        if (
+            request.Claim is { IsRenewal: false, Locks.IsEmpty: false }
+            && Authorize(EntryAction.Write, file.Path) is not null
+            && Authorize(EntryAction.Read, file.Path) is { } denied
+        )
+            return Refuse(denied, file.Path);
         var command = new PosixProtocol.SetLocks(file.Parent, Call, file.Entry.Name, file.Record.Id, request.Claim);
         return OutcomeOf(await AskAsync(command), found.Path);
     }

@@ -37,7 +37,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     {
         if (Caller.IsRoot && !checksRoot)
             return await new MovedTree(Facts, Context).CheckObjectLockAsync(real);
-        var check = new RemovalCheck(() => Caller);
+        var check = new RemovalCheck(() => Caller, Facts);
         var walk = new TreeWalk(Context, check, () => Caller.Root, Facts)
         {
             LearnAsync = LearnLinkAsync,
@@ -55,11 +55,14 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         bool keepsHistory
     )
     {
-        if (AccessRules.Check(Caller, above, Intent.Delete, entry) is { } denied)
+        if (
+            Authorize(entry is ChildEntry ? EntryAction.RecycleTree : EntryAction.Delete, real, above, entry) is
+            { } denied
+        )
             return denied.At(real);
         if (entry is not ChildEntry tree)
-            return Limits.RemoveFile(real);
-        if ((Limits.TakeTree(real) ?? await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true)) is { } why)
+            return null;
+        if (await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true) is { } why)
             return why;
         return
             keepsHistory
@@ -81,7 +84,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         DirectoryProtocol.Call call
     )
     {
-        if (AccessRules.Check(Caller, parent.Self, Intent.Delete, tree) is { } denied)
+        if (Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree) is { } denied)
             return Refuse(denied, path);
         var (folder, end) = await FindRoomAsync(path, RecycleBin.BinOf(self.Self, owner), BinLoad.Measure(self.Tree));
         if (end is not null)
@@ -95,7 +98,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
             new MoveOrder(path, parent.Directory, tree.Name, folder, name, Overwrite: false),
             call with
             {
-                Caller = Caller.Root,
+                Caller = Caller.Root with { LockIds = Caller.LockIds },
             }
         );
         if (moved is not Done)
@@ -113,7 +116,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         RecycleKey? versions
     )
     {
-        if (AccessRules.Check(Caller, parent.Self, Intent.Delete, file) is { } denied)
+        if (Authorize(EntryAction.Delete, path, parent.Self, file) is { } denied)
             return Refuse(denied, path);
         var bin = RecycleBin.BinOf(parent.Self, file.File.Owner);
         var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(file.File));

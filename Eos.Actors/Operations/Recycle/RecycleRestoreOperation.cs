@@ -249,7 +249,7 @@ public sealed class RecycleRestoreOperation(
             if (Caller.IsAdmin || RecycleBin.IsOwn(Who, owner))
                 return null;
             var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
-            if (project is not null && AccessRules.May(Caller, project.Self, Intent.Read))
+            if (project is not null && Facts.Authorize(Caller, EntryAction.List, project.Self) is null)
                 return null;
         }
         return Refuse(Errno.NotPermitted, $"{wanted}: not permitted to restore this entry");
@@ -267,7 +267,9 @@ public sealed class RecycleRestoreOperation(
         }
         if (end is not null)
             return new(end);
-        if (AccessRules.Check(Caller, home.Record, Intent.Create) is { } denied)
+        var isTree = entry.Entry is ChildEntry && !path.Role.IsFileHistory();
+        var action = isTree ? EntryAction.RestoreTree : EntryAction.Create;
+        if (Authorize(action, home.Path.Child(path.Name), home.Record) is { } denied)
             return Refuse(denied, path);
         return home.Directory;
     }
@@ -284,6 +286,8 @@ public sealed class RecycleRestoreOperation(
             return Refuse(Errno.Exists, $"{path}: already exists; use -f to rename the existing entry");
         var number = taken is ChildEntry child ? child.Id.Value : ((FileEntry)taken).File.Id.Value;
         var aside = $"{path.Name}.{number:x16}";
+        if (!path.Role.IsFileHistory() && Authorize(EntryAction.MoveOutOf(taken), path) is { } denied)
+            return Refuse(denied, path);
         var renamed = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Rename(
             home,
             call,

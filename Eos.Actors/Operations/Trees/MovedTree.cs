@@ -16,7 +16,7 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
         var (top, end) = await KnowAsync(path);
         if (end is not null)
             return null;
-        var visitor = new Visitor(file => RetentionRules.Validate(Caller, Intent.RenameOut, file), _ => false);
+        var visitor = new Visitor(file => Facts.Authorize(Caller, EntryAction.Discard, top.Record, file), _ => false);
         foreach (var locked in HasObjectLock(top.Bucket) ? [top] : await FindLockedBucketsAsync(top.Path))
             await WalkAsync(locked.Path, locked.Directory, visitor);
         return visitor.Error?.At(path);
@@ -103,7 +103,7 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     private Task WalkAsync(EosPath path, DirectoryId top, Visitor visitor) =>
         new TreeWalk(Context, visitor, () => Caller, Facts).RunAsync([new TreeNode($"{path}", 0, top, null, null)]);
 
-    private sealed class Visitor(Func<FileRecord, Refusal?> check, Predicate<DirectoryRecord> isWanted) : ITreeVisitor
+    private sealed class Visitor(Func<FileEntry, Refusal?> check, Predicate<DirectoryRecord> isWanted) : ITreeVisitor
     {
         public Refusal? Error { get; private set; }
 
@@ -119,7 +119,7 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
                 Directories.Add(directory.Self!);
         }
 
-        public void File(TreeNode directory, FileEntry file) => Error = check(file.File);
+        public void File(TreeNode directory, FileEntry file) => Error = check(file);
 
         public void Leave(TreeNode directory) { }
 

@@ -118,12 +118,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     /// </summary>
     private async Task<Refused?> CheckRightsAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry child)
     {
-        if (
-            (Limits.ChangeDirectory(real) ?? Limits.Open(real) ?? Limits.Denials.Tree(real, "DeleteObject")) is
-            { } limit
-        )
-            return Refuse(limit);
-        if (AccessRules.Check(Caller, above, Intent.Delete, child) is not { } denied)
+        if (Authorize(EntryAction.List, real) is { } unlisted)
+            return Refuse(unlisted, path);
+        if (Authorize(EntryAction.DeleteTree, real, above, child) is not { } denied)
             return null;
         return await CheckTreeAsync(path.ToString(), real, child.Id) is { } inside
             ? Refuse(inside)
@@ -132,7 +129,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     /// <summary>Checks that all of a tree's contents may be removed, so that it can move to the bin.</summary>
     private async Task<Refusal?> CheckTreeAsync(string path, EosPath real, DirectoryId directory) =>
-        Limits.TakeTree(real) ?? await CheckContentsAsync(path, real, directory);
+        Authorize(EntryAction.RecycleTree, real)?.At(path) ?? await CheckContentsAsync(path, real, directory);
 
     /// <returns>The response, or null if the bin applies to neither the directory nor its parent.</returns>
     private async Task<IFinal?> RecycleAsync(EosPath path, DirectoryProtocol.Found parent, ChildEntry child)
@@ -237,7 +234,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         while (_pendingEvents.TryDequeue(out var next))
         {
             var (directory, file) = next;
-            var failure = AccessRules.Check(Caller, directory.Self!, Intent.Delete, file) is null
+            var failure = Authorize(EntryAction.Delete, RealPathOf(directory).Child(file.Name), directory.Self!, file)
+                is null
                 ? await _events!.FireAsync(
                     WorkflowNames.Delete,
                     RealPathOf(directory).Child(file.Name),
@@ -325,7 +323,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
                 await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
             caller = caller with
             {
-                Versions = AccessRules.ForVersions(caller, above, versions, current?.Entry as FileEntry),
+                Versions = Authorization.ForVersions(caller, above, versions, current?.Entry as FileEntry),
             };
         }
 

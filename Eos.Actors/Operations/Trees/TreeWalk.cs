@@ -186,7 +186,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         else if (
             (
                 Limit(node)
-                ?? AccessRules.Check(caller(), node.IsVersionDirectory ? node.Parent!.Self! : self, Intent.Read)
+                ?? facts.Authorize(caller(), EntryAction.List, node.IsVersionDirectory ? node.Parent!.Self! : self)
             ) is
             { } denied
         )

@@ -3,7 +3,7 @@ using Eos.Client;
 
 namespace Eos.Cli.Commands;
 
-/// <summary>The <c>permissions</c> command, which previews and switches a tree to POSIX permissions.</summary>
+/// <summary>The <c>permissions</c> command, which explains access and switches a tree to POSIX rules.</summary>
 internal static class PermissionsCommand
 {
     public static Command Build(Session session)
@@ -44,6 +44,40 @@ internal static class PermissionsCommand
                 return 0;
             }
         );
-        return new Command("permissions", "Choose the permission rules of a directory tree.") { posix };
+        return new Command("permissions", "Explain access, or choose the permission rules of a directory tree.")
+        {
+            Explain(session),
+            posix,
+        };
+    }
+
+    private static Command Explain(Session session)
+    {
+        var path = new Argument<string>("path");
+        var user = new Option<string>("--user") { Description = "The user's name or uid (default: you)." };
+        var explain = new Command(
+            "explain",
+            "Show what a user may do with a file or directory, and which rule decides."
+        )
+        {
+            path,
+            user,
+        };
+        var printing = Printing.OptionsOf(explain);
+        explain.SetAction(
+            async (parsed, cancel) =>
+            {
+                var report = await session.Client.AdministerAsync(
+                    "permissions",
+                    "explain",
+                    [session.Path(parsed.GetValue(path)!)],
+                    new Dictionary<string, string> { ["user"] = parsed.GetValue(user) ?? "" },
+                    cancel
+                );
+                Reports.Print(session, printing.Form(parsed, session), report);
+                return 0;
+            }
+        );
+        return explain;
     }
 }

@@ -86,7 +86,9 @@ internal static class DavLocks
         if (entry is null)
             await CreateAsync(call);
         var tree =
-            entry?.Kind == EntryKind.Directory && fresh.IsDeep ? await WalkAsync(call, call.Name, fresh) : [call.Name];
+            entry?.Kind == EntryKind.Directory && fresh.IsDeep
+                ? await WalkAsync(call, call.Name, fresh, isNew: true)
+                : [call.Name];
         await AcquireAsync(call, tree, fresh);
         call.Response.Headers["Lock-Token"] = $"<{DavHeaders.TokenOf(fresh)}>";
         await SendLockAsync(call, entry is null ? StatusCodes.Status201Created : StatusCodes.Status200OK, fresh);
@@ -111,7 +113,7 @@ internal static class DavLocks
 
     /// <summary>Extends a deep lock to a tree that was moved under it.</summary>
     public static async Task ExtendAsync(NamespaceCall call, string top, WriteLock held) =>
-        await AcquireAsync(call, await WalkAsync(call, top, held), held);
+        await AcquireAsync(call, await WalkAsync(call, top, held, isNew: true), held);
 
     /// <summary>Unlocks an entry and its descendants. The top comes last, so that a failure can be retried.</summary>
     public static async Task ReleaseAsync(NamespaceCall call, string top, WriteLock held)
@@ -216,35 +218,64 @@ internal static class DavLocks
 
     private static async Task<List<string>> TreeOfAsync(NamespaceCall call, string top, WriteLock held) =>
         held.IsDeep && await call.FindAsync(top) is { Kind: EntryKind.Directory }
-            ? await WalkAsync(call, top, null)
+            ? await WalkAsync(call, top, held, isNew: false)
             : [top];
 
-    /// <summary>Returns the directories of a tree, parents first.</summary>
-    /// <param name="fresh">A new lock to check for conflicts with file locks, or null.</param>
-    private static async Task<List<string>> WalkAsync(NamespaceCall call, string top, WriteLock? fresh)
+    /// <summary>
+    /// Returns the entries that store a deep lock: the directories, parents first, and then the files with hard links,
+    /// which can also be written through names outside the tree.
+    /// </summary>
+    /// <param name="isNew">Whether the lock is being acquired, so that it may conflict with the locks of files.</param>
+    private static async Task<List<string>> WalkAsync(NamespaceCall call, string top, WriteLock held, bool isNew)
     {
-        List<string> directories = [top];
+        List<string> directories = [top],
+            files = [];
         for (var next = 0; next < directories.Count; next++)
         {
-            await foreach (var entry in call.Client.ListAsync(directories[next], fresh is not null, call.Cancel))
+            await foreach (var entry in call.Client.ListAsync(directories[next], true, call.Cancel))
             {
                 var path = NamespaceCall.Join(directories[next], entry.Name);
                 if (entry.Kind == EntryKind.Directory && EntryRoles.OfName(entry.Name) != EntryRole.VersionDirectory)
                     directories.Add(path);
-                else if (fresh is not null && entry is { Kind: EntryKind.File, Attributes.Extended: true })
-                    await RequireNoConflictAsync(call, path, fresh);
-                if (fresh is not null && directories.Count > MaxDirectories)
+                else if (entry.Kind == EntryKind.File && await StoresLockAsync(call, path, entry, held, isNew))
+                    files.Add(path);
+                if (isNew && directories.Count > MaxDirectories)
                     throw new EosException(Errno.NoSpace, $"a lock can cover at most {MaxDirectories} directories");
             }
         }
 
-        return directories;
+        return [.. directories, .. files];
     }
 
-    private static async Task RequireNoConflictAsync(NamespaceCall call, string file, WriteLock fresh)
+    /// <summary>Checks whether a file stores a deep lock, or will. A user locks only files that it may write.</summary>
+    private static async Task<bool> StoresLockAsync(
+        NamespaceCall call,
+        string path,
+        Entry file,
+        WriteLock held,
+        bool isNew
+    )
     {
-        var locks = ActiveLocksIn(await AttributesAsync(call, file));
-        if (locks.FirstOrDefault(held => !held.IsShared || !fresh.IsShared) is { } conflict)
-            throw DavRules.Locked(conflict).At(file).ToException();
+        var locks = file.Attributes is { Extended: true }
+            ? ActiveLocksIn(await AttributesAsync(call, path)).ToList()
+            : [];
+        if (!isNew)
+            return locks.Exists(one => one.Id == held.Id);
+        if (locks.Find(one => one.Id != held.Id && (!one.IsShared || !held.IsShared)) is { } conflict)
+            throw DavRules.Locked(conflict).At(path).ToException();
+        if (file.OtherLinks == 0)
+            return false;
+        try
+        {
+            await call.Client.AskAsync<Status>(
+                head => new MountProtocol.Look(head, path, MountProtocol.Rights.Write),
+                call.Cancel
+            );
+            return true;
+        }
+        catch (EosException denied) when (denied.Why is Errno.AccessDenied or Errno.NoEntry)
+        {
+            return false;
+        }
     }
 }

@@ -78,32 +78,18 @@ internal sealed record S3Action(string Name, string? Key)
         };
     }
 
-    /// <summary>Checks an access key's scope. Bucket scopes cannot share; prefix scopes cannot edit settings.</summary>
+    /// <summary>Checks whether an access key's scope includes this action.</summary>
     public bool IsWithin(KeyScope scope, S3Call call)
     {
-        if (scope.IsReadOnly && !IsReading)
-            return false;
-        if (scope.Bucket.Length == 0 || Name == "ListAllMyBuckets")
-            return true;
-        if (
-            (call.RequestedBucket?.Name ?? call.Request.Bucket) != scope.Bucket
-            || ImpliedBy(Headers ?? call.Request.Headers)
-                .Append(Name)
-                .Any(name =>
-                    !IsReading
-                    && (
-                        name.EndsWith("Acl", StringComparison.Ordinal)
-                        || name.EndsWith("Policy", StringComparison.Ordinal)
-                    )
-                )
-        )
-            return false;
-        var isListing = Name.StartsWith("List", StringComparison.Ordinal) && call.Request.Method == "GET";
-        return (Key ?? (isListing ? call.Request.Query("prefix") ?? "" : null)) is { } key
-            ? key.StartsWith(scope.Prefix, StringComparison.Ordinal)
-            : IsReading
-                || Name is "CreateBucket" or "DeleteObjects"
-                || (scope.Prefix.Length == 0 && Name != "DeleteBucket");
+        var request = call.Request;
+        var isListing = Name.StartsWith("List", StringComparison.Ordinal) && request.Method == "GET";
+        return scope == KeyScope.Unlimited
+            || Namespace.Authorization.IsWithin(
+                scope,
+                call.RequestedBucket?.Name ?? request.Bucket,
+                [Name, .. ImpliedBy(Headers ?? request.Headers)],
+                Key ?? (isListing ? request.Query("prefix") ?? "" : null)
+            );
     }
 
     private static string OfBucket(string verb, string part) =>

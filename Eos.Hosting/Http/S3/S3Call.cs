@@ -6,6 +6,7 @@ using Eos.Host.Callers;
 using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Namespace;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -75,7 +76,7 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     /// <summary>Looks up a bucket by name. Returns null if it does not exist.</summary>
     public static async Task<Bucket?> FindAsync(S3Dependencies parts, string name, CancellationToken cancel)
     {
-        if (Namespace.EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
+        if (EosPath.CheckName(name) is not null || !ObjectNames.IsPlain(name))
             return null;
         var path = $"{parts.Settings.Buckets}/{name}";
         try
@@ -160,16 +161,8 @@ internal sealed record S3Call(
 
     /// <summary>Whether the bucket policy allows the request. Decides only a new object's owner, not access.</summary>
     public bool IsAllowedByPolicy =>
-        BucketPolicy
-            .Of(Bucket.Record)
-            ?.Evaluate(
-                new(
-                    Uid,
-                    Users.User(UidOrNobody),
-                    Uid is { } uid ? Mapping.WithGroups(uid, Signer!.Key.User.Gid, Users).Groups : []
-                ),
-                Action.ToRequest(this)
-            ) == PolicyEffect.Allow;
+        Bucket.HasPolicy
+        && HasGrant(Bucket, new(Bucket.At(""), default, null) { IsPolicyOnly = true, Policy = Action.ToRequest(this) });
 
     /// <summary>Returns this call with the given action. Throws if the access key's scope excludes it.</summary>
     public S3Call For(S3Action action) =>
@@ -193,7 +186,7 @@ internal sealed record S3Call(
 
     /// <summary>Checks whether the bucket's ACL grants a right to a caller other than the owner.</summary>
     public bool IsGranted(Bucket bucket, S3Right right) =>
-        !Owns(bucket.Owner) && GrantRules.Allow(Uid, right, bucket.Record);
+        !Owns(bucket.Owner) && HasGrant(bucket, new(bucket.At(""), right, null));
 
     /// <summary>Returns a client that can use the given grant of the bucket's ACL.</summary>
     public EosClient ClientFor(S3Right right) => ClientFor(Bucket, new GrantQuery(Bucket.At(""), right, null));
@@ -259,4 +252,11 @@ internal sealed record S3Call(
         S3Xml.AnswerAsync(Response, new XElement(root, children));
 
     public void AnswerNoContent() => Response.StatusCode = StatusCodes.Status204NoContent;
+
+    private bool HasGrant(Bucket bucket, GrantQuery query)
+    {
+        var groups = Uid is { } uid ? Mapping.WithGroups(uid, Signer!.Key.User.Gid, Users).Groups : [];
+        var caller = new PolicyCaller(Uid, Users.User(UidOrNobody), groups);
+        return Authorization.FindGrant(caller, query, bucket.Record, null).Grant is not null;
+    }
 }

@@ -109,6 +109,7 @@ internal static class ClientOnly
                 "password ls",
                 "password new",
                 "password rm",
+                "permissions explain",
                 "permissions posix",
                 "team add",
                 "team join",

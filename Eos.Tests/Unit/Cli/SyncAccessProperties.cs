@@ -72,7 +72,7 @@ public sealed class SyncAccessProperties
         var stored = PosixAcl.Of(entry.Attributes, entry.Mode) is { } acl
             ? entry.Attributes.SetItem(PosixAcl.AccessKey, acl.StoredText)
             : entry.Attributes;
-        return PosixRules.BitsOf(user, new DirectoryRecord(default, default, entry.Owner, entry.Mode, default, stored));
+        return ModeRules.BitsOf(user, new DirectoryRecord(default, default, entry.Owner, entry.Mode, default, stored));
     }
 
     private static SyncEntry Draw(Random random)

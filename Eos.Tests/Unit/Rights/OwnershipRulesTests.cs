@@ -114,10 +114,10 @@ public class OwnershipRulesTests
     [Fact]
     public void Denied_sharing_gives_only_the_reason_that_applies()
     {
-        Assert.Null(OwnershipRules.MayShare(Owner, Self, null));
-        Assert.Equal("only the owner (uid 5) can share or unshare it", OwnershipRules.MayShare(Ann, Self, null)!.Text);
+        Assert.Null(MayShare(Owner, Self, null));
+        Assert.Equal("only the owner (uid 5) can share or unshare it", MayShare(Ann, Self, null)!.Text);
         Set("sys.mask", "770");
-        Assert.StartsWith("the directory has sys.mask", OwnershipRules.MayShare(Owner, Self, null)!.Text);
+        Assert.StartsWith("the directory has sys.mask", MayShare(Owner, Self, null)!.Text);
     }
 
     [Fact]
@@ -314,4 +314,7 @@ public class OwnershipRulesTests
         _dir.Ask<ChildMade>(
             new MakeChild(DirectoryModel.Id, _dir.Call(caller), name, new DirectoryId((ulong)name[^1]), null)
         ).Seed;
+
+    private static Refusal? MayShare(Caller caller, Api.DirectoryRecord directory, Api.FileRecord? file) =>
+        Authorization.Authorize(caller, EntryAction.Share, directory, file).Denial;
 }

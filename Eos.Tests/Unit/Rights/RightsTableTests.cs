@@ -35,6 +35,7 @@ public sealed class RightsTableTests
         ["password ls"] = "authenticated users manage their own passwords; root manages all",
         ["password new"] = "same as `password ls`",
         ["password rm"] = "same as `password ls`",
+        ["permissions explain"] = "for their own entries; administrators for all",
         ["quota"] = "shows the user's own quota and the project quota",
         ["quota ls"] = "same as `quota`; administrators see all quotas",
         ["recycle"] = "shows the usage of the recycle bin",

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
+using Eos.Identity;
 using Eos.Instance;
+using Eos.Kernel;
 
 namespace Eos.Operations;
 
@@ -17,6 +19,8 @@ public sealed record AccessRedirect(string Host, int Port, TimeSpan Delay);
 public sealed record AccessBook
 {
     public const string Section = "access";
+
+    private const uint MaxExemptUid = 3;
 
     /// <summary>The kinds of subject that can be banned or allowed, in listing order.</summary>
     public static readonly string[] Kinds = ["user", "group", "host", "domain", "token"];
@@ -67,6 +71,21 @@ public sealed record AccessBook
                 return limit;
         return null;
     }
+
+    /// <summary>Checks for a system user without a token, to whom no rule applies.</summary>
+    internal static bool IsExempt(VirtualIdentity who) => who.Uid <= MaxExemptUid && who.Caller.Token is null;
+
+    /// <summary>Returns the redirect for a read that failed with this errno, or null if no rule applies.</summary>
+    internal AccessRedirect? RedirectAfter(VirtualIdentity who, Errno why) =>
+        IsExempt(who)
+            ? null
+            : why switch
+            {
+                Errno.NoEntry => Redirects.GetValueOrDefault("ENOENT:*"),
+                Errno.NoNetwork => Redirects.GetValueOrDefault("ENONET:*"),
+                Errno.NetworkUnreachable => Redirects.GetValueOrDefault("ENETUNREACH:*"),
+                _ => null,
+            };
 
     public static AccessBook Parse(InstanceState instance)
     {

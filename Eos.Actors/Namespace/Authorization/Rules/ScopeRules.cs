@@ -1,29 +1,31 @@
 using Eos.Api;
 using Eos.Identity;
-using Eos.Instance;
-using Eos.Namespace;
-using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
-namespace Eos.Gateway;
+namespace Eos.Namespace;
 
-/// <summary>
-/// Defines the activities that each request requires of a bearer with <see cref="Scopes"/>. <see cref="PathLimits"/>
-/// checks them at each path that the request touches. Unlisted requests are denied.
-/// </summary>
+/// <summary>Decides which requests a restricted credential may send.</summary>
 internal static class ScopeRules
 {
-    /// <summary>Returns the restricted request and the bearer's required activities, or null to deny.</summary>
+    /// <summary>
+    /// Records the activities that a request requires of a bearer with <see cref="Scopes"/>. <see cref="PathRules"/>
+    /// checks them at each path that the request touches. Returns null for unlisted requests, which are denied.
+    /// </summary>
     public static (IRequest Request, VirtualIdentity Who)? Narrow(
         IRequest request,
         VirtualIdentity who,
-        Scopes scopes,
-        InstanceState instance
+        Func<string, string> map
     )
     {
+        if (who.Scopes is not { } scopes)
+            return (request, who);
         return request switch
         {
             IInstanceRequest or ReadMasterLog or LeaseProtocol.Renew or Administer { Noun: "whoami" } => (request, who),
+            MountProtocol.Look x when x.Needs.HasFlag(MountProtocol.Rights.Write) => (
+                request,
+                Writing(Activities.Upload, x.Path)
+            ),
             Stat or MountProtocol.Look => (request, Needing(Activities.ReadMetadata, opensWay: true)),
             Inform or ReadAttributes or ReadAcl or MountProtocol.AskRoom => (request, Needing(Activities.ReadMetadata)),
             List or Find => (request, Needing(Activities.List)),
@@ -60,7 +62,7 @@ internal static class ScopeRules
         };
 
         Activities At(string path) =>
-            EosPath.Parse(PathMap.Apply(instance, path)).Path is { } meant ? scopes.At($"{meant}") : Activities.None;
+            EosPath.Parse(map(path)).Path is { } meant ? scopes.At($"{meant}") : Activities.None;
 
         VirtualIdentity Needing(Activities needed, bool opensWay = false) =>
             who with
@@ -72,19 +74,44 @@ internal static class ScopeRules
         VirtualIdentity Writing(Activities least, string path)
         {
             var more = At(path) & (Activities.Delete | Activities.Download);
-            return Needing(least | more) with { Caller = WithFlags(who.Caller, more) };
+            return Needing(least | more) with { Caller = WithFlags(who.Caller, scopes, least | more) };
         }
+    }
+
+    /// <summary>Checks an access key's scope. Bucket scopes cannot share; prefix scopes cannot edit settings.</summary>
+    public static bool IsWithin(KeyScope scope, string bucket, IReadOnlyList<string> actions, string? key)
+    {
+        var (action, isReading) = (actions[0], BucketAccessRules.IsReading(actions[0]));
+        if (scope.IsReadOnly && !isReading)
+            return false;
+        if (scope.Bucket.Length == 0 || action == "ListAllMyBuckets")
+            return true;
+        if (bucket != scope.Bucket || (!isReading && actions.Any(IsSharing)))
+            return false;
+        return key?.StartsWith(scope.Prefix, StringComparison.Ordinal)
+            ?? isReading
+                || action is "CreateBucket" or "DeleteObjects"
+                || (scope.Prefix.Length == 0 && action != "DeleteBucket");
+
+        static bool IsSharing(string name) =>
+            name.EndsWith("Acl", StringComparison.Ordinal) || name.EndsWith("Policy", StringComparison.Ordinal);
     }
 
     /// <summary>
     /// Expresses activities as the flags of a token issued by the user, which never exceeds the user's rights.
-    /// Directories and data servers enforce the flags, as only they see overwrites and reads of an open file.
+    /// Directories and data servers enforce the flags, as only they see overwrites and reads of an open file. The
+    /// paths restrict a later commit of the open file, whose capability has the token but not the scopes.
     /// </summary>
-    private static Caller WithFlags(Caller user, Activities activities)
+    private static Caller WithFlags(Caller user, Scopes scopes, Activities activities)
     {
         var reads = activities.HasFlag(Activities.Download) ? "r" : "";
         var writes = activities.HasFlag(Activities.Delete) ? "w" : "wo";
         var issuer = new TokenIssuer(user.Uid, user.Gid, user.Gids, user.Groups);
-        return user with { Token = new TokenGrant(reads + writes, ["/"], Tree: true) { Issuer = issuer } };
+        var paths =
+            from scope in scopes.All
+            where scopes.At(scope.Path).HasFlag(activities)
+            from path in (string[])[scope.Path, $"{scope.Path.TrimEnd('/')}/"]
+            select path;
+        return user with { Token = new TokenGrant(reads + writes, [.. paths], Tree: true) { Issuer = issuer } };
     }
 }

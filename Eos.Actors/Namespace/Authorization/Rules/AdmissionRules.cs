@@ -1,54 +1,16 @@
-using System.ComponentModel;
 using System.Globalization;
-using Eos.Identity;
 using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Operations.AccessBook;
 
-namespace Eos.Operations;
-
-/// <summary>The result of the access check for a request that is not admitted.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record AccessVerdict
-{
-    /// <summary>The caller must wait and retry.</summary>
-    /// <param name="Why">The error if waiting will not help, otherwise <c>None</c>.</param>
-    public sealed record Stall(TimeSpan Pause, string Text, Errno Why = Errno.None) : AccessVerdict;
-
-    public sealed record No(Refusal Why) : AccessVerdict;
-
-    /// <summary>The caller is redirected to another server.</summary>
-    public sealed record Away(AccessRedirect To) : AccessVerdict;
-}
-
-/// <summary>The properties of a request that the access check uses.</summary>
-/// <param name="Running">The number of running requests of this user.</param>
-/// <param name="RunningAll">The number of running requests of all users.</param>
-/// <param name="Rates">The recent requests per second of this command, for the user and for the group.</param>
-/// <param name="Chance">A random number from 0 to 1 that spreads out the retries of stalled callers.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AccessQuestion(
-    VirtualIdentity Who,
-    string Command,
-    bool IsWrite,
-    int Running,
-    int RunningAll,
-    (double User, double Group) Rates,
-    UserBook Users,
-    double Chance
-)
-{
-    /// <summary>The verified host name of the caller's address, or null if it has none.</summary>
-    internal string? HostName { get; init; }
-}
+namespace Eos.Namespace;
 
 /// <summary>
 /// Decides whether a request is admitted. The checks run in EOS's order: allow lists, concurrency limits, bans, stalls
 /// (all, read, write), rate limits, redirects. Users with a uid up to 3 are exempt unless they use a token.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class AccessJudge
+internal static class AdmissionRules
 {
-    private const uint MaxExemptUid = 3;
-
     /// <summary>The allowed domain that merges the domain list with that of users, groups and hosts.</summary>
     private const string MergeListsMarker = "-";
 
@@ -61,7 +23,7 @@ public static class AccessJudge
     private static readonly TimeSpan MaxJitter = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns null if the request is admitted.</summary>
-    public static AccessVerdict? Judge(AccessBook book, AccessQuestion q)
+    public static AccessVerdict? Check(AccessBook book, AccessQuestion q)
     {
         if (book.IsEmpty)
             return null;
@@ -73,20 +35,6 @@ public static class AccessJudge
         return ofPrincipal
             ?? (IsExempt(q.Who) ? null : CheckAllowLists(book, q) ?? CheckStalls(book, q) ?? CheckRedirects(book, q));
     }
-
-    /// <summary>Returns the redirect for a read that failed with this errno, or null if no rule applies.</summary>
-    public static AccessRedirect? After(AccessBook book, VirtualIdentity who, Errno why) =>
-        IsExempt(who)
-            ? null
-            : why switch
-            {
-                Errno.NoEntry => book.Redirects.GetValueOrDefault("ENOENT:*"),
-                Errno.NoNetwork => book.Redirects.GetValueOrDefault("ENONET:*"),
-                Errno.NetworkUnreachable => book.Redirects.GetValueOrDefault("ENETUNREACH:*"),
-                _ => null,
-            };
-
-    private static bool IsExempt(VirtualIdentity who) => who.Uid <= MaxExemptUid && who.Caller.Token is null;
 
     private static AccessVerdict? CheckBans(AccessBook book, AccessQuestion q) =>
         book.Banned.Any(row => Matches(row, q))

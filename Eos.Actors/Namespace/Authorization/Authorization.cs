@@ -1,0 +1,87 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Makes every access decision, without side effects. The rules apply in the order of this file, and only this folder
+/// calls them. The first three steps run once per request and determine the identity that acts. The gateway and the
+/// directories then call <c>Authorize</c> for each entry that the request touches.
+/// </summary>
+internal static class Authorization
+{
+    /// <summary>Applies allow lists, bans, stalls and rate limits. Returns null if the request is admitted.</summary>
+    public static AccessVerdict? Admit(AccessBook book, AccessQuestion question) =>
+        AdmissionRules.Check(book, question);
+
+    /// <summary>Restricts a request to the activities of a macaroon or OAuth2 token. Returns null to deny it.</summary>
+    /// <param name="map">Applies the instance's path mappings.</param>
+    public static (IRequest Request, VirtualIdentity Who)? Restrict(
+        IRequest request,
+        VirtualIdentity who,
+        Func<string, string> map
+    ) => ScopeRules.Narrow(request, who, map);
+
+    /// <summary>Checks an S3 request against the bucket, prefix and read-only limits of its access key.</summary>
+    /// <param name="actions">The request's action, followed by those that its headers imply.</param>
+    /// <param name="key">The object key or listing prefix, or null for a request on the bucket itself.</param>
+    public static bool IsWithin(KeyScope scope, string bucket, IReadOnlyList<string> actions, string? key) =>
+        ScopeRules.IsWithin(scope, bucket, actions, key);
+
+    /// <summary>
+    /// Applies a bucket's policy and grants to an S3 request. Unless it is denied, the request runs with the returned
+    /// grant, or with the caller's own permissions if there is none.
+    /// </summary>
+    /// <param name="found">The object whose grants and tags apply, or null if it was not looked up.</param>
+    public static (Verdict Verdict, S3Grant? Grant) FindGrant(
+        PolicyCaller caller,
+        GrantQuery query,
+        DirectoryRecord bucket,
+        KeyProtocol.KeyFound? found
+    ) => BucketAccessRules.FindGrant(caller, query, bucket, found);
+
+    /// <summary>
+    /// Decides on one action. The first denial wins; if there is none, the verdict names the rule that gave the
+    /// permission. A directory does not know its path, so the first three rules apply only at the gateway.
+    /// </summary>
+    public static Verdict Authorize(in AccessRequest request)
+    {
+        var verdict = PathRules.CheckPublicLevel(request)
+            ?? PathRules.CheckCredentialScope(request)
+            ?? BucketAccessRules.CheckDenyStatements(request)
+            ?? BucketAccessRules.CheckGrant(request)
+            ?? PermissionRules.Check(request);
+        if (!verdict.IsAllowed)
+            return verdict;
+
+        return LockChecks.CheckWebDavLocks(request)
+            ?? LockChecks.CheckObjectLock(request)
+            ?? LockChecks.CheckApplicationLock(request)
+            ?? verdict;
+    }
+
+    /// <summary>Decides on an action that does not depend on the time. Any lock would count as unexpired.</summary>
+    public static Verdict Authorize(Caller caller, EntryAction action, DirectoryRecord directory, FileRecord? file) =>
+        Authorize(new(caller, action, directory, file is null ? null : new FileEntry("", file)));
+
+    /// <summary>Decides on an action in the directory that handles a command. Returns null if it is allowed.</summary>
+    public static Kernel.Refusal? Authorize(
+        this DirectoryProtocol.ICommand c,
+        DirectoryState s,
+        Facts facts,
+        EntryAction action,
+        DirectoryEntry? entry = null
+    ) =>
+        Authorize(new(c.Call.Caller, action, s.Self!, entry) { Now = facts.Now, ExpiryTime = facts.ExpiryTime }).Denial;
+
+    /// <summary>Returns the rights that a file's permissions give the caller on its versions.</summary>
+    /// <param name="file">The current file, or null if it was removed and the directory's permissions apply.</param>
+    public static VersionAccess ForVersions(
+        Caller caller,
+        DirectoryRecord directory,
+        ChildEntry versions,
+        FileEntry? file
+    ) => PermissionRules.ForVersions(caller, directory, versions, file);
+}
