@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Eos.Api;
 using Eos.Client;
 using Eos.Gateway;
@@ -128,7 +129,10 @@ public sealed class DavLockTests(OneNode one) : IClassFixture<OneNode>, IDisposa
         await _dav.MustAsync(204, "DELETE", "kept/f", null, ofFile.If);
         await _dav.MustAsync(204, "DELETE", "kept/d", null, ofTree.If);
         Assert.Empty(await _dav.ListAsync("kept"));
-        (await CliAsync("recycle ls --all")).MustBe(Errno.None, "/eos/dev/kept/f");
+        var listed = (await CliAsync("recycle ls --all")).Output.Split('\n');
+        var key = Regex.Match(listed.Single(line => line.Contains("/eos/dev/kept/f ")), "fxid:[0-9a-f]+").Value;
+
+        await MustAsync($"recycle restore {key}", "cp - /eos/dev/kept/f"); // The deletion has ended the lock.
     }
 
     private static string To(string path) => $"Destination: /eos/dev/{path}";

@@ -159,6 +159,7 @@ public static class HandoverRules
     {
         var attributes = file
             .File.Attributes.RemoveRange([RecycleNames.PathKey, RecycleNames.TraceKey, RecycleNames.VersionKey])
+            .RemoveRange(file.File.Attributes.Keys.Where(WriteLock.IsKey)) // A restore must not bring a lock back.
             .SetItems(changes);
         var leaving = PosixRules.Leaving(s.Self!, file.File.ChangedAt(facts.Now) with { Attributes = attributes });
         return new Handover(s.Handed + 1, op, to.Directory, to.Name, leaving, VersionRules.All, Begins: null)
