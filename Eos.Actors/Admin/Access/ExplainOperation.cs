@@ -37,7 +37,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
         new("enter", EntryAction.Stat),
         new("list", EntryAction.List) { S3 = ("ListBucket", S3Right.READ) },
         new("create", EntryAction.Create) { S3 = ("PutObject", S3Right.WRITE) },
-        new("delete", EntryAction.DeleteDirectory, IsOnName: true),
+        new("delete", EntryAction.DeleteTree, IsOnName: true),
         new("rename", EntryAction.MoveTreeOut, IsOnName: true),
         new("chmod", EntryAction.ChangeMode),
         new("share", EntryAction.Share),
@@ -53,24 +53,25 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
     protected override async Task<IFinal> RunAsync()
     {
         var (path, end) = await ParseAsync(admin.Word(0));
-        (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
+        (var found, end) = end is null ? await FindAsync(path) : new(end);
+        var real = found?.Path ?? path;
+        if (found is FoundFile { Record.IsHardLink: true })
+            (found, end) = await FindAsync(path, follow: true);
         if (end is not null)
             return end;
         var file = found as FoundFile;
-        if (
-            Authorize(EntryAction.Own, found.Path, file?.Above ?? ((FoundDirectory)found).Record, file?.Entry)
-            is not null
-        )
+        if (Authorize(EntryAction.Own, real, file?.Above ?? ((FoundDirectory)found!).Record, file?.Entry) is not null)
             return Refuse(Errno.NotPermitted, $"{path}: only its owner and administrators can see who has access");
         if (FindUser() is not { } user)
             return Refuse(Errno.Invalid, $"there is no user '{admin.Option("user")}'; see 'eos user ls'");
 
-        // A hard link is explained under its own name, whose directory decides on its removal.
-        var real =
-            found.Path.Role == EntryRole.HardLinkTarget ? (await LookAtAsync(path)).Value.Path ?? path : found.Path;
         var directories = (await new PathTracer(admin.Request.Head, Who, Facts, Context).TraceAsync(real)).Directories;
         var records = new List<AdminRecord>();
-        foreach (var row in (file is null ? OfDirectory : OfFile).Where(row => !(row.IsOnName && real.IsRoot)))
+        // A symbolic link has only a name, and the root directory has none.
+        var rows = (file is null ? OfDirectory : OfFile).Where(row =>
+            row.IsOnName ? !real.IsRoot : file is not { Record.IsLink: true }
+        );
+        foreach (var row in rows)
         {
             records.Add(RecordOf(row.Name, await DecideAsync(user, row, real)));
             if (await DecideForS3Async(user, row, real, [.. directories], file?.Record) is { } granted)
@@ -90,7 +91,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
     private VirtualIdentity? FindUser()
     {
         var (users, name) = (Facts.Users(), admin.Option("user"));
-        if (name.Length == 0)
+        if (!admin.Has("user"))
             return admin.Who;
         if (users.Uid(name) is not { } uid)
             return null;
@@ -110,7 +111,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
             ? new(AccessRule.Account, barred)
             : await new UserView(admin.Request.Head, user, Facts, Context).DecideAsync(row, real);
 
-    /// <summary>Returns the verdict for S3 if a bucket policy or grant lends the user access, or else null.</summary>
+    /// <summary>Returns the verdict for S3 if a bucket policy or grant decides, or else null.</summary>
     /// <param name="directories">The directories on the path, from the top down.</param>
     private async Task<Verdict?> DecideForS3Async(
         VirtualIdentity user,
@@ -129,7 +130,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
         var bucket = directories[depth - 1];
         var key = string.Concat(real.Names[depth..].Select(name => $"{name}/"));
         key = file is null ? key : key.TrimEnd('/');
-        var context = PolicyCondition.ContextOf(user.Host, Facts.Now);
+        var context = PolicyCondition.ContextOf(user.Host, Facts.Now).Add("aws:securetransport", "true");
         var (isListing, isOfObject) = (action == "ListBucket", action == "GetObject");
         var query = new GrantQuery(new($"{real.Above(depth)}", bucket.Id, key), right, isOfObject ? "" : null)
         {
@@ -141,6 +142,8 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
             bucket,
             isOfObject ? new(Op, "", file) : null
         );
+        if (!verdict.IsAllowed)
+            return verdict;
         if (
             grant is null
             || user.Uid == bucket.Owner.Uid
@@ -173,10 +176,22 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
                     : Verdict.AccessDenied(AccessRule.None, "the entry was changed concurrently");
             return await FindAsync(real, follow: true) switch
             {
-                (FoundFile file, _) => Decide(row.Action, file.Path, file.Above, file.Entry),
-                (FoundDirectory directory, _) => Decide(row.Action, real, directory.Record, null),
+                (FoundFile file, _) => Decide(row, file.Path, file.Above, file.Entry),
+                (FoundDirectory directory, _) => Decide(
+                    row,
+                    row.Action == EntryAction.Create ? real.Child("*") : real,
+                    directory.Record,
+                    null
+                ),
                 (_, var end) => new(AccessRule.HardLink, JobResult.Of(end!).Failure),
             };
         }
+
+        /// <summary>A user who may not share an entry as its owner can still do so by changing its ACL.</summary>
+        private Verdict Decide(Row row, EosPath real, DirectoryRecord? directory, DirectoryEntry? entry) =>
+            row.Action == EntryAction.Share
+            && Decide(EntryAction.ChangeAttribute(EntryAcl.SysKey), real, directory, entry) is { IsAllowed: true } byAcl
+                ? byAcl
+                : Decide(row.Action, real, directory, entry);
     }
 }

@@ -71,7 +71,7 @@ internal static class PermissionsCommand
                     "permissions",
                     "explain",
                     [session.Path(parsed.GetValue(path)!)],
-                    new Dictionary<string, string> { ["user"] = parsed.GetValue(user) ?? "" },
+                    parsed.GetValue(user) is { } name ? [new("user", name)] : [],
                     cancel
                 );
                 Reports.Print(session, printing.Form(parsed, session), report);

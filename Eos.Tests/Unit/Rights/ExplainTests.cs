@@ -88,6 +88,37 @@ public sealed class ExplainTests
     }
 
     [Fact]
+    public void A_Deny_on_the_keys_in_a_folder_is_shown_for_the_folder_and_for_S3()
+    {
+        var bucket = new BucketInMemory();
+        bucket.Put("keep/k");
+        bucket.Configure(
+            BucketPolicy.Key,
+            """{"Statement":[{"Effect":"Deny","Principal":"*","Action":["s3:PutObject","s3:DeleteObject"],"Resource":"arn:aws:s3:::b/keep/*"}]}"""
+        );
+
+        Assert.Subset(
+            Explain(bucket.Eos, $"{BucketInMemory.Path}/keep", BucketInMemory.Owner).ToHashSet(),
+            new HashSet<string>
+            {
+                "create deny bucket-policy",
+                "s3-create deny bucket-policy",
+                "delete deny bucket-policy",
+            }
+        );
+    }
+
+    [Fact]
+    public void A_symbolic_link_is_explained_as_a_name_and_root_may_share()
+    {
+        var eos = new RightsWorld("rwx").Eos;
+        eos.Must(h => new MakeLink(h, $"{D}/link", "/nowhere", false));
+
+        Assert.Equal(["delete allow acl", "rename allow acl"], Explain(eos, $"{D}/link", Stranger));
+        Assert.Contains("share allow root", Explain(eos, $"{D}/two", 0));
+    }
+
+    [Fact]
     public void A_hard_link_is_read_by_its_home_and_deleted_by_its_own_directory()
     {
         var eos = new RightsWorld("rx", "rwx").Eos;
