@@ -38,6 +38,7 @@ internal static class ErrorText
     public static string Of(Exception error, string? knownPath = null) =>
         error switch
         {
+            SocketException { SocketErrorCode: SocketError.Success } => "the connection was closed",
             SocketException socket => new SocketException((int)socket.SocketErrorCode).Message,
             Win32Exception system when !IsFromEos(error) => Marshal.GetPInvokeErrorMessage(system.NativeErrorCode),
             NullReferenceException or IndexOutOfRangeException or InvalidCastException => InternalError(error),

@@ -18,7 +18,7 @@ internal sealed record Representation(string? Tag, Instant Modified)
 /// <summary>The result of evaluating a request's preconditions.</summary>
 internal enum ConditionOutcome
 {
-    /// <summary>The request proceeds.</summary>
+    /// <summary>All conditions are met, so the request is processed.</summary>
     Holds,
 
     /// <summary>304: the client's copy is current.</summary>

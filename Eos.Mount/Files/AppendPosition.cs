@@ -10,7 +10,7 @@ namespace Eos.Mount;
 /// </summary>
 internal sealed class AppendPosition(OpenFile file, MountContext mount)
 {
-    /// <summary>The first lease may be recalled at once, because of the mount's own commit.</summary>
+    /// <summary>One retry, because the mount's own commit can recall the lease that the first attempt got.</summary>
     private const int MaxAttempts = 2;
 
     /// <summary>The last request for the size, and the directory whose lease covers it.</summary>

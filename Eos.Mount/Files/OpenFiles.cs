@@ -223,7 +223,7 @@ internal sealed class OpenFiles(MountContext mount)
         ];
     }
 
-    /// <summary>Renews the files that rely on leases, before those leases end.</summary>
+    /// <summary>Reports open files to the gateway before the directory leases that covered them expire.</summary>
     public Task ReportOpensAsync() =>
         Task.WhenAll(RenewHolds(file => file.Hold.IsUnreported || file.Position.IsUnwatched));
 

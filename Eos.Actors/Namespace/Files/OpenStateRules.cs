@@ -170,7 +170,7 @@ internal static class OpenStateRules
     private static ulong? WriterOf(DirectoryState s, string name) =>
         WriterRules.FindOpen(s, name) is { Plan.Converts: null } open ? MountIds.Of(open.Id.Op) : null;
 
-    /// <summary>Finds a file that is delegated to another mount and that the decision takes from its users.</summary>
+    /// <summary>Finds a file delegated to another mount that the decision removes, replaces or empties.</summary>
     private static (FileEntry Entry, bool NeedsRecall)? FindDisplaced(DirectoryState s, ICommand c, Decision decision)
     {
         if (

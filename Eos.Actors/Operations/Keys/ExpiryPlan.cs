@@ -42,7 +42,7 @@ internal sealed class ExpiryPlan(ImmutableArray<ExpiryRule> rules, BucketVersion
             && ExpiryRule.After(upload.Began, days) <= now
         );
 
-    /// <summary>Returns the earlier ctime, as a replacement sets both and either may have changed since.</summary>
+    /// <summary>Returns when a version was replaced. That set both ctimes, and either may have risen since.</summary>
     private static Instant NoncurrentSince(FileRecord file, FileRecord? successor) =>
         successor is not null && successor.Times.Changed < file.Times.Changed
             ? successor.Times.Changed

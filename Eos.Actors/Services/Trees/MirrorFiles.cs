@@ -61,7 +61,7 @@ internal sealed record MirrorFiles(
     /// <summary>Whether the first walk runs, and one of the sites has taken over from the other.</summary>
     private bool IsFailback => Progress.IsReconciling && Progress.Status.PeerTerm > 0;
 
-    /// <summary>Reads source entries, with closed ids and with the permissions that conflicts leave them.</summary>
+    /// <summary>Reads source entries, replacing ids that clash here and narrowing conflicting permissions.</summary>
     public async Task<FeedProtocol.Described> DescribeSourceAsync(
         ImmutableArray<TreeName> names,
         bool isListing,

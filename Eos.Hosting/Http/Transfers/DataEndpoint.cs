@@ -181,5 +181,5 @@ internal sealed class DataEndpoint(
             _ => TransferRefusal.FromFailure(failure),
         };
 
-    private static TransferRefusal ClientDisconnected { get; } = new(Errno.TimedOut, "the client is gone");
+    private static TransferRefusal ClientDisconnected { get; } = new(Errno.TimedOut, "the client has disconnected");
 }
