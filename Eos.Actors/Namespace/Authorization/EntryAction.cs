@@ -68,7 +68,7 @@ internal sealed record EntryAction(Intent Intent, PathExtent Extent, LockKinds L
         ChangeDirectory = new(Intent.Create, PathExtent.Directory, DavNames, ListBucket),
         DeleteDirectory = new(Intent.Delete, PathExtent.Name, DavNames),
         RecycleTree = new(Intent.Delete, PathExtent.Tree, DavNames, Get, Put, Remove),
-        RestoreTree = new(Intent.Create, PathExtent.Tree, DavNames, Put),
+        WriteTree = new(Intent.Create, PathExtent.Tree, DavNames, Put),
         MoveTreeOut = new(Intent.RenameOut, PathExtent.Tree, DavNames, Get, Put, Remove),
         MoveTreeIn = new(Intent.RenameIn, PathExtent.Tree, DavNames, Get, Put, Remove);
 

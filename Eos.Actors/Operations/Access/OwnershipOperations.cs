@@ -47,7 +47,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             var tree = new OwnershipTree(request, command, Context, Facts, () => Caller)
             {
                 LearnAsync = LearnLinkAsync,
-                Limit = LimitBelow(path, found.Path),
+                Limit = LimitBelow(path, found.Path, request is ChangeOwner ? EntryAction.WriteTree : EntryAction.List),
             };
             var done = file is not null
                 ? await tree.ChangeAsync(file.Parent, file.Entry)

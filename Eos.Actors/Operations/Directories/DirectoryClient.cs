@@ -302,9 +302,22 @@ public class DirectoryClient
     /// <summary>Returns a check of the caller's path limits for the directories of a walk.</summary>
     /// <param name="top">The top directory as the walk shows it.</param>
     /// <param name="real">The top directory with symbolic links resolved.</param>
-    protected Func<TreeNode, Refusal?> LimitBelow(EosPath top, EosPath real)
+    protected Func<TreeNode, Refusal?> LimitBelow(EosPath top, EosPath real) => LimitBelow(top, real, EntryAction.List);
+
+    /// <summary>Also applies the policies of the buckets on the way to what the walk does with a tree.</summary>
+    private protected Func<TreeNode, Refusal?> LimitBelow(EosPath top, EosPath real, EntryAction inBuckets)
     {
-        return _session.Paths.IsUnrestricted ? _ => null : node => Authorize(EntryAction.List, RealPathOf(node));
+        var paths = _session.Paths;
+        return node =>
+        {
+            if (node.Self is { } self && self.Attributes.ContainsKey(BucketPolicy.Key))
+                paths.AddDirectory(RealPathOf(node), self);
+            if (paths.IsUnrestricted)
+                return null;
+            var path = RealPathOf(node);
+            return Authorize(EntryAction.List, path)
+                ?? (paths.Buckets is null || path.Role.IsFileHistory() ? null : Authorize(inBuckets, path));
+        };
 
         EosPath RealPathOf(TreeNode node)
         {

@@ -41,7 +41,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         var walk = new TreeWalk(Context, check, () => Caller.Root, Facts)
         {
             LearnAsync = LearnLinkAsync,
-            Limit = LimitBelow(EosPath.ParseUnchecked(path), real),
+            Limit = LimitBelow(EosPath.ParseUnchecked(path), real, EntryAction.DeleteTree),
         };
         await walk.RunAsync([new TreeNode(path, 0, directory, null, null)]);
         return check.Denied;

@@ -268,7 +268,7 @@ public sealed class RecycleRestoreOperation(
         if (end is not null)
             return new(end);
         var isTree = entry.Entry is ChildEntry && !path.Role.IsFileHistory();
-        var action = isTree ? EntryAction.RestoreTree : EntryAction.Create;
+        var action = isTree ? EntryAction.WriteTree : EntryAction.Create;
         if (Authorize(action, home.Path.Child(path.Name), home.Record) is { } denied)
             return Refuse(denied, path);
         return home.Directory;

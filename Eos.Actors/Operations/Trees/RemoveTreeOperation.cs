@@ -102,7 +102,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         var walk = new TreeWalk(Context, this, () => Caller, Facts)
         {
             LearnAsync = LearnLinkAsync,
-            Limit = LimitBelow(path, real),
+            Limit = LimitBelow(path, real, EntryAction.DeleteTree),
         };
         await walk.RunAsync([new TreeNode(path.ToString(), 0, top.Id, null, null)]);
         await FireEventsAsync();

@@ -134,6 +134,37 @@ public sealed class DenialTableTests
         );
     }
 
+    [Theory]
+    [InlineData("Deny ListBucket", "find")]
+    [InlineData("Deny DeleteObject", "rm")]
+    [InlineData("Deny DeleteObject", "recycle")]
+    [InlineData("Deny PutObject", "chown")]
+    public void A_Deny_stops_a_walk_that_begins_at_or_above_its_bucket(string name, string command)
+    {
+        foreach (var top in (string[])[Other, $"{Other}/d"])
+        {
+            var world = Create(Way.Path).World;
+            world.Eos.Must(h => new RemoveDirectory(h, $"{D}/node"));
+            Denials[name].Apply(world);
+            world.Eos.Must(h => new Rename(h, D, $"{Other}/d", false));
+            if (command == "recycle")
+                Set(world, Other, RecycleBin.Key, "/eos/dev/proc/recycle/");
+            var before = world
+                .Snapshot()
+                .Where(line => line.StartsWith($"{Other}/d/x ", StringComparison.Ordinal))
+                .ToList();
+            IRequest request = command switch
+            {
+                "find" => new Find(world.As(User), top, "", FindQuery.Everything),
+                "chown" => new ChangeOwner(world.As(User), top, "", "51", false) { Recursive = true },
+                _ => new RemoveTree(world.As(User), top),
+            };
+
+            Assert.True(IsDenied(world.Eos.Do(request)), $"{command} {top}");
+            Assert.Contains(Assert.Single(before), world.Snapshot());
+        }
+    }
+
     /// <summary>Sends the requests that have one of the effects, and describes what went wrong.</summary>
     private static IEnumerable<string> Try(Denial denial, Way way, Effects stops)
     {
