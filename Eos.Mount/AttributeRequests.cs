@@ -320,6 +320,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
                     old.Extended
                 ),
                 SetIds = (Mode & Api.SetIds.Both) ?? entry.SetIds,
+                IsModeInherited = entry.IsModeInherited && Mode is null,
                 Accessed = Accessed ?? entry.Accessed,
             };
         }

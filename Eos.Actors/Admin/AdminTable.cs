@@ -26,6 +26,7 @@ public static class AdminTable
         PasswordVerbs.All,
         UserVerbs.All,
         TeamVerbs.All,
+        ShareVerbs.All,
         CredentialVerbs.All,
         LoginVerbs.All,
         PermissionsOperation.Verbs,

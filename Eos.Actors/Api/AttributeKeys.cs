@@ -10,6 +10,12 @@ internal static class AttributeKeys
         Link = "sys.attr.link",
         EnforceQuota = "sys.quota.enforce";
 
+    /// <summary>The id by which shares name a file. Unlike the file id, it survives an overwrite.</summary>
+    public const string ShareId = "sys.share.id";
+
+    /// <summary>The uid of the user who has shared a directory, or one above it, for writing.</summary>
+    public const string ShareOwner = "sys.share.owner";
+
     /// <summary>The prefix of a Base64-encoded binary attribute value, as in EOS.</summary>
     public const string BinaryPrefix = "base64:";
 

@@ -80,7 +80,14 @@ public sealed record FileRecord(
     /// <summary>The inode number, which stays the same when a mount rewrites the file.</summary>
     internal ulong Inode => Origin == default ? Id.Value : Origin.Value;
 
+    /// <inheritdoc cref="AttributeKeys.ShareId"/>
+    internal ulong? ShareId =>
+        ulong.TryParse(Attributes.GetValueOrDefault(AttributeKeys.ShareId), out var id) ? id : null;
+
     internal SpecialFile Special { get; init; }
+
+    /// <summary>Returns the record of a file that was overwritten. Its shares pass to the new contents.</summary>
+    internal FileRecord Unshared() => this with { Attributes = Attributes.Remove(AttributeKeys.ShareId) };
 
     /// <inheritdoc cref="Api.SetIds"/>
     internal uint SetIds { get; init; }

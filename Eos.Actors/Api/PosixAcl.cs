@@ -23,6 +23,9 @@ internal sealed record PosixAcl(ImmutableArray<PosixAclEntry> Entries)
     public const string AccessKey = "sys.posix.acl",
         DefaultKey = "sys.posix.default";
 
+    /// <summary>The default ACL of a team's directories.</summary>
+    public const string OfTeam = "u::rwx,g::rwx,o::---";
+
     public const int MaxEntries = 500;
 
     private const string Order = "ugmo";

@@ -1,4 +1,6 @@
 using System.ComponentModel;
+using Eos.Api;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
@@ -23,16 +25,32 @@ public static class DirectoryCopies
     /// <param name="mode">The mode of the source.</param>
     /// <param name="gid">The group of the source, or null if the source is not in this instance.</param>
     /// <param name="cancel">Cancels the requests.</param>
-    public static async Task CopyDirectoryAsync(
+    public static Task CopyDirectoryAsync(
         this EosClient client,
         string target,
         uint mode,
         uint? gid,
         CancellationToken cancel
+    ) => client.CopyDirectoryAsync(target, mode, gid, isModeInherited: false, cancel);
+
+    /// <summary>Also passes on that the source's mode was inherited, so that a team gets access to the copy.</summary>
+    internal static async Task CopyDirectoryAsync(
+        this EosClient client,
+        string target,
+        uint mode,
+        uint? gid,
+        bool isModeInherited,
+        CancellationToken cancel
     )
     {
         await client
-            .MakeDirectoryAsync(target, mode: IsPrivate(mode) ? OwnerBits : null, cancel: cancel)
+            .AskAsync<Done>(
+                head => new MakeDirectory(head, target, Parents: false, IsPrivate(mode) ? OwnerBits : null)
+                {
+                    IsModeInherited = isModeInherited || !PrivateEntries.IsPrivate(mode),
+                },
+                cancel
+            )
             .ConfigureAwait(false);
         if (!IsPrivate(mode) || (mode & GroupBits) == 0 || gid is null)
             return;

@@ -49,7 +49,8 @@ public static class ClaimRules
         var (who, refusal) = Map(c, book, users, keys, facts);
         if (refusal is not null)
             return new Mapped(who, refusal);
-        if (book.RefusesAnonymous && (who.Principal ?? who).Uid == VirtualIdentity.NobodyId && who.Token is null)
+        var isAnonymous = (who.Principal ?? who).Uid == VirtualIdentity.NobodyId && who is { Token: null, Link: null };
+        if (book.RefusesAnonymous && isAnonymous)
             return new Mapped(who, new Refusal(Errno.AccessDenied, NeedsLogin));
 
         var instance = facts.Instance();
@@ -89,6 +90,8 @@ public static class ClaimRules
         var (credentials, refusal) = Proved(c, users, keys, facts.Now);
         if (refusal is not null)
             return No(refusal);
+        if (ShareLink.IsLink(credentials.Token))
+            return ShareLinks.Identify(credentials, facts);
         if (ConsoleSession.IsSessionLogin(c.Login))
         {
             var session = ConsoleSession.Find(c.Login, instance.Section(ConsoleSession.Section), facts.Now);

@@ -71,6 +71,9 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>The S3 grant by which another user has this caller's permissions, or null.</summary>
     internal S3Grant? Grant { get; init; }
 
+    /// <summary>The shares that apply in the directories that the request has resolved.</summary>
+    internal ImmutableArray<ShareScope> Shares { get; init; } = [];
+
     /// <summary>Whether the caller is root. Like all roles, it does not apply to a token bearer or grantee.</summary>
     public bool IsRoot => Uid == 0 && HasRoles;
 
@@ -85,6 +88,9 @@ public sealed record Caller(uint Uid, uint Gid)
     private bool HasRoles => Token is null && Grant is null;
 
     public bool IsIn(uint gid) => Gid == gid || Gids.Contains(gid);
+
+    internal ShareScope? ShareIn(DirectoryId directory) =>
+        Shares.IsEmpty ? null : Shares.FirstOrDefault(scope => scope.Directory == directory);
 
     /// <summary>Returns another user as a caller, with the space and linked attributes that this one carries.</summary>
     internal Caller As(TokenIssuer user) =>

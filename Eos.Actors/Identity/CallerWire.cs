@@ -73,6 +73,30 @@ public static class CallerWire
         r => new VersionAccess(new(r.UInt(1)), r.Flag(2), r.Flag(3))
     );
 
+    private static readonly Shape<ShareGrant> ShareGrantCodec = new(
+        "share-grant",
+        (v, w) =>
+        {
+            w.Text(1, v.Share);
+            w.Part(2, IssuerCodec, v.Owner);
+            w.Flag(3, v.IsWritable);
+            w.UInt(4, (ulong)v.Reach);
+            w.UInt(5, v.Entry);
+        },
+        r => new ShareGrant(r.Text(1), r.Part(2, IssuerCodec), r.Flag(3), (ShareReach)r.UInt(4)) { Entry = r.UInt(5) }
+    );
+
+    private static readonly Shape<ShareScope> ShareScopeCodec = new(
+        "share-scope",
+        (v, w) =>
+        {
+            w.UInt(1, v.Directory.Value);
+            w.Parts(2, ShareGrantCodec, v.Grants);
+            w.Flag(3, v.IsExclusive);
+        },
+        r => new ShareScope(new(r.UInt(1)), r.Parts(2, ShareGrantCodec), r.Flag(3))
+    );
+
     public static readonly Shape<Caller> Shape = new(
         "caller",
         (v, w) =>
@@ -98,6 +122,7 @@ public static class CallerWire
             w.UInt(24, v.Linked?.File.Value ?? 0);
             w.Optional(25, v.Grant?.Grantee);
             w.Flag(26, v.Grant?.IsReadOnly ?? false);
+            w.Parts(27, ShareScopeCodec, v.Shares);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -117,6 +142,7 @@ public static class CallerWire
             IsLent = r.Flag(22),
             Linked = r.UInt(24) == 0 ? null : new(new(r.UInt(23)), new(r.UInt(24))),
             Grant = r.Optional(25) is { } grantee ? new(checked((uint)grantee), r.Flag(26)) : null,
+            Shares = r.Parts(27, ShareScopeCodec),
         }
     );
 

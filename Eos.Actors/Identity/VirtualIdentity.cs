@@ -72,6 +72,10 @@ public sealed record VirtualIdentity(Caller Caller, string Name, string Host, Pr
     [NotEncoded("handle-holder")]
     internal Scopes? Scopes { get; init; }
 
+    /// <summary>The id of the share whose link the caller has presented, or null.</summary>
+    [NotEncoded("handle-holder")]
+    internal string? Link { get; init; }
+
     /// <inheritdoc cref="Identity.Lineage"/>
     internal string Lineage { get; init; } = "";
 

@@ -63,6 +63,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with an index of inodes, and in which readers do not fence a silent mount.</summary>
     public const int SilentMountsFormat = 6;
 
+    /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
+    public const int SharesFormat = 6;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels Current { get; } = Parse("messages 1..3, formats 3..6")!;
 

@@ -29,6 +29,7 @@ internal static class EntryListing
             Holes = file.Holes,
             Special = file.Special,
             SetIds = file.SetIds,
+            IsModeInherited = file.Attributes.ContainsKey(PrivateEntries.InheritedKey),
             Layout = file.Content.Layout is { IsCoded: true } coded ? coded : default,
         };
 
@@ -44,6 +45,7 @@ internal static class EntryListing
         )
         {
             SetIds = directory.SetIds,
+            IsModeInherited = directory.Attributes.ContainsKey(PrivateEntries.InheritedKey),
             Accessed = directory.Accessed,
         };
 }

@@ -106,7 +106,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             {
                 OtherLinks = found.Counts.Directories,
             },
-            ChildEntry c => EntryListing.ToEntry(c.Name, c.Seed, 0),
+            ChildEntry c => EntryListing.ToEntry(c.Name, c.Seed, 0) with { IsModeInherited = false }, // May be stale.
             _ => throw new InvalidOperationException($"unhandled entry type {entry.GetType().Name}"),
         };
 }

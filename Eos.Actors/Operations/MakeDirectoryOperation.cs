@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -60,6 +61,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         )
         {
             IsPosix = isLast && request.IsPosix,
+            IsModeInherited = isLast && request.IsModeInherited,
         });
         if (end is not null)
             return end;
@@ -70,6 +72,10 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
             await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
         else
             Context.TellDirectory(new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed));
-        return new Done(Op);
+        var isClosed =
+            !request.IsPosix
+            && PrivateEntries.IsPrivate(made.Seed.Mode, made.Seed.Attributes)
+            && TeamDirectory.Is(made.Seed);
+        return new Done(Op) { Warning = isClosed ? PrivateEntries.TeamWarning : "" };
     }
 }

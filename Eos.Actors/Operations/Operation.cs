@@ -220,9 +220,13 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
                 break;
             await LearnLinkAsync(found.Self);
-            if (Facts.Authorize(Caller, EntryAction.List, found.Self) is not null)
+            if (Facts.Authorize(node.CallerIn(Caller), EntryAction.List, found.Self) is not null)
                 break;
-            node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child) { WasReported = true };
+            node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child)
+            {
+                WasReported = true,
+                Shares = node.SharesOf(Caller)?.Below(found.Self, child.Id),
+            };
             way.Add(node);
         }
         return way;

@@ -56,6 +56,8 @@ public sealed record OperationFacts(
 
     internal FileCensus Census { get; init; } = new();
 
+    internal ShareLocations ShareLocations { get; init; } = new();
+
     internal DeletionGate Deletion { get; init; } = new();
 
     internal DeletionPause DeletionPause => Deletion.PauseAt(Now);

@@ -25,7 +25,7 @@ internal sealed class RemovalCheck(Func<Caller> caller, OperationFacts facts) : 
             return;
         if (directory is { Parent: { } parent, Entry: { } entry })
             CheckEntry(parent, entry);
-        Deny(facts.Authorize(caller(), EntryAction.List, directory.Self!), directory.Path);
+        Deny(facts.Authorize(directory.CallerIn(caller()), EntryAction.List, directory.Self!), directory.Path);
     }
 
     public void File(TreeNode directory, FileEntry file)
@@ -46,8 +46,11 @@ internal sealed class RemovalCheck(Func<Caller> caller, OperationFacts facts) : 
     private void CheckEntry(TreeNode directory, DirectoryEntry entry)
     {
         if (RoleOf(directory) == EntryRole.VersionDirectory)
-            Deny(facts.Authorize(caller(), EntryAction.List, directory.Self!), directory.Path);
-        Deny(facts.Authorize(caller(), EntryAction.Delete, directory.Self!, entry), directory.PathOf(entry.Name));
+            Deny(facts.Authorize(directory.CallerIn(caller()), EntryAction.List, directory.Self!), directory.Path);
+        Deny(
+            facts.Authorize(directory.CallerIn(caller()), EntryAction.Delete, directory.Self!, entry),
+            directory.PathOf(entry.Name)
+        );
     }
 
     private void Deny(Refusal? why, string path) =>

@@ -42,7 +42,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (missing is not null)
             return missing;
         if (found.Earlier is DirectoryProtocol.Done)
-            return new Done(Op); // An earlier attempt succeeded; the directories finish the rest.
+            return await FinishEarlierAsync(from, to, found.Self);
         if (found.Entry is not { } moved)
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
@@ -67,6 +67,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             (
                 Authorize(moveIn with { From = source }, target.Path, target.Directory)?.At(to)
                 ?? ReservedNames.CheckRename(source, target.Path, moved)
+                ?? CheckShareBoundary(source, found, target.Directory)
                 ?? (
                     target.Path.Parent.Role.IsUnfinished()
                         ? null
@@ -107,10 +108,42 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         {
             Seen = found,
         };
-        return moved is ChildEntry tree
+        var done = moved is ChildEntry tree
             ? await MoveTreeAsync(order, tree, found.Self, target)
             : await MoveFileAsync(order, source, (FileEntry)moved, target);
+        return done is Done made ? await GiveToTeamAsync(made, target.Path, found.Self, target.Directory) : done;
     }
+
+    /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>
+    private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, DirectoryRecord source)
+    {
+        var inside = request is { Overwrite: true, IsExact: false } ? await LookAtAsync(to.Child(from.Name)) : default;
+        var (path, found) =
+            inside.Value.Found?.Entry is null && !to.IsRoot ? (await LookAtAsync(to)).Value : inside.Value;
+        return found?.Entry is null ? new Done(Op) : await GiveToTeamAsync(new Done(Op), path, source, found.Self);
+    }
+
+    private async Task<Done> GiveToTeamAsync(Done done, EosPath path, DirectoryRecord from, DirectoryRecord to) =>
+        await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(path, from, to) is { } warning
+            ? done with
+            {
+                Warning = warning,
+            }
+            : done;
+
+    /// <summary>
+    /// Returns EXDEV if a recipient would move an entry out of a share. Programs then copy and delete it, so that the
+    /// copy is the recipient's and the owner can restore the original.
+    /// </summary>
+    private Refusal? CheckShareBoundary(EosPath source, DirectoryProtocol.Found found, DirectoryRecord target) =>
+        Caller.ShareIn(found.Directory) is { } scope
+        && !scope.Overlaps(Caller.ShareIn(target.Id))
+        && (
+            scope.IsExclusive
+            || Facts.Authorize(Caller with { Shares = [] }, EntryAction.MoveOut, found.Self, found.Entry) is not null
+        )
+            ? new(Errno.CrossDevice, $"{source}: cannot be moved out of a share; copy it instead")
+            : null;
 
     /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
     private async Task<Refusal?> CheckReparentPermissionAsync(EosPath directory) =>
@@ -131,7 +164,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
         var done = await MoveEntryAsync(order, Call);
         if (done is Done)
-            await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory);
+            await new MovedTree(Facts, Context).AdaptAsync(target.Path, tree.Id, parent, target.Directory, Caller.Uid);
         return done;
     }
 

@@ -68,6 +68,7 @@ internal static class Nouns
         new("logout", LoginCommand.Logout),
         new("user", UserCommand.Build),
         new("team", UserCommand.Team),
+        new("share", ShareCommand.Build),
         new("vid", VidCommand.Build),
         new("access", AccessCommand.Build),
         new("key", RosterCommands.Key),

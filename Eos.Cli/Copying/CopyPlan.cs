@@ -12,7 +12,7 @@ internal sealed record FileCopy(TransferPath From, TransferPath To, long? Size, 
 
 /// <summary>A target directory whose source is not readable by other users.</summary>
 /// <param name="Gid">The group of the source, or null if the source is local.</param>
-internal sealed record PrivateDirectory(TransferPath To, uint Mode, uint? Gid);
+internal sealed record PrivateDirectory(TransferPath To, uint Mode, uint? Gid, bool IsModeInherited);
 
 /// <summary>The work of a <c>cp</c> command: the directories to create, parents first, and the files to copy.</summary>
 /// <param name="Skipped">An error for each source entry that cannot be copied.</param>

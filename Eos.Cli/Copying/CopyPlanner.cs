@@ -197,7 +197,7 @@ internal sealed class CopyPlanner(
                     if (to.Kind == TransferPathKind.Remote && relative.Split('/').Any(HiddenNames.IsInternal))
                         continue;
                     if (row.File is not { } file)
-                        AddDirectory(to.Below(relative), row.Directory?.Mode, row.Directory?.Owner.Gid);
+                        AddDirectory(to.Below(relative), row.Directory?.Mode, row.Directory);
                     else
                         Add(
                             from.Below(relative),
@@ -233,11 +233,13 @@ internal sealed class CopyPlanner(
             }
         );
 
-    private void AddDirectory(TransferPath to, uint? mode, uint? gid)
+    private void AddDirectory(TransferPath to, uint? mode, DirectoryRecord? remote)
     {
         _directories.Add(to);
         if (mode is { } known && DirectoryCopies.IsPrivate(known))
-            _private.Add(new(to, known, gid));
+            _private.Add(
+                new(to, known, remote?.Owner.Gid, remote?.Attributes.ContainsKey(PrivateEntries.InheritedKey) == true)
+            );
     }
 
     private TransferPath TargetRoot(TransferPath source, TransferPath target, bool intoDirectory)

@@ -86,7 +86,13 @@ internal sealed class TargetDirectories(Session session, Action<string> makeLoca
         try
         {
             await session.Client.MakeDirectoryAsync(RemotePath.Parent(path), parents: true, cancel: cancel);
-            await session.Client.CopyDirectoryAsync(path, directory.Mode, directory.Gid, cancel);
+            await session.Client.CopyDirectoryAsync(
+                path,
+                directory.Mode,
+                directory.Gid,
+                directory.IsModeInherited,
+                cancel
+            );
         }
         catch (EosException failure) when (failure.Why != Errno.NoNetwork)
         {

@@ -59,7 +59,12 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
                 if (_link is null)
                 {
                     _link = _client = connect(Options);
-                    _link.Warned = text => terminal.Error.WriteLine($"warning: {text}");
+                    var teamWarnings = 0; // A copy gets one for each private entry.
+                    _link.Warned = text =>
+                    {
+                        if (text != Api.PrivateEntries.TeamWarning || Interlocked.Increment(ref teamWarnings) == 1)
+                            terminal.Error.WriteLine($"warning: {text}");
+                    };
                 }
                 else if (_claim != Options.Claim)
                     _client = _link.As(Options.Claim);

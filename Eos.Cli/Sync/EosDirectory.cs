@@ -21,6 +21,8 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
 
     public bool HasReservedNames => true;
 
+    public uint? Team => self is { IsOfTeam: true } ? self.Owner.Gid : null;
+
     public string PathOf(string name) => name.Length == 0 ? path : RemotePath.Join(path, name);
 
     /// <summary>Lists the visible entries and the S3 keys with escaped names, but no versions or uploads.</summary>
@@ -311,6 +313,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         {
             StoredName = EntryRoles.OfName(entry.Name).IsListed() ? null : entry.Name,
             IsOnlyOnTape = entry is { IsOnTape: true, Replicas: 0 },
+            IsModeInherited = entry.IsModeInherited,
             Target = entry.Target,
             Device = entry.Special.Device,
             Checksum = entry.Checksum,

@@ -34,6 +34,9 @@ internal interface ISyncDirectory : ISyncSource
     /// <summary>Whether Eos reserves some names for its own entries in this directory.</summary>
     bool HasReservedNames => false;
 
+    /// <summary>The gid of the team whose directory this is, or null.</summary>
+    uint? Team => null;
+
     ISyncSource ISyncSource.Open(SyncEntry directory) => Open(directory);
 
     new ISyncDirectory Open(SyncEntry directory);

@@ -52,6 +52,9 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>Whether the entry's own mode controls access. False if EOS directory permissions apply.</summary>
     public bool HasPosixRules { get; init; } = true;
 
+    /// <inheritdoc cref="Gateway.GatewayProtocol.Entry.IsModeInherited"/>
+    public bool IsModeInherited { get; init; }
+
     /// <summary>Whether the source has no owners or modes, so that existing target entries keep theirs.</summary>
     public bool HasDefaultOwnership { get; init; }
 
@@ -68,6 +71,10 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     public EosException? Failure { get; init; }
 
     public bool IsDirectory => Kind == LocalKind.Directory;
+
+    /// <summary>Whether this is a directory that gives its group access to all new entries, as a team's does.</summary>
+    public bool IsOfTeam =>
+        (Mode & SetIds.Group) != 0 && Attributes.GetValueOrDefault(PosixAcl.DefaultKey) == PosixAcl.OfTeam;
 
     public bool MayBeDirectory => Kind is LocalKind.Directory or LocalKind.Unknown;
 

@@ -39,7 +39,7 @@ internal sealed record SyncPair(
     {
         get
         {
-            var entry = Options.Owners.Apply(Entry!);
+            var entry = FindMapped(Existing);
             return Target?.Creator is { } creator
                 ? entry with
                 {
@@ -115,7 +115,7 @@ internal sealed record SyncPair(
     /// <param name="mayOpen">Whether an existing directory may become accessible to more users.</param>
     public SyncEntry FindWanted(SyncEntry? current, bool mayOpen = false)
     {
-        var entry = Options.Owners.Apply(Entry!) with { Name = Name };
+        var entry = FindMapped(current) with { Name = Name };
         var old = Existing is { IsUnfinished: false } && Existing.Kind == entry.Kind ? Existing : null;
         if (entry.HasDefaultOwnership && old is not null)
             entry = (
@@ -128,10 +128,22 @@ internal sealed record SyncPair(
         if (entry is { HasDefaultOwnership: true, IsDirectory: true } && current is not null)
             entry = entry with { Modified = current.Modified };
         if (Target?.Creator is { } creator)
-            entry = SyncRule.ForOwner(entry, current?.Owner ?? creator, Options.Widens);
+            entry = SyncRule.ForOwner(
+                entry,
+                current?.Owner ?? creator with { Gid = Target.Team ?? creator.Gid },
+                Options.Widens
+            );
         if (old is { IsDirectory: true } && !Options.Widens && !mayOpen)
             entry = SyncAccess.Limit(entry, old, Options.SetsOwner);
         return Target?.Adapt(entry, old ?? current) ?? entry;
+    }
+
+    /// <summary>Returns the source entry with the target's ids. Root's sync makes exact copies, also for a team.</summary>
+    private SyncEntry FindMapped(SyncEntry? current)
+    {
+        var entry = Options.Owners.Apply(Entry!);
+        var team = current is { IsOfTeam: true } ? current.Owner.Gid : Target?.Team;
+        return Target?.Creator is not null && team is { } gid ? SyncRule.ForTeam(entry, gid) : entry;
     }
 
     /// <summary>

@@ -49,6 +49,25 @@ internal static class SyncRule
     public static string TemporaryName(string name) =>
         $".eos-sync-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..16]}";
 
+    /// <summary>Gives a team the owner's permissions on an entry, unless that is private on purpose.</summary>
+    public static SyncEntry ForTeam(SyncEntry entry, uint team)
+    {
+        if (
+            entry.Kind is not (LocalKind.File or LocalKind.Directory)
+            || entry.Attributes.ContainsKey(PosixAcl.AccessKey)
+            || (PrivateEntries.IsPrivate(entry.Mode) && !entry.IsModeInherited)
+        )
+            return entry;
+        entry = entry with { Owner = entry.Owner with { Gid = team }, Mode = PrivateEntries.ForTeam(entry.Mode) };
+        return entry.IsDirectory
+            ? entry with
+            {
+                Mode = entry.Mode | SetIds.Group,
+                Attributes = entry.Attributes.SetItem(PosixAcl.DefaultKey, PosixAcl.OfTeam),
+            }
+            : entry;
+    }
+
     /// <summary>Adapts an entry for a user who cannot set owners. A changed group gets no more than "other".</summary>
     /// <param name="owner">The current or future owner in the target.</param>
     public static SyncEntry ForOwner(SyncEntry entry, Owner owner, bool widens)

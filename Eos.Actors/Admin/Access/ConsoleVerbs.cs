@@ -168,6 +168,16 @@ internal static class ConsoleVerbs
             )
             : [];
 
+    /// <summary>Returns the console's URL, preferably at a node that is up, or null if no node serves it.</summary>
+    internal static string? FindConsoleUrl(OperationFacts facts) =>
+        facts.Roster() is { } roster
+            ? roster
+                .NodeInfos.Where(info => info.ConsoleUrl.Length > 0)
+                .OrderBy(info => RosterResponses.StateOf(roster, info) != "up")
+                .FirstOrDefault()
+                ?.ConsoleUrl
+            : null;
+
     private static ConsoleSession? SessionOf(AdminFacts f) =>
         ConsoleSession.Parse(f.Instance[ConsoleSession.Section, ConsoleSession.IdOf(f.Request.Head.Claim.Login)]);
 }

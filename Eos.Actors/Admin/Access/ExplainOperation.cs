@@ -10,7 +10,7 @@ namespace Eos.Admin;
 
 /// <summary>
 /// Implements <c>permissions explain PATH --user NAME</c>, which shows what a user may do with an entry and which rule
-/// decides. Administrators may ask about any entry, and other users about their own.
+/// decides. Administrators may ask about any entry, and other users about their own and their teams'.
 /// </summary>
 internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
     : Operation(admin.Request.Head, admin.Who.Caller.IsPrivileged ? RecycleBin.Keeper : admin.Who, facts)
@@ -60,7 +60,11 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
         if (end is not null)
             return end;
         var file = found as FoundFile;
-        if (Authorize(EntryAction.Own, real, file?.Above ?? ((FoundDirectory)found!).Record, file?.Entry) is not null)
+        var directory = file?.Above ?? ((FoundDirectory)found!).Record;
+        if (
+            Authorize(EntryAction.Own, real, directory, file?.Entry) is not null
+            && (!TeamDirectory.Is(directory) || !Caller.IsIn(directory.Owner.Gid) || Caller.Token is not null)
+        )
             return Refuse(Errno.NotPermitted, $"{path}: only its owner and administrators can see who has access");
         if (FindUser() is not { } user)
             return Refuse(Errno.Invalid, $"there is no user '{admin.Option("user")}'; see 'eos user ls'");
@@ -165,7 +169,8 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
             {
                 if (
                     await KnowAsync(above) is ({ } place, null)
-                    && Decide(EntryAction.Enter, above, place.Record, null) is { Denial: { } denial } closed
+                    && await FindNextAsync(place, real) is var next
+                    && Decide(EntryAction.Enter, above, place.Record, next) is { Denial: { } denial } closed
                 )
                     return closed with { Denial = denial.At(above) };
             }
@@ -186,6 +191,12 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
                 (_, var end) => new(AccessRule.HardLink, JobResult.Of(end!).Failure),
             };
         }
+
+        /// <summary>Returns the next entry on a path if a share may open the way to it, or else null.</summary>
+        private async Task<DirectoryEntry?> FindNextAsync(Place place, EosPath real) =>
+            place.Shares is null
+                ? null
+                : (await LookAtAsync(place.Path.Child(real.Names[place.Path.Names.Length]))).Value.Found?.Entry;
 
         /// <summary>A user who may not share an entry as its owner can still do so by changing its ACL.</summary>
         private Verdict Decide(Row row, EosPath real, DirectoryRecord? directory, DirectoryEntry? entry) =>

@@ -173,6 +173,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
                 EntryAcl.SysKey,
                 EntryAcl.UserKey,
                 EntryAcl.OwnerKey,
+                AttributeKeys.ShareOwner,
                 OwnershipRules.OwnerKey,
                 AttributeRules.LinkKey,
                 PosixAcl.DefaultKey,
@@ -181,9 +182,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
             .SetItem(QuotaRules.EnforceKey, "1")
             .SetItem(RecycleBin.Key, $"{RecycleBin.Root(Facts.Settings.Instance)}/");
         if (isTeam)
-            attributes = attributes
-                .Add(PosixAcl.DefaultKey, "u::rwx,g::rwx,o::---")
-                .Add(EntryAcl.SysKey, $"g:{owner.Gid}:t");
+            attributes = attributes.Add(PosixAcl.DefaultKey, PosixAcl.OfTeam).Add(EntryAcl.SysKey, $"g:{owner.Gid}:t");
         var template = new DirectoryRecord(
             default,
             default,

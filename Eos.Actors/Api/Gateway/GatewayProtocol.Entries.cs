@@ -106,6 +106,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether a mount may have buffered writes, which the size and checksum do not include.</summary>
         internal bool IsDelegated { get; init; }
 
+        /// <summary>Whether the entry has the mark of <see cref="PrivateEntries.InheritedKey"/>.</summary>
+        internal bool IsModeInherited { get; init; }
+
         /// <inheritdoc cref="Api.Holes"/>
         internal string Holes { get; init; } = "";
 

@@ -25,6 +25,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether to use POSIX permissions regardless of the parent. Requires format 5.</summary>
         internal bool IsPosix { get; init; }
 
+        /// <summary>Whether the mode is that of a copy's source which was not made private on purpose.</summary>
+        internal bool IsModeInherited { get; init; }
+
         string IRequest.Command => "Mkdir";
     }
 

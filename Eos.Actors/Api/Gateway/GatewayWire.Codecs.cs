@@ -85,6 +85,7 @@ public static partial class GatewayWire
             w.Text(42, v.Holes);
             w.Flag(43, v.NeedsOpen);
             w.Flag(44, v.IsDelegated);
+            w.Flag(45, v.IsModeInherited);
         },
         r => new Entry(
             r.Text(1),
@@ -108,6 +109,7 @@ public static partial class GatewayWire
             Holes = r.Text(42),
             NeedsOpen = r.Flag(43),
             IsDelegated = r.Flag(44),
+            IsModeInherited = r.Flag(45),
         }
     );
 

@@ -21,11 +21,13 @@ public static partial class GatewayWire
                     w.Optional(4, m.Mode);
                     w.Flag(5, m.IsModeForParents);
                     w.Flag(6, m.IsPosix);
+                    w.Flag(7, m.IsModeInherited);
                 },
                 r => new MakeDirectory(HeadOf(r), r.Text(2), r.Flag(3), (uint?)r.Optional(4))
                 {
                     IsModeForParents = r.Flag(5),
                     IsPosix = r.Flag(6),
+                    IsModeInherited = r.Flag(7),
                 }
             ),
             Request<RemoveFile>(

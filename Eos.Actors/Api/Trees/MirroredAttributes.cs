@@ -36,6 +36,7 @@ internal static class MirroredAttributes
         "sys.workflow.",
         "user.forced.",
         "user.stall.",
+        AttributeKeys.ShareId,
         ObjectAttributes.Notifications,
     ];
 

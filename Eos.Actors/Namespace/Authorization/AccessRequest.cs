@@ -15,7 +15,7 @@ internal readonly record struct AccessRequest(
     DirectoryEntry? Entry
 )
 {
-    /// <summary>The path with links resolved, and what is known of its ancestors. Null in a directory.</summary>
+    /// <summary>The resolved path and its ancestors, or null if a directory actor makes the decision.</summary>
     public (EosPath Real, PathContext Context)? Path { get; init; }
 
     /// <summary>The current time. By default, no lock has expired.</summary>

@@ -6,7 +6,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Makes every access decision, without side effects. The rules apply in the order of this file, and only this folder
+/// Decides who may use an entry, without side effects. The rules apply in the order of this file, and only this folder
 /// calls them. The first three steps run once per request and determine the identity that acts. The gateway and the
 /// directories then call <c>Authorize</c> for each entry that the request touches.
 /// </summary>
@@ -52,7 +52,8 @@ internal static class Authorization
             ?? PathRules.CheckCredentialScope(request)
             ?? BucketAccessRules.CheckDenyStatements(request)
             ?? BucketAccessRules.CheckGrant(request)
-            ?? PermissionRules.Check(request);
+            ?? ShareRules.CheckLimit(request)
+            ?? CheckPermission(request);
         if (!verdict.IsAllowed)
             return verdict;
 
@@ -83,5 +84,13 @@ internal static class Authorization
         DirectoryRecord directory,
         ChildEntry versions,
         FileEntry? file
-    ) => PermissionRules.ForVersions(caller, directory, versions, file);
+    ) =>
+        ShareRules.ForVersions(
+            PermissionRules.ForVersions(caller, directory, versions, file),
+            new(caller, EntryAction.Delete, directory, file)
+        );
+
+    /// <summary>A share counts only where the caller's own permissions are not enough.</summary>
+    private static Verdict CheckPermission(in AccessRequest request) =>
+        PermissionRules.Check(request) is var own && own.IsAllowed ? own : ShareRules.Check(request) ?? own;
 }

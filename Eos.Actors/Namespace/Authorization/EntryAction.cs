@@ -111,6 +111,7 @@ internal sealed record EntryAction(Intent Intent, PathExtent Extent, LockKinds L
         Link = Touch with { Permission = PermissionRules.CheckLink, PolicyActions = [Get, Put, Remove] },
         ChangeMode = Setting(PropertyRules.CheckMode),
         Share = Setting(PropertyRules.CheckShare),
+        AddShare = Setting(PropertyRules.CheckAddShare),
         SetQuota = Setting(PropertyRules.CheckQuota),
         Prepare = Setting(PropertyRules.CheckPrepare),
         IssueToken = Setting(PropertyRules.CheckIssueToken),

@@ -12,9 +12,13 @@ internal sealed class PathContext(VirtualIdentity who, int publicAccessLevel)
 {
     private Dictionary<string, (EosPath Path, BucketPolicy Policy)>? _buckets;
     private Dictionary<string, EosPath>? _links;
+    private Dictionary<uint, VirtualIdentity>? _shareOwners;
     private DirectoryId _lastAdded;
 
     public VirtualIdentity Who => who;
+
+    /// <summary>The users whose Deny in a bucket policy counts: the caller, and the owners of its shares.</summary>
+    public IEnumerable<VirtualIdentity> Users => _shareOwners?.Values.Append(who) ?? [who];
 
     /// <summary>The path depth at and below which the user <c>nobody</c> has no access.</summary>
     public int PublicAccessLevel => publicAccessLevel;
@@ -41,6 +45,12 @@ internal sealed class PathContext(VirtualIdentity who, int publicAccessLevel)
         _lastAdded = directory.Id;
         if (NeedsPolicies && BucketPolicy.Of(directory) is { } policy)
             (_buckets ??= [])[$"{path}"] = (path, policy);
+    }
+
+    public void AddShareOwner(VirtualIdentity owner)
+    {
+        if (!owner.IsRoot)
+            (_shareOwners ??= [])[owner.Uid] = owner;
     }
 
     public void FollowHardLink(EosPath link, EosPath file) => (_links ??= [])[$"{file}"] = link;

@@ -26,6 +26,7 @@ internal enum AccessRule
     /// <summary>The file's mode bits, including its POSIX ACL.</summary>
     FileMode,
     Acl,
+    Share,
     Immutable,
     WriteOnce,
     Sticky,

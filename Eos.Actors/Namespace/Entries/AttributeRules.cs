@@ -229,7 +229,9 @@ public static class AttributeRules
             return parent.Attributes.RemoveRange(parent.Attributes.Keys.Except([PosixRules.Key, PosixAcl.DefaultKey]));
         var attributes = parent.Attributes.RemoveRange(
             parent.Attributes.Keys.Where(key =>
-                DavRules.IsKey(key) || ObjectAttributes.IsKey(key) || key is PosixAcl.AccessKey or QuotaRules.EnforceKey
+                DavRules.IsKey(key)
+                || ObjectAttributes.IsKey(key)
+                || key is PosixAcl.AccessKey or QuotaRules.EnforceKey or PrivateEntries.InheritedKey
             )
         );
         return EntryRoles.OfName(name) switch

@@ -32,15 +32,27 @@ public static class ChildRules
         if (c.Authorize(s, facts, EntryAction.CreateDirectory) is { } denied)
             return c.Refuse(denied);
 
+        var mode =
+            c.IsModeInherited && TeamDirectory.Is(parent) && facts.Format >= Levels.SharesFormat
+                ? null
+                : TeamDirectory.ModeOfNew(parent, c.Mode, facts);
         var seed = new DirectoryRecord(
             c.Child,
             parent.Id,
             OwnershipRules.OwnerOfNew(c.Call.Caller, parent),
-            c.Mode is { } wanted ? (wanted & 0x3ff) | Permission.Inherit : parent.Mode,
+            mode is { } wanted ? (wanted & 0x3ff) | Permission.Inherit : parent.Mode,
             Times.At(facts.Now),
             DavRules.InheritDeepLocks(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
-        seed = PosixCreation.Directory(parent, seed, c.Mode);
+        seed = PosixCreation.Directory(parent, seed, mode);
+        if (
+            (mode is null || c.IsModeInherited)
+            && PrivateEntries.IsPrivate(seed.Mode)
+            && facts.Format >= Levels.SharesFormat
+            && (parent.IsPosix() || parent.Attributes.ContainsKey(PrivateEntries.InheritedKey))
+            && EntryRoles.OfName(c.Name).IsListed()
+        )
+            seed = seed with { Attributes = seed.Attributes.SetItem(PrivateEntries.InheritedKey, "1") };
         if (c.IsPosix && !parent.IsPosix())
         {
             if (

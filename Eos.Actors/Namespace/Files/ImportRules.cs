@@ -72,7 +72,8 @@ internal static class ImportRules
         var attributes = file
             .Attributes.RemoveRange(
                 file.Attributes.Keys.Where(key =>
-                    AttributeKeys.IsPlain(key) || key is PosixAcl.AccessKey or PosixRules.Key
+                    AttributeKeys.IsPlain(key)
+                    || key is PosixAcl.AccessKey or PosixRules.Key or PrivateEntries.InheritedKey
                 )
             )
             .SetItems(import.Attributes);

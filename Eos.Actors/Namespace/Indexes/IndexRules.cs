@@ -124,6 +124,8 @@ public static class IndexRules
                     yield return (Degraded, DegradedKey(file.File), Key(directory));
                 if (file.File.Origin != default)
                     yield return (Inodes, Key(file.File.Origin), Key(file.File.Id));
+                if (file.File.ShareId is not null)
+                    yield return (Shares, ShareKey(file.File), Value(new Spot(directory, file.Name)));
                 if (HasHomeRow(file))
                     yield return (Homes, HomeKey(file.Name), Value(new Spot(directory, file.Name)));
                 break;
@@ -132,6 +134,8 @@ public static class IndexRules
                 break;
         }
     }
+
+    private static byte[] ShareKey(Api.FileRecord file) => [.. Key(new FileId(file.ShareId!.Value)), .. Key(file.Id)];
 
     private static bool HasHomeRow(FileEntry file) =>
         HardLinkRules.IsShared(file) && SharedNames.HasRemoteLinks(file.File);
@@ -181,6 +185,8 @@ public static class IndexRules
         yield return new Row(Files, Key(file.Id), spot);
         if (file.Origin != default)
             yield return new Row(Inodes, Key(file.Origin), Key(file.Id));
+        if (file.ShareId is not null)
+            yield return new Row(Shares, ShareKey(file), spot);
         if (HasHomeRow((FileEntry)move.Entry))
             yield return new Row(Homes, HomeKey(move.NewName), spot);
         foreach (var fs in file.Content.Locations)

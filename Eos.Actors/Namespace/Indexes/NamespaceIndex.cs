@@ -36,6 +36,7 @@ public static class NamespaceIndex
     internal const string Crowded = "crowded";
     internal const string Homes = "homes";
     internal const string Inodes = "inodes";
+    internal const string Shares = "shares";
     public const string Due = "due";
     public const string QuotaNodes = "quota";
 

@@ -64,7 +64,7 @@ public static class HandoverRules
             op,
             To: existing?.Id ?? plan.Directory,
             HiddenNames.VersionOf(replaced.File),
-            replaced.File,
+            replaced.File.Unshared(),
             plan.Keep,
             Begins: existing is null ? SeedOfVersions(s.Self!, versions, plan.Directory, facts) : null
         )
@@ -116,7 +116,7 @@ public static class HandoverRules
         if (plan?.Versions is { } versions && !replaced.File.IsLink && AgainstVersions(s, replaced.Name) is null)
             return ToVersions(s, replaced, versions, op, successor, facts);
         return plan?.Bin is { To: { } to } bin && bin.File == replaced.File.Id && !replaced.File.IsHardLink
-            ? CreateHandover(s, replaced, op, to, bin.Changes, facts) with
+            ? CreateHandover(s, replaced with { File = replaced.File.Unshared() }, op, to, bin.Changes, facts) with
             {
                 Successor = successor,
             }

@@ -35,7 +35,7 @@ public static class OwnershipRules
         var mayKeep =
             file is null && s.Self!.IsPosix() && ((c.SetIds & SetIds.Exact) == 0 || (c.SetIds & SetIds.Group) != 0);
         var kept = mayKeep ? s.Self!.SetIds & SetIds.Group : 0;
-        return Decision.Accept(
+        var decision = Decision.Accept(
             new ModeChanged(c.StampAt(facts), c.Name, mode)
             {
                 SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds) | kept,
@@ -43,6 +43,12 @@ public static class OwnershipRules
             c.Done(),
             file is null ? InformParent(s, c, s.Self!.Owner, mode) : []
         );
+        var attributes = file?.Attributes ?? s.Self!.Attributes;
+        return attributes.ContainsKey(PrivateEntries.InheritedKey)
+            ? decision.And(
+                new AttributesChanged(c.StampAt(facts), c.Name, attributes.Clear(), [PrivateEntries.InheritedKey])
+            )
+            : decision;
     }
 
     /// <summary>Limits set-ID bits: only the owner may set them, and setgid only as a group member.</summary>

@@ -16,6 +16,15 @@ internal static class PosixCreation
         GroupAndOthersWrite = 0x12,
         ReadWriteForAll = 0x1b6;
 
+    /// <summary>The attributes that open a file to others, which an overwrite keeps.</summary>
+    private static readonly string[] AccessKeys =
+    [
+        PosixAcl.AccessKey,
+        EntryAcl.OwnerKey,
+        AttributeKeys.ShareId,
+        PrivateEntries.InheritedKey,
+    ];
+
     /// <param name="wanted">The mode, or null for a default that the directory's writers can write.</param>
     public static uint FileMode(DirectoryRecord directory, string name, uint? wanted, Facts facts)
     {
@@ -25,7 +34,7 @@ internal static class PosixCreation
         if (wanted is null && (directory.HoldsParts() || EntryRoles.OfName(name).IsUnfinished()))
             return PlaceholderMode;
         if (DefaultAclOf(directory) is { } acl)
-            return Masked(wanted ?? ReadWriteForAll, acl);
+            return Masked(TeamDirectory.ModeOfNew(directory, wanted, facts) ?? ReadWriteForAll, acl);
         return wanted
             ?? (standard | ((directory.Mode & Permission.Sticky) == 0 ? directory.Mode & GroupAndOthersWrite : 0));
     }
@@ -41,11 +50,11 @@ internal static class PosixCreation
 
     /// <summary>Sets an upload's permissions. An overwrite keeps the old owner and mode, like a write.</summary>
     /// <param name="old">The overwritten file, or null if the name is new.</param>
-    /// <param name="isPrivateCopy">Whether it copies a private file and keeps the open's owner and mode.</param>
-    public static FileRecord Committed(DirectoryRecord directory, FileRecord? old, FileRecord file, bool isPrivateCopy)
+    /// <param name="plan">The open's plan. The copy of a private file keeps the open's owner and mode.</param>
+    public static FileRecord Committed(DirectoryRecord directory, FileRecord? old, FileRecord file, OpenPlan plan)
     {
-        if (isPrivateCopy)
-            return file with { Attributes = file.Attributes.Remove(PosixAcl.AccessKey).Remove(EntryAcl.OwnerKey) };
+        if (plan.Headers is { } headers && headers.ContainsKey(PosixRules.Key))
+            return file with { Attributes = file.Attributes.RemoveRange(AccessKeys).SetItems(headers) };
         if (old is null || old.IsLink)
             return WithAcl(directory, file);
         return PosixRules.ModeApplies(directory, old) ? file with { Owner = old.Owner, Mode = old.Mode } : file;
@@ -67,7 +76,7 @@ internal static class PosixCreation
             && !IsPrivateCopy(upload.File)
         )
         {
-            string[] rules = [PosixRules.Key, PosixAcl.AccessKey, EntryAcl.OwnerKey];
+            string[] rules = [PosixRules.Key, .. AccessKeys];
             var kept = old.Attributes.RemoveRange(old.Attributes.Keys.Except(rules));
             return
             [

@@ -29,6 +29,9 @@ public static partial class DirectoryProtocol
         /// <summary>Whether to enable POSIX permissions, if the caller may change the new directory's mode.</summary>
         internal bool IsPosix { get; init; }
 
+        /// <inheritdoc cref="Gateway.GatewayProtocol.MakeDirectory.IsModeInherited"/>
+        internal bool IsModeInherited { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.MakeChild(directory, this, facts);

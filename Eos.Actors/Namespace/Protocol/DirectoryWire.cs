@@ -57,11 +57,13 @@ public static class DirectoryWire
                     w.Optional(5, m.Mode);
                     w.Part(6, RecordShapes.Directory, m.Template);
                     w.Flag(7, m.IsPosix);
+                    w.Flag(8, m.IsModeInherited);
                 },
                 r => new MakeChild(To(r), CallOf(r), r.Text(3), new DirectoryId(r.UInt(4)), (uint?)r.Optional(5))
                 {
                     Template = r.OptionalPart(6, RecordShapes.Directory),
                     IsPosix = r.Flag(7),
+                    IsModeInherited = r.Flag(8),
                 }
             ),
             Command<RemoveChild>(

@@ -7,7 +7,7 @@ using static Eos.Namespace.DirectoryWire;
 
 namespace Eos.Namespace;
 
-/// <summary>Defines the directory messages for mounts: setting times and locks, and exchanging names.</summary>
+/// <summary>Defines the directory messages that set times and locks, exchange names, and open entries.</summary>
 internal static class PosixProtocol
 {
     /// <summary>Sets the times of a file, or of the directory if the name is empty. Null keeps a time.</summary>
@@ -38,6 +38,14 @@ internal static class PosixProtocol
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => EntryRules.Exchange(directory, this, facts);
+    }
+
+    /// <inheritdoc cref="TeamDirectory.Open"/>
+    /// <param name="Team">The gid of the team in whose directory the entry is, or null.</param>
+    public sealed record OpenEntry(DirectoryId Directory, Call Call, string Name, uint? Team, bool OpensPrivate)
+        : IOwnershipCommand
+    {
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) => TeamDirectory.Open(directory, this, facts);
     }
 
     public sealed record Exchanged(Stamp Stamp, string One, string Other) : IDoneEvent
@@ -102,6 +110,16 @@ internal static class PosixProtocol
                     w.Text(4, m.Other);
                 },
                 r => new Exchange(To(r), CallOf(r), r.Text(3), r.Text(4))
+            ),
+            Command<OpenEntry>(
+                "dir.open-entry",
+                (m, w) =>
+                {
+                    w.Text(3, m.Name);
+                    w.Optional(4, m.Team);
+                    w.Flag(5, m.OpensPrivate);
+                },
+                r => new OpenEntry(To(r), CallOf(r), r.Text(3), (uint?)r.Optional(4), r.Flag(5))
             ),
             Event<Exchanged>(
                 "dir.e.exchanged",

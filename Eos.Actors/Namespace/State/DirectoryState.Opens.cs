@@ -103,7 +103,7 @@ public sealed partial record DirectoryState
             file = file with { Holes = Holes.After("", 0, open.Plan.Unwritten, x.Size) };
         if (open.Plan.Headers is { } headers)
             file = file with { Attributes = file.Attributes.SetItems(headers) };
-        file = PosixCreation.Committed(Self!, old, file, open.Plan.Headers?.ContainsKey(PosixRules.Key) == true);
+        file = PosixCreation.Committed(Self!, old, file, open.Plan);
         if (open.Plan.Continues && old is not null)
             file = RewriteRules.Continue(old, file, isOldKept: x.Leaves is { } kept && kept.File.Origin != open.File);
         file = open.Plan.Settings?.ApplyTo(file) ?? file;

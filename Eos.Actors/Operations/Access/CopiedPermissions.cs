@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -34,15 +35,20 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             || !PosixRules.IsPrivate(above, source)
         )
             return plan;
+        var isInherited =
+            Facts.Format >= Levels.SharesFormat && !PrivateEntries.IsPrivate(source.Mode, source.Attributes);
+        if (isInherited && TeamDirectory.Is(target))
+            return plan;
 
         // The group bits apply to the same users only if the group is the same and the bits are not an ACL mask.
         var keepsGroup =
             OwnershipRules.OwnerOfNew(Caller, target).Gid == source.Owner.Gid
             && !source.Attributes.ContainsKey(PosixAcl.AccessKey);
+        var headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix);
         return plan with
         {
             Mode = source.Mode & (keepsGroup ? OwnerAndGroupBits : OwnerBits),
-            Headers = (plan.Headers ?? NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+            Headers = isInherited && !keepsGroup ? headers.SetItem(PrivateEntries.InheritedKey, "1") : headers,
         };
     }
 }

@@ -49,6 +49,9 @@ public class DirectoryClient
 
         /// <summary>Whether the quota node above the directory has <see cref="QuotaRules.EnforceKey"/>.</summary>
         internal bool IsEnforcedAbove { get; init; }
+
+        /// <summary>The shares on the path, or null if the caller has received none.</summary>
+        internal ShareWalk? Shares { get; init; }
     }
 
     /// <summary>A resolved directory together with its record.</summary>

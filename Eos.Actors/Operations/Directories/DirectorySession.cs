@@ -64,6 +64,21 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     public void LearnLinkedFile(EosPath home, LinkedFile file) =>
         (LinkedHome, _caller) = ($"{home}", Caller with { Linked = file });
 
+    /// <summary>The shares that the caller has received.</summary>
+    public IReadOnlyList<Share> Shares =>
+        field ??= ShareTable.Of(facts.Instance()) is { IsEmpty: false } table
+            ? table.With(who, facts.Now)
+            : Array.Empty<Share>();
+
+    /// <summary>Replaces the shares that apply to the caller in one directory.</summary>
+    public void LearnShares(ShareScope scope)
+    {
+        if (scope.IsEmpty && Caller.Shares.IsEmpty)
+            return;
+        var others = Caller.Shares.RemoveAll(one => one.Directory == scope.Directory);
+        _caller = Caller with { Shares = scope.IsEmpty ? others : others.Add(scope) };
+    }
+
     public PathContext Paths { get; } = new(who, facts.PublicAccessLevel);
 
     /// <summary>The caller, with the access rules that spaces add to directories.</summary>

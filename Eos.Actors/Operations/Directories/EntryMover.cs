@@ -48,7 +48,8 @@ internal sealed class EntryMover(DirectorySession session)
         DirectoryProtocol.Call call
     )
     {
-        if (session.Facts.Authorize(session.Caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
+        var caller = session.Caller with { Shares = call.Caller.Shares };
+        if (session.Facts.Authorize(caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
             return denied.At(path);
         session.Learn(parent.Id, child);
         var seal = new DirectoryProtocol.Seal(child.Id, call);

@@ -63,6 +63,7 @@ internal sealed class PathWalker(DirectorySession session)
         var quotaAbove = default((DirectoryId, int)?);
         var bucket = default(DirectoryRecord);
         var isEnforced = false;
+        var shares = ShareWalk.Start(session);
         var walks = 1;
         for (var depth = 0; depth < way.Names.Length; depth++)
         {
@@ -72,16 +73,16 @@ internal sealed class PathWalker(DirectorySession session)
                 InvalidateCachedPath(way, depth);
                 if (++walks > MaxWalks)
                     return NotFoundError(path);
-                at = DirectoryId.Root;
-                quotaAbove = null;
-                bucket = null;
-                depth = -1;
+                (at, quotaAbove, bucket, shares, depth) = (DirectoryId.Root, null, null, ShareWalk.Start(session), -1);
                 continue;
             }
             await session.LearnLinkAsync(point.Record);
             if (point.Record.Attributes.ContainsKey(BucketPolicy.Key))
                 session.Paths.AddDirectory(way.Above(depth), point.Record);
-            if (session.Authorize(EntryAction.Enter, way, point.Record) is { } denied && session.LinkedHome != $"{way}")
+            var (below, denied) = shares is null
+                ? (null, session.Authorize(EntryAction.Enter, way, point.Record))
+                : await shares.StepAsync(way.Above(depth), point.Record, point.Entry);
+            if (denied is not null && session.LinkedHome != $"{way}")
                 return session.Refuse(denied, path);
             switch (point.Entry)
             {
@@ -93,9 +94,9 @@ internal sealed class PathWalker(DirectorySession session)
                         );
                     bucket = BucketRules.HasVersioning(point.Record) ? point.Record : bucket;
                     if (EntryRoles.OfName(name) == EntryRole.VersionDirectory && !session.Caller.IsRoot)
-                        await LearnVersionAccessAsync(point.Record, child);
+                        await LearnVersionAccessAsync(point.Record, child, shares);
                     session.LearnSeed(child);
-                    at = child.Id;
+                    (at, shares) = (child.Id, below);
                     break;
                 case FileEntry { File: { IsLink: true, IsHardLink: false } } link:
                     if (link.File.Owner.Uid == 0 && point.Record.Owner.Uid == 0)
@@ -103,10 +104,8 @@ internal sealed class PathWalker(DirectorySession session)
                     (way, var end) = FollowLink(way, depth, link.File.Link, ++links);
                     if (end is not null)
                         return new(end);
-                    at = DirectoryId.Root;
-                    quotaAbove = null;
-                    bucket = null;
-                    depth = -1;
+                    (at, quotaAbove, bucket, depth) = (DirectoryId.Root, null, null, -1);
+                    shares = ShareWalk.Start(session);
                     break;
                 case FileEntry:
                     return session.Refuse(Errno.NotADirectory, $"{path}: '{name}' is not a directory");
@@ -114,7 +113,12 @@ internal sealed class PathWalker(DirectorySession session)
                     return NotFoundError(path);
             }
         }
-        return new Place(at, way, links, quotaAbove) { BucketAbove = bucket, IsEnforcedAbove = isEnforced };
+        return new Place(at, way, links, quotaAbove)
+        {
+            BucketAbove = bucket,
+            IsEnforcedAbove = isEnforced,
+            Shares = shares is null ? null : await shares.ArriveAsync(way),
+        };
     }
 
     /// <summary>Returns the cached lookup result, or null if there is no recent one.</summary>
@@ -260,6 +264,8 @@ internal sealed class PathWalker(DirectorySession session)
                 session.Paths.AddDirectory(place.Path, self);
             if (isLimited && reply is DirectoryProtocol.Page && Authorize(place.Path, message) is { } unlisted)
                 return unlisted; // The reply has brought the directory's own bucket policy.
+            if (place.Shares is { } shares && await shares.CheckAsync(place.Path, message, reply) is { } beside)
+                return session.Refuse(beside, path);
             answered = (place, reply);
             if (reply is DirectoryProtocol.LinkWanted wanted)
                 await session.LearnLinkAsync(wanted.Link);
@@ -349,9 +355,10 @@ internal sealed class PathWalker(DirectorySession session)
             return true;
 
         var (parent, end) = await KnowAsync(path.Parent);
-        return end is null
-            ? session.Authorize(EntryAction.Enter, parent.Path, parent.Record) is null
-            : end is not Refused { Why: Errno.AccessDenied };
+        if (end is not null)
+            return end is not Refused { Why: Errno.AccessDenied };
+        var entry = parent.Shares is null ? null : (await LookAtAsync(path)).Value.Found?.Entry;
+        return session.Authorize(EntryAction.Enter, parent.Path, parent.Record, entry) is null;
     }
 
     /// <summary>With POSIX permissions, lets a link made by the file's owner bypass the target's directory.</summary>
@@ -374,10 +381,11 @@ internal sealed class PathWalker(DirectorySession session)
         return true;
     }
 
-    private async Task LearnVersionAccessAsync(DirectoryRecord parent, ChildEntry versions)
+    private async Task LearnVersionAccessAsync(DirectoryRecord parent, ChildEntry versions, ShareWalk? shares)
     {
         var reply = await session.AskAsync(session.Lookup(parent.Id, EntryRoles.VisibleName(versions.Name)));
         var file = (reply as DirectoryProtocol.Found)?.Entry as FileEntry;
-        session.LearnVersionAccess(Authorization.ForVersions(session.Caller, parent, versions, file));
+        var caller = shares is null ? session.Caller : session.Caller with { Shares = [shares.Scope] };
+        session.LearnVersionAccess(Authorization.ForVersions(caller, parent, versions, file));
     }
 }

@@ -389,11 +389,12 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Locations = plan.Locations,
             IsOutdated = !plan.Locations.All(Facts.Places.IsWritable),
             ServerKeys = Facts.KeysOf(places[0]),
-            Warning = Placement.Weakness(
-                PlacementRequest.For(choice.Space, plan.Layout, 0, 0),
-                plan.Locations,
-                Facts.CandidatesAmong(plan.Locations)
-            ),
+            Warning = TeamDirectory.Warn(directory, plan)
+                ?? Placement.Weakness(
+                    PlacementRequest.For(choice.Space, plan.Layout, 0, 0),
+                    plan.Locations,
+                    Facts.CandidatesAmong(plan.Locations)
+                ),
         };
     }
 }

@@ -98,6 +98,12 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         )
             return Refuse(refused.Why, $"{one.Path}: {refused.Text}");
         var warnings = (string?[])[await AfterMoveAsync(one, other), await AfterMoveAsync(other, one)];
+        foreach (var (from, to) in ((Side, Side)[])[(one, other), (other, one)])
+            await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(
+                to.Path,
+                from.Found.Self,
+                to.Found.Self
+            );
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
     }
 
@@ -109,7 +115,13 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         if (from.Found.Entry is not FileEntry { File: var file })
         {
             Facts.Cache.Forget(from.Child);
-            await new MovedTree(Facts, Context).AdaptAsync(to.Path, from.Child, from.Found.Self, to.Found.Self);
+            await new MovedTree(Facts, Context).AdaptAsync(
+                to.Path,
+                from.Child,
+                from.Found.Self,
+                to.Found.Self,
+                Caller.Uid
+            );
             return null;
         }
 

@@ -29,12 +29,35 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
         (await new BucketFinder(Facts, Context).FindBelowAsync(above)).FindAll(bucket => HasObjectLock(bucket.Record));
 
     /// <summary>Adapts a tree that has moved to its new parent.</summary>
-    public async Task AdaptAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
+    /// <param name="mover">The uid of the user who has moved the tree.</param>
+    public async Task AdaptAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to, uint mover)
     {
         await DropLruRulesAsync(path, top, from, to);
         if (to.IsPosix() && !from.IsPosix())
             await MakePosixAsync(path, top);
+        if (Facts.Format < Levels.SharesFormat || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance)))
+            return;
+        if (to.IsPosix() && to.Attributes.ContainsKey(RecycleBin.Key) && !from.Attributes.ContainsKey(RecycleBin.Key))
+            await EnableBinAsync(path, top);
+
+        var (before, now) = (ShareOwnerOf(from), ShareOwnerOf(to));
+        if (before is not null && before != now)
+            await SetEverywhereAsync(path, top, AttributeKeys.ShareOwner, null, one => ShareOwnerOf(one) == before);
+        if (now is not null && before != now)
+            await SetShareOwnerAsync(path, top, mover, now);
     }
+
+    /// <summary>Sets <see cref="AttributeKeys.ShareOwner"/> on a user's directories outside those of teams.</summary>
+    /// <param name="shareOwner">The attribute's value, or null for the user's uid.</param>
+    public Task<Refusal?> SetShareOwnerAsync(EosPath path, DirectoryId top, uint user, string? shareOwner = null) =>
+        SetEverywhereAsync(path, top, AttributeKeys.ShareOwner, shareOwner ?? $"{user}", directory =>
+            directory.Owner.Uid == user
+            && ShareOwnerOf(directory) != (shareOwner ?? $"{user}")
+            && !TeamDirectory.Is(directory)
+        );
+
+    private static string? ShareOwnerOf(DirectoryRecord directory) =>
+        directory.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner);
 
     /// <summary>Removes inherited LRU rules from a tree that has moved out of their scope.</summary>
     private async Task DropLruRulesAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
@@ -71,11 +94,12 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             !directory.Attributes.ContainsKey(RecycleBin.Key)
         );
 
+    /// <param name="value">The value, or null to remove the attribute.</param>
     private async Task<Refusal?> SetEverywhereAsync(
         EosPath path,
         DirectoryId top,
         string key,
-        string value,
+        string? value,
         Predicate<DirectoryRecord> lacks
     )
     {
@@ -85,12 +109,19 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             await WalkAsync(path, top, visitor);
             if (visitor.Directories.Count == 0)
                 return visitor.Error;
-            var set = NoOptions.Add(key, value);
+            var set = value is null ? NoOptions : NoOptions.Add(key, value);
             await ChangeEachAsync(visitor.Directories, (seed, call) =>
                 new DirectoryProtocol.Begin(seed.Id, call, seed)
             );
             var replies = await ChangeEachAsync(visitor.Directories, (directory, call) =>
-                new DirectoryProtocol.SetAttributes(directory.Id, call, "", set, [], OnlyNew: false)
+                new DirectoryProtocol.SetAttributes(
+                    directory.Id,
+                    call,
+                    "",
+                    set,
+                    value is null ? [key] : [],
+                    OnlyNew: false
+                )
             );
             visitor.Directories.ForEach(directory => Facts.Cache.Forget(directory.Id));
             if (

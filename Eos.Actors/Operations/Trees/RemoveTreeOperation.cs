@@ -234,14 +234,11 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         while (_pendingEvents.TryDequeue(out var next))
         {
             var (directory, file) = next;
-            var failure = Authorize(EntryAction.Delete, RealPathOf(directory).Child(file.Name), directory.Self!, file)
-                is null
-                ? await _events!.FireAsync(
-                    WorkflowNames.Delete,
-                    RealPathOf(directory).Child(file.Name),
-                    directory.Self!,
-                    file.File
-                )
+            var path = RealPathOf(directory).Child(file.Name);
+            var denied = Authorize(EntryAction.Delete, path)
+                ?? Facts.Authorize(directory.CallerIn(Caller), EntryAction.Delete, directory.Self!, file);
+            var failure = denied is null
+                ? await _events!.FireAsync(WorkflowNames.Delete, path, directory.Self!, file.File)
                 : null;
             if (failure is null)
             {
@@ -289,6 +286,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task<Refusal?> RecycleBelowAsync(TreeNode directory, TreeNode above, ChildEntry entry)
     {
         var real = RealPathOf(directory);
+        if (!Caller.Shares.IsEmpty)
+            await LookAtAsync(real); // Finds the shares that apply there.
         if (await CheckTreeAsync(directory.Path, real, directory.Id) is { } denied)
             return denied;
         Learn(above.Id, entry);
@@ -316,14 +315,19 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     private async Task RemoveFileAsync(TreeNode directory, string name)
     {
-        var caller = Caller;
+        var caller = directory.CallerIn(Caller);
         if (directory is { IsVersionDirectory: true, Parent.Self: { } above, Entry: { } versions } && !caller.IsRoot)
         {
             var current =
                 await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
             caller = caller with
             {
-                Versions = Authorization.ForVersions(caller, above, versions, current?.Entry as FileEntry),
+                Versions = Authorization.ForVersions(
+                    directory.Parent.CallerIn(Caller),
+                    above,
+                    versions,
+                    current?.Entry as FileEntry
+                ),
             };
         }
 
@@ -369,7 +373,17 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task RemoveDirectoryAsync(TreeNode directory)
     {
         var left = directory is { Parent.Self: { } above, Entry: { } child }
-            ? await WithOwnIdAsync(call => RemoveDirectoryAsync(directory.Path, above, child, call))
+            ? await WithOwnIdAsync(call =>
+                RemoveDirectoryAsync(
+                    directory.Path,
+                    above,
+                    child,
+                    call with
+                    {
+                        Caller = directory.Parent.CallerIn(Caller),
+                    }
+                )
+            )
             : await RemoveDirectoryAsync(directory.Path, _topParent, _top, Call);
         if (left is null)
             _report.Directories++;

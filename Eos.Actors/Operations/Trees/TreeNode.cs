@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 
@@ -68,6 +69,16 @@ public sealed class TreeNode(string path, uint depth, DirectoryId id, TreeNode? 
     internal IEnumerable<DirectoryEntry> Remaining => _page?.Entries.Skip(_next) ?? [];
 
     public string PathOf(string name) => path.Length == 1 ? "/" + name : path + "/" + name;
+
+    /// <summary>The shares that apply here, if they cannot be derived from the parent node.</summary>
+    internal ShareScope? Shares { get; set; }
+
+    /// <summary>Returns the caller with the shares that apply in this directory.</summary>
+    internal Caller CallerIn(Caller caller) =>
+        caller.Shares.IsEmpty ? caller : caller with { Shares = SharesOf(caller) is { } scope ? [scope] : [] };
+
+    internal ShareScope? SharesOf(Caller caller) =>
+        Shares ??= parent?.Self is { } above ? parent.SharesOf(caller)?.Below(above, id) : caller.ShareIn(id);
 
     internal void SetPage(DirectoryProtocol.Page page)
     {

@@ -176,6 +176,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     private void Enter(TreeNode node, DirectoryRecord self, DirectoryProtocol.Page? page, TreeStep plan)
     {
         var isFirst = node.Self is null;
+        var governing = node.IsVersionDirectory ? node.Parent! : node;
         node.Self = self;
         node.Counts = page?.Counts ?? default;
         node.Tree = page?.Tree ?? default;
@@ -184,10 +185,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         if (plan == TreeStep.Look || node.IsClosed)
             node.SetEmptyPage();
         else if (
-            (
-                Limit(node)
-                ?? facts.Authorize(caller(), EntryAction.List, node.IsVersionDirectory ? node.Parent!.Self! : self)
-            ) is
+            (Limit(node) ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!)) is
             { } denied
         )
         {

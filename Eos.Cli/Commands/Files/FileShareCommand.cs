@@ -28,8 +28,7 @@ internal static class FileShareCommand
         };
         var http = new Option<string?>("--http")
         {
-            Description =
-                "The HTTP endpoint for the link (default: the node you are connected to, on the default port).",
+            Description = "The HTTP endpoint for the link (default: the public address, or that of a node).",
             HelpName = "host:port",
         };
         var command = new Command("share", "Create a temporary link that lets others read a file.")
@@ -74,7 +73,7 @@ internal static class FileShareCommand
                     $"[ expires ]: {expires.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}"
                 );
                 session.Out.WriteLine(
-                    $"[ http ]: http://{parsed.GetValue(http) ?? DefaultEndpoint(session)}{HttpUrl.Escape(file.Path)}?authz={Uri.EscapeDataString(token)}"
+                    $"[ http ]: {await FindBaseUrlAsync(session, parsed.GetValue(http), cancel)}{HttpUrl.Escape(file.Path)}?authz={Uri.EscapeDataString(token)}"
                 );
                 return 0;
             }
@@ -84,6 +83,22 @@ internal static class FileShareCommand
 
     private static string RequireToken(string? token) =>
         token ?? throw new EosException(Errno.BadMessage, "the response does not contain a token");
+
+    /// <summary>Returns the scheme, host and port of a link. On an instance with TLS, the scheme is https.</summary>
+    /// <param name="given">The host and port that the user has specified, or null.</param>
+    private static async Task<string> FindBaseUrlAsync(Session session, string? given, CancellationToken cancel)
+    {
+        var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
+        if (
+            !Uri.TryCreate(
+                ConsoleCommand.FindConsole(status.Records)?.ValueOf("console"),
+                UriKind.Absolute,
+                out var url
+            )
+        )
+            return $"http://{given ?? DefaultEndpoint(session)}";
+        return given is null ? url.GetLeftPart(UriPartial.Authority) : $"{url.Scheme}://{given}";
+    }
 
     /// <summary>Returns the host of the first endpoint, with the default value of <c>eos.http.mgm-port</c>.</summary>
     private static string DefaultEndpoint(Session session)

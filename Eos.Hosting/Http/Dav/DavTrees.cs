@@ -264,7 +264,13 @@ internal static class DavTrees
                 call.Cancel
             );
         else if (target is null)
-            await call.Client.CopyDirectoryAsync(to, source.Attributes.Mode, source.Attributes.Owner.Gid, call.Cancel);
+            await call.Client.CopyDirectoryAsync(
+                to,
+                source.Attributes.Mode,
+                source.Attributes.Owner.Gid,
+                source.IsModeInherited,
+                call.Cancel
+            );
         await DeadProperties.CopyAsync(call, from, to);
         if (source.Kind != EntryKind.Directory)
             return;

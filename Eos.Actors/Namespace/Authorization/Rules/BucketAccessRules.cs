@@ -98,13 +98,15 @@ internal static class BucketAccessRules
         bool Denies(EosPath at, Func<string, PolicyRequest> request) =>
             context.Buckets!.Any(bucket =>
                 at.Names.AsSpan().StartsWith(bucket.Path.Names.AsSpan())
-                && bucket.Policy.Evaluate(
-                    context.Who.ToPolicyCaller(),
-                    request(KeyOf(at.Names.Skip(bucket.Path.Names.Length))) with
-                    {
-                        IsForeign = true,
-                    }
-                ) == PolicyEffect.Deny
+                && context.Users.Any(user =>
+                    bucket.Policy.Evaluate(
+                        user.ToPolicyCaller(),
+                        request(KeyOf(at.Names.Skip(bucket.Path.Names.Length))) with
+                        {
+                            IsForeign = true,
+                        }
+                    ) == PolicyEffect.Deny
+                )
             );
     }
 

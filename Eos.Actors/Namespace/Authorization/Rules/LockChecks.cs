@@ -8,7 +8,7 @@ namespace Eos.Namespace;
 /// <summary>Enforces locks for all protocols, even against root. A check returns null if no lock objects.</summary>
 internal static class LockChecks
 {
-    /// <summary>A directory's lock guards its names, and a deep lock also its files.</summary>
+    /// <summary>A lock on a directory blocks adding and removing entries; a deep lock also blocks writes.</summary>
     public static Verdict? CheckWebDavLocks(in AccessRequest request)
     {
         if (request.Directory is not { } directory)

@@ -7,7 +7,10 @@ internal static class PathRules
 {
     public static Verdict? CheckPublicLevel(in AccessRequest request) =>
         request
-            is { Path: ({ } path, { Who.Uid: VirtualIdentity.NobodyId } context), Action.Extent: not PathExtent.None }
+            is {
+                Path: ({ } path, { Who: { Uid: VirtualIdentity.NobodyId, Link: null } } context),
+                Action.Extent: not PathExtent.None
+            }
         && path.Names.Length >= context.PublicAccessLevel
             ? Verdict.AccessDenied(
                 AccessRule.PublicLevel,

@@ -90,6 +90,13 @@ internal static class PropertyRules
         return error is null ? CheckMode(caller, directory, file) : Verdict.NotPermitted(AccessRule.Owner, error);
     }
 
+    /// <summary>Allows a share for the entry's owner, and for users who may issue tokens, as a team's members.</summary>
+    public static Verdict CheckAddShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
+        caller.IsRoot ? ByRole(caller)
+        : CheckShare(caller, directory, file) is { IsAllowed: true } byOwner ? byOwner
+        : caller.Token is null && CheckIssueToken(caller, directory, file) is { IsAllowed: true } byRule ? byRule
+        : Verdict.NotPermitted(AccessRule.Owner, "only its owner, or a member of its team, can share it");
+
     /// <summary>Shows <c>sys.*</c> attributes to those who may change some.</summary>
     public static Verdict CheckSeeSystemAttributes(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         RequireFlag(caller, directory, file, AclFlags.SysAcl | AclFlags.SysAttributes, "sys.* attributes are hidden");

@@ -1,0 +1,139 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Admin;
+
+/// <summary>The base of the <c>share</c> commands, which finds and describes shared entries.</summary>
+internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
+{
+    /// <param name="Name">The word that <c>share ls</c> shows.</param>
+    /// <param name="Path">The entry's current path, or null if the share gives no access.</param>
+    protected readonly record struct State(string Name, EosPath? Path);
+
+    protected AdminFacts Admin => admin;
+
+    protected IEnumerable<Share> CurrentShares =>
+        ShareTable.Of(Facts.Instance()).All.Where(share => !share.HasExpired(Facts.Now));
+
+    /// <summary>Returns the line that says how to open the private entries of a tree, if it has any.</summary>
+    public static string[] NoteOf(TreeOpener opener, EosPath top) =>
+        opener.FirstPrivate is { } path
+            ? [$"note: private entries such as {path} stay closed; 'eos share open --all {top}' opens them"]
+            : [];
+
+    /// <summary>Returns the id of an entry, or null for a file that was never shared.</summary>
+    protected static SharedEntry? EntryOf(FoundEntry found) =>
+        found switch
+        {
+            FoundDirectory directory => new(IsFile: false, directory.Record.Id.Value),
+            FoundFile { Record.ShareId: { } id } => new(IsFile: true, id),
+            _ => null,
+        };
+
+    protected async Task<Result<FoundEntry>> FindArgumentAsync()
+    {
+        var (path, end) = await ParseAsync(admin.Word(0));
+        return end is null ? await FindAsync(path, follow: true) : new(end);
+    }
+
+    /// <summary>Decides on an action on the entry itself.</summary>
+    protected Verdict Decide(EntryAction action, FoundEntry found) =>
+        found is FoundFile file
+            ? Decide(action, found.Path, file.Above, file.Entry)
+            : Decide(action, found.Path, ((FoundDirectory)found).Record, null);
+
+    /// <summary>Returns the recipient that <c>--with</c> or <c>--link</c> names.</summary>
+    protected Result<(ShareKind Kind, uint Id)> FindRecipient()
+    {
+        var (name, users) = (admin.Option("with"), Facts.Users());
+        if (admin.Has("link") == admin.Has("with"))
+            return Refuse(Errno.Invalid, "specify either --with NAME, for a user or team, or --link");
+        if (admin.Has("link"))
+            return (ShareKind.Link, 0u);
+        if (users.Accounts.Team(name) is { } team)
+            return (ShareKind.Team, team.Gid);
+        return users.Find(name) is { Uid: not VirtualIdentity.NobodyId and var uid }
+            ? (ShareKind.User, uid)
+            : Refuse(
+                Errno.NoEntry,
+                $"there is no user or team '{PlainText.OneLine(name)}'; see 'eos user ls' and 'eos team ls'"
+            );
+    }
+
+    /// <summary>Finds a share's entry, and checks that its owner still has access to it.</summary>
+    protected async Task<State> FindStateAsync(Share share)
+    {
+        var state = new State("deleted", null);
+        foreach (var spot in await ShareLocations.ReadAsync(Context, share.Entry))
+        {
+            if (await AscendAsync(spot.Directory, new([spot.Name])) is not { } path || IsRemovedForHolders(path))
+                continue;
+            if (
+                path.Role != EntryRole.HardLinkTarget
+                && ShareWalk.FindOwner(share, Who.Host, Facts) is { } owner
+                && await new OwnerView(admin.Request.Head, owner, Facts, Context).MayReadAsync(path)
+            )
+                return new("active", path);
+            state = new("inactive", null);
+        }
+
+        return state;
+    }
+
+    protected AdminRecord RecordOf(Share share, State state)
+    {
+        var users = Facts.Users();
+        var with = share.Kind switch
+        {
+            ShareKind.User => users.User(share.With),
+            ShareKind.Team => users.Group(share.With),
+            _ => "",
+        };
+        return AdminRecord
+            .Empty.Add("id", share.Id)
+            .Add("path", $"{state.Path}")
+            .Add("type", share.Entry.IsFile ? "file" : "directory")
+            .Add("owner", users.User(share.Owner))
+            .Add("with", with)
+            .Add("kind", $"{share.Kind}".ToLowerInvariant())
+            .Add("access", share.IsWritable ? "write" : "read")
+            .Add("expires", (ulong)share.Expires)
+            .Add("direction", share.Owner != Who.Uid && IsWithCaller(share) ? "in" : "out")
+            .Add("state", state.Name)
+            .Add("url", share.Kind == ShareKind.Link && share.Owner == Who.Uid ? UrlOf(share) : "");
+    }
+
+    protected bool IsWithCaller(Share share) =>
+        share.Kind == ShareKind.User ? share.With == Who.Uid : share.Kind == ShareKind.Team && Caller.IsIn(share.With);
+
+    /// <summary>Returns a link at a node that is up, or only its path if no node serves HTTP.</summary>
+    private string UrlOf(Share share)
+    {
+        var path = $"/s/{ShareLinks.CodeOf(share, Facts)}";
+        return ConsoleVerbs.FindConsoleUrl(Facts) is { } console ? new Uri(new Uri(console), path).AbsoluteUri : path;
+    }
+
+    /// <summary>Resolves a path as a share's owner.</summary>
+    private sealed class OwnerView(Head head, VirtualIdentity owner, OperationFacts facts, IOperationContext context)
+        : DirectoryClient(head with { Claim = Claim.Nobody }, owner, facts, context)
+    {
+        public async Task<bool> MayReadAsync(EosPath path) =>
+            await FindAsync(path) switch
+            {
+                (FoundFile file, _) => MayRead(EntryAction.Inspect, file.Path, file.Above!, file.Entry),
+                (FoundDirectory directory, _) => MayRead(EntryAction.List, directory.Path, directory.Record, null),
+                _ => false,
+            };
+
+        /// <summary>Access through another share does not count.</summary>
+        private bool MayRead(EntryAction action, EosPath path, DirectoryRecord directory, FileEntry? file) =>
+            Caller.ShareIn(directory.Id) is not { IsExclusive: true }
+            && Authorize(action, path, directory, file) is null
+            && Facts.Authorize(Caller with { Shares = [] }, action, directory, file) is null;
+    }
+}

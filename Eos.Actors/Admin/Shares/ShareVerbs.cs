@@ -1,0 +1,60 @@
+using Eos.Gateway;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Admin.AdminVerdict;
+
+namespace Eos.Admin;
+
+/// <summary>Defines <c>share add|ls|rm|open|link</c>.</summary>
+internal static class ShareVerbs
+{
+    public static readonly AdminVerb[] All =
+    [
+        ChangeVerb("add", (f, facts) => new AddShareOperation(f, facts)),
+        ChangeVerb("rm", (f, facts) => new RemoveShareOperation(f, facts)),
+        ChangeVerb("open", (f, facts) => new OpenToSharesOperation(f, facts)),
+        UserVerbs.ReadOnlyVerb("share", "ls", f => Run(facts => new ListSharesOperation(f, facts))),
+        // The HTTP endpoint sends this as root, because the link's bearer may run no command.
+        new("share", "link", AdminRight.Root, f => Run(facts => new ResolveLinkOperation(f, facts))),
+    ];
+
+    /// <summary>Defines a command that needs a full login, so that a leaked token or password cannot share.</summary>
+    private static AdminVerb ChangeVerb(string verb, Func<AdminFacts, OperationFacts, Operation> create) =>
+        new("share", verb, AdminRight.Everybody, f => !f.Who.IsLoggedIn
+                ? Refuse(Errno.NotPermitted, $"share {verb}: this command requires a login; run 'eos login'")
+            : f.Format < Levels.SharesFormat
+                ? Refuse(Errno.NotSupported, $"'share {verb}' needs 'eos upgrade finish' first")
+            : Run(facts => create(f, facts)));
+}
+
+/// <summary>Implements <c>share open PATH [--all]</c>.</summary>
+internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts facts)
+    : Operation(admin.Request.Head, admin.Who, facts)
+{
+    protected override async Task<GatewayProtocol.IFinal> RunAsync()
+    {
+        var (path, end) = await ParseAsync(admin.Word(0));
+        if (end is not null)
+            return end;
+        var opener = new TreeOpener(admin.Request.Head, Who, Facts, Context)
+        {
+            Handling = admin.Has("all") ? PrivateHandling.OpenAll : PrivateHandling.OpenTop,
+        };
+        if (await opener.RunAsync(path) is { } failed)
+            return failed;
+        return opener.Error is { } error
+            ? Refuse(error)
+            : new GatewayProtocol.Report(Op, [], [$"success: opened {path}", .. ShareOperation.NoteOf(opener, path)]);
+    }
+}
+
+/// <summary>Implements <c>share link</c>, which returns the entry that the code of a link opens.</summary>
+internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
+{
+    protected override async Task<GatewayProtocol.IFinal> RunAsync() =>
+        ShareLinks.Verify(Admin.Option("code"), Facts) is { } share
+        && await FindStateAsync(share) is { Path: { } } state
+            ? new GatewayProtocol.Report(Op, [RecordOf(share, state)], [])
+            : Refuse(ShareLinks.Invalid);
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Identity;
+
+/// <summary>Specifies who receives a share. The names are stored.</summary>
+internal enum ShareKind
+{
+    User,
+    Team,
+    Link,
+}
+
+/// <summary>Identifies a shared entry independently of its name.</summary>
+/// <param name="Id">A directory's id, or a file's <see cref="Api.AttributeKeys.ShareId"/>.</param>
+internal readonly record struct SharedEntry(bool IsFile, ulong Id);
+
+/// <summary>The stored record of a share.</summary>
+/// <param name="Owner">The uid of the user who shares. A share never gives more than this user has.</param>
+/// <param name="With">The uid of the user or the gid of the team, or 0 for a link.</param>
+/// <param name="Expires">The expiry time in Unix seconds, or 0 if there is none.</param>
+internal sealed record Share(
+    string Id,
+    uint Owner,
+    SharedEntry Entry,
+    ShareKind Kind,
+    uint With,
+    bool IsWritable,
+    long Expires
+)
+{
+    public bool HasExpired(Instant now) => Expires > 0 && Expires <= now.Seconds;
+
+    public static Share Parse(KeyValuePair<string, string> row)
+    {
+        var (fields, invariant) = (row.Value.Split(' '), CultureInfo.InvariantCulture);
+        return new(
+            row.Key,
+            uint.Parse(fields[0], invariant),
+            new(fields[1] == "file", ulong.Parse(fields[2], invariant)),
+            Enum.Parse<ShareKind>(fields[3]),
+            uint.Parse(fields[4], invariant),
+            fields[5] == "write",
+            long.Parse(fields[6], invariant)
+        );
+    }
+
+    public string Write() =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Owner} {(Entry.IsFile ? "file" : "directory")} {Entry.Id} {Kind} {With} {(IsWritable ? "write" : "read")} {Expires}"
+        );
+}

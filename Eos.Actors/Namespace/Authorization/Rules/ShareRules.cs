@@ -1,0 +1,118 @@
+using Eos.Api;
+using Eos.Identity;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Applies shares. A share gives what its owner may do with an entry, unless the entry is private. Deny rules, the
+/// sticky bit and the immutable and write-once flags still bind the recipient. A share opens no earlier version.
+/// </summary>
+internal static class ShareRules
+{
+    /// <summary>Keeps a caller who has reached a directory only through shares within them.</summary>
+    public static Verdict? CheckLimit(in AccessRequest request)
+    {
+        if (
+            request.Directory is not { } directory
+            || request.Caller.ShareIn(directory.Id) is not { IsExclusive: true } scope
+        )
+            return null;
+        foreach (var grant in scope.Grants)
+        {
+            if (Covers(grant, request))
+                return null;
+        }
+
+        return request.Action.IsChange
+            ? Verdict.NotPermitted(AccessRule.Share, "is not shared with you for writing")
+            : Verdict.AccessDenied(AccessRule.Share, "is not shared with you");
+    }
+
+    /// <summary>Returns a verdict if a share allows an action that the caller's own permissions do not.</summary>
+    public static Verdict? Check(in AccessRequest request)
+    {
+        // A hard link would outlast the share.
+        if (request.Directory is not { } directory || request.Action == EntryAction.Link)
+            return null;
+        if (IsOwnerOfShare(request))
+            return new(AccessRule.Share);
+
+        foreach (var grant in request.Caller.ShareIn(directory.Id)?.Grants ?? [])
+        {
+            var ofOwner = request with { Caller = request.Caller.As(grant.Owner) };
+            if (
+                Covers(grant, request)
+                && grant.Opens(directory)
+                && (grant.Reach == ShareReach.File || !UsesPrivateFile(request))
+                && (PermissionRules.Check(ofOwner).IsAllowed || IsOwnerOfShare(ofOwner))
+                && IsAllowedAsOwner(request, (_, _) => true)
+            )
+                return new(AccessRule.Share);
+        }
+
+        return null;
+    }
+
+    /// <summary>Limits a caller's rights on a file's versions to what the shares allow, which is removal.</summary>
+    public static VersionAccess ForVersions(VersionAccess own, in AccessRequest removal) =>
+        own with
+        {
+            MayRead = own.MayRead && removal.Caller.ShareIn(removal.Directory!.Id) is not { IsExclusive: true },
+            MayRemove = CheckLimit(removal) is null && (own.MayRemove || Check(removal) is not null),
+        };
+
+    private static bool Covers(ShareGrant grant, in AccessRequest request)
+    {
+        var intent = request.Action.Intent;
+        if (request.Action.IsChange && !grant.IsWritable)
+            return false;
+        if (intent == Intent.Read && request.Entry is { } entry && EntryRoles.OfName(entry.Name).IsObjectHistory())
+            return false;
+        return grant.Reach switch
+        {
+            ShareReach.Way => intent == Intent.Enter && (request.Entry as ChildEntry)?.Id.Value == grant.Entry,
+            ShareReach.File => intent is Intent.Enter or Intent.Read or Intent.Update
+                && request.File?.ShareId == grant.Entry,
+            _ => true,
+        };
+    }
+
+    /// <summary>Gives the owner of a writable share access to what the recipients have put in it.</summary>
+    private static bool IsOwnerOfShare(in AccessRequest request)
+    {
+        var caller = request.Caller;
+        return caller is { Token: null, IsLent: false }
+            && request.Directory!.Attributes.TryGetValue(AttributeKeys.ShareOwner, out var uid)
+            && uid == $"{caller.Uid}"
+            && IsAllowedAsOwner(request, (owner, isPrivate) => owner.Uid != 0 && !isPrivate);
+    }
+
+    private static bool UsesPrivateFile(in AccessRequest request) =>
+        request is { Action.Intent: Intent.Read or Intent.Update, File: { } file }
+        && PosixRules.ModeApplies(request.Directory!, file)
+        && PrivateEntries.IsPrivate(file.Mode, file.Attributes);
+
+    /// <summary>Checks whether the caller would be allowed if the modes gave everybody what the owner has.</summary>
+    /// <param name="isOpened">Chooses the directory and the file by owner, and by whether they are private.</param>
+    private static bool IsAllowedAsOwner(in AccessRequest request, Func<Owner, bool, bool> isOpened)
+    {
+        var (directory, entry) = (request.Directory!, request.Entry);
+        if (isOpened(directory.Owner, PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)))
+            directory = directory with
+            {
+                Mode = Open(directory.Mode),
+                Attributes = directory.Attributes.Remove(PosixAcl.AccessKey),
+            };
+        if (
+            entry is FileEntry { File: var file } named
+            && isOpened(file.Owner, PrivateEntries.IsPrivate(file.Mode, file.Attributes))
+        )
+            entry = named with
+            {
+                File = file with { Mode = Open(file.Mode), Attributes = file.Attributes.Remove(PosixAcl.AccessKey) },
+            };
+        return PermissionRules.Check(request with { Directory = directory, Entry = entry }).IsAllowed;
+
+        static uint Open(uint mode) => PrivateEntries.ForTeam(mode) | ((mode >> 6) & 7);
+    }
+}
