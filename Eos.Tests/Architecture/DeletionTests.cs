@@ -43,7 +43,7 @@ public sealed class DeletionTests
         AssertChecked(call => (IsService(call.Caller.Type) || jobs.Contains(call.Caller.Type)) && Removes(call.Callee));
     }
 
-    /// <summary>An <see cref="IService"/> needs no check of its own, because it only plans jobs.</summary>
+    /// <summary>An <see cref="IService"/> only plans jobs, which check the deletion pause when they run.</summary>
     [Fact]
     public void Services_send_no_changes_to_a_gateway_without_the_check() =>
         AssertChecked(call =>
@@ -111,7 +111,7 @@ public sealed class DeletionTests
 
     private static bool IsService(Type type) => type.Namespace == typeof(IService).Namespace;
 
-    /// <summary>Returns the class of an operation and its base classes, up to those that clients also use.</summary>
+    /// <summary>Returns an internal operation and its internal base classes. Public ones serve clients.</summary>
     private static IEnumerable<Type> JobClassesOf(Type type) =>
         type.IsSubclassOf(typeof(Operation)) && !type.IsPublic ? JobClassesOf(type.BaseType!).Append(type) : [];
 

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Text.RegularExpressions;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -55,7 +56,7 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         await RestartAsync(0, step.Newer);
         await ExpectAsync("upgrade status -m", $"state=mixed format={Format} messages={Level}");
         if (ChangesFormat)
-            await ExpectAsync("upgrade finish", "not supported by node2, node3", Errno.Busy);
+            await ExpectAsync("upgrade finish", " node2, node3", Errno.Busy);
         await RestartAsync(1, step.Newer);
         await RestartAsync(0, step.Older);
         await RestartAsync(2, step.Newer);
@@ -132,9 +133,11 @@ internal sealed class UpgradeChaos(EosNodes nodes, SteadyUsers users, UpgradeCha
         foreach (var subject in new[] { $"the data folder {nodes[2].Data}", "the instance" })
         {
             await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.StartAsync(2));
+
+            // Releases word the rest of the sentence differently.
             var text =
-                $"{subject} has format {NewerFormat}, but this version of Eos supports {step.OlderLevels.Formats}";
-            await Eventually.True(() => nodes[2].Log.Contains(text, StringComparison.Ordinal), text);
+                $@"{Regex.Escape(subject)} has format {NewerFormat}, .* {Regex.Escape($"{step.OlderLevels.Formats}")}";
+            await Eventually.True(() => Regex.IsMatch(nodes[2].Log, text), text);
             File.Delete(Path.Combine(nodes[2].Data, "format"));
         }
         say("after the finish, the earlier version refuses to start");

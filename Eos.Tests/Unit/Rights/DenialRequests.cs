@@ -38,7 +38,7 @@ internal enum Effects
     Moves = 1 << 12,
     Links = 1 << 13,
 
-    /// <summary>Continues to use a file whose permissions were checked at its open.</summary>
+    /// <summary>The request reads or writes a file that is already open, so only locks can deny it.</summary>
     ReadsOpenFile = 1 << 14,
     WritesOpenFile = 1 << 15,
     RenewsOpen = 1 << 16,

@@ -289,7 +289,7 @@ public sealed class DenialTableTests
             Scopes = new([new(activities, path)]),
         };
 
-    /// <summary>Sets an attribute as root through S3, which may also change bucket settings.</summary>
+    /// <summary>Sets an attribute as root. It uses an S3 key, because only S3 may change bucket settings.</summary>
     private static void Set(RightsWorld world, string path, string key, string value)
     {
         var request = new ChangeAttributes(world.As(0), path, NoOptions.Add(key, value), "", false);
