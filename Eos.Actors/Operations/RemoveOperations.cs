@@ -19,6 +19,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     /// <summary>Whether the calling code adds the key's delete marker itself.</summary>
     internal bool LeavesNoMarker { get; init; }
 
+    /// <summary>The key of the removed file in the recycle bin, or empty if it did not go there.</summary>
+    internal string RestoreKey { get; private set; } = "";
+
     protected override bool TakesDetached => true;
 
     protected override async Task<IFinal> RunAsync()
@@ -204,6 +207,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         var (versions, refused) = await RecycleVersionsAsync(real, found, file);
         if (refused is Refused)
             return refused;
+        RestoreKey = file.File.IsHardLink ? "" : $"{new RecycleKey(file.File.Id.Value, IsTree: false)}";
         return await RecycleFileAsync(real, found, file, Call, versions);
     }
 

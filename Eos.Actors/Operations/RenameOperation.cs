@@ -304,7 +304,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
         var (bin, end) = await FindRoomAsync(
             path,
-            RecycleBin.BinOf(target.Directory, file.Owner),
+            await Locator.ChooseAsync(path, target.Directory, file.Owner),
             BinLoad.Measure(file)
         );
         if (end is not null)

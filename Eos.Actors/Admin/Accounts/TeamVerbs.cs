@@ -25,7 +25,9 @@ internal static class TeamVerbs
         UserVerbs.ManagementVerb("team", "leave", f =>
             WithMembers(f, members => Update(f, team => team with { Members = team.Members.RemoveRange(members) }))
         ),
-        UserVerbs.ManagementVerb("team", "rm", f => Update(f, team => team with { Members = [], IsRemoved = true })),
+        UserVerbs.ManagementVerb("team", "rm", f =>
+            FormerAccount.RemoveTeam(f, Update(f, team => team with { Members = [], IsRemoved = true }))
+        ),
         UserVerbs.ReadOnlyVerb("team", "ls", f => Rows(f.Users.Accounts.Teams.Select(team => RecordOf(f, team)))),
     ];
 

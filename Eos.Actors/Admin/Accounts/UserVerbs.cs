@@ -34,7 +34,10 @@ internal static class UserVerbs
             Update(f, user => user with { IsDisabled = false, AwaitsPromotion = false })
         ),
         ManagementVerb("user", "rm", f =>
-            WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
+            FormerAccount.RemoveUser(
+                f,
+                WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
+            )
         ),
         ReadOnlyVerb("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
         ManagementVerb("user", "followed", f =>

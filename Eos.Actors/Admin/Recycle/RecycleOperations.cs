@@ -18,8 +18,42 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     /// <summary>Whether the caller lacks access to the project bin, and so sees only its own items.</summary>
     private bool _isOwnOnly;
 
-    /// <summary>Checks whether the caller may access an item in the selected bins.</summary>
-    protected bool IsAccessible(RecycleItem item) => !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
+    protected AccountTable Accounts { get; } = AccountTable.Of(admin.Instance);
+
+    /// <summary>Whether the command names no bin, and so applies to the caller's own and teams' bins.</summary>
+    protected bool IsDefault => selection is { All: false, Bin: "", Project: "", Account: null };
+
+    protected bool IsOfAllBins => selection.All;
+
+    /// <summary>Whether the caller, as an administrator, has access to all items of the selected bins.</summary>
+    private bool HasFullAccess => !IsDefault && (Who.IsRoot || Caller.IsAdmin);
+
+    /// <summary>Checks whether an item is selected, and the caller may access it.</summary>
+    protected bool IsAccessible(RecycleItem item)
+    {
+        if (item.Origin.Bin is not { } bin)
+            return !_isOwnOnly || RecycleBin.IsOwn(Who, item.Owner);
+        if (selection.Account is { } wanted && !(IsSameAccount(bin, wanted) && item.Origin.IsFromAccountDirectory))
+            return false;
+        return HasFullAccess || RecycleAccess.MayRestore(Caller, Accounts, item.Origin);
+    }
+
+    /// <summary>Checks whether the caller may purge an accessible item. A project's bin has its own check.</summary>
+    protected bool MayPurge(RecycleItem item) =>
+        item.Origin.Bin is null || HasFullAccess || RecycleAccess.MayPurge(Caller, Accounts, item.Origin);
+
+    private static bool IsSameAccount(AccountBin one, AccountBin other) =>
+        one.Id == other.Id && one.IsOfTeam == other.IsOfTeam;
+
+    /// <summary>Checks whether a bin may store selected items. Format 5 uses only their owners' bins.</summary>
+    private bool MayStoreSelected(AccountBin bin)
+    {
+        if (bin == AccountBin.OfUser(Who.Uid))
+            return true;
+        if (selection.Account is { } wanted)
+            return IsSameAccount(bin, wanted) || (!bin.IsOfTeam && Facts.Format < Levels.TakeoverFormat);
+        return bin.IsOfTeam && RecycleAccess.IsMember(Caller, Accounts, bin.Id);
+    }
 
     /// <summary>Returns EPERM if the caller has no access to the bin and owns nothing in it.</summary>
     protected Refused? RejectIfNoAccess(bool hasFound) =>
@@ -34,6 +68,9 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
     /// <param name="action">The access to check against a project bin's permissions.</param>
     protected async Task<Result<Predicate<string>>> SelectBinsAsync(EntryAction action)
     {
+        if (IsDefault || selection.Account is not null)
+            return new Predicate<string>(name => AccountBin.Parse(name) is { } one && MayStoreSelected(one));
+
         var (bin, end) = await FindBinAsync();
         if (end is not null)
             return new(end);
@@ -45,11 +82,11 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
         return new Predicate<string>(name => selection.All || name == bin);
     }
 
-    /// <summary>Returns the name of the bin: the caller's own, the specified one, or a project's.</summary>
+    /// <summary>Returns the name of the selected project's bin, or an empty string for all bins.</summary>
     private async Task<Result<string>> FindBinAsync()
     {
         if (selection.Project.Length == 0)
-            return selection.Bin.Length > 0 ? selection.Bin : RecycleNames.UserBin(Who.Uid);
+            return selection.Bin;
         var (path, refused) = await ParseAsync(selection.Project);
         if (refused is not null)
             return new(refused);
@@ -115,7 +152,7 @@ internal sealed class RecycleListOperation(
         var (bins, end) = await SelectBinsAsync(EntryAction.List);
         if (end is not null)
             return end;
-        var listing = new RecycleListing(bins, date, IsAccessible, Facts, Context);
+        var listing = new RecycleListing(bins, date, IsAccessible, Facts, Context) { Locates = true };
         var refused = await listing.RunAsync();
         if (RejectIfNoAccess(listing.Items.Count > 0) is { } stranger)
             return stranger;
@@ -136,9 +173,8 @@ internal sealed class RecycleListOperation(
     /// <summary>Formats an item as a line whose tenth field is the restore key.</summary>
     private string Line(RecycleItem item)
     {
-        var accounts = AccountTable.Of(AdminContext.Instance);
-        var user = accounts.User(item.Owner.Uid) is { IsRemoved: false } account ? account.Name : $"{item.Owner.Uid}";
-        var group = accounts.GroupName(item.Owner.Gid) ?? $"{item.Owner.Gid}";
+        var user = Accounts.User(item.Owner.Uid) is { IsRemoved: false } account ? account.Name : $"{item.Owner.Uid}";
+        var group = Accounts.GroupName(item.Owner.Gid) ?? $"{item.Owner.Gid}";
         return $"{Date(item.Deleted), -24} {user, -8} {group, -8} {item.Bytes, -12} {Type(item), -13} "
             + $"{item.Key, -21} {(item.Key.IsTree ? item.Path + "/" : item.Path), -64} {item.Trace}";
     }
@@ -155,7 +191,18 @@ internal sealed class RecycleListOperation(
             .Add("keylength.restore-path", (ulong)Encoding.UTF8.GetByteCount(item.Path))
             .Add("restore-path", item.Path)
             .Add("restore-key", item.Key.ToString())
-            .Add("dtrace", item.Trace);
+            .Add("dtrace", item.Trace)
+            .Add("bin", BinOf(item).Kind)
+            .Add("bin-name", BinOf(item).Name)
+            .Add("may-purge", MayPurge(item) ? "1" : "0");
+
+    private (string Kind, string Name) BinOf(RecycleItem item) =>
+        item.Origin.Bin switch
+        {
+            { IsOfTeam: true, Id: var gid } => ("team", Accounts.Team(gid)?.Name ?? $"{gid}"),
+            { Id: var uid } => ("user", AdminContext.Users.User(uid)),
+            null => ("project", item.Folder.Bin.Split(':')[^1]),
+        };
 
     private static string Type(RecycleItem item) => item.Key.IsTree ? "recursive-dir" : "file";
 
@@ -177,8 +224,10 @@ internal sealed class RecyclePurgeOperation(
         var (bins, end) = await SelectBinsAsync(EntryAction.Delete);
         if (end is not null)
             return end;
+        var isProtected = false;
         var purge = new RecyclePurge(bins, date, IsMeant, null, isDry: false, Facts, Context)
         {
+            Locates = !IsOfAllBins,
             Only = key is { } only ? (only, Call with { Caller = Caller.Root }) : null,
         };
         var refused = await purge.RunAsync();
@@ -187,11 +236,24 @@ internal sealed class RecyclePurgeOperation(
             return stranger;
         if (refused is not null)
             return refused with { Op = Op };
+        if (key is not null && isProtected)
+            return Refuse(
+                Errno.NotPermitted,
+                $"{key}: others may need this entry; it stays until it expires or an administrator purges it"
+            );
         if (key is { } wanted && !hasFound)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in this bin");
         return new Report(Op, [], [Summary(purge), .. purge.Errors.Select(left => $"error: {left.Text}")]);
 
-        bool IsMeant(RecycleItem item) => (key is null || item.Key == key) && IsAccessible(item);
+        bool IsMeant(RecycleItem item)
+        {
+            if ((key is not null && item.Key != key) || !IsAccessible(item))
+                return false;
+            if (key is null && IsDefault)
+                return item.Origin.Bin == AccountBin.OfUser(Who.Uid);
+            isProtected = !MayPurge(item);
+            return !isProtected;
+        }
     }
 
     private static string Summary(RecyclePurge purge)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Gateway;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -40,7 +41,7 @@ internal static class RecycleVerbs
         new("recycle", "clean", AdminRight.Root, f => Run(facts => new RecycleCleanOperation(f, facts))),
     ];
 
-    /// <summary>Parses which bins (the caller's own, all, or a project's) and which dates a command selects.</summary>
+    /// <summary>Parses which bins and which dates a command selects.</summary>
     private static AdminVerdict WithSelection(
         AdminFacts f,
         Func<RecycleSelection, ImmutableArray<string>, AdminVerdict> decide
@@ -53,14 +54,34 @@ internal static class RecycleVerbs
             return Refuse(Errno.Invalid, $"'{f.Word(0)}' is not a valid date; use year[/month[/day[/index]]]");
         if (new[] { "all", "rid", "project" }.Count(f.Has) > 1)
             return Refuse(Errno.Invalid, "--all, --rid and --project are mutually exclusive");
+        if (new[] { "all", "rid", "project", "team", "home" }.Count(f.Has) > 1)
+            return Refuse(Errno.Invalid, "--team and --home cannot be combined with another option that selects a bin");
         if (f.Has("all") && !f.Who.IsRoot && !f.Who.Caller.IsAdmin)
             return Refuse(Errno.NotPermitted, "only root and administrators can use --all");
         if (f.Has("rid") && !ulong.TryParse(f.Option("rid"), out _))
             return Refuse(Errno.Invalid, $"'{f.Option("rid")}' is not a valid project id");
-        return decide(
-            new RecycleSelection(f.Has("all"), f.Has("rid") ? $"rid:{f.Option("rid")}" : "", f.Option("project")),
-            date
+
+        var selection = new RecycleSelection(
+            f.Has("all"),
+            f.Has("rid") ? $"rid:{f.Option("rid")}" : "",
+            f.Option("project")
         );
+        if (f.Has("team"))
+            return WithTeam(f, team => decide(selection with { Account = new(BinKind.Team, team.Gid) }, date));
+        if (!f.Has("home"))
+            return decide(selection, date);
+        return f.Users.Accounts.User(f.Option("home")) is { } user
+            ? decide(selection with { Account = AccountBin.OfUser(user.Uid) }, date)
+            : Refuse(Errno.NoEntry, $"no such user: '{f.Option("home")}'; 'eos user ls' lists the users");
+    }
+
+    private static AdminVerdict WithTeam(AdminFacts f, Func<Team, AdminVerdict> decide)
+    {
+        if (f.Users.Accounts.Team(f.Option("team")) is not { } team)
+            return Refuse(Errno.NoEntry, $"no such team: '{f.Option("team")}'; 'eos team ls' lists the teams");
+        return f.Who.IsRoot || f.Who.Caller.IsAdmin || RecycleAccess.IsMember(f.Who.Caller, f.Users.Accounts, team.Gid)
+            ? decide(team)
+            : Refuse(Errno.NotPermitted, $"only members of {team.Name} can access its recycle bin");
     }
 
     private static AdminVerdict Purge(AdminFacts f)
@@ -133,4 +154,8 @@ internal static class RecycleVerbs
 /// <param name="All">Whether all bins are selected.</param>
 /// <param name="Bin">The name of one bin, or empty.</param>
 /// <param name="Project">A path that selects its project's bin, or empty.</param>
-internal sealed record RecycleSelection(bool All, string Bin, string Project);
+internal sealed record RecycleSelection(bool All, string Bin, string Project)
+{
+    /// <summary>The team or user whose directory the entries were removed from, or null if none is selected.</summary>
+    public AccountBin? Account { get; init; }
+}

@@ -89,7 +89,7 @@ public static partial class GatewayProtocol
     /// <param name="Faults">The number of failures. <paramref name="First"/> is the errno of the first.</param>
     public sealed record TreeDone(OpId Op, ulong Files, ulong Directories, ulong Faults, Errno First) : IMade
     {
-        /// <summary>The recycle bin key of the removed tree, or empty if it was not recycled.</summary>
+        /// <summary>The recycle bin key of the removed tree or file, or empty if it was not recycled.</summary>
         public string RestoreKey { get; init; } = "";
 
         public string Warning { get; init; } = "";

@@ -75,7 +75,11 @@ public static class EntryRules
             return Decision.Answer(c.Done());
         if (HardLinkRules.ValidateRemoval(s, source) is { } shared)
             return c.Refuse(shared);
-        if (source is ChildEntry child && s.Totals.Rows[child.Id].IsQuotaNode && !TreeRules.IsMirror(c.Call.Caller))
+        if (
+            source is ChildEntry child
+            && s.Totals.Rows[child.Id].IsQuotaNode
+            && !MoveRules.MayMoveQuotaNode(c.Call.Caller)
+        )
             return c.Refuse(Errno.AccessDenied, $"'{c.From}' is a quota node and can't be renamed");
         var target = s.Entries.Find(c.To);
         if (ValidateReplacing(s, c, source, target, facts) is { } kept)

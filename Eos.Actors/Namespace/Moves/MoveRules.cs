@@ -20,6 +20,16 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MoveRules
 {
+    private const string AccountRemovalApp = "eos-account-removal";
+
+    /// <summary>
+    /// Lets root move the directory of a removed account, although its parent still knows it as a quota node.
+    /// </summary>
+    internal static Call ForQuotaNode(Call call) => call with { Caller = call.Caller with { App = AccountRemovalApp } };
+
+    internal static bool MayMoveQuotaNode(Caller caller) =>
+        caller is { IsRoot: true, App: AccountRemovalApp or TreeRules.MirrorApp };
+
     /// <summary>
     /// Returns a decision that makes the sender retry if a pending move has reserved one of the command's names, or
     /// null.
@@ -158,7 +168,7 @@ public static class MoveRules
         var entry = s.Entries.Find(name);
         if (entry is null || ((entry as ChildEntry)?.Id ?? default) != meant)
             return new Refusal(Errno.NoEntry, $"no such file or directory '{name}'");
-        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode && !TreeRules.IsMirror(c.Call.Caller)
+        return entry is ChildEntry && s.Totals.Rows[meant].IsQuotaNode && !MayMoveQuotaNode(c.Call.Caller)
             ? new Refusal(Errno.AccessDenied, $"'{name}' is a quota node and can't be renamed")
             : c.Authorize(s, facts, EntryAction.MoveOutOf(entry), entry);
     }

@@ -122,13 +122,38 @@ internal sealed class EntryMover(DirectorySession session)
             return reply;
         if (CheckTreeTop(session.Facts, child) is { } readOnly)
             return new DirectoryProtocol.Refused(child.Id, call.Op, readOnly.Why, readOnly.Text);
-        if (found.Self.IsQuotaNode && !TreeRules.IsMirror(call.Caller))
+        if (!found.Self.IsQuotaNode || TreeRules.IsMirror(call.Caller))
+            return await MoveCheckedDirectoryAsync(order, child, call);
+        if (!session.Who.IsRoot || !IsOfRemovedAccount($"{order.Path}", found.Self.Owner))
             return new DirectoryProtocol.Refused(
                 child.Id,
                 call.Op,
                 Errno.AccessDenied,
                 "is a quota node and can't be renamed"
+                    + (session.Who.IsRoot ? "; remove the quota first with 'eos quota rmnode'" : "")
             );
+
+        reply = await MoveCheckedDirectoryAsync(order, child, MoveRules.ForQuotaNode(call));
+        if (reply is DirectoryProtocol.Done)
+            await session.ChangeWithOwnIdAsync(own => new QuotaProtocol.EndQuotaNode(child.Id, own));
+        session.Facts.Cache.Forget(child.Id);
+        return reply;
+    }
+
+    /// <summary>Checks for the home of a removed user or the directory of a removed team, whose quota can go.</summary>
+    private bool IsOfRemovedAccount(string path, Owner owner)
+    {
+        var accounts = AccountTable.Of(session.Facts.Instance());
+        return (accounts.User(owner.Uid) is { IsRemoved: true } user && user.Home == path)
+            || (accounts.Team(owner.Gid) is { IsRemoved: true } team && team.Directory == path);
+    }
+
+    private async Task<DirectoryProtocol.IReply?> MoveCheckedDirectoryAsync(
+        MoveOrder order,
+        ChildEntry child,
+        DirectoryProtocol.Call call
+    )
+    {
         if (order.Source == order.Target)
             return await RenameInPlaceAsync(order, call);
         var moved = await session.Context.MoveDirectoryAsync(

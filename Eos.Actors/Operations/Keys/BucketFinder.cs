@@ -57,7 +57,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         return found;
     }
 
-    private async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
+    public async IAsyncEnumerable<DirectoryEntry> ReadAsync(DirectoryId directory)
     {
         var read = new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", EntryPages.MaxEntries);
         while (await AskAsync(read) is DirectoryProtocol.Page page)

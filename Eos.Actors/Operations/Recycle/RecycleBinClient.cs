@@ -42,7 +42,7 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     }
 
     /// <summary>Returns a directory for today that is not full, creating one if needed.</summary>
-    /// <param name="bin">The name of the user's or project's bin.</param>
+    /// <param name="bin">The name of the bin of a user, team or project.</param>
     public async Task<Result<DirectoryId>> FindFolderAsync(string bin)
     {
         var names = RecycleNames.DatedFolder(Facts.Now, 0);
@@ -70,7 +70,8 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     /// </summary>
     public async Task RecordRemovedDirectoryAsync(EosPath path, DirectoryRecord removed, VirtualIdentity who)
     {
-        var (folder, end) = await FindFolderAsync(RecycleBin.BinOf(removed, removed.Owner));
+        var bin = await new BinLocator(Facts, Context).ChooseAsync(path, removed, removed.Owner);
+        var (folder, end) = await FindFolderAsync(bin);
         if (end is not null)
             return;
 

@@ -22,6 +22,8 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
 
     private protected RecycleBinClient BinClient => field ??= new RecycleBinClient(Facts, Context);
 
+    private protected BinLocator Locator => field ??= new BinLocator(Facts, Context);
+
     /// <summary>Makes a change as root, under one of the gateway's own operation ids.</summary>
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         Facts.OwnIds.UseAsync(Caller.Root, change);
@@ -74,7 +76,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     }
 
     /// <summary>Moves a whole tree to the bin as one entry.</summary>
-    /// <param name="owner">The owner whose bin receives the tree.</param>
+    /// <param name="owner">The owner whose bin receives the tree outside homes and team directories.</param>
     protected async Task<Result<RecycleKey>> RecycleTreeAsync(
         EosPath path,
         DirectoryProtocol.Found parent,
@@ -86,7 +88,8 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     {
         if (Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree) is { } denied)
             return Refuse(denied, path);
-        var (folder, end) = await FindRoomAsync(path, RecycleBin.BinOf(self.Self, owner), BinLoad.Measure(self.Tree));
+        var bin = await Locator.ChooseAsync(path, self.Self, owner);
+        var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(self.Tree));
         if (end is not null)
             return new(end);
         await AsKeeperAsync(own =>
@@ -118,7 +121,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     {
         if (Authorize(EntryAction.Delete, path, parent.Self, file) is { } denied)
             return Refuse(denied, path);
-        var bin = RecycleBin.BinOf(parent.Self, file.File.Owner);
+        var bin = await Locator.ChooseAsync(path, parent.Self, file.File.Owner);
         var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(file.File));
         if (end is not null)
             return end;

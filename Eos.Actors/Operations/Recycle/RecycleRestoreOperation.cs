@@ -26,6 +26,8 @@ public sealed class RecycleRestoreOperation(
     /// <summary>The max number of warnings about entries of a tree that remain in the bin.</summary>
     private const int MaxWarnings = 100;
 
+    private const uint TeamReadsMode = 0x1e8; // 0750
+
     private readonly List<string> _lines = [];
     private string? _restored;
 
@@ -44,7 +46,8 @@ public sealed class RecycleRestoreOperation(
         return restored is Done ? new Report(Op, [], [.. _lines]) : restored;
     }
 
-    private async Task<IFinal> RestoreAsync(RecycleKey wanted, bool withVersions)
+    /// <param name="isPermitted">Whether these are the versions of a file that the caller may restore.</param>
+    private async Task<IFinal> RestoreAsync(RecycleKey wanted, bool withVersions, bool isPermitted = false)
     {
         var place = await FindPathAsync(wanted);
         if (!HasIndexes)
@@ -55,16 +58,19 @@ public sealed class RecycleRestoreOperation(
             return new Done(Op);
         if (!isInBin || await FindRecycledAsync(place!) is not { } recycled)
             return Refuse(Errno.NoEntry, $"{wanted}: there is no such key in the recycle bin");
-        if (await CheckRightsAsync(wanted, place!, recycled.Owner) is { } refused)
-            return refused;
 
         var text = recycled.Attributes.GetValueOrDefault(RecycleNames.PathKey)
             ?? RecycleNames.Parse(recycled.Entry.Name)?.Path
             ?? "";
+        var bin = place!.Names[Bin.Names.Length];
+        var origin = await LocateAsync(bin, text, recycled);
+        if (!isPermitted && !await MayRestoreAsync(bin, origin))
+            return Refuse(Errno.NotPermitted, $"{wanted}: not permitted to restore this entry");
+
         var (path, bad) = await ParseAsync(text);
         if (bad is not null)
             return bad;
-        var (home, end) = await FindTargetDirectoryAsync(path, recycled);
+        var (home, end) = await FindTargetDirectoryAsync(path, recycled, origin);
         if (end is not null)
             return end;
         if (await RenameExistingAsync(path, home, force && (wanted == key || path.Role.IsFileHistory())) is { } taken)
@@ -72,7 +78,11 @@ public sealed class RecycleRestoreOperation(
         var link = recycled.Attributes.GetValueOrDefault(RecycleNames.VersionKey, "");
         if (withVersions && RecycleKey.Parse(link) is { } versionsKey)
         {
-            var brought = await RestoreAsync(versionsKey, withVersions: false);
+            var brought = await RestoreAsync(
+                versionsKey,
+                withVersions: false,
+                isPermitted: recycled.Entry is FileEntry
+            );
             if (brought is Refused { Why: not Errno.NoEntry }) // An earlier attempt may have restored them.
                 return brought;
         }
@@ -135,7 +145,13 @@ public sealed class RecycleRestoreOperation(
         // The restore of a tree's contents may have been interrupted.
         var isUnfinished =
             restored.Attributes.ContainsKey(RecycleNames.EmptiedKey)
-            && (Who.IsRoot || RecycleBin.IsOwn(Who, restored.Owner));
+            && (
+                RecycleBin.IsOwn(Who, restored.Owner)
+                || (
+                    await KnowAsync(path) is ({ } directory, null)
+                    && Facts.Authorize(Caller, EntryAction.Create, directory.Record) is null
+                )
+            );
         if (found.Earlier is not DirectoryProtocol.Done && !isUnfinished)
             return false;
 
@@ -192,10 +208,11 @@ public sealed class RecycleRestoreOperation(
 
     /// <summary>
     /// Restores missing parent directories from the bin. Any that are not in the bin are created with access only for
-    /// the entry's owner, because their original permissions are unknown.
+    /// the entry's owner, because their original permissions are unknown. A team that could list them still can.
     /// </summary>
-    private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry)
+    private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry, BinEntry origin)
     {
+        var mode = origin is { Bin.Kind: BinKind.Team, IsFromAccountDirectory: true } ? TeamReadsMode : RecycleBin.Mode;
         var removed = RecycleBin.TimeOf(entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}")) ?? 0;
         var above = await ListAsync(item =>
             item.Key.IsTree && $"{parent}/".StartsWith($"{item.Path}/", StringComparison.Ordinal)
@@ -211,11 +228,7 @@ public sealed class RecycleRestoreOperation(
                 continue;
 
             var made = await WithOwnIdAsync(call =>
-                new MakeDirectoryOperation(
-                    new MakeDirectory(HeadOf(call), $"{path}", Parents: true, RecycleBin.Mode),
-                    Who,
-                    Facts
-                )
+                new MakeDirectoryOperation(new MakeDirectory(HeadOf(call), $"{path}", Parents: true, mode), Who, Facts)
                 {
                     WaitsForChild = true,
                 }.RunAsync(Context)
@@ -235,33 +248,39 @@ public sealed class RecycleRestoreOperation(
         return null;
     }
 
-    /// <summary>
-    /// Returns EPERM if the entry is another user's. In a project's bin, users may restore their own entries, and the
-    /// bin's permissions govern the rest.
-    /// </summary>
-    private async Task<Refused?> CheckRightsAsync(RecycleKey wanted, EosPath place, Owner owner)
+    private Task<BinEntry> LocateAsync(string bin, string path, Recycled entry)
     {
-        var bin = place.Names[Bin.Names.Length];
-        if (Who.IsRoot || bin == RecycleNames.UserBin(Who.Uid))
-            return null;
-        if (bin.StartsWith("rid:", StringComparison.Ordinal))
-        {
-            if (Caller.IsAdmin || RecycleBin.IsOwn(Who, owner))
-                return null;
-            var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
-            if (project is not null && Facts.Authorize(Caller, EntryAction.List, project.Self) is null)
-                return null;
-        }
-        return Refuse(Errno.NotPermitted, $"{wanted}: not permitted to restore this entry");
+        var trace = entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
+        return Locator.LocateAsync(
+            new(
+                AccountBin.Parse(bin),
+                path,
+                entry.Owner,
+                entry.Entry is ChildEntry,
+                RecycleBin.TimeOf(trace) ?? Facts.Now.Seconds,
+                RecycleBin.RemoverOf(trace)
+            )
+        );
+    }
+
+    /// <summary>In a project's bin, users may restore their own entries, and its permissions govern the rest.</summary>
+    private async Task<bool> MayRestoreAsync(string bin, BinEntry entry)
+    {
+        if (Who.IsRoot || !bin.StartsWith("rid:", StringComparison.Ordinal))
+            return RecycleAccess.MayRestore(Caller, AccountTable.Of(Facts.Instance()), entry);
+        if (Caller.IsAdmin || RecycleBin.IsOwn(Who, entry.Owner))
+            return true;
+        var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
+        return project is not null && Facts.Authorize(Caller, EntryAction.List, project.Self) is null;
     }
 
     /// <summary>Returns the directory into which the entry is restored.</summary>
-    private async Task<Result<DirectoryId>> FindTargetDirectoryAsync(EosPath path, Recycled entry)
+    private async Task<Result<DirectoryId>> FindTargetDirectoryAsync(EosPath path, Recycled entry, BinEntry origin)
     {
         var (home, end) = await KnowAsync(path.Parent);
         if (end is Refused { Why: Errno.NoEntry } && parents)
         {
-            if (await MakeParentsAsync(path.Parent, entry) is { } failed)
+            if (await MakeParentsAsync(path.Parent, entry, origin) is { } failed)
                 return new(failed);
             (home, end) = await KnowAsync(path.Parent);
         }

@@ -32,7 +32,12 @@ public sealed record RecycleItem(
     ulong Bytes,
     long Deleted,
     string Trace
-);
+)
+{
+    /// <summary>Names the bin that stores the item or, if the walk locates items, the one it belongs to.</summary>
+    internal BinEntry Origin { get; init; } =
+        new(AccountBin.Parse(Folder.Bin), Path, Owner, Key.IsTree, Deleted, RecycleBin.RemoverOf(Trace));
+}
 
 /// <summary>Walks the dated directories of the recycle bin as root, in name order.</summary>
 /// <param name="bins">Selects the bins to walk, by name.</param>
@@ -45,6 +50,11 @@ internal abstract class RecycleWalk(
 ) : RecycleBinClient(facts, context)
 {
     private const int Depth = 5;
+
+    /// <summary>Whether to determine the bin that each item belongs to, which takes lookups of its path.</summary>
+    public bool Locates { get; init; }
+
+    private BinLocator Locator => field ??= new BinLocator(Facts, Context);
 
     /// <summary>Whether the walk should stop.</summary>
     protected bool IsDone { get; set; }
@@ -85,8 +95,12 @@ internal abstract class RecycleWalk(
             var replies = await AskAllAsync(page.Entries.OfType<ChildEntry>().Select(tree => Lookup(tree.Id, "")));
             var trees = replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
             foreach (var entry in page.Entries)
-                if (RecycleNames.Parse(entry.Name) is { } name)
-                    yield return ItemOf(folder, page.Self, entry, name, trees);
+            {
+                if (RecycleNames.Parse(entry.Name) is not { } name)
+                    continue;
+                var item = ItemOf(folder, page.Self, entry, name, trees);
+                yield return Locates ? item with { Origin = await Locator.LocateAsync(item.Origin) } : item;
+            }
         }
     }
 

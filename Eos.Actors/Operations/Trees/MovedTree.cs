@@ -31,6 +31,12 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     /// <summary>Adapts a tree that has moved to its new parent.</summary>
     public async Task AdaptAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to)
     {
+        if (
+            to.Attributes.ContainsKey(RecycleBin.Key)
+            && !from.Attributes.ContainsKey(RecycleBin.Key)
+            && await new BinLocator(Facts, Context).FindBinAsync(path) is not null
+        )
+            await EnableBinAsync(path, top);
         await DropLruRulesAsync(path, top, from, to);
         if (to.IsPosix() && !from.IsPosix())
             await MakePosixAsync(path, top);

@@ -72,19 +72,20 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
     {
-        var removed = await RunRemoveFileAsync(request.Head, path);
+        var removal = RemovalOf(request.Head, path);
+        var removed = await removal.RunAsync(Context);
         _report.Files++;
-        return removed is Done ? _report.Done : removed;
+        return removed is Done ? _report.Done with { RestoreKey = removal.RestoreKey } : removed;
     }
 
-    private Task<IFinal> RunRemoveFileAsync(Head head, EosPath path)
+    private RemoveFileOperation RemovalOf(Head head, EosPath path)
     {
         var file = new RemoveFile(head, path.ToString())
         {
             IsForced = request.IsForced,
             SkipsWorkflows = request.SkipsWorkflows,
         };
-        return new RemoveFileOperation(file, Who, Facts).RunAsync(Context);
+        return new RemoveFileOperation(file, Who, Facts);
     }
 
     private async Task<IFinal> RemoveTreeAsync(EosPath path, EosPath real, DirectoryRecord above, ChildEntry top)
@@ -259,7 +260,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         {
             var (directory, file) = next;
             var path = RealPathOf(directory).Child(file.Name);
-            var removed = await WithOwnIdAsync(call => RunRemoveFileAsync(HeadOf(call), path));
+            var removed = await WithOwnIdAsync(call => RemovalOf(HeadOf(call), path).RunAsync(Context));
             var left = removed is Refused { Why: Errno.NoEntry } ? null : JobResult.Of(removed).Failure;
             if (left is not null)
                 Fail(directory, left);

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Eos.Admin;
+using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -11,7 +13,12 @@ namespace Eos.Services;
 /// <param name="interval">How often to check whether a purge is due.</param>
 internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
 {
+    /// <summary>How often to check whether the format allows entries to move to the bins of teams and homes.</summary>
+    private static readonly TimeSpan SortInterval = TimeSpan.FromMinutes(1);
+
     private CleaningPlan _plan = CleaningPlan.Begin;
+    private bool _isSorted;
+    private Instant _nextSort;
 
     public string Name => "recycle";
 
@@ -26,7 +33,7 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
     {
         var step = _plan.Next(RecycleBin.PolicyOf(facts.Instance), facts.Now);
         if (step == CleaningStep.Nothing)
-            return null;
+            return PlanSort(facts);
 
         var options = step == CleaningStep.Count ? NoOptions.SetItem("count", "") : NoOptions;
         return new Job(step == CleaningStep.Count ? "count expired entries" : "remove expired entries", start =>
@@ -38,6 +45,24 @@ internal sealed class RecycleService(TimeSpan interval, IClock clock) : IService
         )
         {
             Ended = answer => RecordResult(step, answer),
+        };
+    }
+
+    private Job? PlanSort(ServiceContext facts)
+    {
+        if (_isSorted || facts.Now < _nextSort || AccountTable.Of(facts.Instance).Count == 0)
+            return null;
+
+        return new Job("move entries to the bins of teams and homes", start => new RecycleSortOperation(
+            start.Head,
+            start.Facts
+        ))
+        {
+            Ended = answer =>
+            {
+                _isSorted = answer is Report;
+                _nextSort = clock.Now + (answer is Refused ? RecyclePolicy.Usual.RemoveInterval : SortInterval);
+            },
         };
     }
 

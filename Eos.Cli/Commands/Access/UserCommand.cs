@@ -41,7 +41,8 @@ internal static class UserCommand
                 "user",
                 "rm",
                 "Remove a user and all of the user's credentials. The files are kept.",
-                [User()]
+                [User()],
+                RemovalOptions("the home, buckets and recycle bin")
             ),
             Reports.Verb(
                 session,
@@ -73,8 +74,8 @@ internal static class UserCommand
                 "Add a team and its shared directory.",
                 [TeamName(), Members(ArgumentArity.ZeroOrMore)],
                 [
-                    Value("--quota", "The volume limit of the directory (default: none).", "bytes"),
-                    Value("--files", "The file count limit of the directory (default: none).", "number"),
+                    Value("--quota", "The volume limit of the directory (default: 100G).", "bytes"),
+                    Value("--files", "The file count limit of the directory (default: 1M).", "number"),
                     Value("--directory", "The shared directory (default: /eos/INSTANCE/teams/NAME).", "path"),
                     Value("--gid", "The gid (default: a new one).", "number"),
                     ReuseName(),
@@ -95,7 +96,14 @@ internal static class UserCommand
                 "Remove users from a team.",
                 [TeamName(), Members(ArgumentArity.OneOrMore)]
             ),
-            Reports.Verb(session, "team", "rm", "Remove a team. Its directory is kept.", [TeamName()]),
+            Reports.Verb(
+                session,
+                "team",
+                "rm",
+                "Remove a team. Its directory is kept.",
+                [TeamName()],
+                RemovalOptions("the directory and recycle bin")
+            ),
         };
 
     private static Command InvitationCommand(Session session, string verb, string description, Option[] flags)
@@ -205,6 +213,15 @@ internal static class UserCommand
 
     private static Argument<string[]> Members(ArgumentArity arity) =>
         new("member") { Arity = arity, Description = "User names." };
+
+    private static Option[] RemovalOptions(string files) =>
+        [
+            Value("--to", $"Give {files} to this user. Also works after the removal.", "user"),
+            new Option<bool>("--archive")
+            {
+                Description = "Move the files to /eos/INSTANCE/archive, for root only. Also works after the removal.",
+            },
+        ];
 
     private static Option<bool> ReuseName() =>
         new("--reuse-name") { Description = "Allow the name of a removed user or team." };

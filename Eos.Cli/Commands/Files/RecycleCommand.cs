@@ -18,7 +18,7 @@ internal static class RecycleCommand
                 session,
                 "recycle",
                 "ls",
-                "List deleted entries in the recycle bin (your own by default).",
+                "List deleted entries in the recycle bin (by default, yours and those of your teams).",
                 [Date()],
                 SelectionOptions()
             ),
@@ -26,7 +26,7 @@ internal static class RecycleCommand
                 session,
                 "recycle",
                 "purge",
-                "Permanently delete entries from the recycle bin.",
+                "Permanently delete entries from the recycle bin (by default, yours but not those of your teams).",
                 [Date()],
                 [
                     .. SelectionOptions(),
@@ -63,6 +63,15 @@ internal static class RecycleCommand
             new Option<bool>("--all")
             {
                 Description = "Select the entries of all users (root and administrators only).",
+            },
+            new Option<string>("--team")
+            {
+                Description = "Select the entries that were deleted in this team's directory.",
+            },
+            new Option<string>("--home")
+            {
+                Description = "Select the entries that were deleted in this user's home.",
+                HelpName = "user",
             },
             new Option<string>("--rid") { Description = "Select the entries of the project with this id." },
             new Option<string>("--project")

@@ -119,7 +119,7 @@ internal static class RmCommand
         var code = await TreeProgress.ShowAsync(session, "removed", async take =>
         {
             var done = await client.RemoveTreeAsync(path, take, forced, cancel);
-            key = done.RestoreKey;
+            key = done.Directories > 0 ? done.RestoreKey : "";
             return done;
         });
         if (key.Length > 0)

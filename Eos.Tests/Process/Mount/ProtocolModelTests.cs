@@ -19,6 +19,14 @@ public sealed class ProtocolModelTests
             Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
         });
 
+    [FuseFact("python3", "xrdcp")]
+    public Task Deletions_by_every_interface_go_to_the_bin_of_the_team() =>
+        Seeds.RunAsync(async seed =>
+        {
+            var outcome = await ProtocolModel.RunTeamBinsAsync(seed);
+            Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
+        });
+
     private static Task RunAsync(int seeds) =>
         Seeds.RunAsync(async seed =>
         {

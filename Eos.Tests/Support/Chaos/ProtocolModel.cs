@@ -12,6 +12,9 @@ internal static class ProtocolModel
     /// <summary>Checks programs that keep files open and locked while their mounts are suspended.</summary>
     public static Task<Outcome> RunOpenFilesAsync(int seed) => RunScriptAsync("open_files.py", $"{seed}");
 
+    /// <summary>Checks who can list, restore and purge what the members of a team delete by any interface.</summary>
+    public static Task<Outcome> RunTeamBinsAsync(int seed) => RunScriptAsync("team_bins.py", $"{seed}");
+
     private static async Task<Outcome> RunScriptAsync(string name, string arguments)
     {
         using var script = StartScript.OfThisBuild();

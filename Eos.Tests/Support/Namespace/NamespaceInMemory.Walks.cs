@@ -45,6 +45,9 @@ public sealed partial class NamespaceInMemory
 
     internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
 
+    /// <summary>The format that the gateway sees, or null for an instance without a roster.</summary>
+    public int? Format { get; set; }
+
     public OperationFacts Facts =>
         new(Settings, _cache, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
         {
@@ -55,6 +58,7 @@ public sealed partial class NamespaceInMemory
             Users = () => Users.With(AccountTable.Of(Instance.State)),
             Locations = _locations,
             Deletion = DeletionGate,
+            Roster = () => Format is { } format ? new(0, [], []) { Format = format } : null,
         };
 
     /// <summary>Overrides the gateway's default settings with the given HOCON.</summary>

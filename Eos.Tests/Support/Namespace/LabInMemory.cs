@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support;
+
+/// <summary>An in-memory instance with three users. Ann and Bob are in the team <c>lab</c>, and Cem is not.</summary>
+internal sealed class LabInMemory
+{
+    public const uint Root = 0,
+        Ann = AccountTable.FirstId,
+        Bob = Ann + 1,
+        Cem = Ann + 2,
+        Gid = Ann + 3;
+
+    public const string Lab = "/eos/dev/teams/lab",
+        Homes = "/eos/dev/home";
+
+    public LabInMemory()
+    {
+        foreach (var name in new[] { "ann", "bob", "cem" })
+            Run(Root, $"user add {name}");
+        Run(Root, "team add lab ann bob");
+    }
+
+    public NamespaceInMemory Eos { get; } = new();
+
+    /// <summary>Parses a command whose options have the form <c>--name</c> or <c>--name=value</c>.</summary>
+    public static Administer Request(Head head, string command)
+    {
+        var parts = command.Split(' ');
+        var options = parts
+            .Where(part => part.StartsWith('-'))
+            .Select(part => part[2..].Split('='))
+            .ToImmutableSortedDictionary(pair => pair[0], pair => pair.ElementAtOrDefault(1) ?? "");
+        return new(head, parts[0], parts[1], [.. parts[2..].Where(part => !part.StartsWith('-'))], options);
+    }
+
+    public IFinal Try(uint uid, string command) => Eos.Do(head => Request(head, command), uid);
+
+    public Report Run(uint uid, string command)
+    {
+        var answer = Try(uid, command);
+        Assert.True(answer is Report, $"{command}: {answer}");
+        return (Report)answer;
+    }
+
+    public Errno Fails(uint uid, string command) => Assert.IsType<Refused>(Try(uid, command)).Why;
+
+    /// <summary>Returns the original paths of the entries that a user lists, in order.</summary>
+    public string[] Listed(uint uid, string options = "") =>
+        [
+            .. Run(uid, $"recycle ls {options}".TrimEnd())
+                .Records.Select(item => item["restore-path"]!)
+                .Order(StringComparer.Ordinal),
+        ];
+
+    public void Put(uint uid, string path, string? mode = null)
+    {
+        Eos.Put(path, uid);
+        if (mode is not null)
+            Chmod(path, mode);
+    }
+
+    public void Mkdir(uint uid, string path, string? mode = null)
+    {
+        Eos.Must(head => new MakeDirectory(head, path, false, null), uid);
+        if (mode is not null)
+            Chmod(path, mode);
+    }
+
+    public void Chmod(string path, string mode)
+    {
+        Eos.Must(head => new ChangeMode(head, path, Convert.ToUInt32(mode, 8)));
+        Eos.ClearPathCache();
+    }
+
+    /// <summary>Removes a file or tree, and returns its restore key.</summary>
+    public string Remove(uint uid, string path) =>
+        Assert.IsType<TreeDone>(Eos.Do(head => new RemoveTree(head, path), uid)).RestoreKey;
+
+    public bool Reads(uint uid, string path) => Eos.Do(head => new OpenRead(head, path), uid) is not Refused;
+
+    public Owner OwnerOf(string path) =>
+        Eos.Do(head => new Inform(head, path)) switch
+        {
+            FileInformation file => file.File.Owner,
+            var other => Assert.IsType<DirectoryInformation>(other).Directory.Owner,
+        };
+
+    /// <summary>Runs the job of the recycle service that follows an upgrade.</summary>
+    public IFinal Sort() => Eos.Do(new RecycleSortOperation(Eos.Head(), Eos.Facts).RunAsync);
+}
