@@ -32,6 +32,12 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     /// <param name="mover">The uid of the user who has moved the tree.</param>
     public async Task AdaptAsync(EosPath path, DirectoryId top, DirectoryRecord from, DirectoryRecord to, uint mover)
     {
+        if (
+            to.Attributes.ContainsKey(RecycleBin.Key)
+            && !from.Attributes.ContainsKey(RecycleBin.Key)
+            && await new BinLocator(Facts, Context).FindBinAsync(path) is not null
+        )
+            await EnableBinAsync(path, top);
         await DropLruRulesAsync(path, top, from, to);
         if (to.IsPosix() && !from.IsPosix())
             await MakePosixAsync(path, top);
