@@ -86,7 +86,7 @@ internal static class DirectoryPages
         return accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) || isRclone ? Html : Text;
     }
 
-    private static string Line(Entry entry) =>
+    public static string Line(Entry entry) =>
         PlainText.Name(entry.Name) + (entry.Kind == EntryKind.Directory ? "/\n" : "\n");
 
     private static string JsonOf(Entry entry) =>

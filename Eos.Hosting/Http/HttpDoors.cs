@@ -173,17 +173,18 @@ public sealed class HttpDoors : IAsyncDisposable
     {
         var loginLog = log?.CreateLogger("root") ?? NullLogger.Instance;
         var logins = _logins = new NodeLogins(settings, root, Certificate, loginLog);
+        var forHttp = logins.ForHttp;
         var callers = new CallerResolver(tickets, logins.Issuers);
         var ports = new NamespacePorts(settings, Certificate, logins.Certificates);
         var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build(ports.All);
-        var tape = new TapeEndpoint(client, callers, logins.ForHttp, _meter);
+        var tape = new TapeEndpoint(client, callers, forHttp, _meter);
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var endpoint = new NamespaceEndpoint(client, callers, logins.ForHttp, contents, copies, _meter, server.Logger);
+        var endpoint = new NamespaceEndpoint(client, callers, forHttp, contents, copies, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
-            logins.ForHttp,
+            forHttp,
             new DataTunnel(client, settings.PeerTimeout, server.Lifetime.ApplicationStopping),
             server.Logger,
             server.Lifetime.ApplicationStopping
@@ -202,7 +203,7 @@ public sealed class HttpDoors : IAsyncDisposable
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null
-            : new ConsoleEndpoint(new(settings, client, callers, logins.ForHttp, contents, commands, accounts), _meter);
+            : new ConsoleEndpoint(new(settings, ports, client, callers, forHttp, contents, commands, accounts), _meter);
         var report = commands is null ? null : new ResourceReportEndpoint(client, commands, SystemClock.Instance);
         server.UseWebSockets();
         server.Run(http =>
@@ -214,6 +215,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 "/join" when Join is { } join => join(http),
                 var path when console is not null && NamespaceCall.IsWithin(path, ConsoleEndpoint.Path) =>
                     console.RunAsync(http, path),
+                var path when console is not null && LinkEndpoint.Serves(path) => console.Links.RunAsync(http, path),
                 _ when CrossSiteRequests.UsesAmbientCredentials(http) => HttpFailure.WriteErrorAsync(
                     http,
                     Errno.AccessDenied,
@@ -224,17 +226,11 @@ public sealed class HttpDoors : IAsyncDisposable
                 SocketFrames.HttpPath => users.RunAsync(http),
                 ResourceReportEndpoint.Path when report is not null => report.RunAsync(http),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
-                var path when NamespaceCall.IsWithin(path, "/eos") => endpoint.RunAsync(http, path, ports.IsDav(http)),
-                "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => endpoint.RunAsync(
-                    http,
-                    "/",
-                    ports.IsDav(http)
-                ),
-                _ => HttpFailure.WriteErrorAsync(
-                    http,
-                    Errno.NoEntry,
-                    "the namespace is below /eos/; see also /console, /health and /metrics"
-                ),
+                var path when NamespaceCall.IsWithin(path, "/eos") => ServeAsync(http, path),
+                "/" when console is not null && StartPage.IsOpenedByBrowser(http.Request) =>
+                    StartPage.RedirectToConsoleAsync(http),
+                "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => ServeAsync(http, "/"),
+                _ => StartPage.WriteNotFoundAsync(http),
             }
         );
         if (ports.All.Count > 0) // Without any port, Kestrel would open its default port.
@@ -249,6 +245,8 @@ public sealed class HttpDoors : IAsyncDisposable
                 CreateRootNamespacePort(RootLogOf(server), settings, root, logins.ForXRootD!, client, callers, commands)
             );
         return ports.Plain?.Number ?? 0;
+
+        Task ServeAsync(HttpContext http, string path) => endpoint.RunAsync(http, path, ports.IsDav(http));
     }
 
     private RootPort CreateRootNamespacePort(
@@ -326,6 +324,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 "/metrics" => _metrics.WriteAsync(http),
                 ConsoleEndpoint.Path or $"{ConsoleEndpoint.Path}/" when !http.Request.QueryString.HasValue =>
                     ConsoleEndpoint.RedirectAsync(http, data.Gateway),
+                "/" when StartPage.IsOpenedByBrowser(http.Request) => StartPage.RedirectToConsoleAsync(http),
                 _ when settings.EncryptsContents && !http.Request.IsHttps => HttpFailure.WriteRawErrorAsync(
                     http,
                     Errno.AccessDenied,

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Eos.Api;
 using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
@@ -14,17 +15,36 @@ internal static class ConsoleArchives
     /// <summary>Limits memory use, since the list of entries is kept until the archive is complete.</summary>
     private const int MaxEntries = 100_000;
 
-    public static async Task DownloadAsync(ConsoleCall call)
+    public static Task DownloadAsync(ConsoleCall call)
     {
-        var path = NamespaceCall.TrimTrailingSlash(call["path"]);
-        call.Dependencies.Contents.RequireTls(call.Http.Request);
-        var selected = call["names"].Split('/', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+        var top = new NamespaceCall(call.Http, call.Client, call["path"], IsDav: true);
+        var selected = call["names"]
+            .Split('/', StringSplitOptions.RemoveEmptyEntries)
+            .Select(name => NamespaceCall.Join(top.Name, name))
+            .ToHashSet();
+        var prefix = NamespaceCall.Join(top.Name, "").Length;
+        return SendAsync(top, call.Dependencies.Contents, (path, _) =>
+            Task.FromResult(selected.Count == 0 || path.IndexOf('/', prefix) >= 0 || selected.Contains(path))
+        );
+    }
+
+    /// <param name="includes">Decides by its path whether an entry, with everything below it, is included.</param>
+    public static async Task SendAsync(
+        NamespaceCall call,
+        ContentsRequests transfers,
+        Func<string, Entry, Task<bool>> includes
+    )
+    {
+        var path = call.Name;
+        transfers.RequireTls(call.Http.Request);
         var entries = new List<(string Name, Entry Entry)>();
-        await CollectAsync(call, path, "", selected, entries);
+        await CollectAsync(call, path, "", includes, entries);
 
         ConsoleFiles.SendAsAttachment(call.Http.Response, $"{(path == "/" ? "eos" : path.Split('/')[^1])}.zip");
         call.Http.Response.ContentType = "application/zip";
         await call.Http.Response.StartAsync(call.Cancel);
+        if (HttpMethods.IsHead(call.Request.Method))
+            return;
         // The body writer's stream allows the few synchronous writes that ZipArchive makes.
         var archive = await ZipArchive.CreateAsync(
             call.Http.Response.BodyWriter.AsStream(leaveOpen: true),
@@ -50,12 +70,11 @@ internal static class ConsoleArchives
         await archive.DisposeAsync();
     }
 
-    /// <summary>Collects entries recursively. An empty <paramref name="selected"/> set selects all names.</summary>
     private static async Task CollectAsync(
-        ConsoleCall call,
+        NamespaceCall call,
         string directory,
         string prefix,
-        HashSet<string> selected,
+        Func<string, Entry, Task<bool>> includes,
         List<(string, Entry)> entries
     )
     {
@@ -64,7 +83,7 @@ internal static class ConsoleArchives
             if (
                 entry.Kind == EntryKind.Link
                 || !EntryRoles.OfName(entry.Name).IsListed()
-                || (selected.Count > 0 && !selected.Contains(entry.Name))
+                || !await includes(NamespaceCall.Join(directory, entry.Name), entry)
             )
                 continue;
             if (entries.Count == MaxEntries)
@@ -78,7 +97,7 @@ internal static class ConsoleArchives
                     call,
                     NamespaceCall.Join(directory, entry.Name),
                     $"{prefix}{entry.Name}/",
-                    [],
+                    includes,
                     entries
                 );
         }

@@ -13,6 +13,7 @@ internal static class ConsoleBuckets
     {
         var (top, users) = (BucketRootOf(call), await call.Dependencies.Names.ReadAsync());
         var records = new List<object>();
+        var allowsAnonymous = await ConsoleAccess.AllowsAnonymousAsync(call);
         if (await FindAsync(call, top) is not null)
         {
             await foreach (
@@ -35,6 +36,7 @@ internal static class ConsoleBuckets
                         Access = BucketPolicies.IsPublic(bucket) ? "public"
                         : BucketPolicy.Of(bucket) is null ? "private"
                         : "by policy",
+                        Anonymous = allowsAnonymous && BucketPolicies.IsPublic(bucket),
                     }
                 );
             }

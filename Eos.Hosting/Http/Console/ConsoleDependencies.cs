@@ -9,6 +9,7 @@ namespace Eos.Host.Http;
 /// <param name="Node">Returns the node's own client; throws while the node starts.</param>
 internal sealed record ConsoleDependencies(
     HttpSettings Settings,
+    NamespacePorts Ports,
     Func<EosClient> Node,
     CallerResolver Callers,
     HttpLogins Logins,

@@ -20,6 +20,8 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
+    public LinkEndpoint Links => new(dependencies, meter);
+
     /// <summary>Redirects a browser from a data port to a node that serves the console.</summary>
     public static async Task RedirectAsync(HttpContext http, Func<EosClient> node)
     {

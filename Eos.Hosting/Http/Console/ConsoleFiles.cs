@@ -23,6 +23,9 @@ internal static class ConsoleFiles
         disposition.SetHttpFileName(name);
         response.OnStarting(() =>
         {
+            // A browser would save an error under the name of the file instead of showing it.
+            if (response.StatusCode >= StatusCodes.Status400BadRequest)
+                return Task.CompletedTask;
             response.Headers.ContentDisposition = disposition.ToString();
             response.Headers.ContentSecurityPolicy = "default-src 'none'; sandbox";
             return Task.CompletedTask;
@@ -30,6 +33,33 @@ internal static class ConsoleFiles
     }
 
     public static Task UploadAsync(ConsoleCall call) => call.Dependencies.Contents.PutAsync(TransferOf(call));
+
+    /// <summary>Deletes a file and reports its restore key, which the command prints only for a tree.</summary>
+    public static async Task RemoveAsync(ConsoleCall call)
+    {
+        if (await call.Client.InfoAsync(call["path"], call.Cancel) is not FileInformation)
+        {
+            await call.RunAsync();
+            return;
+        }
+
+        var key = (await call.Client.RemoveTreeAsync(call["path"], cancel: call.Cancel)).RestoreKey;
+        await call.SendMessageAsync(
+            key.Length > 0 ? $"success: you can recycle this deletion using 'recycle restore {key}'" : ""
+        );
+    }
+
+    /// <summary>Copies a file or tree on the node, because the command would need a local disk.</summary>
+    public static async Task CopyAsync(ConsoleCall call)
+    {
+        var to = NamespaceCall.TrimTrailingSlash(call["to"]);
+        if (await DavTrees.CopyToNewAsync(TransferOf(call), to) is [var first, ..] failures)
+            throw new EosException(
+                first.Error.Why,
+                $"the copy {to} is incomplete: {failures.Count} failed, first {first.Path}: {first.Error.Message}"
+            );
+        await call.SendMessageAsync($"success: copied '{call["path"]}' to '{to}'");
+    }
 
     /// <summary>Creates a share link with the browser's origin, which is not available to the command.</summary>
     public static async Task ShareAsync(ConsoleCall call)

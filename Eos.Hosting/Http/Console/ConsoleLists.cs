@@ -7,7 +7,7 @@ namespace Eos.Host.Http;
 /// <summary>Handles listings whose command output is too large, by paging them or returning fewer fields.</summary>
 internal static class ConsoleLists
 {
-    private const int PageSize = 200;
+    public const int PageSize = 200;
 
     /// <summary>The max number of index pages to read. A page may hold only files that were since repaired.</summary>
     private const int MaxPagesAtRisk = 20;

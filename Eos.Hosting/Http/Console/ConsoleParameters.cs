@@ -25,6 +25,7 @@ internal static class ConsoleParameters
         ["folder"] = new("Directory", "The path, on the node, of an empty directory on the new disk."),
         ["fsid"] = new("Filesystem", "The filesystem id."),
         ["group"] = new("Group", "A name or numeric id."),
+        ["heir"] = new("Give the files to", "The user who receives the directory and its files."),
         ["id"] = new("Key", "The access key id."),
         ["invitation"] = new("Invitation", "The value after #invitation= in the link."),
         ["key"] = new("Key", "The key as shown in the listing."),
@@ -43,9 +44,11 @@ internal static class ConsoleParameters
         ["prefix"] = new("Prefix", "The key may use only objects whose names start with this prefix."),
         ["protocol"] = new("Authentication method", "", "https", "krb5", "gsi", "sss", "unix", "voms", "oauth2"),
         ["quota"] = new("Quota", "Raw disk space including all replicas. Default: 100G."),
+        ["recipient"] = new("User or team", "The name."),
         ["replacement"] = new("New password", "At least 8 characters."),
         ["rule"] = new("Rule", "u:ann=rx sets an entry, and u:ann= removes it. g:, egroup: and z also work."),
         ["service"] = new("Service"),
+        ["share"] = new("Share", "The id as shown in the listing."),
         ["space"] = new("Space", "The space name, such as default."),
         ["state"] = new("State", "", "on", "off"),
         ["switch"] = new(
@@ -59,6 +62,7 @@ internal static class ConsoleParameters
             "lru",
             "wfe"
         ),
+        ["text"] = new("Text", "A part of the name. Case is ignored."),
         ["to"] = new("New path", "An absolute path starting with /eos/."),
         ["token"] = new("Token", "A token from this instance or from a trusted issuer."),
         ["until"] = new("Expires after", "Such as 12h or 30d. Default: never."),

@@ -20,6 +20,8 @@ internal static class ConsoleRoutes
         .. Services(),
         .. Metadata(),
         .. Files(),
+        .. ConsoleUserRoutes.Files(),
+        .. ConsoleUserRoutes.Shares(),
         .. People(),
         .. Accounts(),
         .. Buckets(),
@@ -155,6 +157,7 @@ internal static class ConsoleRoutes
             {
                 Options = "--no-globbing",
                 Warning = "The file is deleted permanently unless its directory has a recycle bin.",
+                Handler = ConsoleFiles.RemoveAsync,
             },
             new(Post, "files/remove-tree", "Delete the directory", "rm", "{path}")
             {
@@ -215,6 +218,7 @@ internal static class ConsoleRoutes
             new(Post, "users/enable", "Enable the user", "user enable", "{name}"),
             new(Post, "users/remove", "Remove the user", "user rm", "{name}")
             {
+                Options = "--to={heir?}",
                 Warning = "All credentials of the user are revoked. The home directory and its files are kept.",
             },
             new(Get, "credentials", "List the credentials of a user", "user credentials", "{user?}"),
@@ -235,6 +239,7 @@ internal static class ConsoleRoutes
             new(Post, "teams/leave", "Remove members", "team leave", "{name} {members}"),
             new(Post, "teams/remove", "Remove the team", "team rm", "{name}")
             {
+                Options = "--to={heir?}",
                 Warning = "Its members lose access to its directory. The directory is kept.",
             },
         ];

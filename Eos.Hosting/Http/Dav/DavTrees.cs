@@ -43,6 +43,17 @@ internal static class DavTrees
             SetSuccessStatus(call, target);
     }
 
+    /// <summary>Copies to a path that is not in use, and returns the members that failed.</summary>
+    public static async Task<List<(string Path, EosException Error)>> CopyToNewAsync(NamespaceCall call, string to)
+    {
+        call.Request.Headers["Overwrite"] = "F";
+        var (source, _, _) = await PrepareAsync(call, to);
+        await RequireReadableAsync(call, source);
+        var failures = new List<(string Path, EosException Error)>();
+        await CopyAsync(call, call.Name, source, to, null, isDeep: true, failures);
+        return failures;
+    }
+
     public static async Task MoveAsync(NamespaceCall call)
     {
         var (source, to, target) = await PrepareAsync(call);
@@ -115,9 +126,11 @@ internal static class DavTrees
             ).ToAsyncEnumerable()
         );
 
-    private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call)
+    private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call) =>
+        await PrepareAsync(call, await UnicodeNames.ResolveAsync(call, DavHeaders.Destination(call.Request)));
+
+    private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call, string to)
     {
-        var to = await UnicodeNames.ResolveAsync(call, DavHeaders.Destination(call.Request));
         var overwrites = DavHeaders.Overwrites(call.Request);
         var source = await call.Client.StatStoredAsync(call.Name, call.Cancel);
         await Preconditions.CheckAsync(call);

@@ -31,7 +31,8 @@ internal sealed class HttpMeter : IDisposable
     }
 
     /// <summary>Starts measuring a request. Dispose the result when the request ends.</summary>
-    public RequestScope Begin(string port, HttpContext http)
+    /// <param name="tracedPath">Replaces a path that contains a secret.</param>
+    public RequestScope Begin(string port, HttpContext http, string? tracedPath = null)
     {
         _active.Add(1, new KeyValuePair<string, object?>("port", port));
         return new RequestScope(
@@ -39,20 +40,20 @@ internal sealed class HttpMeter : IDisposable
             port,
             http,
             Stopwatch.GetTimestamp(),
-            Traces.AreCollected ? Trace(port, http.Request) : null
+            Traces.AreCollected ? Trace(port, http.Request, tracedPath) : null
         );
     }
 
     public void Dispose() => _meter.Dispose();
 
     /// <summary>Starts a span. Redirects pass the parent in the query, as clients drop response headers.</summary>
-    private static Activity? Trace(string port, HttpRequest request)
+    private static Activity? Trace(string port, HttpRequest request, string? path)
     {
         var parent = request.Query[Traces.ParentKey].FirstOrDefault() ?? request.Headers.TraceParent.FirstOrDefault();
         return Traces
             .BeginRequest($"{port} {MethodOf(request)}", parent)
             ?.SetTag("http.request.method", MethodOf(request))
-            .SetTag("url.path", request.Path.Value);
+            .SetTag("url.path", path ?? request.Path.Value);
     }
 
     /// <summary>Maps unknown methods to <c>_OTHER</c>, so clients can't create unlimited metric series.</summary>

@@ -22,7 +22,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await admin.SeesAsync("crew", "[data-route=users]");
 
         await using var user = await eos.OpenAsync(link);
-        await user.SeesAsync("Accept the invitation");
+        await user.SeesAsync("Accept the invitation for invited");
         await user.Page.TypeAsync("[name=password]", "a first password");
         await user.Page.TypeAsync("[name=repeated]", "a first password\n");
         await user.SeesAsync("eos ls -l /eos/dev/home/invited");
@@ -32,7 +32,7 @@ public sealed class ConsoleAccountTests(ConsoleInstance eos)
         await user.ClickAsync("Read-only key", "of-invited");
         await user.SubmitAsync();
         await user.ClickAsync("Close");
-        await user.GoAsync("#people");
+        await user.GoAsync("#account");
         await user.SeesAsync("of-invited/, read-only", "[data-route=credentials]");
         await user.ClickAsync("Change your password");
         await user.SubmitAsync(("password", "a first password"), ("replacement", "a second password"));

@@ -44,31 +44,33 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await eos.EosAsync("attr", "set", "sys.versioning=3", home);
         await eos.EosAsync("recycle", "config", "--add-bin", home);
         await using var tab = await eos.LogInAsync(ConsoleInstance.User);
-        Assert.Equal(["Disks", "Files", "Buckets", "People"], (await tab.TextOfAsync("nav a")).Split('\n'));
+        Assert.Equal(["Files", "Buckets", "Account"], (await tab.TextOfAsync("nav a")).Split('\n'));
 
         await tab.GoAsync(Files(home));
         var bytes = HttpFiles.Bytes(1, 3 << 20);
         await UploadAsync(tab, bytes);
         await tab.SeesAsync("uploaded");
-        await tab.ClickAsync("Share", "report.html");
+        await tab.ClickAsync("report.html", "report.html");
+        await tab.ClickAsync("Direct link");
         Assert.Equal($"eos file share {home}/report.html 1h", await tab.SubmitAsync(("lifetime", "1h")));
         var shared = new Uri(await tab.TextOfAsync("dialog textarea"));
         await tab.ClickAsync("Close");
         using var stranger = new HttpFiles();
         Assert.Equal(bytes, await stranger.ReadAsync(shared.Authority, shared.PathAndQuery));
 
+        await tab.GoAsync(Files(home));
         await UploadAsync(tab, [1, 2, 3]);
         await tab.ClickAsync("Replace the file");
         await tab.SeesAsync("3\u00a0B", "[data-route=files]");
         await tab.ClickAsync("report.html", "report.html");
-        await tab.SeesAsync("replica, 2");
+        Assert.DoesNotContain("Replicas", await tab.SeesAsync("Checksum"));
         await tab.ClickAsync("Restore");
         await tab.SubmitAsync();
         await tab.SeesAsync("3,145,728 bytes");
 
         await tab.ClickAsync("Rename");
-        await tab.SubmitAsync(("to", $"{home}/final"));
-        await tab.ClickAsync("Delete", "final");
+        await tab.SubmitAsync(("to", "final"));
+        await tab.ChooseAsync("Delete", "final");
         await tab.SeesAsync("deleted permanently", "dialog");
         await tab.SubmitAsync();
         await tab.SeesAsync("This directory is empty");
@@ -76,6 +78,10 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.ClickAsync("Restore", $"{home}/final");
         await tab.SubmitAsync();
         Assert.Contains("3145728", await eos.EosAsync("ls", "-l", $"{home}/final"));
+
+        await using var root = await eos.LogInAsync();
+        await root.GoAsync($"entry?path={home}/final");
+        await root.SeesAsync("replica, 2");
         Assert.Empty(tab.Faults);
     }
 
@@ -85,12 +91,13 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await eos.EosAsync("mkdir", "-p", "/eos/dev/links/first/inside");
         await eos.EosAsync("ln", "/eos/dev/links/second", "first");
         await using var tab = await eos.LogInAsync();
-        await tab.GoAsync(Files("/eos/dev/links"));
+        await tab.GoAsync($"{Files("/eos/dev/links")}&after=a");
         await tab.SeesAsync("first/");
 
-        await tab.Page.TypeAsync("input[type=search]", "second\n");
-        await tab.SeesAsync("First page");
-        Assert.DoesNotContain("first/", await tab.TextOfAsync("tbody"));
+        await tab.Page.TypeAsync("[name=jump]", "second\n");
+        await Eventually.Is(() => tab.TextOfAsync("td.text a"), names => names == "second", "the page starts there");
+        await tab.Page.TypeAsync("[name=search]", "ECON\n");
+        Assert.DoesNotContain("first/", await tab.SeesAsync("second", "[data-route='files/search'] tbody"));
         await tab.ClickAsync("second");
         await tab.ClickAsync("first");
         await tab.ClickAsync("1 (browse)");
@@ -223,11 +230,13 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await tab.MockRouteAsync("disks", [Disk(1, Hostile)]);
 
         await ShowsAsText(Files(directory), "td");
-        await tab.ClickAsync("Delete", Hostile);
+        await tab.ChooseAsync("Delete", Hostile);
         await tab.SeesAsync(Hostile, "dialog .about");
         await tab.SubmitAsync();
         Assert.Contains("other", await eos.EosAsync("ls", "--no-globbing", directory));
+        await tab.SeesAsync(Hostile, "#notices");
         await ShowsAsText("bin", "td");
+        await ShowsAsText($"search?path={Uri.EscapeDataString(directory)}&text=other", "td");
         await ShowsAsText($"entry?path={Uri.EscapeDataString(directory)}", "td");
         await ShowsAsText(Files($"{directory}/no {Hostile}"), ".problem");
         await ShowsAsText("people", "[data-route=quota]");
@@ -339,7 +348,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
     {
         var file = eos.Nodes[0].Scratch("report.html");
         await File.WriteAllBytesAsync(file, bytes);
-        await tab.SeesAsync("own", ".trail");
+        await tab.SeesAsync("own", "[data-route=files] .trail");
         await (await tab.Page.QuerySelectorAsync("input[type=file]")).UploadFileAsync(file);
     }
 }

@@ -18,6 +18,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
     [
         "session",
         "files",
+        "shares",
         "bin",
         "spaces",
         "tokens/issue",

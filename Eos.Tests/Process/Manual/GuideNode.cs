@@ -16,7 +16,13 @@ public sealed partial class GuideNode : IAsyncLifetime
         sudo() { EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
         """;
 
-    private static readonly (int Port, string StatusKey)[] Ports = [(8444, "davs"), (8445, "s3s"), (1094, "root")];
+    private static readonly (int Port, string StatusKey)[] Ports =
+    [
+        (8443, "https"),
+        (8444, "davs"),
+        (8445, "s3s"),
+        (1094, "root"),
+    ];
 
     private readonly Machine _machine = new("host1");
 
@@ -53,7 +59,8 @@ public sealed partial class GuideNode : IAsyncLifetime
     }
 
     /// <summary>Runs all examples under a heading, each of which must succeed, and returns their output.</summary>
-    internal async Task<string> FollowAsync(string page, string heading)
+    /// <param name="user">A user who has logged in with <see cref="LogInAsync"/>, or null for Ann.</param>
+    internal async Task<string> FollowAsync(string page, string heading, string? user = null)
     {
         var output = "";
         foreach (var line in Guide.Section(page, heading))
@@ -61,10 +68,17 @@ public sealed partial class GuideNode : IAsyncLifetime
             if (line == "sudo systemctl restart eos")
                 await RestartAsync();
             else
-                output += await RunAsync(line);
+                output += await RunAsync(user is null ? line : As(user, line));
         }
         return output;
     }
+
+    /// <summary>Accepts a new invitation of a user, and stores the login apart from Ann's.</summary>
+    internal Task LogInAsync(string user, string password) =>
+        RunAsync($"link=$(sudo eos user invite {user}); {As(user, $"echo '{password}' | eos login \"$link\"")}");
+
+    /// <summary>Wraps a script so that it uses the login of another user.</summary>
+    internal static string As(string user, string script) => $"(XDG_CONFIG_HOME=~/logins/{user}\n{script}\n)";
 
     internal async Task<string> RunAsync(string script)
     {

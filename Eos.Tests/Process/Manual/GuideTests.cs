@@ -16,26 +16,6 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
         seq 1000 > 2026/run1.dat; touch -d @1000000000 2026/run1.dat; ln -sf 2026/run1.dat latest
         """;
 
-    [CurlFact]
-    public async Task Shared_data_is_accessible_until_access_is_revoked()
-    {
-        const string readAsCem = "sudo eos -r cem cem cat /eos/dev/home/ann/project/report.txt";
-        await node.FollowAsync(Guide.ShareData, "Prerequisites");
-        Assert.Matches("results\n$", await node.FollowAsync(Guide.ShareData, "Share with colleagues"));
-        await node.FollowAsync(Guide.ShareData, "Revoke a colleague's access");
-        (await node.TryAsync(readAsCem)).MustBe(Errno.AccessDenied, "");
-
-        node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share a file by link"), @"https://\S+");
-        Assert.Equal("results\n", await node.FollowAsync(Guide.ShareData, "Check the link"));
-        Assert.Matches("report.txt\nresults\n$", await node.FollowAsync(Guide.ShareData, "Share a directory by token"));
-        await node.FollowAsync(Guide.ShareData, "Allow uploads");
-        await AssertAnnOwnsNotesAsync("/eos/dev/home/ann/project/notes.txt");
-        await node.RunAsync("curl -fsSL 'LINK'");
-
-        await node.FollowAsync(Guide.ShareData, "Revoke links and tokens");
-        await Eventually.Is(() => node.TryAsync("curl -fsSL 'LINK'"), curl => curl.Error.Contains("403"), "revoked");
-    }
-
     [Fact]
     public async Task An_import_with_cp_copies_all_files_with_their_times()
     {

@@ -12,7 +12,10 @@ public sealed class ChromiumFactAttribute : FactAttribute
 internal static class Chromium
 {
     /// <summary>Launches Chromium with background network access disabled.</summary>
-    public static Task<IBrowser> StartAsync()
+    public static Task<IBrowser> StartAsync() => StartAsync(acceptsAnyCertificate: false);
+
+    /// <inheritdoc cref="StartAsync()"/>
+    public static Task<IBrowser> StartAsync(bool acceptsAnyCertificate)
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
         string[] asRoot = Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [];
@@ -30,6 +33,7 @@ internal static class Chromium
                     .. asRoot,
                 ],
                 DefaultViewport = new ViewPortOptions { Width = 1280, Height = 900 },
+                AcceptInsecureCerts = acceptsAnyCertificate,
                 Timeout = 120_000,
             }
         );
@@ -42,7 +46,7 @@ internal sealed class BrowserTab : IAsyncDisposable
     /// <summary>Finds and clicks an element in one step, because the page may re-render at any time.</summary>
     private const string Click = """
         (label, row) => {
-          const top = [...document.querySelectorAll('dialog[open]')].at(-1) ?? document;
+          const top = [...document.querySelectorAll('dialog[open], :popover-open')].at(-1) ?? document;
           const within = row ? [...top.querySelectorAll('tr, dd')].filter((one) => one.innerText.includes(row)) : [top];
           const found = within.flatMap((one) => [...one.querySelectorAll('a, button')]).find((one) => one.innerText === label);
           found?.click();
@@ -96,13 +100,26 @@ internal sealed class BrowserTab : IAsyncDisposable
             selector
         );
 
-    /// <summary>Clicks a button or link, within the dialog if one is open.</summary>
+    /// <summary>Clicks a button or link, within the dialog or menu if one is open.</summary>
     /// <param name="row">Text that identifies the row of the element.</param>
     public Task ClickAsync(string label, string row = "") =>
         Eventually.Is(
             () => Page.EvaluateFunctionAsync<string>(Click, label, row),
             did => did == "clicked",
             $"'{label}' is offered"
+        );
+
+    /// <summary>Opens the menu of a row and clicks one of its items.</summary>
+    public async Task ChooseAsync(string label, string row) =>
+        await Eventually.Is(
+            async () =>
+            {
+                await Page.EvaluateExpressionAsync("document.querySelector(':popover-open')?.hidePopover()");
+                await ClickAsync("⋯", row);
+                return await Page.EvaluateFunctionAsync<string>(Click, label, "");
+            },
+            did => did == "clicked",
+            $"the menu offers '{label}'"
         );
 
     /// <summary>Fills in the open dialog, submits it with Enter, and returns the command that it displayed.</summary>

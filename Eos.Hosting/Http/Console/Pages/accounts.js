@@ -1,5 +1,5 @@
 // The users and teams that the instance stores, and credentials.
-import { session } from "./api.js";
+import { hasAccount } from "./api.js";
 import { action } from "./actions.js";
 import { badge, h, hashOf, link, name, searchField, table } from "./dom.js";
 import { panel } from "./panels.js";
@@ -8,12 +8,12 @@ const PAUSE_MS = 10_000;
 const INVITATION_CAPTION = "Send this link to the user. It works once, within seven days:";
 const LEVELS = { active: "ok", invited: "busy", disabled: "off" };
 
-/** `user` is the one whose credentials are shown, by default the caller. */
+/** `user` is the one whose credentials are shown, if any. */
 export function accounts(user) {
-    if (session.caller.uid === 99 || session.caller.proof === "token") return [];
+    if (!hasAccount()) return [];
     const search = searchField("User or team", () => users.redraw());
     const userName = { name: { title: "User name", description: "Small letters, digits, dots and dashes." } };
-    const teamName = { name: { title: "Team name", description: "" }, quota: { description: "Default: none." } };
+    const teamName = { name: { title: "Team name", description: "" }, quota: { description: "Default: 100G." } };
     const users = panel({
         title: "Users",
         route: "users",
@@ -31,7 +31,6 @@ export function accounts(user) {
             draw: teamTable,
             pause: PAUSE_MS,
         }),
-        !user && credentials(""),
     ];
 }
 
@@ -50,7 +49,7 @@ function userTable(users) {
     };
     return table(
         [
-            ["Name", (user) => name(user.name)],
+            ["Name", (user) => [name(user.name), user.role === "admin" && [" ", badge("busy", "administrator")]]],
             ["State", (user) => badge(LEVELS[user.state], user.state)],
             ["Teams", (user) => name(user.teams), "text"],
             ["Home", (user) => link(name(user.home), "files", { path: user.home }), "text.minor"],
@@ -83,11 +82,8 @@ function teamTable(teams) {
     );
 }
 
-function credentials(user) {
-    const own = [
-        action("Create a WebDAV password", "credentials/password", { keep: "This password is shown only once:" }),
-        session.caller.home && action("Change your password", "session/password"),
-    ];
+/** Lists the credentials of a user, or with "" those of the caller. */
+export function credentials(user) {
     const revoke = ({ id }) => action("Revoke", "credentials/revoke", { about: id, given: { user, credential: id } });
     const draw = (all) =>
         table(
@@ -105,7 +101,7 @@ function credentials(user) {
         title: user ? ["Credentials of ", name(user)] : "Your credentials",
         route: "credentials",
         values: { user },
-        tools: user ? action("End all credentials", "credentials/revoke-all", { about: user, given: { user } }) : own,
+        tools: user && action("End all credentials", "credentials/revoke-all", { about: user, given: { user } }),
         draw,
         pause: PAUSE_MS,
     });

@@ -5,10 +5,27 @@ import { refreshPanels } from "./panels.js";
 
 const NOTICE_MS = 6000;
 
-export function notify(text) {
-    const notice = h("p", text);
+/** A notice with a button stays longer, to leave time for pressing it. */
+const OFFER_MS = 20_000;
+
+/** Shows a notice for a few seconds. `offer` is a button, as { label, run }. */
+export function notify(text, offer) {
+    function onclick() {
+        notice.remove();
+        offer.run();
+    }
+    const notice = h("p", h("span", text), offer && h("button", { type: "button", onclick }, offer.label));
     document.querySelector("#notices").append(notice);
-    setTimeout(() => notice.remove(), NOTICE_MS);
+    setTimeout(() => notice.remove(), offer ? OFFER_MS : NOTICE_MS);
+}
+
+/** Returns a button that copies a text. Browsers offer the clipboard only over TLS and on localhost. */
+export function copyButton(text, kind = "") {
+    async function onclick({ currentTarget }) {
+        await navigator.clipboard.writeText(text);
+        update(currentTarget, "Copied");
+    }
+    return navigator.clipboard && h(`button.${kind}`, { type: "button", onclick }, "Copy");
 }
 
 /** Returns a button that opens a route's dialog, or false if the user lacks permission. */
@@ -53,8 +70,12 @@ export function ask(route, { title, about, given = {}, fields = {}, warning, kee
     dialog.oninput = () => update(command, commandOf(route, values()));
 }
 
-/** Shows a dialog that closes once run() succeeds. If it has a warning and no inputs, Enter cancels. */
-export function confirm({ title, about, warning, content, run }) {
+/**
+ * Shows a dialog that closes once run() succeeds. If it has a warning and no inputs, Enter cancels.
+ * onEnd() is called once the dialog is closed and run() has returned.
+ * @param {Record<string, any>} options
+ */
+export function confirm({ title, heading = title, about, warning, content, run, onEnd }) {
     const problem = h("p.problem", { role: "alert" });
     const submit = h(`button.${warning ? "danger" : "primary"}`, title);
     const cancel = h("button", { type: "button", onclick: () => dialog.close() }, "Cancel");
@@ -62,7 +83,7 @@ export function confirm({ title, about, warning, content, run }) {
     const form = h(
         "form",
         { onsubmit },
-        h("h2", title),
+        h("h2", heading),
         about && h("p.about", name(about)),
         warning && h("p.caution", warning),
         content,
@@ -70,6 +91,7 @@ export function confirm({ title, about, warning, content, run }) {
         buttons,
     );
     const dialog = open(title, form);
+    dialog.addEventListener("close", () => submit.disabled || onEnd?.());
     (form.querySelector("input, select") ?? (warning ? cancel : submit)).focus();
     return dialog;
 
@@ -77,14 +99,18 @@ export function confirm({ title, about, warning, content, run }) {
         event.preventDefault();
         submit.disabled = true;
         update(problem);
-        try {
-            await run();
-            dialog.close();
-        } catch (error) {
-            if (dialog.open) update(problem, error.message);
-            else notify(`${title}: ${error.message}`);
-        }
+        const error = await Promise.resolve()
+            .then(run)
+            .then(
+                () => null,
+                (failure) => failure,
+            );
         submit.disabled = false;
+        if (!dialog.open) {
+            if (error) notify(`${title}: ${error.message}`);
+            onEnd?.();
+        } else if (error) update(problem, error.message);
+        else dialog.close();
     }
 }
 
@@ -107,19 +133,15 @@ function inputOf(key, { title, description, enum: choices, format, required, val
 export function show(title, ...content) {
     const close = h("button", { type: "button", onclick: () => dialog.close() }, "Close");
     const dialog = open(title, h("h2", name(title)), content, h("div.buttons", close));
+    return dialog;
 }
 
 function showToCopy(sentence, text) {
     const field = h("textarea", { readonly: true, rows: 5, "aria-label": sentence }, text);
     const close = h("button", { type: "button", onclick: () => dialog.close() }, "Close");
-    const copy = navigator.clipboard && h("button.primary", { type: "button", onclick }, "Copy");
+    const copy = copyButton(text, "primary");
     const dialog = open(sentence, h("p", sentence), field, h("div.buttons", close, copy));
     field.select();
-
-    async function onclick() {
-        await navigator.clipboard.writeText(text);
-        update(copy, "Copied");
-    }
 }
 
 function open(title, ...content) {

@@ -3,8 +3,16 @@
 const RIGHTS = ["everybody", "administrator", "root"];
 const READ_TIMEOUT_MS = 20_000;
 
-/** The current user and the nodes, from the latest response of the "session" route. */
+/**
+ * The current user and the nodes, from the latest response of the "session" route.
+ * @type {{ caller: Record<string, any>, nodes: Record<string, any>[] }}
+ */
 export const session = { caller: { right: "everybody", uid: 99 }, nodes: [] };
+
+/** Anonymous visitors and the bearers of tokens have no places, shares or credentials. */
+export const hasAccount = () => session.caller.uid !== 99 && session.caller.proof !== "token";
+
+export const isAdministrator = () => session.caller.right !== "everybody";
 
 let paths = {};
 

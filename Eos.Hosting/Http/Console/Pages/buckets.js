@@ -11,6 +11,12 @@ export function buckets() {
     return panel({ title: "S3 buckets", route: "buckets", tools, draw, pause: 10_000 });
 }
 
+/** While the instance refuses anonymous clients, a public bucket is open only to those who log in. */
+function access(bucket) {
+    if (bucket.access !== "public") return badge("off", bucket.access);
+    return badge("warning", bucket.anonymous ? "public" : "all users");
+}
+
 function draw(all) {
     const keys = (bucket) => {
         const options = { about: bucket.name, given: { bucket: bucket.name }, keep: KEY_CAPTION };
@@ -20,7 +26,7 @@ function draw(all) {
         [
             ["Name", (bucket) => link(name(bucket.name), "files", { path: bucket.path }), "text"],
             ["Owner", (bucket) => name(bucket.owner), "minor"],
-            ["Access", (bucket) => badge(bucket.access === "public" ? "warning" : "off", bucket.access)],
+            ["Access", access],
             ["Versioning", (bucket) => bucket.versioning, "minor"],
             ["Files", (bucket) => number(bucket.files), "number"],
             ["Size", (bucket) => bytes(bucket.bytes), "number"],

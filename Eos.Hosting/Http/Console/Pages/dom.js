@@ -44,7 +44,11 @@ function updateElement(old, wanted) {
 
 export const hashOf = (page, values = {}) => `#${page}?${new URLSearchParams(values)}`.replace(/\?$/, "");
 
+export const go = (page, values) => (location.hash = hashOf(page, values));
+
 export const link = (text, page, values) => h("a", { href: hashOf(page, values) }, text);
+
+export const button = (label, onclick) => h("button", { type: "button", onclick }, label);
 
 /** Wraps user-supplied text so that it keeps its whitespace and cannot change the direction of nearby text. */
 export const name = (text) => h("bdi", String(text));

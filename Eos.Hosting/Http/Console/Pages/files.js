@@ -1,65 +1,96 @@
-import { may, session, urlOf } from "./api.js";
-import { action } from "./actions.js";
-import { badge, bytes, properties, h, hashOf, link, name, number, table, time } from "./dom.js";
-import { panel } from "./panels.js";
+import { hasAccount, isAdministrator, session, urlOf } from "./api.js";
+import { action, ask } from "./actions.js";
+import { badge, button, bytes, go, h, hashOf, link, name, number, properties, table, time, update } from "./dom.js";
+import { menuButton } from "./menu.js";
+import { remove, renameForm, transfer } from "./organize.js";
+import { panel, watch } from "./panels.js";
+import { baseName, join, parentOf } from "./paths.js";
+import { startPath, trail, withSidebar } from "./places.js";
 import { preview } from "./preview.js";
+import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
+import { mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
 import { uploader } from "./uploads.js";
 
-const join = (directory, entry) => `${directory.replace(/\/$/, "")}/${entry}`;
-const parentOf = (path) => path.replace(/\/[^/]*\/?$/, "") || "/";
+const ACL_KEYS = ["sys.acl", "user.acl", "sys.owner.acl"];
+
+/** The node asks about each entry to find the marks, so they are polled less often than the listing. */
+const MARKS_PAUSE_MS = 30_000;
+
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
-const go = (page, values) => (location.hash = hashOf(page, values));
+const isRoot = () => session.caller.right === "root";
+
+/** Returns an object whose `readable` and `writable` follow the user's rights on a file or directory. */
+function watchRights(path, onChange) {
+    const rights = { readable: isRoot(), writable: isRoot() };
+    if (!isRoot())
+        watch({ route: "files/rights", values: { path }, pause: 10_000 }, ({ records }) => {
+            Object.assign(rights, records?.[0]);
+            onChange();
+        });
+    return rights;
+}
 
 /** Shows a directory one page at a time, so that directories of any size load quickly. */
 export function files(query) {
-    const path = query.get("path") || session.caller.home || `/eos/${session.caller.instance ?? ""}`;
+    const path = query.get("path") || startPath();
     const after = query.get("after") ?? "";
     const uploads = uploader(path);
-    const pathOf = (entryName) => join(path, entryName);
-    const selected = selection(path, pathOf, () => section.redraw());
-    const none = after ? "No more entries." : "This directory is empty. Drop files here to upload them.";
-    const inHere = { title: "Name", description: "", send: pathOf };
-    const tools = [
-        jump(path),
-        uploads.button,
-        action("New directory", "files/mkdir", { about: path, fields: { path: inHere } }),
-        h("a.choice", { href: hashOf("entry", { path }) }, "Permissions"),
-        h("a.choice", { href: hashOf("bin") }, "Recycle bin"),
-    ];
-    const draw = (entries, { next }) => [
-        selected.tools(entries),
-        listing(path, entries, selected, none),
-        h(
-            "p.pages",
-            after && link("First page", "files", { path }),
-            next && link("Next page", "files", { path, after: next }),
-        ),
-    ];
-    const section = panel({ title: trail(path), route: "files", values: { path, after }, tools, draw, pause: 10_000 });
-    uploads.takeDropsOn(section);
-    return [uploads.list, section];
-}
+    const itemOf = (entry) => ({ ...entry, path: join(path, entry.name), isDirectory: entry.type === "directory" });
+    const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
+    view.rights = watchRights(join(path, ""), redraw);
 
-function trail(path) {
-    const names = path.split("/").filter(Boolean);
-    const step = (part, index) => ["/", link(name(part), "files", { path: `/${names.slice(0, index + 1).join("/")}` })];
-    return h("span.trail", names.length > 0 ? names.map(step) : "/");
-}
+    const inHere = { title: "Name", description: "", send: (typed) => join(path, typed) };
+    const mkdir = action("New directory", "files/mkdir", { about: path, fields: { path: inHere } });
+    const writing = h("div.contents", { hidden: !view.rights.writable }, uploads.button, mkdir);
+    const sharing = h("div.contents");
+    const tools = [searchForm(path), writing, sharing, h("a.choice", { href: hashOf("entry", { path }) }, "Details")];
+    const marks = h("span");
+    const paging = jump(path);
 
-/** Entering a name opens the page that starts at that name. An absolute path opens that directory. */
-function jump(path) {
-    const input = h("input", {
-        type: "search",
-        placeholder: "Go to a name or path",
-        "aria-label": "Go to a name or path",
+    function draw(entries, { next }) {
+        paging.hidden = !after && !next;
+        const hint = view.rights.writable ? " Drop files here to upload them." : "";
+        return [
+            view.selected.tools(entries, view.rights.writable),
+            listing(entries, view, after ? "No more entries." : `This directory is empty.${hint}`),
+            h(
+                "p.pages",
+                after && link("First page", "files", { path }),
+                next && link("Next page", "files", { path, after: next }),
+            ),
+        ];
+    }
+
+    function redraw() {
+        const item = { path, isDirectory: true, user: view.access.get("")?.user };
+        writing.hidden = !view.rights.writable;
+        update(sharing, mayShare(item) && button("Share", () => shareDialog(item)));
+        update(marks, marksOf(sharesCovering(path, true), view.access.get("")));
+        section.redraw();
+    }
+
+    const values = { path, after };
+    const title = [trail(path), marks];
+    const section = panel({ title, route: "files", values, tools, draw, fixed: paging, pause: 10_000 });
+    watch({ route: "files/access", values, pause: MARKS_PAUSE_MS }, ({ records = [] }) => {
+        view.access = new Map(records.map((record) => [record.name, record]));
+        redraw();
     });
+    uploads.takeDropsOn(section);
+    redraw();
+    return withSidebar({ path, onShares: redraw }, uploads.list, section);
+}
+
+/** Entering a name opens the page that starts at that name. */
+function jump(path) {
+    const input = h("input", { name: "jump", placeholder: "Go to a name", "aria-label": "Go to a name" });
     function onsubmit(event) {
         event.preventDefault();
-        go("files", input.value.startsWith("/") ? { path: input.value } : { path, after: justBefore(input.value) });
+        go("files", { path, after: justBefore(input.value) });
     }
-    return h("form", { onsubmit }, input);
+    return h("form", { onsubmit, hidden: true }, input);
 }
 
 function justBefore(text) {
@@ -68,83 +99,153 @@ function justBefore(text) {
     return last ? `${characters.join("")}${String.fromCodePoint(last.codePointAt(0) - 1)}\u{10ffff}` : "";
 }
 
-function listing(directory, entries, selected, none) {
-    const title = (item) => {
-        const path = join(directory, item.name);
-        if (item.type === "directory") return link([name(item.name), "/"], "files", { path });
-        return [link(name(item.name), "entry", { path }), item.target && h("small.quiet", "→ ", name(item.target))];
-    };
+const marksOf = (shares, access) =>
+    h(
+        "span.marks",
+        shareMarks(shares),
+        access?.acl && h("span.badge.busy", { title: access.acl }, "ACL"),
+        access?.open && badge("warning", "open to all"),
+    );
+
+function listing(entries, view, none) {
+    const { selected } = view;
+
+    function rename(item) {
+        view.renamed = item;
+        view.redraw();
+        if (!item) return;
+        const input = document.querySelector("form.rename input");
+        const extension = item.isDirectory ? -1 : input.value.lastIndexOf(".");
+        input.focus();
+        input.setSelectionRange(0, extension > 0 ? extension : input.value.length);
+    }
+
+    function title(item) {
+        if (view.renamed?.path === item.path) return renameForm(view.renamed, view.redraw, () => rename(null));
+        const text = [name(item.name), item.isDirectory && "/"];
+        const isClosed = item.isDirectory && !isReadable(item);
+        return [
+            isClosed ? h("span.quiet", text) : link(text, item.isDirectory ? "files" : "entry", { path: item.path }),
+            marksOf(sharesCovering(item.path, false), view.access.get(item.name)),
+            item.target && h("small.quiet", "→ ", name(item.target)),
+        ];
+    }
+
+    const isReadable = (item) => isRoot() || view.access.get(item.name)?.readable !== false;
+
+    function rowActions(item) {
+        const offered = () =>
+            actionsOf(item, { readable: isReadable(item), movable: view.rights.writable, rename: () => rename(item) });
+        const { look, share } = offered();
+        const details = () => h("a.choice", { href: hashOf("entry", { path: item.path }) }, "Details");
+        return [
+            h("span.minor", look, share),
+            menuButton(`Actions for ${item.name}`, () => [Object.values(offered()), details()]),
+        ];
+    }
+
+    const permissions = [
+        ["Owner", (item) => name(`${item.user}:${item.group}`), "minor"],
+        ["Mode", (item) => h("code", letters(item.mode)), "minor"],
+    ];
     return table(
         [
             [selected.checkbox("Select all", entries), (item) => selected.checkbox(item.name, [item]), "select"],
             [selected.heading("Name", "name"), title, "text"],
             [selected.heading("Size", "size"), (item) => bytes(item.size), "number"],
             [selected.heading("Modified", "modified"), (item) => time(item.modified), "minor"],
-            ["Owner", (item) => `${item.user}:${item.group}`, "minor"],
-            ["Mode", (item) => h("code", letters(item.mode)), "minor"],
-            ["", (item) => actionsOf(join(directory, item.name), item.type === "directory", item.size), "actions"],
+            ...(isAdministrator() ? permissions : [["Owner", (item) => name(item.user), "minor"]]),
+            ["", rowActions, "actions"],
         ],
-        selected.sorted(entries),
+        selected.sorted(entries).map(view.itemOf),
         none,
     );
 }
 
-function actionsOf(path, isDirectory, size, done) {
-    const options = { about: path, given: { path } };
+/** Returns the buttons that the user may use on an entry. `done` is called once the entry has left its path. */
+function actionsOf(item, { readable, movable, rename, done }) {
+    const { path, isDirectory } = item;
     const download = urlOf(isDirectory ? "files/archive" : "files/contents", { path });
-    const keep = "Anyone with this link can read the file until it expires:";
-    return [
-        !isDirectory && h("button", { type: "button", onclick: () => preview(path, size) }, "Preview"),
-        h("a.choice", { href: download, download: true }, "Download"),
-        !isDirectory && action("Share", "files/share", { ...options, fields: { lifetime: { value: "7d" } }, keep }),
-        action("Rename", "files/rename", { ...options, fields: { to: { value: path } }, done }),
-        action("Delete", isDirectory ? "files/remove-tree" : "files/remove", { ...options, done }),
-    ];
+    return {
+        look: readable && !isDirectory && button("Preview", () => preview(path, item.size)),
+        download: readable && h("a.choice", { href: download, download: true }, "Download"),
+        share: readable && mayShare(item) && button("Share", () => shareDialog(item)),
+        rename: movable && button("Rename", rename),
+        move: movable && button("Move", () => transfer("Move", [item], done)),
+        copy: readable && hasAccount() && button("Copy", () => transfer("Copy", [item])),
+        remove: movable && button("Delete", () => remove([item], done)),
+    };
 }
 
-/** Shows the details of a file or directory: permissions, replicas, attributes and versions. */
+/** Shows the details of a file or directory: permissions, attributes, versions and, for administrators, replicas. */
 export function entry(query) {
     const path = query.get("path") || "/eos";
     const filePanels = h("div.contents");
+    const redraw = () => [section, ...filePanels.children].forEach((one) => one.redraw());
+    const own = watchRights(path, redraw);
+    const parent = watchRights(join(parentOf(path), ""), redraw);
+    const done = () => go("files", { path: parentOf(path) });
+    const newName = {
+        title: "New name",
+        description: "",
+        value: baseName(path),
+        send: (typed) => join(parentOf(path), typed),
+    };
+    const rename = () =>
+        ask("files/move", { title: "Rename", about: path, given: { path }, fields: { to: newName }, done });
+
     const draw = ([info]) => {
         const isFile = "locations" in info;
+        const item = { path, isDirectory: !isFile, size: info.size, user: info.user, type: info.target && "link" };
         if (isFile && !filePanels.firstChild)
             filePanels.append(
                 panel({
                     title: "Versions",
                     route: "files/versions",
                     values: { path },
-                    draw: (all) => versions(path, all),
+                    draw: (all) => versions(path, all, own.writable),
                     pause: 10_000,
                 }),
             );
+        const attributes = Object.entries(info.xattr ?? {}).filter(
+            ([key]) => isAdministrator() || key.startsWith("user."),
+        );
         return [
             h(
                 "div.tools",
-                actionsOf(path, !isFile, info.size, () => go("files", { path: parentOf(path) })),
+                Object.values(actionsOf(item, { readable: own.readable, movable: parent.writable, rename, done })),
+                isFile && isOwner(info) && downloadLink(path),
             ),
             summary(info, isFile),
             h("h3", "Permissions"),
             permissions(path, info, isFile),
-            isFile && [h("h3", "Replicas"), replicas(info.locations)],
-            h("h3", "Attributes"),
-            table(
-                [
-                    ["Key", ([key]) => name(key), "text"],
-                    ["Value", ([, value]) => name(value), "text"],
-                ],
-                Object.entries(info.xattr ?? {}),
-                "None.",
-            ),
+            isFile && isAdministrator() && [h("h3", "Replicas"), replicas(info.locations)],
+            attributes.length > 0 && [
+                h("h3", "Attributes"),
+                table(
+                    [
+                        ["Key", ([key]) => name(key), "text"],
+                        ["Value", ([, value]) => name(value), "text"],
+                    ],
+                    attributes,
+                ),
+            ],
         ];
     };
-    const title = [
-        trail(parentOf(path)),
-        parentOf(path) !== "/" && "/",
-        name(path.split("/").filter(Boolean).at(-1) ?? ""),
-    ];
-    return [panel({ title, route: "files/info", values: { path }, draw, pause: 5000 }), filePanels];
+    const section = panel({ title: trail(path, false), route: "files/info", values: { path }, draw, pause: 5000 });
+    return withSidebar({ path, onShares: redraw }, section, filePanels);
 }
+
+const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);
+
+const downloadLink = (path) =>
+    action("Direct link", "files/share", {
+        title: "Create a direct download link",
+        about: path,
+        given: { path },
+        fields: { lifetime: { value: "7d" } },
+        keep: "Anyone with this link can read the file until it expires:",
+    });
 
 const targetOf = ({ path, target }) => (target.startsWith("/") ? target : join(parentOf(path), target));
 
@@ -153,8 +254,8 @@ const summary = (info, isFile) =>
         info.target && ["Link to", link(name(info.target), "entry", { path: targetOf(info) })],
         ["Size", isFile ? `${bytes(info.size)} (${number(info.size)} bytes)` : bytes(info.treesize)],
         ["Modified", time(info.mtime)],
-        isFile && ["State", badge(info.status === "healthy" ? "ok" : "warning", info.status)],
-        isFile && ["Layout", `${info.layout}, ${info.nstripes}`],
+        isFile && isAdministrator() && ["State", badge(info.status === "healthy" ? "ok" : "warning", info.status)],
+        isFile && isAdministrator() && ["Layout", `${info.layout}, ${info.nstripes}`],
         isFile && ["Checksum", `${info.checksumtype} ${info.checksumvalue}`],
         !isFile && [
             "Entries",
@@ -164,12 +265,17 @@ const summary = (info, isFile) =>
 
 function permissions(path, info, isFile) {
     const options = { about: path, given: { path } };
-    const rules = ["sys.acl", "user.acl"].flatMap((key) => info.xattr?.[key] ?? []).join(",");
-    const change = (route, fields) => [" ", action("Change", route, { ...options, fields })];
+    const rules = ACL_KEYS.flatMap((key) => info.xattr?.[key] ?? []).join(",");
+    const change = (isAllowed, route, fields) => isAllowed && [" ", action("Change", route, { ...options, fields })];
+    const mode = { value: octal(info.mode) };
+    const shares = sharesCovering(path, true);
+    const posix = info.xattr?.["sys.posix.acl"];
     return properties([
-        ["Owner", [`${info.user}:${info.group}`, change("files/chown")]],
-        ["Mode", [h("code", letters(info.mode)), change("files/chmod", { mode: { value: octal(info.mode) } })]],
-        ["ACL", [rules ? name(rules) : isFile ? "same as its directory" : "none", change("files/acl")]],
+        ["Owner", [name(`${info.user}:${info.group}`), change(isAdministrator(), "files/chown")]],
+        ["Mode", [h("code", letters(info.mode)), change(isOwner(info), "files/chmod", { mode })]],
+        shares.length > 0 && ["Shares", shareMarks(shares)],
+        ["ACL", [name(rules || (isFile ? "same as its directory" : "no rules")), change(isOwner(info), "files/acl")]],
+        posix && ["POSIX ACL", name(posix)],
     ]);
 }
 
@@ -186,7 +292,7 @@ const replicas = (locations) =>
         "This file has no replicas.",
     );
 
-const versions = (path, all) =>
+const versions = (path, all, mayRestore) =>
     table(
         [
             ["Modified", (version) => time(version.mtime)],
@@ -195,6 +301,7 @@ const versions = (path, all) =>
             [
                 "",
                 (version) =>
+                    mayRestore &&
                     action("Restore", "files/restore", { about: path, given: { path, version: version.name } }),
                 "actions",
             ],
@@ -202,42 +309,3 @@ const versions = (path, all) =>
         all.toReversed(),
         "This file has no previous versions.",
     );
-
-export function bin(query) {
-    const date = query.get("date") ?? "";
-    const route = may("bins") ? "bins" : "bin";
-    const input = h("input", {
-        type: "search",
-        value: date,
-        placeholder: "Year/month/day",
-        "aria-label": "Deletion date",
-    });
-    function onsubmit(event) {
-        event.preventDefault();
-        go("bin", { date: input.value });
-    }
-    const rowActions = (item) => {
-        const options = { about: item["restore-path"], given: { key: item["restore-key"] } };
-        return [action("Restore", "bin/restore", options), action("Delete permanently", `${route}/purge`, options)];
-    };
-    const draw = (all) =>
-        table(
-            [
-                ["Path", (item) => [name(item["restore-path"]), item.type !== "file" && "/"], "text"],
-                ["Size", (item) => bytes(item.size), "number"],
-                ["Owner", (item) => item.user, "minor"],
-                ["Deleted", (item) => time(item["deletion-time"])],
-                ["", rowActions, "actions"],
-            ],
-            all.toSorted((a, b) => b["deletion-time"] - a["deletion-time"]),
-            "The recycle bin is empty.",
-        );
-    return panel({
-        title: "Recycle bin",
-        route,
-        values: { date },
-        tools: h("form", { onsubmit }, input),
-        draw,
-        pause: 15_000,
-    });
-}

@@ -1,5 +1,5 @@
 import { act, read } from "./api.js";
-import { h, link, quiet, update } from "./dom.js";
+import { h, link, name, quiet, update } from "./dom.js";
 
 const field = (name, type, autocomplete) => h("input", { name, type, required: true, autocomplete });
 
@@ -67,6 +67,18 @@ export function invited(invitation, current, enter) {
     const password = field("password", "password", "new-password");
     const repeated = field("repeated", "password", "new-password");
 
+    const user = h("input", { name: "user", readonly: true, autocomplete: "username" });
+    const userField = h("label", { hidden: true }, "Your user name", user);
+    const heading = h("h2", "Accept the invitation");
+    act("session/invitation", { invitation }).then(
+        ({ records: [invitee] }) => {
+            update(heading, "Accept the invitation for ", name(invitee.user));
+            user.value = invitee.user;
+            userField.hidden = false;
+        },
+        (error) => update(problem, error.message),
+    );
+
     function values() {
         if (password.value !== repeated.value) throw new Error("The passwords differ.");
         return { invitation, password: password.value };
@@ -74,12 +86,13 @@ export function invited(invitation, current, enter) {
 
     return h(
         "section.login.wide",
-        h("h2", "Accept the invitation"),
+        heading,
         current && h("p.caution", `You are ${current}. This invitation logs you in as the user that it is for.`),
         problem,
         h(
             "form",
             { onsubmit: submit(values) },
+            userField,
             h("label", "Choose a password", password, h("small.quiet", "At least 8 characters.")),
             h("label", "Repeat it", repeated),
             h("div.buttons", singleSignOn({ invitation }), h("button.primary", "Set the password")),

@@ -1,16 +1,21 @@
 // Selects the page from the URL, and monitors the session and the node.
-import { act, loadRoutes, may, read, session } from "./api.js";
+import { act, hasAccount, isAdministrator, loadRoutes, may, read, session } from "./api.js";
 import { confirm, notify } from "./actions.js";
 import { h, hashOf, link, name, quiet, update } from "./dom.js";
 import { closePanels } from "./panels.js";
+import { bin } from "./bin.js";
 import { buckets } from "./buckets.js";
 import { disks } from "./disks.js";
-import { bin, entry, files } from "./files.js";
+import { entry, files } from "./files.js";
 import { invited, login } from "./login.js";
 import { metadata } from "./metadata.js";
 import { overview } from "./overview.js";
 import { people } from "./people.js";
+import { readPlaces } from "./places.js";
+import { profile } from "./profile.js";
+import { search } from "./search.js";
 import { services } from "./services.js";
+import { sharedByMe, sharedWithMe } from "./shares.js";
 
 const NOBODY = { user: "nobody", uid: 99, right: "everybody" };
 const HEARTBEAT_MS = 2000;
@@ -19,23 +24,27 @@ const HEARTBEAT_TIMEOUT_MS = 8000;
 /** How often the failover login link is renewed. A link is valid for ten minutes. */
 const SPARE_LINK_MS = 240_000;
 
-/** `needs` is the route that a page depends on. `below` is the menu entry that it belongs to. */
+/** `needs` checks whether a page is offered. `below` is the menu entry that it belongs to. */
 const PAGES = {
-    overview: { title: "Overview", draw: overview, needs: "health" },
-    disks: { title: "Disks", draw: disks },
-    services: { title: "Services", draw: services, needs: "services" },
-    metadata: { title: "Metadata", draw: metadata, needs: "members" },
+    overview: { title: "Overview", draw: overview, needs: () => may("health") },
+    disks: { title: "Disks", draw: disks, needs: isAdministrator },
+    services: { title: "Services", draw: services, needs: () => may("services") },
+    metadata: { title: "Metadata", draw: metadata, needs: () => may("members") },
     files: { title: "Files", draw: files },
     entry: { title: "Files", draw: entry, below: "files" },
+    search: { title: "Search", draw: search, below: "files" },
+    shared: { title: "Shared with me", draw: sharedWithMe, below: "files", needs: hasAccount },
+    sharing: { title: "Shared by me", draw: sharedByMe, below: "files", needs: hasAccount },
     bin: { title: "Recycle bin", draw: bin, below: "files" },
-    buckets: { title: "Buckets", draw: buckets },
-    people: { title: "People", draw: people },
+    buckets: { title: "Buckets", draw: buckets, needs: hasAccount },
+    people: { title: "People", draw: people, needs: isAdministrator },
+    account: { title: "Account", draw: profile, needs: hasAccount },
     login: { title: "Log in", draw: () => login(loginProblem, enter), below: "login" },
     invitation: { title: "Invitation", draw: invitationPage, below: "login" },
 };
 
 const main = document.querySelector("main");
-const isOffered = (page) => !page.needs || may(page.needs);
+const isOffered = (page) => !page.needs || page.needs();
 let loginProblem = "";
 let spare = { code: "", createdAt: 0 };
 
@@ -49,7 +58,8 @@ function invitationPage() {
 function show() {
     const [wanted, query] = location.hash.slice(1).split(/[?=](.*)/s);
     const home = !isLoggedIn() ? "login" : may("health") ? "overview" : "files";
-    const isShown = wanted === "invitation" || (Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem);
+    const isShown =
+        wanted === "invitation" || (Object.hasOwn(PAGES, wanted) && isOffered(PAGES[wanted]) && !loginProblem);
     const key = isShown ? wanted : home;
     const page = PAGES[key];
     const menu = Object.entries(PAGES).filter(([, item]) => !item.below && isOffered(item));
@@ -103,7 +113,9 @@ async function readSession() {
         session.caller = NOBODY;
         spare = { code: "", createdAt: 0 };
     }
-    return before !== JSON.stringify(session.caller);
+    const hasChanged = before !== JSON.stringify(session.caller);
+    if (hasChanged) await readPlaces();
+    return hasChanged;
 }
 
 /** A node that cannot serve requests still reports the reason at /health. */

@@ -20,21 +20,13 @@ export function refreshPanels() {
 }
 
 /**
- * Returns a section that shows a route's records, or null if the user lacks permission.
- * draw(records, response) renders the content. section.redraw() renders it again without a new request.
+ * Polls a route while the page is shown, and passes each response or error to `take`.
+ * @param {{ route: string, values?: object, pause?: number }} request
+ * @param {(outcome: any) => void} take
  */
-export function panel({ title, route, values, tools, draw, fixed, pause = PAUSE_MS, wide = true }) {
-    if (!may(route)) return null;
-    const body = h("div", quiet("Loading…"));
-    const problem = h("p.problem", { role: "alert" });
-    const head = title && h("div.head", h("h2", title), h("div.tools", [tools]));
-    const line = commandOf(route, values);
-    const command = line && h("code.command", line);
-    const section = h(`section.${wide ? "wide" : ""}`, { "data-route": route }, head, problem, body, fixed, command);
+export function watch({ route, values, pause = PAUSE_MS }, take) {
     let response, timer;
     let turn = 0;
-
-    section.redraw = () => response && update(body, draw(response.records, response));
 
     async function refresh() {
         const own = ++turn;
@@ -46,15 +38,39 @@ export function panel({ title, route, values, tools, draw, fixed, pause = PAUSE_
 
         const hasFailed = outcome instanceof Error;
         timer = setTimeout(refresh, Math.max(pause, hasFailed ? 0 : BACKOFF_FACTOR * (performance.now() - began)));
+        response = hasFailed ? undefined : outcome;
+        take(outcome);
+    }
+
+    shown.add(refresh);
+    refresh();
+}
+
+/**
+ * Returns a section that shows a route's records, or null if the user lacks permission.
+ * draw(records, response) renders the content. section.redraw() renders it again without a new request.
+ * @param {Record<string, any>} options
+ */
+export function panel({ title, route, values, tools, draw, fixed, pause, wide = true }) {
+    if (!may(route)) return null;
+    const body = h("div", quiet("Loading…"));
+    const problem = h("p.problem", { role: "alert" });
+    const head = title && h("div.head", h("h2", title), h("div.tools", [tools]));
+    const line = commandOf(route, values);
+    const command = line && h("code.command", line);
+    const section = h(`section.${wide ? "wide" : ""}`, { "data-route": route }, head, problem, body, fixed, command);
+    let response;
+
+    section.redraw = () => response && update(body, draw(response.records, response));
+
+    watch({ route, values, pause }, (outcome) => {
+        const hasFailed = outcome instanceof Error;
         section.classList.toggle("stale", hasFailed);
         update(problem, hasFailed && outcome.message);
         if (!hasFailed) response = outcome;
         else if (outcome.status >= 400 && outcome.status < 500) response = undefined;
         if (response) section.redraw();
         else update(body);
-    }
-
-    shown.add(refresh);
-    refresh();
+    });
     return section;
 }

@@ -29,16 +29,21 @@ export function people(query) {
             draw: mappings,
         }),
         panel({ ...half, title: "Bans", route: "bans", tools: action("Ban", "bans/add"), draw: bans }),
-        panel({
-            ...half,
-            title: "S3 access keys",
-            route: "s3",
-            tools: action("Create a key", "s3/add", { keep: KEY_CAPTION }),
-            draw: keys,
-        }),
+        keyPanel(false),
         tokens(),
     ];
 }
+
+/** Lists S3 keys. Administrators receive those of all users, which `isOwn` leaves out. */
+export const keyPanel = (isOwn) =>
+    panel({
+        title: "S3 access keys",
+        route: "s3",
+        tools: !isOwn && action("Create a key", "s3/add", { keep: KEY_CAPTION }),
+        draw: (all) => keys(all.filter((key) => !isOwn || key.user === session.caller.user)),
+        pause: PAUSE_MS,
+        wide: false,
+    });
 
 const busiest = (rates) =>
     table(
@@ -140,7 +145,7 @@ function keys(all) {
     );
 }
 
-function tokens() {
+export function tokens() {
     const now = () => Math.floor(Date.now() / 1000);
     const isRoot = session.caller.uid === 0;
     const issue = action("Issue a token", "tokens/issue", {

@@ -1,11 +1,10 @@
 // The selected entries and the sort order of one page of a directory.
-import { act, urlOf } from "./api.js";
-import { confirm } from "./actions.js";
-import { count, h } from "./dom.js";
-import { refreshPanels } from "./panels.js";
+import { hasAccount, urlOf } from "./api.js";
+import { button, h } from "./dom.js";
+import { remove, transfer } from "./organize.js";
 
-/** `redraw` is called after each change. `pathOf` returns the path of a name. */
-export function selection(directory, pathOf, redraw) {
+/** `redraw` is called after each change. `itemOf` returns the path and kind of an entry. */
+export function selection(directory, itemOf, redraw) {
     const names = new Set();
     const order = { key: "name", sign: 1 };
 
@@ -34,32 +33,21 @@ export function selection(directory, pathOf, redraw) {
         return entries.toSorted((a, b) => order.sign * (a[order.key] - b[order.key]));
     }
 
-    function tools(entries) {
+    /** `mayChange` is whether the user can move and delete entries of this directory. */
+    function tools(entries, mayChange) {
         const chosen = entries.filter((entry) => names.has(entry.name));
-        if (chosen.length === 0) return h("p.pages");
+        if (chosen.length === 0) return h("p.selected");
         const archive = urlOf("files/archive", { path: directory, names: chosen.map((entry) => entry.name).join("/") });
+        const items = chosen.map(itemOf);
+        const clear = () => names.clear();
         return h(
-            "p.pages",
+            "p.selected",
             `${chosen.length} selected`,
             h("a.choice", { href: archive, download: true }, "Download selected"),
-            h("button", { type: "button", onclick: () => remove(chosen) }, "Delete selected"),
+            mayChange && button("Move selected", () => transfer("Move", items, clear)),
+            hasAccount() && button("Copy selected", () => transfer("Copy", items, clear)),
+            mayChange && button("Delete selected", () => remove(items, clear)),
         );
-    }
-
-    function remove(chosen) {
-        confirm({
-            title: `Delete ${count(chosen.length, "item")}`,
-            about: chosen.map((entry) => entry.name).join(", "),
-            warning: "Directories are deleted with all their contents. Without a recycle bin, this cannot be undone.",
-            run: async () => {
-                for (const entry of chosen.filter((one) => names.has(one.name))) {
-                    const route = entry.type === "directory" ? "files/remove-tree" : "files/remove";
-                    await act(route, { path: pathOf(entry.name) });
-                    names.delete(entry.name);
-                }
-                refreshPanels();
-            },
-        });
     }
 
     return { checkbox, heading, sorted, tools };

@@ -1,0 +1,140 @@
+using Eos.Api;
+using Eos.Client;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>Reports who can use a directory and its entries. The gateway makes each decision.</summary>
+internal static class ConsoleAccess
+{
+    /// <summary>An id that stands for any user without a rule of their own. It is above the ids of accounts.</summary>
+    private const uint StrangerId = 1 << 30;
+
+    private const uint ReadByGroupOrOthers = 0b000_100_100;
+    private const int MaxParallelEntries = 8;
+
+    private static readonly string[] AclKeys = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
+
+    public static async Task DescribeRightsAsync(ConsoleCall call) =>
+        await call.SendRecordsAsync([
+            new
+            {
+                Readable = await MayAsync(call.Client, call["path"], Rights.Read, call.Cancel),
+                Writable = await MayAsync(call.Client, call["path"], Rights.Write, call.Cancel),
+            },
+        ]);
+
+    /// <summary>
+    /// Responds with a record for the directory, whose name is empty, and one for each entry of a page. An entry is
+    /// reported as open or as having an ACL only where it differs from its directory.
+    /// </summary>
+    public static async Task ListAsync(ConsoleCall call)
+    {
+        var top = NamespaceCall.Join(call["path"], ""); // The final slash follows a symbolic link.
+        var page = await call.Client.AskAsync<Listing>(head => new List(head, top, call["after"], true), call.Cancel);
+        var stranger = StrangerOf(call);
+        var names = await call.Dependencies.Names.ReadAsync();
+        var self = await call.Client.StatAsync(top, call.Cancel);
+        var directory = new Access(
+            "",
+            names.User(self.Attributes.Owner.Uid),
+            Readable: true,
+            await MayAsync(stranger, top, RightsToRead(self), call.Cancel),
+            await AclOfAsync(call, top, self)
+        );
+        var mayDiffer = !directory.Open && await MayAsync(stranger, top, Rights.Enter, call.Cancel);
+
+        var records = new List<Access> { directory };
+        var entries = page
+            .Entries.Take(ConsoleLists.PageSize)
+            .Where(entry => entry.Kind != EntryKind.Link && EntryRoles.OfName(entry.Name).IsListed());
+        foreach (var batch in entries.Chunk(MaxParallelEntries))
+            records.AddRange(await Task.WhenAll(batch.Select(DescribeAsync)));
+        await call.SendRecordsAsync(records);
+
+        async Task<Access> DescribeAsync(Entry entry)
+        {
+            var path = NamespaceCall.Join(top, entry.Name);
+            var acl = entry.Attributes.Extended ? await AclOfAsync(call, path, entry) : "";
+            return new Access(
+                entry.Name,
+                names.User(entry.Attributes.Owner.Uid),
+                await MayReadAsync(call.Client, path, entry, call.Cancel),
+                Open: mayDiffer && await MayAsync(stranger, path, RightsToRead(entry), call.Cancel),
+                acl == directory.Acl ? "" : acl
+            );
+        }
+    }
+
+    /// <summary>Checks an entry of a listing. Only one that may be private costs a request.</summary>
+    public static async Task<bool> MayReadAsync(EosClient client, string path, Entry entry, CancellationToken cancel) =>
+        (entry.Kind == EntryKind.File && (entry.Attributes.Mode & ReadByGroupOrOthers) != 0)
+        || await MayAsync(client, path, RightsToRead(entry), cancel);
+
+    /// <summary>Checks whether the instance serves clients that have no credentials.</summary>
+    public static async Task<bool> AllowsAnonymousAsync(ConsoleCall call)
+    {
+        var anonymous = call.Dependencies.Callers.ClientFor(
+            call.Dependencies.Node(),
+            new(call.Http.Request.Scheme, call.RequestCredentials.Host, ClientIdentity.Nobody)
+        );
+        try
+        {
+            await anonymous.AdministerAsync("whoami", "", [], cancel: call.Cancel);
+            return true;
+        }
+        catch (EosException denied) when (IsDenial(denied))
+        {
+            return false;
+        }
+    }
+
+    private static async Task<bool> MayAsync(EosClient client, string path, Rights needs, CancellationToken cancel)
+    {
+        try
+        {
+            await client.AskAsync<Status>(head => new Look(head, path, needs), cancel);
+            return true;
+        }
+        catch (EosException denied) when (IsDenial(denied))
+        {
+            return false;
+        }
+    }
+
+    private static Rights RightsToRead(Entry entry) =>
+        entry.Kind == EntryKind.Directory ? Rights.Read | Rights.Enter : Rights.Read;
+
+    private static EosClient StrangerOf(ConsoleCall call)
+    {
+        var root = CallerResolver.RootClient(call.Dependencies.Node(), ConsoleLogins.App);
+        return root.As(root.Claim with { RoleUid = StrangerId, RoleGid = StrangerId });
+    }
+
+    /// <summary>Returns the ACL rules of an entry, without those for its owner.</summary>
+    private static async Task<string> AclOfAsync(ConsoleCall call, string path, Entry entry)
+    {
+        try
+        {
+            var attributes = await call.Client.AttributesAsync(path, call.Cancel);
+            var rules = AclKeys.Where(attributes.ContainsKey).SelectMany(key => attributes[key].Split(','));
+            var owner = $"u:{entry.Attributes.Owner.Uid}:";
+            return string.Join(',', rules.Where(rule => !rule.StartsWith(owner, StringComparison.Ordinal)));
+        }
+        catch (EosException denied) when (IsDenial(denied))
+        {
+            return "";
+        }
+    }
+
+    private static bool IsDenial(EosException error) =>
+        error.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry or Errno.ReadOnly;
+
+    /// <param name="Readable">Whether the caller can read the entry.</param>
+    /// <param name="Open">Whether every user can read it.</param>
+    private sealed record Access(string Name, string User, bool Readable, bool Open, string Acl);
+}

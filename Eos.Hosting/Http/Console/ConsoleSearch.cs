@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+using Eos.Api;
+using Eos.Kernel;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>Searches a tree for names that contain a text, and skips closed directories.</summary>
+internal static class ConsoleSearch
+{
+    private const int MaxResults = 200;
+
+    /// <summary>The time after which the results so far are sent. Pages wait 20 seconds for a response.</summary>
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromSeconds(15);
+
+    public static async Task RunAsync(ConsoleCall call)
+    {
+        var top = NamespaceCall.TrimTrailingSlash(call["path"]);
+        var query = new FindQuery { Name = $"(?i){Regex.Escape(call["text"])}", SkipVersions = true };
+        var found = new List<object>();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Cancel);
+        stop.CancelAfter(MaxDuration);
+        var isComplete = true;
+        try
+        {
+            // A walk reports an unreadable top directory like any other, which would look like an empty result.
+            await call.Client.ListAsync(top, cancel: call.Cancel).AnyAsync(call.Cancel);
+            await call.Client.FindAsync(top, query, CollectAsync, stop.Token);
+        }
+        catch (OperationCanceledException) when (!call.Cancel.IsCancellationRequested)
+        {
+            isComplete = false;
+        }
+
+        await call.Http.Response.WriteAsJsonAsync(
+            new { Records = found.Take(MaxResults), Complete = isComplete && found.Count <= MaxResults },
+            call.Cancel
+        );
+
+        async ValueTask CollectAsync(TreePart part)
+        {
+            found.AddRange(
+                from row in part.Rows
+                let path = NamespaceCall.TrimTrailingSlash(row.Path)
+                where path != top && path.Split('/').All(name => EntryRoles.OfName(name).IsListed())
+                select new { Path = path, Type = row.Kind.ToString().ToLowerInvariant() }
+            );
+            isComplete &= part.Faults.All(fault =>
+                fault.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.NoEntry
+            );
+            if (found.Count > MaxResults)
+                await stop.CancelAsync();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using static Eos.Host.Http.ConsoleRoutes;
+
+namespace Eos.Host.Http;
+
+/// <summary>The routes for organizing and sharing files, which are part of <see cref="ConsoleRoutes.All"/>.</summary>
+internal static class ConsoleUserRoutes
+{
+    public static ConsoleRoute[] Files() =>
+        [
+            new(Get, "files/search", "Find entries whose name contains a text", "")
+            {
+                ExtraParameters = "{path} {text}",
+                Handler = ConsoleSearch.RunAsync,
+            },
+            new(Get, "files/access", "List who can read a directory and one page of its entries", "")
+            {
+                ExtraParameters = "{path} {after?}",
+                Handler = ConsoleAccess.ListAsync,
+            },
+            new(Get, "files/rights", "Check whether you can read and write a file or directory", "")
+            {
+                ExtraParameters = "{path}",
+                Handler = ConsoleAccess.DescribeRightsAsync,
+            },
+            new(Post, "files/move", "Move or rename to a path that is not in use", "file rename", "{path} {to}"),
+            new(Post, "files/copy", "Copy to a path that is not in use", "cp", "{path} {to}")
+            {
+                Options = "-r -k",
+                Handler = ConsoleFiles.CopyAsync,
+            },
+            new(Get, "session/clients", "Get the addresses for S3, WebDAV and mounts", "")
+            {
+                Handler = ConsoleClients.DescribeAsync,
+            },
+        ];
+
+    public static ConsoleRoute[] Shares() =>
+        [
+            new(Get, "shares", "List your shares and those that others made with you", "share ls", "{path?}"),
+            new(Post, "shares/add", "Let a user or team view", "share add", "{path}")
+            {
+                Options = "--with={recipient} --expires={until?}",
+            },
+            new(Post, "shares/add-writable", "Let a user or team edit", "share add", "{path}")
+            {
+                Options = "--with={recipient} --write --expires={until?}",
+            },
+            new(Post, "shares/link", "Create a link for people without an account", "share add", "{path}")
+            {
+                Options = "--link --expires={lifetime?}",
+            },
+            new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}"),
+            new(Post, "shares/remove", "Remove the share", "share rm", "{share}"),
+        ];
+}

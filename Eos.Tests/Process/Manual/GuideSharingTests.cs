@@ -1,0 +1,217 @@
+using System.IO.Compression;
+using System.Text.RegularExpressions;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using PuppeteerSharp;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Follows the guide "Share data" as Ann, her teammate Bob, Cem, and an outsider.</summary>
+public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
+{
+    private const string Home = "/eos/dev/home/ann";
+    private const string Password = "a long password";
+    private const string Hostile = "<img src=x onerror=alert(1)> \"&amp; #?%2e.html";
+
+    [CurlFact]
+    public async Task Shares_links_and_tokens_made_by_commands_give_access_until_they_are_removed()
+    {
+        var readAsCem = GuideNode.As("cem", $"eos cat {Home}/project/report.txt");
+        await node.LogInAsync("bob", Password);
+        await node.LogInAsync("cem", Password);
+        await node.FollowAsync(Guide.ShareData, "Prerequisites");
+        await node.RunAsync($"eos cp notes.txt {Home}/beside; eos chmod 644 {Home}/beside");
+        (await node.TryAsync(readAsCem)).MustBe(Errno.AccessDenied, "");
+
+        Assert.Matches("(?s)cem.*physics", await node.FollowAsync(Guide.ShareData, "Share with a colleague"));
+        Assert.Matches(
+            $"(?s){Home}/project.*results\n$",
+            await node.FollowAsync(Guide.ShareData, "Use a share", "cem")
+        );
+        await node.RunAsync(GuideNode.As("bob", $"echo more | eos cp - {Home}/project/by-bob"));
+        Assert.Equal("more\n", await node.RunAsync($"eos cat {Home}/project/by-bob"));
+        await AssertDeniedAsync("cem", $"echo more | eos cp - {Home}/project/by-cem");
+        await AssertDeniedAsync("cem", $"eos cat {Home}/beside");
+
+        await node.RunAsync($"eos cp notes.txt {Home}/project/private; eos chmod 600 {Home}/project/private");
+        node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share by link"), @"https://\S+");
+        Assert.Equal("by-bob\nreport.txt\nresults\n", await node.FollowAsync(Guide.ShareData, "Open the link"));
+        await using var zip = new ZipArchive(
+            new MemoryStream(Convert.FromBase64String(await node.RunAsync("base64 project.zip")))
+        );
+        Assert.Equal(["by-bob", "report.txt"], zip.Entries.Select(entry => entry.FullName));
+        await AssertLinkServesOnlyItsFilesAsync();
+
+        await node.FollowAsync(Guide.ShareData, "End a share");
+        await Eventually.Is(
+            () => node.TryAsync(readAsCem),
+            cat => cat.Code == (int)Errno.AccessDenied,
+            "Cem is denied"
+        );
+        await Eventually.Is(() => node.TryAsync("curl -fsS LINK/report.txt"), curl => curl.Code == 22, "the link ends");
+
+        Assert.Matches("report.txt\nresults\n$", await node.FollowAsync(Guide.ShareData, "Give a program a token"));
+        await node.FollowAsync(Guide.ShareData, "Allow uploads");
+        Assert.Matches(" ann .* notes.txt", await node.RunAsync($"eos ls -l {Home}/project"));
+        await node.FollowAsync(Guide.ShareData, "Revoke tokens");
+        await Eventually.Is(
+            () => node.TryAsync("curl -fsS -H \"Authorization: Bearer $TOKEN\" $URL/report.txt"),
+            curl => curl.Error.Contains("403"),
+            "the token is revoked"
+        );
+    }
+
+    [ChromiumFact]
+    public async Task Shares_and_a_link_made_in_the_console_give_access_until_they_are_removed()
+    {
+        await node.RunAsync($"eos mkdir -p {Home}/paper/figures; echo draft | eos cp - {Home}/paper/draft.txt");
+        await node.RunAsync($"eos cp notes.txt {Home}/paper/page; eos mv {Home}/paper/page '{Home}/paper/{Hostile}'");
+        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
+        await using var ann = await LogInAsync(browser, "ann", "the password of Ann");
+        await using var bob = await AcceptInvitationAsync(browser, "bob");
+        await using var cem = await AcceptInvitationAsync(browser, "cem");
+        Assert.Matches("^Home\nphysics\nShared with me\n", await ann.TextOfAsync(".places a"));
+        Assert.Matches("^Home\nShared with me\n", await cem.TextOfAsync(".places a"));
+        await ann.SeesAsync("left", "aside .usage");
+
+        await ann.ClickAsync("Share", "paper/");
+        await ann.Page.TypeAsync("[name=recipient]", "cem\n");
+        await ann.SeesAsync("cem", "dialog tbody");
+        await ann.Page.SelectAsync("[name=access]", "write");
+        await ann.Page.TypeAsync("[name=recipient]", "physics\n");
+        await ann.SeesAsync("Team physics", "dialog tbody");
+        await ann.ClickAsync("Create a link");
+        var link = await ann.SeesAsync("https://", "dialog .url");
+        await ann.ClickAsync("Close");
+        Assert.Contains("public link", await ann.SeesAsync("shared with", "td .marks"));
+
+        await OpenSharedPaperAsync(cem);
+        await cem.ClickAsync("⋯", "draft.txt");
+        Assert.Equal(
+            "Preview\nDownload\nCopy\nDetails",
+            await cem.Page.EvaluateExpressionAsync<string>("document.querySelector('.menu').innerText")
+        );
+        await cem.ClickAsync("Preview");
+        await cem.SeesAsync("draft", "dialog pre");
+        await cem.ClickAsync("Close");
+        Assert.DoesNotContain("Upload", await cem.TextOfAsync("main"));
+
+        await OpenSharedPaperAsync(bob);
+        await bob.ChooseAsync("Rename", "draft.txt");
+        await bob.Page.Keyboard.TypeAsync("final\n");
+        await bob.SeesAsync("final.txt", "td a");
+        await BrowseAsOutsiderAsync(browser, link);
+
+        await ann.ClickAsync("Shared by me");
+        await ann.SeesAsync("Anyone with the link", "[data-route=shares]");
+        await ann.ClickAsync("Remove", "cem");
+        await ann.ClickAsync("Remove", "Anyone with the link");
+        await cem.GoAsync($"files?path={Home}/paper/figures");
+        await cem.SeesAsync("permission", ".problem");
+        await using var outsider = await BrowserTab.OpenAsync(browser, link);
+        await Eventually.Is(async () => (await outsider.Page.ReloadAsync()).Ok, isServed => !isServed, "the link ends");
+        await outsider.SeesAsync("Not available");
+        Assert.Empty(new[] { ann, bob, cem, outsider }.SelectMany(tab => tab.Faults));
+    }
+
+    [ChromiumFact]
+    public async Task The_settings_on_the_account_page_work_for_a_login_and_WebDAV()
+    {
+        await node.RunAsync($"eos cp notes.txt {Home}/settings");
+        await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
+        await using var ann = await LogInAsync(browser, "ann", "the password of Ann");
+        await ann.ClickAsync("Account");
+
+        var login = (await ann.SeesAsync("eos login", "[aria-label=Mount] pre")).Split('\n')[0];
+        var read = $"echo 'the password of Ann' | {login} >&2; eos cat {Home}/settings";
+        Assert.Equal(GuideNode.Notes, await node.RunAsync(GuideNode.As("laptop", read)));
+
+        var url = await ann.TextOfAsync("[aria-label=WebDAV] pre");
+        await ann.ClickAsync("Create a WebDAV password");
+        await ann.SubmitAsync(("label", "laptop"));
+        var password = await ann.TextOfAsync("dialog textarea");
+        await ann.ClickAsync("Close");
+        const string curl = "curl -fsS --cacert ~/.config/eos/ca.pem";
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"{curl} -u 'ann:{password}' {url}/settings"));
+
+        await ann.ClickAsync("Create an S3 key");
+        var settings = await ann.SeesAsync("AWS_SECRET_ACCESS_KEY", "dialog pre");
+        var sign = "--aws-sigv4 aws:amz:$AWS_DEFAULT_REGION:s3 -u $AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY";
+        var list = $"({settings}\n{curl} {sign} -H x-amz-content-sha256:UNSIGNED-PAYLOAD $AWS_ENDPOINT_URL/)";
+        Assert.Contains("ListAllMyBucketsResult", await node.RunAsync(list));
+        Assert.Empty(ann.Faults);
+    }
+
+    private async Task AssertDeniedAsync(string user, string command) =>
+        (await node.TryAsync(GuideNode.As(user, command))).MustBe(Errno.AccessDenied, "");
+
+    private async Task AssertLinkServesOnlyItsFilesAsync()
+    {
+        var download = await node.RunAsync("curl -fsSi -r 1-3 LINK/report.txt");
+        Assert.EndsWith("\r\n\r\nesu", download);
+        Assert.Contains("Content-Disposition: attachment", download, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("default-src 'none'; sandbox", download);
+        Assert.Contains("Referrer-Policy: no-referrer", download, StringComparison.OrdinalIgnoreCase);
+
+        await node.RunAsync($"eos ln {Home}/project/outside ../beside");
+        foreach (var name in (string[])["private", "outside", "missing", "../beside", "%2e%2e/beside", "..%2fbeside"])
+        {
+            var response = await node.RunAsync($"curl -sSi --path-as-is LINK/{name}");
+            Assert.Matches(@"^HTTP/\S+ 40[034]", response);
+            Assert.DoesNotContain(Home, response);
+        }
+        Assert.Matches(@"^HTTP/\S+ 405", await node.RunAsync("curl -sSi -X DELETE LINK/report.txt"));
+
+        var ofFile = Regex.Match(await node.RunAsync($"eos share add {Home}/beside --link"), @"https://\S+").Value;
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS {ofFile}"));
+        Assert.Contains("/beside\">Download (9 B)", await node.RunAsync($"curl -fsS -H Accept:text/html {ofFile}"));
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS -H Accept:text/html {ofFile}/beside"));
+        await node.RunAsync($"eos share rm {Home}/beside --link; eos rm {Home}/project/outside");
+    }
+
+    private async Task BrowseAsOutsiderAsync(IBrowser browser, string link)
+    {
+        await using var outsider = await BrowserTab.OpenAsync(browser, link);
+        var page = await outsider.SeesAsync("Shared by ann");
+        Assert.Contains(Hostile, page);
+        Assert.DoesNotContain(Home, await outsider.Page.GetContentAsync());
+        Assert.Empty(await outsider.Page.QuerySelectorAllAsync("img, script"));
+
+        var url = await outsider.Page.EvaluateExpressionAsync<string>("document.querySelector('td a').href");
+        Assert.Equal(GuideNode.Notes, await node.RunAsync($"curl -fsS --cacert ~/.config/eos/ca.pem '{url}'"));
+        var navigation = outsider.Page.WaitForNavigationAsync();
+        await outsider.Page.ClickAsync("a[href$=figures]");
+        await navigation;
+        await outsider.SeesAsync("paper / figures");
+        Assert.Equal("", await outsider.Page.EvaluateExpressionAsync<string>("document.referrer"));
+        Assert.Empty(outsider.Faults);
+    }
+
+    private static async Task OpenSharedPaperAsync(BrowserTab tab)
+    {
+        await tab.ClickAsync("Shared with me");
+        await tab.ClickAsync("paper/", "ann");
+        await tab.SeesAsync(Hostile, "[data-route=files] tbody");
+    }
+
+    /// <summary>Opens the bare address of the node, as the guide does.</summary>
+    private async Task<BrowserTab> LogInAsync(IBrowser browser, string user, string password)
+    {
+        var tab = await BrowserTab.OpenAsync(browser, (await node.RunAsync("echo https://host1:8443")).Trim());
+        await tab.SeesAsync("Log in with password");
+        await tab.Page.TypeAsync("[name=user]", user);
+        await tab.Page.TypeAsync("[name=password]", $"{password}\n");
+        await tab.SeesAsync("Home", ".trail");
+        return tab;
+    }
+
+    private async Task<BrowserTab> AcceptInvitationAsync(IBrowser browser, string user)
+    {
+        var tab = await BrowserTab.OpenAsync(browser, (await node.RunAsync($"sudo eos user invite {user}")).Trim());
+        await tab.SeesAsync($"Accept the invitation for {user}");
+        await tab.Page.TypeAsync("[name=password]", Password);
+        await tab.Page.TypeAsync("[name=repeated]", $"{Password}\n");
+        await tab.SeesAsync("Home", ".trail");
+        return tab;
+    }
+}
