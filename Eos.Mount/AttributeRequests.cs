@@ -101,7 +101,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         var answer = new FuseResponse()
             .U64(bytes.Max / BlockSize)
             .U64(bytes.Left / BlockSize)
-            .U64(Math.Min(bytes.Left, writable) / BlockSize)
+            .U64((room?.Writable ?? Math.Min(bytes.Left, writable)) / BlockSize)
             .U64(room?.Files?.Max ?? 0)
             .U64(room?.Files?.Left ?? 0);
         request.Respond(answer.U32((uint)BlockSize).U32(255).U32((uint)BlockSize).Zeros(28));

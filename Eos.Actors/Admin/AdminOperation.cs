@@ -29,6 +29,7 @@ public sealed class AdminOperation(Administer request, AdminVerdict verdict, Vir
                 Format = facts.Format,
                 Sessions = facts.Sessions,
                 Endpoints = facts.Endpoints(),
+                TokenSigners = () => IssuedToken.SignersOf(facts),
             }
         );
         return verdict is AdminVerdict.Start start

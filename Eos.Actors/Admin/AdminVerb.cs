@@ -47,6 +47,9 @@ public sealed record AdminFacts(
     /// <summary>The storage format of the instance.</summary>
     internal int Format { get; init; } = Levels.Current.Formats.Highest;
 
+    /// <inheritdoc cref="IssuedToken.SignersOf"/>
+    internal Func<ImmutableArray<string>> TokenSigners { get; init; } = () => [];
+
     /// <summary>Returns an error if the storage format does not support accounts yet, or else null.</summary>
     internal AdminVerdict? RequireAccounts() =>
         Levels.RequireAccounts(Format, $"'{Request.Noun} {Request.Verb}'") is { } error

@@ -25,6 +25,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private const int MaxSessions = 100_000;
     private readonly GatewayParts _parts;
     private readonly AuditTrail _audit;
+    private readonly AccountLog _accountLog;
     private readonly Props _workerProps;
     private readonly PathCache _cache;
     private readonly OperationFacts _operationContext;
@@ -63,6 +64,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _operationContext = CreateOperationContext(parts);
         _renewals = new LoginRenewals(_ops.Next);
         _audit = new AuditTrail(parts.Audit);
+        _accountLog = new AccountLog(parts.Clock, Logging.GetLogger(Context.System, "accounts"));
         _admission = new Admission<(IRequest, IActorRef)>(
             settings.MaxRequests,
             settings.MaxRequestsPerClient,
@@ -194,6 +196,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         var (who, refusal) = Identify(request);
         if (refusal is not null)
         {
+            _accountLog.Reject(request.Head.Claim, refusal, _operationContext.Users());
             client.Tell(Refused.For(request.Head.Op, refusal with { Reason = ErrorReason.Credentials }));
             Finished(new GatewaySignals.Finished(request.Head.Op, Routes.NameOf(request), TimeSpan.Zero, false));
             return;
@@ -212,6 +215,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         }
         _callers[request.Head.Op] = who.Caller;
         PrepareLogbookLine(request, who);
+        _accountLog.Begin(request, who, _operationContext.Users().Accounts);
 
         var access = _access;
         var facts = _operationContext with
@@ -318,6 +322,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
         WriteLogbookLine(done);
         _audit.End(done);
+        _accountLog.End(done);
         foreach (var (request, client) in _admission.Leave(done.Op).ToList())
             StartRequest(request, client);
     }

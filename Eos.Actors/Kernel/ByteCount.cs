@@ -36,6 +36,17 @@ public static class ByteCount
             : null;
     }
 
+    /// <summary>Formats a size for people, such as <c>512 B</c> or <c>1.25 GB</c>.</summary>
+    internal static string Format(ulong bytes)
+    {
+        var value = (decimal)bytes;
+        var power = 0;
+        for (; Math.Round(value, 2) >= 1000; power++)
+            value /= 1000;
+        var unit = power == 0 ? "" : "kMGTPE"[(power - 1)..power];
+        return string.Create(CultureInfo.InvariantCulture, $"{value:0.##} {unit}B");
+    }
+
     private static decimal Factor(decimal unit, int power) =>
         Enumerable.Repeat(unit, power).Aggregate(1m, (product, factor) => product * factor);
 }

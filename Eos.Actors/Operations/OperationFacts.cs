@@ -66,6 +66,8 @@ public sealed record OperationFacts(
     /// <summary>The active directories that can be read without sending a message, or null.</summary>
     internal AwakeDirectories? Awake { get; init; }
 
+    internal BucketUsage BucketUsage { get; init; } = new();
+
     internal SmallUploadTurns SmallTurns { get; init; } = new();
 
     /// <summary>The public key fingerprints of the data ports that use TLS.</summary>

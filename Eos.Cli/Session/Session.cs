@@ -69,6 +69,8 @@ internal sealed class Session(Terminal terminal, Func<GlobalOptions, EosClient> 
         }
     }
 
+    public bool IsConnected => _link is not null;
+
     /// <summary>Whether progress is shown, which requires interactive, human-readable output.</summary>
     public bool ShowsProgress =>
         terminal.OutputIsTerminal && !Options.Batch && !Options.Silent && Options.Form == Form.Human;

@@ -49,9 +49,15 @@ internal sealed class Terminal(
             );
     }
 
+    /// <summary>Whether a failure for lack of permission was written since this was last reset.</summary>
+    public bool WasDenied { get; set; }
+
     /// <summary>Writes an error as exactly one line, even if the text contains line breaks.</summary>
-    public void WriteFailure(Errno why, string text) =>
+    public void WriteFailure(Errno why, string text)
+    {
+        WasDenied |= why is Errno.AccessDenied or Errno.NotPermitted;
         error.WriteLine(PlainText.OneLine(IsServerSide ? $"error: {text}" : Failure.Line(why, text)));
+    }
 
     /// <summary>Creates a terminal for the standard streams of this process.</summary>
     public static Terminal ForCurrentProcess()

@@ -146,6 +146,7 @@ internal sealed class CommandLine
         }
         finally
         {
+            await AdministratorHint.WriteIfDeniedAsync(_session, cancel);
             if (_session.ShowsTiming)
                 _session.Terminal.Error.WriteLine(
                     FormattableString.Invariant(

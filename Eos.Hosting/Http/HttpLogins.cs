@@ -15,6 +15,8 @@ namespace Eos.Host.Http;
 /// <param name="logins">Null if Kerberos tickets are not accepted.</param>
 internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
 {
+    public const string UnusedPassword = "WebDAV needs a password from 'eos password new', not the login password";
+
     private const string Negotiate = "Negotiate";
     private const string Basic = "Basic";
 
@@ -79,9 +81,16 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
 
     /// <summary>Returns the text of an error, with a hint if the request's password was ignored.</summary>
     public static string Explain(HttpRequest request, EosException error) =>
-        error.Message == ClaimRules.NeedsLogin && ValueOf(request, Basic) is not null && LoginOf(request) is null
-            ? $"{error.Message}: WebDAV needs a password from 'eos password new', not the login password"
-            : error.Message;
+        UserOfUnusedPassword(request, error) is null ? error.Message : $"{error.Message}: {UnusedPassword}";
+
+    /// <summary>Returns the user name if a request was denied after its password was ignored, or else null.</summary>
+    public static string? UserOfUnusedPassword(HttpRequest request, EosException error) =>
+        error.Why is Errno.AccessDenied or Errno.NotPermitted
+        && BasicOf(request) is { } login
+        && LoginOf(request) is null
+        && (error.Message == ClaimRules.NeedsLogin || IsAnonymous(request.HttpContext))
+            ? login.Split(':')[0]
+            : null;
 
     private static bool IsAnonymous(HttpContext http) =>
         HttpCaller.Read(http) is { Identity.Credentials: Proof.None, Token: "" }
@@ -91,11 +100,13 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
 
     /// <summary>Returns <c>user:password</c>, or null if the request has no password issued by this instance.</summary>
     private static string? LoginOf(HttpRequest request) =>
-        ValueOf(request, Basic) is { } text
-        && Base64.IsValid(text)
-        && Encoding.UTF8.GetString(Convert.FromBase64String(text)) is var login
-        && login.Contains($":{Passwords.Prefix}", StringComparison.Ordinal)
+        BasicOf(request) is { } login && login.Contains($":{Passwords.Prefix}", StringComparison.Ordinal)
             ? login
+            : null;
+
+    private static string? BasicOf(HttpRequest request) =>
+        ValueOf(request, Basic) is { } text && Base64.IsValid(text)
+            ? Encoding.UTF8.GetString(Convert.FromBase64String(text))
             : null;
 
     private static string? ValueOf(HttpRequest request, string scheme) =>

@@ -16,6 +16,7 @@ internal sealed class NamespaceEndpoint(
     Func<EosClient> client,
     CallerResolver callers,
     HttpLogins logins,
+    AccountLogins accounts,
     ContentsRequests contents,
     ThirdPartyCopies copies,
     HttpMeter meter,
@@ -38,18 +39,15 @@ internal sealed class NamespaceEndpoint(
         {
             Redirects.Answer(http, UrlOf(routed.To, http.Request.QueryString).AbsoluteUri);
         }
-        catch (EosException refusal) when (logins.ChallengesFor(http, refusal, isDav) is [_, ..] challenges)
-        {
-            await ChallengeAsync(http, refusal, challenges);
-        }
         catch (EosException refusal)
         {
-            await WriteErrorAsync(
-                http,
-                refusal.Why,
-                HttpLogins.Explain(http.Request, refusal),
-                StatusOf(refusal, http.Request.Method, isDav)
-            );
+            var text = HttpLogins.Explain(http.Request, refusal);
+            if (HttpLogins.UserOfUnusedPassword(http.Request, refusal) is { } user)
+                await accounts.LogFailureAsync(http, "webdav", user, HttpLogins.UnusedPassword);
+            if (logins.ChallengesFor(http, refusal, isDav) is [_, ..] challenges)
+                await ChallengeAsync(http, refusal.Why, text, challenges);
+            else
+                await WriteErrorAsync(http, refusal.Why, text, StatusOf(refusal, http.Request.Method, isDav));
         }
         catch (HttpStatusException refusal)
         {
@@ -116,7 +114,7 @@ internal sealed class NamespaceEndpoint(
         return HttpFailure.WriteErrorAsync(http, why, text, status);
     }
 
-    private Task ChallengeAsync(HttpContext http, EosException refusal, string[] challenges)
+    private Task ChallengeAsync(HttpContext http, Errno why, string text, string[] challenges)
     {
         if (!http.Response.HasStarted)
             http.Response.OnStarting(() =>
@@ -124,12 +122,7 @@ internal sealed class NamespaceEndpoint(
                 http.Response.Headers.WWWAuthenticate = challenges;
                 return Task.CompletedTask;
             });
-        return WriteErrorAsync(
-            http,
-            refusal.Why,
-            HttpLogins.Explain(http.Request, refusal),
-            StatusCodes.Status401Unauthorized
-        );
+        return WriteErrorAsync(http, why, text, StatusCodes.Status401Unauthorized);
     }
 
     private async Task GetAsync(NamespaceCall call)

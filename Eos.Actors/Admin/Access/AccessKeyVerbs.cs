@@ -70,7 +70,8 @@ internal static class AccessKeyVerbs
         if (!f.Who.IsRoot && (uid != f.Who.Uid || !f.Who.Caller.IsIn(gid)))
             return Refuse(Errno.NotPermitted, "only root can create keys for other users and groups");
 
-        if (f.Who.IsRoleOfUser)
+        // An administrator's console creates keys for users as root does, but none that would keep root's rights.
+        if (f.Who.IsRoleOfUser && (uid == 0 || f.Who is not { IsRoot: true, Proof: Proof.Console }))
             return CredentialRules.RejectInAssumedRole("key");
         if (KeyScope.Read(f.Request.Options, f.Now) is not { } scope)
             return Refuse(Errno.Invalid, "a prefix requires a bucket, and the expiry time must be in the future");

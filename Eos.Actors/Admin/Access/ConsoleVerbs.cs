@@ -142,7 +142,10 @@ internal static class ConsoleVerbs
     /// <summary>Returns the caller's identity and the nodes. Works even if the metadata store is down.</summary>
     private static AdminVerdict Status(AdminFacts f, OperationFacts facts)
     {
-        var right = Enum.GetValues<AdminRight>().Last(right => AdminTable.May(right, f.Who));
+        // The console takes the role of root for a sudoer who needs it.
+        var right = f.Who is { IsSudoer: true, IsLoggedIn: true }
+            ? AdminRight.Root
+            : Enum.GetValues<AdminRight>().Last(one => AdminTable.May(one, f.Who));
         var caller = AdminRecord
             .Empty.Add("user", f.Who.Name)
             .Add("uid", f.Who.Uid)

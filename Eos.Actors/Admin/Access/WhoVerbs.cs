@@ -45,7 +45,15 @@ internal static class WhoVerbs
             .Add("gids", gids)
             .Add("authz", who.Protocol)
             .Add("sudo", who.IsSudoer ? "true" : "false");
-        return Rows([record], who.Token is null ? [line] : [line, .. TokenText.Lines(who.Token)]);
+        string[] lines = who.Token is null ? [line] : [line, .. TokenText.Lines(who.Token)];
+        if (!f.Has("names"))
+            return Rows([record], lines);
+
+        var groups = string.Join(',', who.Gids.Select(f.Users.Group));
+        return Rows(
+            [record.Add("user", who.Name).Add("groups", groups)],
+            [.. lines, $"Names: user={who.Name} groups={groups}{(who.IsSudoer ? " (administrator)" : "")}"]
+        );
     }
 
     private static AdminVerdict Who(AdminFacts f)

@@ -24,7 +24,7 @@ internal static class CredentialRules
     public static AdminVerdict RejectInAssumedRole(string credential) =>
         Refuse(
             Errno.NotPermitted,
-            $"only root can create a {credential} while acting as another user, because it would outlast the right to that role"
+            $"only root can create a {credential} while acting as another user, because it would outlast the right to that role; run the command with sudo on a node"
         );
 
     public static Revision Record(Revision revision, string id, string origin) =>

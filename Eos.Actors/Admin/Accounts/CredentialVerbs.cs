@@ -51,6 +51,7 @@ internal static class CredentialVerbs
                     .. from token in tokens.Select(IssuedToken.Parse)
                     where
                         token.Expires > f.Now.Seconds
+                        && token.IsSignedBy(f.TokenSigners())
                         && Lineage.Validate(token.Lineage, f.Instance) is var error
                         && (error is null || error == Lineage.Disabled)
                     select new Credential(token.Id, token.Created, token.Expires, token.Label),

@@ -24,6 +24,25 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 
     private const int MaxLabel = 200;
 
+    /// <summary>The prefix of the id, in a record's lineage, of the key and generation that signed the token.</summary>
+    private const string SignerPrefix = "signer:";
+
+    /// <summary>Returns the ids of the signers whose tokens are accepted, the current one first.</summary>
+    public static ImmutableArray<string> SignersOf(OperationFacts facts)
+    {
+        var generation = TokenRules.GenerationOf(facts.View().Configuration);
+        return
+        [
+            .. new[] { facts.TokenKey(), facts.OtherTokenKey() }
+                .OfType<byte[]>()
+                .Select(key => SignerPrefix + Passwords.DigestOf($"{generation} {Convert.ToHexString(key)}")[..12]),
+        ];
+    }
+
+    /// <summary>Checks the token's signer. A record from before format 6 has none, and passes.</summary>
+    public bool IsSignedBy(ImmutableArray<string> signers) =>
+        Lineage.Split(' ').All(id => !id.StartsWith(SignerPrefix, StringComparison.Ordinal) || signers.Contains(id));
+
     public static string RowsOf(uint uid) => $"{Rows}{uid}/";
 
     public static string IdOf(EosToken token) => CredentialIds.Token + Passwords.DigestOf(token.Voucher)[..12];
@@ -43,15 +62,22 @@ internal sealed record IssuedToken(string Row, string Id, long Created, long Exp
 
     /// <summary>Stores a token's record and removes the records of expired tokens.</summary>
     /// <returns>False if the metadata store does not respond.</returns>
-    public static async Task<bool> RecordAsync(IOperationContext context, uint uid, EosToken token, Instant now)
+    public static async Task<bool> RecordAsync(
+        IOperationContext context,
+        uint uid,
+        EosToken token,
+        OperationFacts facts
+    )
     {
+        var now = facts.Now;
         if (
             await context.AskInstanceAsync(new InstanceProtocol.ReadRows(RowsOf(uid))) is not InstanceProtocol.Rows rows
         )
             return false;
         var label = PlainText.OneLine($"{token.Permission} {string.Join(' ', token.Paths)}");
         label = string.Concat(label.EnumerateRunes().Take(MaxLabel));
-        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{token.Lineage}\n{label}";
+        var lineage = facts.Format >= Levels.TakeoverFormat ? $"{token.Lineage} {SignersOf(facts)[0]}" : token.Lineage;
+        var text = $"{now.Seconds}\n{token.Expires.Seconds}\n{lineage}\n{label}";
         var change = rows
             .Values.Select(Parse)
             .OrderByDescending(other => other.Expires)

@@ -12,13 +12,15 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>login hash|accept|change|bind|begin</c>, which a node's HTTP endpoint sends as root during a login.
-/// The endpoint itself computes slow hashes and contacts the identity provider. Each response names the user and the
-/// credential from which <c>login begin</c> derives a session or stored login.
+/// Implements <c>login hash|invited|accept|change|bind|begin</c>, which a node's HTTP endpoint sends as root during a
+/// login. The endpoint itself computes slow hashes and contacts the identity provider. Each response names the user and
+/// the credential from which <c>login begin</c> derives a session or stored login.
 /// </summary>
 internal static class LoginVerbs
 {
     public const string WrongPassword = "the user or the password is wrong";
+
+    private const string InvitationUsed = "this invitation was used already or has expired; ask for a new one";
 
     private const int MaxLogins = 50,
         MaxLabel = 100;
@@ -31,6 +33,9 @@ internal static class LoginVerbs
                     ? [RecordOf(user, user.PasswordId()).Add("hash", user.PasswordHash)]
                     : []
             )
+        ),
+        new("login", "invited", AdminRight.Root, f =>
+            Run(facts => new AdminOperation(f.Request, FindInvited(f, facts), f.Who, facts))
         ),
         new("login", "accept", AdminRight.Root, f => Run(facts => Accept(f, facts))),
         new("login", "change", AdminRight.Root, f =>
@@ -45,6 +50,12 @@ internal static class LoginVerbs
         new("login", "bind", AdminRight.Root, f => Run(facts => Bind(f, facts))),
         new("login", "begin", AdminRight.Root, f => Change(now => Begin(f, now))),
     ];
+
+    private static AdminVerdict FindInvited(AdminFacts f, OperationFacts facts) =>
+        facts.SigningKeys() is { } keys
+        && InvitationCode.Open(f.Option("code"), f.Users.Accounts, keys, f.Now) is { } user
+            ? Rows([RecordOf(user, "")])
+            : Refuse(Errno.KeyExpired, InvitationUsed);
 
     private static AccountOperation Accept(AdminFacts f, OperationFacts facts) =>
         SetPassword(f, facts, now =>
@@ -66,10 +77,7 @@ internal static class LoginVerbs
             {
                 if (find(now) is not { } user)
                     return f.Has("code")
-                        ? Revision.Refuse(
-                            Errno.KeyExpired,
-                            "this invitation was used already or has expired; ask for a new one"
-                        )
+                        ? Revision.Refuse(Errno.KeyExpired, InvitationUsed)
                         : Revision.Refuse(Errno.AccessDenied, WrongPassword);
                 if (user.IsDisabled)
                     return Revision.Refuse(Lineage.Disabled.Why, Lineage.Disabled.Text);

@@ -36,7 +36,9 @@ internal static class UserVerbs
         ManagementVerb("user", "rm", f =>
             WithUser(f, user => CredentialVerbs.Read(f, user.Uid, all => Remove(f, user, all)))
         ),
-        ReadOnlyVerb("user", "ls", f => Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user)))),
+        ReadOnlyVerb("user", "ls", f =>
+            Rows(f.Users.Accounts.Users.Select(user => RecordOf(f, user).Add("role", RoleOf(f, user))))
+        ),
         ManagementVerb("user", "followed", f =>
             Rows(f.Users.Accounts.Users.Where(NeedsInvitation).Select(user => RecordOf(f, user)))
         ),
@@ -180,6 +182,7 @@ internal static class UserVerbs
         var user = new Account(name, uid, gid)
         {
             Home = home,
+            CountsBuckets = f.Format >= Levels.TakeoverFormat,
             HasOwnGroup = !f.Users.IsSystemId(gid) && f.Users.Gid(name) is null && book.GroupName(gid) is null,
             Email = f.Option("email").ToLowerInvariant(),
         };
@@ -321,6 +324,9 @@ internal static class UserVerbs
             is { } user
             ? decide(user)
             : Refuse(Errno.NoEntry, NoSuchUserMessage(f));
+
+    private static string RoleOf(AdminFacts f, Account user) =>
+        f.Instance[VidBook.Section, $"{user.Uid}:root"] == "true" ? "admin" : "user";
 
     private static string NoSuchUserMessage(AdminFacts f) =>
         $"no such user: '{(f.Word(0).Length > 0 ? f.Word(0) : f.Who.Name)}'; 'eos user ls' lists the users";

@@ -1,3 +1,5 @@
+using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Admin.AdminVerdict;
@@ -5,8 +7,8 @@ using static Eos.Admin.AdminVerdict;
 namespace Eos.Admin;
 
 /// <summary>
-/// Implements <c>quota ls|set|rm|rmnode</c> and the <c>ns</c> commands for tree totals and quota. The directory checks
-/// permissions.
+/// Implements <c>quota ls|left|set|rm|rmnode|buckets</c> and the <c>ns</c> commands for tree totals and quota. The
+/// directory checks permissions.
 /// </summary>
 internal static class QuotaVerbs
 {
@@ -16,6 +18,8 @@ internal static class QuotaVerbs
         new("quota", "ls", AdminRight.Everybody, f =>
             Run(facts => new QuotaListOperation(f, isPersonal: false, facts))
         ),
+        new("quota", "left", AdminRight.Everybody, f => Run(facts => new QuotaLeftOperation(f, facts))),
+        new("quota", "buckets", AdminRight.Administrator, CountBuckets),
         new("quota", "set", AdminRight.Everybody, f => ChangeLimits(f, isRemoval: false)),
         new("quota", "rm", AdminRight.Everybody, f => ChangeLimits(f, isRemoval: true)),
         new("quota", "rmnode", AdminRight.Everybody, f =>
@@ -43,6 +47,33 @@ internal static class QuotaVerbs
                 : Refuse(Errno.Invalid, $"'{f.Option("depth")}' is not a valid depth")
         ),
     ];
+
+    /// <summary>Sets whether the buckets of the named users, or of all, count against their homes' quota.</summary>
+    private static AdminVerdict CountBuckets(AdminFacts f)
+    {
+        if (f.Word(0) is not ("on" or "off"))
+            return Refuse(Errno.Invalid, $"quota buckets takes on or off, not '{PlainText.OneLine(f.Word(0))}'");
+        if (f.Format < Levels.TakeoverFormat)
+            return Refuse(Errno.NotSupported, "'quota buckets' needs 'eos upgrade finish' first");
+
+        var names = f.Request.Arguments[1..];
+        if (names.FirstOrDefault(name => f.Users.Accounts.User(name) is null) is { } unknown)
+            return Refuse(Errno.NoEntry, $"no such user: '{unknown}'; 'eos user ls' lists the users");
+
+        var counts = f.Word(0) == "on";
+        var whose = names.IsEmpty ? "all existing users" : string.Join(", ", names);
+        var note = $"the buckets of {whose} {(counts ? "count" : "do not count")} against the quota of the home";
+        return Change(
+            now =>
+                AccountTable
+                    .Of(now)
+                    .Users.Where(user => user.CountsBuckets != counts && (names.IsEmpty || names.Contains(user.Name)))
+                    .Aggregate(Revision.None with { Note = note }, (all, user) =>
+                        AccountTable.Store(all, user with { CountsBuckets = counts })
+                    ),
+            $"success: {note}"
+        );
+    }
 
     private static AdminVerdict ChangeLimits(AdminFacts f, bool isRemoval)
     {

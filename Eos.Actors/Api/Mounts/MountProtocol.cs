@@ -72,7 +72,11 @@ internal static class MountProtocol
 
     /// <summary>Carries the remaining quota. A null value means that there is no limit.</summary>
     /// <param name="Bytes">The byte quota, for files in the directory's layout.</param>
-    public sealed record Room(OpId Op, Allowance? Bytes, Allowance? Files) : IFinal;
+    public sealed record Room(OpId Op, Allowance? Bytes, Allowance? Files) : IFinal
+    {
+        /// <summary>The bytes that both the quota and the disks allow, or null from an earlier release.</summary>
+        internal ulong? Writable { get; init; }
+    }
 
     private static readonly Shape<Allowance> AllowanceCodec = new(
         "quota-allowance",
@@ -98,12 +102,16 @@ internal static class MountProtocol
                     w.Value(1, KernelShapes.Op, m.Op);
                     w.Part(2, AllowanceCodec, m.Bytes);
                     w.Part(3, AllowanceCodec, m.Files);
+                    w.Optional(4, m.Writable);
                 },
                 r => new Room(
                     r.Part(1, KernelShapes.Op),
                     r.OptionalPart(2, AllowanceCodec),
                     r.OptionalPart(3, AllowanceCodec)
                 )
+                {
+                    Writable = r.Optional(4),
+                }
             ),
             GatewayWire.Request<Look>(
                 "gw.look",

@@ -42,6 +42,10 @@ internal sealed record Account(string Name, uint Uid, uint Gid)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsPromotion { get; init; }
 
+    /// <summary>Whether the user's files in buckets count against the home's quota. Requires format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CountsBuckets { get; init; }
+
     public Account WithoutCredentials() => this with { PasswordHash = "", Invitation = "", Subject = "", Email = "" };
 
     /// <summary>The credential id of the current password.</summary>

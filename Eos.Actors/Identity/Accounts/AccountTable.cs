@@ -31,6 +31,7 @@ internal sealed class AccountTable
     private readonly FrozenDictionary<uint, string> _groupNames;
     private readonly FrozenSet<uint> _reserved;
     private readonly ILookup<uint, uint> _memberships;
+    private readonly ILookup<string, Account> _homes;
 
     private AccountTable(InstanceState instance)
     {
@@ -46,6 +47,7 @@ internal sealed class AccountTable
         _memberships = Teams
             .SelectMany(team => team.Members, (team, uid) => (Uid: uid, team.Gid))
             .ToLookup(pair => pair.Uid, pair => pair.Gid);
+        _homes = _userNames.Values.ToLookup(user => user.Home);
         Logins = Read<StoredLogin>(instance, LoginSection).ToFrozenDictionary();
         _reserved = instance
             .Section(ReservedSection)
@@ -89,6 +91,9 @@ internal sealed class AccountTable
 
     /// <summary>Returns the user with this uid, even if the user was removed.</summary>
     public Account? User(uint uid) => _users.GetValueOrDefault(uid);
+
+    /// <summary>Returns the user whose home has this path, or null.</summary>
+    public Account? UserOfHome(string path) => _homes[path].FirstOrDefault();
 
     public Team? Team(string name) => _teamNames.GetValueOrDefault(name);
 

@@ -19,10 +19,13 @@ internal static class InvitationCode
         return $"{user.Uid}.{Base64Url.EncodeToString(HMACSHA256.HashData(key.Secret.AsSpan(), text).AsSpan(0, 18))}";
     }
 
+    /// <summary>Returns the user that a code names, without verifying the code, or null.</summary>
+    public static Account? NamedUser(string code, AccountTable accounts) =>
+        uint.TryParse(code.Split('.')[0], CultureInfo.InvariantCulture, out var uid) ? accounts.User(uid) : null;
+
     /// <summary>Returns the invited user, or null if the code is invalid, used or expired.</summary>
     public static Account? Open(string code, AccountTable accounts, CapabilityKeys keys, Instant now) =>
-        uint.TryParse(code.Split('.')[0], CultureInfo.InvariantCulture, out var uid)
-        && accounts.User(uid) is { Invitation.Length: > 0 } user
+        NamedUser(code, accounts) is { Invitation.Length: > 0 } user
         && user.InvitationExpires > now.Seconds
         && new[] { keys.Current, keys.Previous }.Any(key =>
             key is not null && Passwords.HasDigest(code, Passwords.DigestOf(Of(user, key)))

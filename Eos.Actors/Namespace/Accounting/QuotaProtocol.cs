@@ -87,6 +87,9 @@ public static class QuotaProtocol
         /// <summary>Whether owners without a limit may write, as when quota is off for the space.</summary>
         internal bool AllowsUnlimited { get; init; }
 
+        /// <summary>Usage outside the node's tree that also counts against its limits.</summary>
+        internal ImmutableArray<OwnerUsage> Outside { get; init; } = [];
+
         IEnumerable<string> IQuery.NamesIn(DirectoryState directory) => [];
 
         IReply IQuery.Answer(DirectoryState directory) => QuotaRules.AskQuota(directory, this);

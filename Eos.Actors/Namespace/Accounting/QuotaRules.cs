@@ -101,7 +101,7 @@ public static class QuotaRules
         foreach (var subject in subjects)
         {
             var limit = s.Quota.Limits[subject];
-            var usage = Without(s.Quota.UsageOf(subject, s.Totals.Own, s.Totals.Below.Usage), q.Share);
+            var usage = Without(s.Quota.UsageOf(subject, s.Totals.Own, s.Totals.Below.Usage, q.Outside), q.Share);
             if (Exceeded(subject, limit, usage, q) is { } what)
                 return new QuotaSaid(
                     q.Directory,

@@ -142,6 +142,7 @@ public static class QuotaStore
                     w.UInt(5, m.Inodes);
                     w.Value(6, TotalsStore.UsageCodec, new OwnerUsage(m.Owner, m.Share));
                     w.Flag(7, m.AllowsUnlimited);
+                    w.Parts(8, TotalsStore.UsageCodec, m.Outside);
                 },
                 r => new AskQuota(
                     DirectoryWire.To(r),
@@ -153,6 +154,7 @@ public static class QuotaStore
                 )
                 {
                     AllowsUnlimited = r.Flag(7),
+                    Outside = r.Parts(8, TotalsStore.UsageCodec),
                 }
             ),
             DirectoryWire.Query<AskShare>(

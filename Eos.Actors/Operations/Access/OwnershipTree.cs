@@ -61,7 +61,7 @@ public sealed class OwnershipTree(
     public void Leave(TreeNode directory)
     {
         if (Limit(directory) is null)
-            _changes.Start(ChangeAsync(directory.Id, "", directory.Path, directory.Entry?.Seed));
+            _changes.Start(ChangeAsync(directory.Id, "", directory.Path, directory.Entry?.Seed, OwnerFor(directory)));
     }
 
     public void Fail(TreeNode directory, Refusal why) =>
@@ -74,15 +74,53 @@ public sealed class OwnershipTree(
         await _report.SendIfDueAsync();
     }
 
+    /// <summary>
+    /// Returns the owner on whose behalf a share is edited, or null to act as the caller. Whoever shares a directory
+    /// also decides for the subdirectories that others have made in it: to remove rights always, and to grant them
+    /// where the caller can read and write.
+    /// </summary>
+    private uint? OwnerFor(TreeNode directory)
+    {
+        if (
+            request is not EditAcl { OfUser: null } acl
+            || caller().IsPrivileged
+            || directory.Self is not { Acl.EvaluatesUser: false } self
+            || self.Owner.Uid == caller().Uid
+            || self.Owner.Uid == 0
+        )
+            return null;
+
+        var top = directory;
+        while (top.Parent is { } parent)
+            top = parent;
+        if (top.Self is not { } shared || !May(EntryAction.Share, shared))
+            return null;
+
+        var users = facts.Users();
+        var edit = AclEdit.Parse(AclText.Numbered(acl.Edit, users.Uid, users.Gid), isUser: true).Edit;
+        var mayEdit =
+            edit is { Added.SaysNothing: true } || (May(EntryAction.List, self) && May(EntryAction.Write, self));
+        return mayEdit ? self.Owner.Uid : null;
+
+        bool May(EntryAction action, DirectoryRecord record) => facts.Authorize(caller(), action, record) is null;
+    }
+
     /// <param name="name">The file name, or empty for the directory itself.</param>
     /// <param name="seed">The initial record, used if the directory is not initialized yet; null if it is.</param>
-    private async Task ChangeAsync(DirectoryId directory, string name, string path, DirectoryRecord? seed)
+    /// <param name="owner">The uid to act as, or null for the caller.</param>
+    private async Task ChangeAsync(
+        DirectoryId directory,
+        string name,
+        string path,
+        DirectoryRecord? seed,
+        uint? owner = null
+    )
     {
-        var reply = await AskAsync(call => make(directory, call, name));
+        var reply = await AskAsync(Change);
         if (reply is DirectoryProtocol.Unborn && seed is not null)
         {
             await AskAsync(call => new DirectoryProtocol.Begin(directory, call, seed));
-            reply = await AskAsync(call => make(directory, call, name));
+            reply = await AskAsync(Change);
         }
         if (name.Length == 0)
             facts.Cache.Forget(directory);
@@ -101,6 +139,9 @@ public sealed class OwnershipTree(
                     _report.Fail(path, left.Why, left.Text);
                 break;
         }
+
+        DirectoryProtocol.ICommand Change(DirectoryProtocol.Call call) =>
+            make(directory, owner is { } uid ? call with { Caller = call.Caller with { Uid = uid } } : call, name);
     }
 
     private Task<DirectoryProtocol.IReply?> AskAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> change) =>

@@ -4,17 +4,35 @@ using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Scheduling;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.DirectoryClient;
 
 namespace Eos.Operations;
 
-/// <summary>Checks quota before a write.</summary>
+/// <summary>
+/// Checks quota before a write. A write is charged to the nearest quota node. In a bucket, it is also charged to the
+/// home of a user who has one limit for both.
+/// </summary>
 internal sealed class QuotaRequests(DirectorySession session)
 {
+    /// <summary>A quota node whose limits apply to a write.</summary>
+    /// <param name="Buckets">The usage in buckets that counts against the node's limits.</param>
+    /// <param name="AllowsUnlimited">Whether an owner without a limit may write.</param>
+    private sealed record Charge(
+        DirectoryId Node,
+        string Path,
+        ImmutableArray<OwnerUsage> Buckets,
+        bool AllowsUnlimited
+    );
+
+    private OperationFacts Facts => session.Facts;
+
+    private AccountTable Accounts => Facts.Users().Accounts;
+
     /// <summary>
-    /// Asks the nearest quota node whether the owner of new files in a directory may add a file of this physical size.
+    /// Asks whether the owner of new files in a directory may add a file of this physical size.
     /// Skipped for root, without a node, or if quota is off for the space.
     /// </summary>
     /// <param name="name">The file's name, to credit an earlier attempt or the replaced file at the limit.</param>
@@ -30,44 +48,171 @@ internal sealed class QuotaRequests(DirectorySession session)
         Usage credit = default
     )
     {
-        if (session.Who.Uid == 0 || FindNode(place, space) is not { } node)
+        if (session.Who.Uid == 0 || !MayApply(place))
             return (null, null);
-        var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
-        var reply = await session.AskAsync(MayHave(default));
-        if (reply is QuotaProtocol.QuotaSaid { Refusal.Length: > 0 })
-        {
-            var share = await session.AskAsync(
-                new QuotaProtocol.AskShare(place.Directory, session.Facts.NewOp(), name, owner, session.Op, replaces)
-            );
-            if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
-                reply = await session.AskAsync(MayHave(counted));
-        }
-        if (reply is not QuotaProtocol.QuotaSaid said)
-            return (null, null);
-        return said.Refusal.Length > 0 ? (new Refusal(Errno.QuotaExceeded, said.Refusal), null) : (null, said.Left);
 
-        QuotaProtocol.AskQuota MayHave(Usage counted) =>
-            new(node, session.Facts.NewOp(), owner, volume, 1, counted + credit) { AllowsUnlimited = !IsOn(space) };
+        var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
+        var left = default(ulong?);
+        foreach (var charge in await FindChargesAsync(place, space, owner))
+        {
+            var said = await AskAsync(charge, owner, volume, 1, credit);
+            if (said is { Refusal.Length: > 0 })
+            {
+                var share = await session.AskAsync(
+                    new QuotaProtocol.AskShare(place.Directory, Facts.NewOp(), name, owner, session.Op, replaces)
+                );
+                if (share is QuotaProtocol.ShareSaid { Share: var counted } && counted != default)
+                    said = await AskAsync(charge, owner, volume, 1, counted + credit);
+            }
+            if (said is { Refusal.Length: > 0 })
+            {
+                var text = await ExplainAsync(charge, owner, ChooseLayout(place).Layout, volume) ?? said.Refusal;
+                return (new Refusal(Errno.QuotaExceeded, text), null);
+            }
+            left = Min(left, said?.Left);
+        }
+        return (null, left);
     }
 
     /// <summary>Returns the physical bytes that an owner may still use, or null if there is no limit.</summary>
     public async Task<ulong?> AskVolumeLeftAsync(KnownPlace place, string space, Owner owner)
     {
-        if (owner.Uid == 0 || FindNode(place, space) is not { } node)
-            return null;
-        var reply = await session.AskAsync(
-            new QuotaProtocol.AskQuota(node, session.Facts.NewOp(), owner, 0, 0, default)
-            {
-                AllowsUnlimited = !IsOn(space),
-            }
+        var left = default(ulong?);
+        foreach (var charge in owner.Uid == 0 ? [] : await FindChargesAsync(place, space, owner))
+        {
+            var said = await AskAsync(charge, owner, 0, 0, default);
+            left = Min(left, said is { Refusal.Length: > 0 } ? 0 : said?.Left);
+        }
+        return left;
+    }
+
+    /// <summary>Returns what the caller can still store in a directory, given its effective attributes.</summary>
+    public async Task<SpaceLeft> MeasureAsync(KnownPlace place)
+    {
+        var choice = ChooseLayout(place);
+        var owner = OwnershipRules.OwnerOfNew(session.Caller, place.Record);
+        var uses = new List<(QuotaUse? Bytes, QuotaUse? Files)>();
+        foreach (var charge in session.Who.Uid == 0 ? [] : await FindChargesAsync(place, choice.Space, owner))
+            uses.Add(await ReadUseAsync(charge, owner, choice.Layout));
+
+        return new(
+            Tightest(uses.Select(use => use.Bytes)),
+            Tightest(uses.Select(use => use.Files)),
+            SpaceLeft.Fitting(Facts.Candidates.Where(one => one.Space == choice.Space), choice.Layout)
         );
-        return reply is QuotaProtocol.QuotaSaid said ? (said.Refusal.Length > 0 ? 0 : said.Left) : null;
+    }
+
+    /// <summary>Checks, without a query, whether any quota can apply in a directory.</summary>
+    public bool MayApply(KnownPlace place) => place.DeepestQuotaNode is not null || IsInBuckets(place);
+
+    private static ulong? Min(ulong? one, ulong? other) => one is null || other < one ? other : one;
+
+    private static QuotaUse? Tightest(IEnumerable<QuotaUse?> uses) => uses.OfType<QuotaUse>().MinBy(use => use.Left);
+
+    private LayoutChoice ChooseLayout(KnownPlace place) =>
+        LayoutPolicy.FindSpace(Facts.QuestionOf(place.Record.Attributes)).Choice;
+
+    /// <summary>Checks whether a directory is in a bucket, and not under a quota node of that bucket.</summary>
+    private bool IsInBuckets(KnownPlace place) =>
+        place.Path.Names is [_, _, _, _, ..]
+        && $"{place.Path.Above(3)}" == ObjectNames.BucketsOf(Facts.Settings.Instance)
+        && (place.DeepestQuotaNode is null || place.DeepestQuotaPath.Names.Length <= 3);
+
+    private async Task<List<Charge>> FindChargesAsync(KnownPlace place, string space, Owner owner)
+    {
+        var charges = new List<Charge>();
+        if (FindNode(place, space) is { } node)
+        {
+            var path = $"{place.DeepestQuotaPath}";
+            charges.Add(new(node, path, await ReadBucketsAsync(Accounts.UserOfHome(path)), !IsOn(space)));
+        }
+        if (Accounts.User(owner.Uid) is not { CountsBuckets: true } user || !IsInBuckets(place))
+            return charges;
+
+        // The caller's key may be limited to one bucket, so root resolves the home.
+        var walker = new PathWalker(DirectorySession.OfRoot(Facts, session.Context));
+        if (
+            await walker.KnowAsync(EosPath.ParseUnchecked(user.Home)) is ({ Record.IsQuotaNode: true } home, null)
+            && FindNode(home, space) is not null
+        )
+            charges.Add(new(home.Directory, user.Home, await ReadBucketsAsync(user), AllowsUnlimited: true));
+        return charges;
+    }
+
+    private async Task<ImmutableArray<OwnerUsage>> ReadBucketsAsync(Account? user) =>
+        user is { CountsBuckets: true } ? await Facts.BucketUsage.ReadAsync(user.Uid, Facts, session.Context) : [];
+
+    private async Task<QuotaProtocol.QuotaSaid?> AskAsync(
+        Charge charge,
+        Owner owner,
+        ulong volume,
+        ulong files,
+        Usage credit
+    ) =>
+        await session.AskAsync(
+            new QuotaProtocol.AskQuota(charge.Node, Facts.NewOp(), owner, volume, files, credit)
+            {
+                AllowsUnlimited = charge.AllowsUnlimited,
+                Outside = charge.Buckets,
+            }
+        ) as QuotaProtocol.QuotaSaid;
+
+    /// <summary>Returns a node's tightest limits for an owner. Both are zero if the owner may not write.</summary>
+    private async Task<(QuotaUse? Bytes, QuotaUse? Files)> ReadUseAsync(Charge charge, Owner owner, LayoutId layout)
+    {
+        var reply = await session.AskAsync(new QuotaProtocol.ReadQuota(charge.Node, Facts.NewOp()));
+        if (reply is not QuotaProtocol.QuotaRead read)
+            return (null, null);
+
+        var subjects = QuotaRules.SubjectsOf(read.Book, owner);
+        if (subjects.Count == 0 && !charge.AllowsUnlimited)
+            return (new(0, 0), new(0, 0));
+
+        var (bytes, files) = (new List<QuotaUse>(), new List<QuotaUse>());
+        foreach (var subject in subjects)
+        {
+            var limit = read.Book.Limits[subject];
+            var used = read.Book.UsageOf(subject, read.Usage, charge.Buckets);
+            if (limit.Volume > 0)
+                bytes.Add(
+                    new(layout.LogicalOf(limit.Volume), SizeOf(used))
+                    {
+                        InBuckets = SizeOf(QuotaNode.Empty.UsageOf(subject, charge.Buckets)),
+                    }
+                );
+            if (limit.Inodes > 0)
+                files.Add(new(limit.Inodes, used.Files + used.BookedFiles));
+        }
+        return (Tightest(bytes), Tightest(files));
+
+        ulong SizeOf(Usage usage) => layout.LogicalOf(usage.Physical + usage.BookedBytes);
+    }
+
+    /// <summary>Describes the exceeded limit of a home or team directory. Returns null for other nodes.</summary>
+    private async Task<string?> ExplainAsync(Charge charge, Owner owner, LayoutId layout, ulong volume)
+    {
+        var user = Accounts.UserOfHome(charge.Path);
+        var team = Accounts.Teams.FirstOrDefault(one => one.Directory == charge.Path);
+        if (user is null && team is null)
+            return null;
+
+        var (bytes, files) = await ReadUseAsync(charge, owner, layout);
+        var size = layout.LogicalOf(volume);
+        var use = (bytes, files) switch
+        {
+            ({ Max: > 0 } full, _) when full.Left <= size => full.DescribeBytes()
+                + (full.Left > 0 ? $", and this file needs {ByteCount.Format(size)}" : ""),
+            (_, { Max: > 0, Left: <= 1 } full) => $"{full.Used} of {full.Max} files used",
+            _ => null,
+        };
+        var name = user is null ? $"the directory of team {team!.Name}" : $"the home of {user.Name}";
+        return use is null ? null : $"{name} is full: {use}; delete files, or ask an administrator for a larger quota";
     }
 
     /// <summary>Returns the quota node whose limits apply in a directory, or null.</summary>
-    public DirectoryId? FindNode(KnownPlace place, string space) =>
+    private DirectoryId? FindNode(KnownPlace place, string space) =>
         place.DeepestQuotaNode is { } node && (place.IsQuotaEnforced || IsOn(space)) ? node : null;
 
     /// <summary>Checks whether the space enforces quota, so that writing below a quota node requires a limit.</summary>
-    public bool IsOn(string space) => session.Facts.View().Configuration.IsOn(space, "quota");
+    private bool IsOn(string space) => Facts.View().Configuration.IsOn(space, "quota");
 }

@@ -16,37 +16,15 @@ internal sealed class StatFsOperation(AskRoom request, VirtualIdentity who, Oper
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (directory, missing) = await KnowAsync(path);
+        var (directory, missing) = await KnowEffectiveAsync(path);
         if (missing is not null)
             return missing;
-        var (choice, bad) = LayoutPolicy.FindSpace(Facts.QuestionOf(directory.Record.Attributes));
-        if (bad is not null)
+        if (Authorize(EntryAction.Enter, directory.Path, directory.Record) is { } denied)
+            return Refuse(denied, path);
+        if (LayoutPolicy.FindSpace(Facts.QuestionOf(directory.Record.Attributes)).Refusal is { } bad)
             return Refuse(bad, path);
 
-        var unlimited = new Room(Op, null, null);
-        if (Who.Uid == 0 || Quota.FindNode(directory, choice.Space) is not { } node)
-            return unlimited;
-        if (await AskAsync(new QuotaProtocol.ReadQuota(node, Facts.NewOp())) is not QuotaProtocol.QuotaRead read)
-            return unlimited;
-
-        var limits = QuotaRules
-            .SubjectsOf(read.Book, OwnershipRules.OwnerOfNew(Caller, directory.Record))
-            .ConvertAll(subject => (Limit: read.Book.Limits[subject], Used: read.Book.UsageOf(subject, read.Usage)));
-        if (limits.Count == 0)
-            return Quota.IsOn(choice.Space) ? new Room(Op, new Allowance(0, 0), new Allowance(0, 0)) : unlimited;
-
-        var volume = Tightest(limits.Select(one => (one.Limit.Volume, one.Used.Physical + one.Used.BookedBytes)));
-        var layout = choice.Layout;
-        return new Room(
-            Op,
-            volume is null ? null : new Allowance(layout.LogicalOf(volume.Max), layout.LogicalOf(volume.Left)),
-            Tightest(limits.Select(one => (one.Limit.Inodes, one.Used.Files + one.Used.BookedFiles)))
-        );
+        var left = await Quota.MeasureAsync(directory);
+        return new Room(Op, left.Bytes?.ToAllowance(), left.Files?.ToAllowance()) { Writable = left.Writable };
     }
-
-    private static Allowance? Tightest(IEnumerable<(ulong Max, ulong Used)> limits) =>
-        limits
-            .Where(limit => limit.Max > 0)
-            .Select(limit => new Allowance(limit.Max, limit.Max - Math.Min(limit.Max, limit.Used)))
-            .MinBy(allowance => allowance.Left);
 }

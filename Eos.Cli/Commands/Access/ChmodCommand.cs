@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Eos.Cli.Render;
 using Eos.Kernel;
+using Eos.Namespace;
 
 namespace Eos.Cli.Commands;
 
@@ -15,21 +16,37 @@ internal static class ChmodCommand
         {
             Description = "Apply to all subdirectories recursively.",
         };
+        var files = new Option<bool>("--files") { Description = "With -r, also change the files." };
         var mode = new Argument<string>("mode")
         {
             Description =
-                "An octal mode. 1000 is the sticky bit; 4000 stops new subdirectories from inheriting attributes.",
+                "An octal mode, or a symbolic one such as g+rwX,o-rwx. "
+                + "1000 is the sticky bit; 4000 stops new subdirectories from inheriting attributes.",
         };
         var path = new Argument<string>("path");
-        var command = new Command("chmod", "Change permission bits.") { recursive, mode, path };
+        var command = new Command("chmod", "Change permission bits.") { recursive, files, mode, path };
         command.SetAction(
             async (parsed, cancel) =>
             {
                 var typed = parsed.GetValue(mode)!;
                 var target = session.Path(parsed.GetValue(path)!);
-                var bits = ParseMode(typed);
+                var octal = OwnershipRules.Octal(typed);
+                var withFiles = parsed.GetValue(files);
+                if (octal is null && !SymbolicMode.IsValid(typed))
+                    throw new EosException(
+                        Errno.Invalid,
+                        $"'{typed}' is not an octal mode such as 750, or a symbolic one such as g+rwX"
+                    );
+                if (withFiles && !parsed.GetValue(recursive))
+                    throw new EosException(Errno.Invalid, "--files requires -r");
+
                 var code = 0;
-                if (parsed.GetValue(recursive))
+                if (octal is not { } bits || withFiles)
+                    code = await new ModeWalk(session, typed, parsed.GetValue(recursive), withFiles).RunAsync(
+                        target,
+                        cancel
+                    );
+                else if (parsed.GetValue(recursive))
                     code = await TreeProgress.ShowAsync(session, "changed", take =>
                         session.Client.ChangeModeOfTreeAsync(target, bits, take, cancel)
                     );
@@ -42,10 +59,4 @@ internal static class ChmodCommand
         );
         return command;
     }
-
-    /// <summary>Parses a mode of one to four octal digits. Fails with EINVAL for any other text.</summary>
-    public static uint ParseMode(string typed) =>
-        typed.Length is > 0 and <= 4 && typed.All(c => c is >= '0' and <= '7')
-            ? Convert.ToUInt32(typed, 8)
-            : throw new EosException(Errno.Invalid, $"'{typed}' is not an octal mode");
 }

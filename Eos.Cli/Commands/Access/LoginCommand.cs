@@ -98,6 +98,62 @@ internal static class LoginCommand
         return command;
     }
 
+    /// <summary>Builds <c>password change</c>.</summary>
+    public static Command ChangePassword(Session session)
+    {
+        var command = new Command(
+            "change",
+            "Change your login password, and end your other logins. Without a terminal, the old and the new "
+                + "password are read from standard input, one per line."
+        );
+        command.SetAction(
+            async (_, cancel) =>
+            {
+                session.Terminal.RequireLocalFiles();
+                var saved = SavedLogin.Read()
+                    ?? throw new EosException(Errno.NoEntry, "you are not logged in; run 'eos login' first");
+                await UseAsync(session, saved);
+                var status = await session.Client.AdministerAsync("console", "status", [], cancel: cancel);
+                await session.DisconnectAsync();
+
+                using var client = await FindPasswordNodeAsync(saved, cancel);
+                var request = new JsonObject
+                {
+                    ["label"] = Environment.MachineName,
+                    ["user"] = status.Records[0].ValueOf("user"),
+                    ["password"] = Prompt(session, "Current password: ", isSecret: true),
+                    ["replacement"] = ChoosePassword(session),
+                };
+                saved = saved with { Login = (string)(await client.AskAsync(request, cancel))["login"]! };
+                saved.Write();
+                await UseAsync(session, saved);
+                session.Out.WriteLine("success: changed the password and logged out your other sessions");
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Returns a client for the first reachable node. An earlier release would ignore the change.</summary>
+    private static async Task<LoginClient> FindPasswordNodeAsync(SavedLogin saved, CancellationToken cancel)
+    {
+        var error = new EosException(Errno.NotSupported, "this instance changes passwords only in the web console");
+        foreach (var node in saved.Nodes)
+        {
+            try
+            {
+                using var client = new LoginClient(node, saved.ReadAuthority());
+                if ((bool?)(await client.AskAsync(null, cancel))["changesPasswords"] == true)
+                    return new LoginClient(node, saved.ReadAuthority());
+            }
+            catch (EosException offline) when (offline.Why is Errno.NoNetwork or Errno.TimedOut)
+            {
+                error = offline;
+            }
+        }
+        throw error;
+    }
+
     /// <summary>Parses a login URL. A console link keeps its port; a bare address gets the default port.</summary>
     internal static (Uri Node, string? Invitation, string? Fingerprint) Parse(string typed)
     {
@@ -147,11 +203,16 @@ internal static class LoginCommand
             return request;
         }
 
+        request["password"] = ChoosePassword(session);
+        return request;
+    }
+
+    private static string ChoosePassword(Session session)
+    {
         var password = Prompt(session, "Choose a password: ", isSecret: true);
         if (session.Terminal.InputIsTerminal && Prompt(session, "Repeat the password: ", isSecret: true) != password)
             throw new EosException(Errno.Invalid, "the passwords do not match");
-        request["password"] = password;
-        return request;
+        return password;
     }
 
     /// <summary>Runs the OAuth device flow, in which the user confirms a code in any browser.</summary>
@@ -204,9 +265,15 @@ internal static class LoginCommand
         return typed.ToString();
     }
 
+    /// <summary>Reads one line without buffering, so that the next line stays in the stream.</summary>
     private static string ReadLine(Stream input)
     {
-        using var reader = new StreamReader(input, leaveOpen: true);
-        return reader.ReadLine() ?? throw new EosException(Errno.Invalid, "no password was provided on standard input");
+        var line = new List<byte>();
+        int next;
+        while ((next = input.ReadByte()) is not (-1 or '\n'))
+            line.Add((byte)next);
+        return next == -1 && line.Count == 0
+            ? throw new EosException(Errno.Invalid, "no password was provided on standard input")
+            : Encoding.UTF8.GetString([.. line]).TrimEnd('\r').TrimStart('\uFEFF');
     }
 }

@@ -7,8 +7,9 @@ namespace Eos.Cli.Commands;
 internal static class PasswordCommand
 {
     public static Command Build(Session session) =>
-        new("password", "Manage passwords for HTTPS and WebDAV.")
+        new("password", "Manage passwords for HTTPS and WebDAV, or change your login password.")
         {
+            LoginCommand.ChangePassword(session),
             New(session),
             Reports.Verb(session, "password", "ls", "List your passwords. Root sees those of all users."),
             Reports.Verb(

@@ -33,6 +33,24 @@ internal static class QuotaCommand
             Reports.Verb(
                 session,
                 "quota",
+                "left",
+                "Show how much you can still store in your home, or in another directory.",
+                [new Argument<string?>("path") { Arity = ArgumentArity.ZeroOrOne, Description = "A directory." }],
+                [Flag("--teams", "Also show the directories of your teams.")]
+            ),
+            Reports.Verb(
+                session,
+                "quota",
+                "buckets",
+                "Set whether the buckets of existing users count against the quota of their homes.",
+                [
+                    new Argument<string>("state") { Description = "on or off. It is on for new users." },
+                    new Argument<string[]>("user") { Description = "User names (default: all users)." },
+                ]
+            ),
+            Reports.Verb(
+                session,
+                "quota",
                 "set",
                 "Set a volume (-v) or file count (-i) limit for a user (-u) or group (-g) on a "
                     + "directory (-p), which becomes a quota node.",

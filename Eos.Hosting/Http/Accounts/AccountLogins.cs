@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ADRaffy.ENSNormalize;
 using Eos.Admin;
 using Eos.Api;
 using Eos.Client;
@@ -32,6 +33,8 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
     private readonly Lazy<LoginThrottle> _throttle = new();
     private readonly Lazy<SingleSignOn>? _provider = settings.Oidc is null ? null : new(() => new(settings, log));
 
+    private readonly FailedLogins _failures = new(SystemClock.Instance, line => log.LogWarning("{Line}", line));
+
     public bool HasSingleSignOn => _provider is not null;
 
     /// <summary>The single sign-on provider.</summary>
@@ -45,22 +48,18 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
     private string DecoyHash => field ??= _hasher.HashPassword("", Passwords.Create());
 
     public Task<VerifiedUser> CheckPasswordAsync(HttpContext http, string user, string password) =>
-        Throttle.RunAsync(http, user[..Math.Min(user.Length, MaxNameLength)], async () =>
-        {
-            var found = await SendCommandAsync(http, "hash", user);
-            var isRight =
-                password.Length <= MaxPasswordLength
-                && _hasher.VerifyHashedPassword("", found?["hash"] ?? DecoyHash, password)
-                    != PasswordVerificationResult.Failed;
-            return isRight && found is not null
-                ? UserOf(found)
-                : throw new EosException(Errno.AccessDenied, LoginVerbs.WrongPassword);
-        });
+        Throttle.RunAsync(http, user[..Math.Min(user.Length, MaxNameLength)], () =>
+            LogFailureAsync(http, "password", () => VerifyAsync(http, user, password), user)
+        );
+
+    /// <summary>Returns the user of an invitation, which stays valid.</summary>
+    public Task<VerifiedUser> FindInvitedAsync(HttpContext http, string code) =>
+        WithInvitationAsync(http, code, () => SendCommandAsync(http, "invited", "", ("code", code)));
 
     /// <summary>Redeems an invitation and sets its user's password.</summary>
     public Task<VerifiedUser> AcceptAsync(HttpContext http, string code, string password) =>
-        Throttle.RunAsync(http, $"uid {code[..Math.Min(code.Length, MaxNameLength)].Split('.')[0]}", async () =>
-            UserOf(await SendCommandAsync(http, "accept", "", ("code", code), ("hash", Hash(password))))
+        WithInvitationAsync(http, code, () =>
+            SendCommandAsync(http, "accept", "", ("code", code), ("hash", Hash(password)))
         );
 
     public Task<VerifiedUser> ChangePasswordAsync(HttpContext http, VerifiedUser user, string password) =>
@@ -80,15 +79,35 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
     /// <param name="invitation">Empty if the identity is already bound or matches a user's email address.</param>
     public async Task<VerifiedUser> BindAsync(HttpContext http, ExternalIdentity identity, string invitation) =>
         UserOf(
-            await SendCommandAsync(
-                http,
-                "bind",
-                "",
-                ("subject", identity.Subject),
-                ("email", identity.VerifiedEmail),
-                ("code", invitation)
+            await LogFailureAsync(http, "sso", () =>
+                SendCommandAsync(
+                    http,
+                    "bind",
+                    "",
+                    ("subject", identity.Subject),
+                    ("email", identity.VerifiedEmail),
+                    ("code", invitation)
+                )
             )
         );
+
+    /// <summary>Runs a step of a login, and logs it if the credentials are rejected.</summary>
+    /// <param name="user">The name or uid that the caller gave, or empty.</param>
+    public async Task<T> LogFailureAsync<T>(HttpContext http, string method, Func<Task<T>> step, string user = "")
+    {
+        try
+        {
+            return await step();
+        }
+        catch (EosException denied) when (denied.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired)
+        {
+            await LogFailureAsync(http, method, user, denied.Message);
+            throw;
+        }
+    }
+
+    public async Task LogFailureAsync(HttpContext http, string method, string user, string reason) =>
+        _failures.Add(method, user, await settings.Names.ReadAsync(), HostOf(http), reason);
 
     /// <summary>Starts a console session and returns the value of its cookie.</summary>
     public async Task<string> BeginSessionAsync(HttpContext http, VerifiedUser user)
@@ -119,9 +138,40 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             ? throw new EosException(Errno.TryAgain, "the user was changed during the request; try again")
             : new(record["name"]!, record["credential"]!, record["home"]!);
 
+    private static string HostOf(HttpContext http) => CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
+
+    /// <summary>
+    /// Returns the Unicode forms in which a password may have been hashed. New hashes use the first, the composed one;
+    /// earlier releases hashed the password as it was typed.
+    /// </summary>
+    internal static string[] FormsOf(string password) =>
+        password.Length > 4 * MaxPasswordLength
+            ? []
+            : [.. new[] { ENSNormalize.NF.NFC(password), password, ENSNormalize.NF.NFD(password) }.Distinct()];
+
+    private async Task<VerifiedUser> VerifyAsync(HttpContext http, string user, string password)
+    {
+        var found = await SendCommandAsync(http, "hash", user);
+        var isRight = FormsOf(password)
+            .Any(form =>
+                _hasher.VerifyHashedPassword("", found?["hash"] ?? DecoyHash, form) != PasswordVerificationResult.Failed
+            );
+        return isRight && found is not null
+            ? UserOf(found)
+            : throw new EosException(Errno.AccessDenied, LoginVerbs.WrongPassword);
+    }
+
+    private Task<VerifiedUser> WithInvitationAsync(HttpContext http, string code, Func<Task<AdminRecord?>> step)
+    {
+        var uid = code[..Math.Min(code.Length, MaxNameLength)].Split('.')[0];
+        return Throttle.RunAsync(http, $"uid {uid}", async () =>
+            UserOf(await LogFailureAsync(http, "invitation", step, uid))
+        );
+    }
+
     private string Hash(string password) =>
-        password.Length is >= MinPasswordLength and <= MaxPasswordLength
-            ? _hasher.HashPassword("", password)
+        FormsOf(password) is [{ Length: >= MinPasswordLength and <= MaxPasswordLength } composed, ..]
+            ? _hasher.HashPassword("", composed)
             : throw new EosException(
                 Errno.Invalid,
                 $"a password must have {MinPasswordLength} to {MaxPasswordLength} characters"
@@ -134,15 +184,20 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         string secret,
         (string, string) kind
     ) =>
-        SendCommandAsync(
+        LogFailureAsync(
             http,
-            "begin",
-            user.Name,
-            ("credential", user.Credential),
-            ("id", id),
-            ("digest", Passwords.DigestOf(secret)),
-            ("host", CallerCredentials.HostOf(http.Connection.RemoteIpAddress!)),
-            kind
+            user.Credential.StartsWith(CredentialIds.SingleSignOn, StringComparison.Ordinal) ? "sso" : "password",
+            () =>
+                SendCommandAsync(
+                    http,
+                    "begin",
+                    user.Name,
+                    ("credential", user.Credential),
+                    ("id", id),
+                    ("digest", Passwords.DigestOf(secret)),
+                    kind
+                ),
+            user.Name
         );
 
     private async Task<AdminRecord?> SendCommandAsync(
@@ -157,7 +212,7 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
             "login",
             verb,
             [user],
-            options.Select(option => KeyValuePair.Create(option.Key, option.Value)),
+            [new("host", HostOf(http)), .. options.Select(option => KeyValuePair.Create(option.Key, option.Value))],
             http.RequestAborted
         );
         return report.Records.FirstOrDefault();

@@ -29,7 +29,7 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         {
             object answer = HttpMethods.IsPost(http.Request.Method)
                 ? await LogInAsync(http, await ReadAsync(http))
-                : new { Sso = logins.HasSingleSignOn };
+                : new { Sso = logins.HasSingleSignOn, ChangesPasswords = true };
             await http.Response.WriteAsJsonAsync(answer, http.RequestAborted);
         }
         catch (EosException refusal)
@@ -78,6 +78,8 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         }
         if (await VerifyAsync(http, request) is not { } user)
             return new { Pending = true };
+        if (request is { Replacement: { } replacement, DeviceCode: null })
+            user = await logins.ChangePasswordAsync(http, user, replacement);
         return new
         {
             Login = await logins.BeginLoginAsync(http, user, request.Label ?? ""),
@@ -103,11 +105,13 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
 
     /// <summary>The body of a POST. Without a password or a device code, it starts the device flow.</summary>
     /// <param name="Label">The name of the login in the list of credentials.</param>
+    /// <param name="Replacement">The password that replaces the given one before the login.</param>
     private sealed record LoginRequest(
         string? User,
         string? Password,
         string? Invitation,
         string? DeviceCode,
-        string? Label
+        string? Label,
+        string? Replacement
     );
 }

@@ -94,7 +94,9 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         route.Check(values);
 
         var call = new ConsoleCall(http, route, values, shown, client, dependencies);
-        await (route.Handler is { } answer ? answer(call) : call.RunAsync());
+        await ConsoleAdministrators.RunAsync(call, () =>
+            dependencies.Callers.ClientFor(dependencies.Node(), credentials with { RoleUid = 0, RoleGid = 0 })
+        );
     }
 
     private static ConsoleRoute RouteOf(HttpContext http, string name)

@@ -41,10 +41,11 @@ internal static class ConsoleLogins
     public static async Task LogInAsync(ConsoleCall call)
     {
         RequireTls(call.Http, call.Dependencies.Settings.ConsoleNeedsTls);
+        var accounts = call.Dependencies.Accounts;
         var cookie =
-            call["token"].Length > 0 ? await CheckTokenAsync(call)
+            call["token"].Length > 0 ? await accounts.LogFailureAsync(call.Http, "token", () => CheckTokenAsync(call))
             : call["password"].Length > 0 ? await CheckPasswordAsync(call)
-            : await BeginSessionAsync(call);
+            : await accounts.LogFailureAsync(call.Http, "link", () => BeginSessionAsync(call));
         call.Http.Response.Cookies.Append(Cookie, cookie, OptionsOf(call.Http));
         await call.SendMessageAsync("success: logged in");
     }

@@ -15,6 +15,7 @@ internal static class ConsoleRoutes
     public static readonly ConsoleRoute[] All =
     [
         .. Session(),
+        .. ConsoleAccountRoutes.All,
         .. Overview(),
         .. Disks(),
         .. Services(),

@@ -18,7 +18,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
     /// <summary>The max number of requested properties, since each is returned for every entry.</summary>
     public const int MaxRequestedProperties = 256;
 
-    private ulong? _freeBytes;
     private IReadOnlyList<WriteLock> _deepLocks = [];
 
     private static XNamespace OwnCloud => "http://owncloud.org/ns";
@@ -26,6 +25,8 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
     private static XName LockDiscovery => Dav + "lockdiscovery";
 
     private static XName QuotaAvailableBytes => Dav + "quota-available-bytes";
+
+    private static XName QuotaUsedBytes => Dav + "quota-used-bytes";
 
     /// <summary>Whether attributes must be read, which costs a request for each entry that has any.</summary>
     private bool NeedsAttributes =>
@@ -65,8 +66,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
 
     private async IAsyncEnumerable<XElement> ReportAsync(Entry top, bool lists)
     {
-        if (requested?.Contains(QuotaAvailableBytes) == true && top.Kind == EntryKind.Directory)
-            _freeBytes = await FindFreeAsync();
         if (requested?.Contains(LockDiscovery) != false)
             _deepLocks = await DavLocks.DeepLocksOfAsync(
                 call,
@@ -100,6 +99,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             );
 
         var known = all.UnionBy(ExplicitOnlyProperties(entry), property => property.Name)
+            .UnionBy(await QuotaPropertiesAsync(path, entry), property => property.Name)
             .ToDictionary(property => property.Name);
         return Response(
             href,
@@ -140,27 +140,43 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
     }
 
     /// <summary>Returns the properties that <c>allprop</c> omits.</summary>
-    private IEnumerable<XElement> ExplicitOnlyProperties(Entry entry)
+    private static IEnumerable<XElement> ExplicitOnlyProperties(Entry entry)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
         yield return new(OwnCloud + "id", isDirectory ? entry.Id : new FileId(entry.Id).Inode);
         yield return new(OwnCloud + "size", entry.Size);
-        if (isDirectory)
-            yield return new(Dav + "quota-used-bytes", entry.Size);
-        if (isDirectory && _freeBytes is { } free)
-            yield return new(QuotaAvailableBytes, free);
     }
 
-    /// <summary>Returns the free space in bytes, or null if the caller may not read it.</summary>
-    private async Task<ulong?> FindFreeAsync()
+    /// <summary>
+    /// Returns the properties of RFC 4331. Clients add both to get the capacity, so the requested directory reports the
+    /// usage of its quota. The directories that it lists report their own size.
+    /// </summary>
+    private async Task<XElement[]> QuotaPropertiesAsync(string path, Entry entry)
+    {
+        if (entry.Kind != EntryKind.Directory)
+            return [];
+
+        var isTop = path == call.Name;
+        var needsQuota =
+            requested?.Any(name => name == QuotaAvailableBytes || (isTop && name == QuotaUsedBytes)) == true;
+        var quota = needsQuota ? await FindQuotaAsync(path) : null;
+        var used = isTop && quota?.Bytes is { Max: > 0 } bytes ? bytes.Max - bytes.Left : entry.Size;
+        return (quota?.Writable ?? quota?.Bytes?.Left) is { } free
+            ? [new(QuotaUsedBytes, used), new(QuotaAvailableBytes, free)]
+            : [new(QuotaUsedBytes, used)];
+    }
+
+    /// <summary>Returns null if the directory is closed to the caller, is gone, or can't take files.</summary>
+    private async Task<MountProtocol.Room?> FindQuotaAsync(string path)
     {
         try
         {
-            return (await call.Client.SpacesAsync(call.Cancel)).Rows.Aggregate(0ul, (sum, one) =>
-                sum + one.Sums.FreeRw
+            return await call.Client.AskAsync<MountProtocol.Room>(
+                head => new MountProtocol.AskRoom(head, path),
+                call.Cancel
             );
         }
-        catch (EosException denied) when (denied.Why is Errno.NotPermitted or Errno.AccessDenied)
+        catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
         {
             return null;
         }

@@ -14,11 +14,15 @@ internal sealed class LinkInMemory(NamespaceInMemory eos) : IGatewayLink
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Task.CompletedTask;
-        eos.Parts.Clear();
-        var answer = eos.Do(request);
-        foreach (var part in eos.Parts.ToList())
-            yield return part;
-        yield return answer;
+        List<IReply> replies;
+        lock (eos.Parts)
+        {
+            eos.Parts.Clear();
+            var answer = eos.Do(request);
+            replies = [.. eos.Parts, answer];
+        }
+        foreach (var reply in replies)
+            yield return reply;
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

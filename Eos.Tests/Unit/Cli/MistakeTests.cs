@@ -157,6 +157,8 @@ public class MistakeTests
     [InlineData("-r nosuch nosuch ls /eos", 22, "no such user: 'nosuch'")]
     [InlineData("--timeout soon ls /eos", 22, "invalid timeout 'soon': expected a positive number of seconds")]
     [InlineData("chmod 999 /eos/dev/d", 22, "'999' is not an octal mode")]
+    [InlineData("chmod g+q /eos/dev/d", 22, "or a symbolic one such as g+rwX")]
+    [InlineData("chmod --files 700 /eos/dev/d", 22, "--files requires -r")]
     [InlineData("chown nosuchuser /eos/dev/d", 22, "unknown user 'nosuchuser'")]
     [InlineData("attr set user.a /eos/dev/d", 22, "attr set needs key=value, not 'user.a'")]
     [InlineData("attr set nonsense=1 /eos/dev/d", 22, "/eos/dev/d: 'nonsense' is not a valid attribute name")]

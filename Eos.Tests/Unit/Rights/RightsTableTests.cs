@@ -37,6 +37,7 @@ public sealed class RightsTableTests
         ["password rm"] = "same as `password ls`",
         ["permissions explain"] = "for their own entries; administrators for all",
         ["quota"] = "shows the user's own quota and the project quota",
+        ["quota left"] = "for the directories that the user can enter",
         ["quota ls"] = "same as `quota`; administrators see all quotas",
         ["recycle"] = "shows the usage of the recycle bin",
         ["recycle ls"] = "subject to the rules of the [recycle bin](quota-bin-versions.md)",

@@ -1,0 +1,63 @@
+using Eos.Kernel;
+using Eos.Scheduling;
+using static Eos.Api.MountProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>One limit of a quota node, and the usage that counts against it.</summary>
+internal sealed record QuotaUse(ulong Max, ulong Used)
+{
+    /// <summary>The part of <see cref="Used"/> that is in buckets.</summary>
+    public ulong InBuckets { get; init; }
+
+    public ulong Left => Max - Math.Min(Max, Used);
+
+    public Allowance ToAllowance() => new(Max, Left);
+
+    /// <summary>Describes a volume, as in <c>3 GB of 50 GB used (1 GB in buckets)</c>.</summary>
+    public string DescribeBytes() =>
+        $"{ByteCount.Format(Used)} of {ByteCount.Format(Max)} used"
+        + (InBuckets > 0 ? $" ({ByteCount.Format(InBuckets)} in buckets)" : "");
+}
+
+/// <summary>What a caller can still store in a directory. Sizes are file sizes in the directory's layout.</summary>
+/// <param name="Bytes">The tightest volume limit, or null if there is none.</param>
+/// <param name="Files">The tightest file limit, or null if there is none.</param>
+/// <param name="OnDisks">The bytes that fit on the writable disks.</param>
+internal sealed record SpaceLeft(QuotaUse? Bytes, QuotaUse? Files, ulong OnDisks)
+{
+    public ulong Writable => Math.Min(Bytes?.Left ?? ulong.MaxValue, OnDisks);
+
+    /// <summary>Returns the total size of the files of a layout that fit on the filesystems.</summary>
+    public static ulong Fitting(IEnumerable<Candidate> filesystems, LayoutId layout) =>
+        layout.LogicalOf(
+            filesystems
+                .Where(one => one.Writable)
+                .GroupBy(one => one.Group)
+                .Select(group => group.GroupBy(one => one.Node).Select(node => Sum(node.Select(one => one.Usable))))
+                .Aggregate(0ul, (all, nodes) => all + Fillable([.. nodes], layout.Stripes))
+        );
+
+    /// <summary>
+    /// Returns the physical bytes that can be filled if each stripe of a file needs its own node. A node with more free
+    /// space than the others can match is filled only in part.
+    /// </summary>
+    private static ulong Fillable(List<ulong> free, int stripes)
+    {
+        var rest = Sum(free);
+        if (free.Count < stripes)
+            return rest;
+
+        var shares = (ulong)stripes;
+        foreach (var largest in free.OrderDescending())
+        {
+            if (largest <= rest / shares)
+                break;
+            rest -= largest;
+            shares--;
+        }
+        return rest / shares * (ulong)stripes;
+    }
+
+    private static ulong Sum(IEnumerable<ulong> values) => values.Aggregate(0ul, (all, one) => all + one);
+}
