@@ -181,7 +181,8 @@ public sealed class HttpDoors : IAsyncDisposable
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var endpoint = new NamespaceEndpoint(client, callers, forHttp, contents, copies, _meter, server.Logger);
+        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
+        var files = new NamespaceEndpoint(client, callers, forHttp, accounts, contents, copies, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
             forHttp,
@@ -199,7 +200,6 @@ public sealed class HttpDoors : IAsyncDisposable
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }
 
-        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null
@@ -246,7 +246,7 @@ public sealed class HttpDoors : IAsyncDisposable
             );
         return ports.Plain?.Number ?? 0;
 
-        Task ServeAsync(HttpContext http, string path) => endpoint.RunAsync(http, path, ports.IsDav(http));
+        Task ServeAsync(HttpContext http, string path) => files.RunAsync(http, path, ports.IsDav(http));
     }
 
     private RootPort CreateRootNamespacePort(
