@@ -18,7 +18,6 @@ public sealed partial class GuideNode : IAsyncLifetime
 
     private static readonly (int Port, string StatusKey)[] Ports =
     [
-        (8443, "https"),
         (8444, "davs"),
         (8445, "s3s"),
         (1094, "root"),
@@ -116,6 +115,7 @@ public sealed partial class GuideNode : IAsyncLifetime
         var status = NodeStatus.Read(_machine.Of("/var/lib/eos/node.status"))!;
         foreach (var (port, key) in Ports)
             _placeholders[$"host1:{port}"] = status.Values[key];
+        _placeholders["host1:8443"] = $"{status.Values["davs"].Split(':')[0]}:{_machine.TlsPort}";
     }
 
     /// <summary>Matches an endpoint, a local directory, or a name outside of paths and shell variables.</summary>

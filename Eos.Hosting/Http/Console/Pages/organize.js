@@ -75,7 +75,7 @@ export function renameForm(item, redraw, end) {
     const old = baseName(item.path);
     const input = h("input", { name: "name", value: item.draft ?? old, "aria-label": "New name", required: true });
     input.oninput = () => (item.draft = input.value);
-    input.onkeydown = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && end();
+    input.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && end());
 
     /** @param {SubmitEvent} event */
     async function onsubmit(event) {

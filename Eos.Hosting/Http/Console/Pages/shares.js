@@ -67,8 +67,8 @@ const recipientOf = (share) =>
 /** @param {Share} share */
 const termsOf = (share) => [
     ACCESS[share.access],
+    share.expires > 0 && h("span", { title: time(share.expires) }, ` until ${time(share.expires).split(" ")[0]}`),
     share.state !== "active" && [" ", badge("off", share.state)],
-    share.expires > 0 && h("small.quiet", `until ${time(share.expires)}`),
 ];
 
 /** @param {string} field @param {string[][]} options Pairs of a value and its text. @param {string} [chosen] */
@@ -179,7 +179,7 @@ function recipientForm(path, change) {
 function linkForm(path, change) {
     const lifetime = select("lifetime", LIFETIMES, "28d");
     return h(
-        "div.grant",
+        "div.grant.by-link",
         h("p.quiet", "People without an account can view and download by a link."),
         h("label", "Expires", lifetime),
         button("Create a link", () => change("shares/link", { path, lifetime: lifetime.value })),
@@ -204,8 +204,7 @@ function notesOf(message, open) {
 function shareTable(shares, remove) {
     /** @type {[string, (share: Share) => unknown, string?][]} */
     const columns = [
-        ["Who", (share) => [recipientOf(share), share.url && h("small.url", share.url)], "text"],
-        ["Access", termsOf],
+        ["Who", (share) => [recipientOf(share), h("small.quiet", termsOf(share)), share.url && h("small.url", share.url)], "text"],
         ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share.id))], "actions"],
     ];
     return table(columns, shares, "You have not shared this with anyone.");
@@ -252,7 +251,7 @@ export function sharedWithMe() {
                 "From",
                 (share) => [name(share.owner), share.kind === "team" && h("small.quiet", "to team ", name(share.with))],
             ],
-            ["Access", termsOf],
+            ["Access", termsOf, "text"],
             ["", download, "actions.minor"],
         ],
         "Nobody has shared anything with you.",

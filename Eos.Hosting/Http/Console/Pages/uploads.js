@@ -32,7 +32,7 @@ export function uploader(directory) {
         button: [
             h("button.primary", { type: "button", onclick: () => files.click() }, "Upload"),
             files,
-            h("button", { type: "button", onclick: () => folder.click() }, "Upload a folder"),
+            h("button.minor", { type: "button", onclick: () => folder.click() }, "Upload a folder"),
             folder,
         ],
         takeDropsOn(element) {
