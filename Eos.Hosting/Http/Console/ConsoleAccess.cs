@@ -17,14 +17,13 @@ internal static class ConsoleAccess
     private const uint ReadByGroupOrOthers = 0b000_100_100;
     private const int MaxParallelEntries = 8;
 
-    private static readonly string[] AclKeys = [AttributeKeys.SysAcl, AttributeKeys.UserAcl, AttributeKeys.OwnerAcl];
-
     public static async Task DescribeRightsAsync(ConsoleCall call) =>
         await call.SendRecordsAsync([
             new
             {
                 Readable = await MayAsync(call.Client, call["path"], Rights.Read, call.Cancel),
                 Writable = await MayAsync(call.Client, call["path"], Rights.Write, call.Cancel),
+                Acl = await AclOfAsync(call, call["path"]),
             },
         ]);
 
@@ -44,7 +43,7 @@ internal static class ConsoleAccess
             names.User(self.Attributes.Owner.Uid),
             Readable: true,
             await MayAsync(stranger, top, RightsToRead(self), call.Cancel),
-            await AclOfAsync(call, top, self)
+            await AclOfAsync(call, top)
         );
         var mayDiffer = !directory.Open && await MayAsync(stranger, top, Rights.Enter, call.Cancel);
 
@@ -59,7 +58,7 @@ internal static class ConsoleAccess
         async Task<Access> DescribeAsync(Entry entry)
         {
             var path = NamespaceCall.Join(top, entry.Name);
-            var acl = entry.Attributes.Extended ? await AclOfAsync(call, path, entry) : "";
+            var acl = entry.Attributes.Extended ? await AclOfAsync(call, path) : "";
             return new Access(
                 entry.Name,
                 names.User(entry.Attributes.Owner.Uid),
@@ -115,15 +114,12 @@ internal static class ConsoleAccess
         return root.As(root.Claim with { RoleUid = StrangerId, RoleGid = StrangerId });
     }
 
-    /// <summary>Returns the ACL rules of an entry, without those for its owner.</summary>
-    private static async Task<string> AclOfAsync(ConsoleCall call, string path, Entry entry)
+    private static async Task<string> AclOfAsync(ConsoleCall call, string path)
     {
         try
         {
-            var attributes = await call.Client.AttributesAsync(path, call.Cancel);
-            var rules = AclKeys.Where(attributes.ContainsKey).SelectMany(key => attributes[key].Split(','));
-            var owner = $"u:{entry.Attributes.Owner.Uid}:";
-            return string.Join(',', rules.Where(rule => !rule.StartsWith(owner, StringComparison.Ordinal)));
+            var acl = await call.Client.AclAsync(path, call.Cancel);
+            return $"{acl.Sys},{acl.User}".Trim(',');
         }
         catch (EosException denied) when (IsDenial(denied))
         {

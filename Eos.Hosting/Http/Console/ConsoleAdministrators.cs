@@ -18,6 +18,7 @@ internal static class ConsoleAdministrators
         "s3/remove",
         "buckets",
         "bin/restore",
+        "files/search",
         ConsoleRoutes.Archive,
     ];
 

@@ -17,7 +17,7 @@ internal static class ConsoleUserRoutes
                 ExtraParameters = "{path} {after?}",
                 Handler = ConsoleAccess.ListAsync,
             },
-            new(Get, "files/rights", "Check whether you can read and write a file or directory", "")
+            new(Get, "files/rights", "Get an entry's ACL, and whether you can read and write it", "")
             {
                 ExtraParameters = "{path}",
                 Handler = ConsoleAccess.DescribeRightsAsync,

@@ -121,6 +121,17 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
             ];
     }
 
+    [ChromiumFact]
+    public async Task The_details_of_a_directory_show_the_ACL_rule_that_its_owner_has_set()
+    {
+        await eos.EosAsync("user", "add", "ruler");
+        await using var tab = await eos.LogInAsync("ruler");
+        await tab.GoAsync("entry?path=/eos/dev/home/ruler");
+        await tab.ClickAsync("Change", "no rules");
+        await tab.SubmitAsync(("rule", $"u:{ConsoleInstance.User}=rx"));
+        await tab.SeesAsync($"u:{ConsoleInstance.User}:rx", "dd");
+    }
+
     [Theory]
     [InlineData("Mozilla/5.0", "text/html,*/*", true)]
     [InlineData("curl/8", "*/*", false)]

@@ -115,7 +115,7 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [ChromiumFact]
-    public async Task The_settings_on_the_account_page_work_for_a_login_and_WebDAV()
+    public async Task The_settings_on_the_account_page_work_and_a_bucket_is_public_only_with_anonymous_access()
     {
         await node.RunAsync($"eos cp notes.txt {Home}/settings");
         await using var browser = await Chromium.StartAsync(acceptsAnyCertificate: true);
@@ -137,8 +137,18 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         await ann.ClickAsync("Create an S3 key");
         var settings = await ann.SeesAsync("AWS_SECRET_ACCESS_KEY", "dialog pre");
         var sign = "--aws-sigv4 aws:amz:$AWS_DEFAULT_REGION:s3 -u $AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY";
-        var list = $"({settings}\n{curl} {sign} -H x-amz-content-sha256:UNSIGNED-PAYLOAD $AWS_ENDPOINT_URL/)";
-        Assert.Contains("ListAllMyBucketsResult", await node.RunAsync(list));
+        const string headers = "-H x-amz-content-sha256:UNSIGNED-PAYLOAD -H x-amz-acl:public-read";
+        await node.RunAsync($"({settings}\n{curl} {sign} {headers} -X PUT $AWS_ENDPOINT_URL/opened)");
+        await ann.ClickAsync("Close");
+
+        await ann.ClickAsync("Buckets");
+        await ann.SeesAsync("all users", "td .badge");
+        await node.RunAsync("sudo eos vid anonymous on");
+        await ann.ClickAsync("Files");
+        await ann.SeesAsync("Home", ".trail");
+        await ann.ClickAsync("Buckets");
+        await ann.SeesAsync("public", "td .badge");
+        await node.RunAsync("sudo eos vid anonymous off");
         Assert.Empty(ann.Faults);
     }
 

@@ -12,8 +12,6 @@ import { selection } from "./selection.js";
 import { mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
 import { uploader } from "./uploads.js";
 
-const ACL_KEYS = ["sys.acl", "user.acl", "sys.owner.acl"];
-
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
 
@@ -21,14 +19,14 @@ const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
 const isRoot = () => session.caller.right === "root";
 
-/** Returns an object whose `readable` and `writable` follow the user's rights on a file or directory. */
+/** Returns an object that follows an entry's `acl`, and whether it is `readable` and `writable` for the user. */
 function watchRights(path, onChange) {
-    const rights = { readable: isRoot(), writable: isRoot() };
-    if (!isRoot())
-        watch({ route: "files/rights", values: { path }, pause: 10_000 }, ({ records }) => {
-            Object.assign(rights, records?.[0]);
-            onChange();
-        });
+    const granted = isRoot() && { readable: true, writable: true };
+    const rights = { ...granted };
+    watch({ route: "files/rights", values: { path }, pause: 10_000 }, ({ records }) => {
+        Object.assign(rights, records?.[0], granted);
+        onChange();
+    });
     return rights;
 }
 
@@ -152,7 +150,7 @@ function listing(entries, view, none) {
         [
             [selected.checkbox("Select all", entries), (item) => selected.checkbox(item.name, [item]), "select"],
             [selected.heading("Name", "name"), title, "text"],
-            [selected.heading("Size", "size"), (item) => bytes(item.size), "number"],
+            [selected.heading("Size", "size"), (item) => isReadable(item) && bytes(item.size), "number"],
             [selected.heading("Modified", "modified"), (item) => time(item.modified), "minor"],
             ...(isAdministrator() ? permissions : [["Owner", (item) => name(item.user), "minor"]]),
             ["", rowActions, "actions"],
@@ -218,7 +216,7 @@ export function entry(query) {
             ),
             summary(info, isFile),
             h("h3", "Permissions"),
-            permissions(path, info, isFile),
+            permissions(path, info, isFile, own.acl),
             isFile && isAdministrator() && [h("h3", "Replicas"), replicas(info.locations)],
             attributes.length > 0 && [
                 h("h3", "Attributes"),
@@ -263,9 +261,9 @@ const summary = (info, isFile) =>
         ],
     ]);
 
-function permissions(path, info, isFile) {
+function permissions(path, info, isFile, acl) {
     const options = { about: path, given: { path } };
-    const rules = ACL_KEYS.flatMap((key) => info.xattr?.[key] ?? []).join(",");
+    const none = isFile ? "same as its directory" : "no rules";
     const change = (isAllowed, route, fields) => isAllowed && [" ", action("Change", route, { ...options, fields })];
     const mode = { value: octal(info.mode) };
     const shares = sharesCovering(path, true);
@@ -274,7 +272,7 @@ function permissions(path, info, isFile) {
         ["Owner", [name(`${info.user}:${info.group}`), change(isAdministrator(), "files/chown")]],
         ["Mode", [h("code", letters(info.mode)), change(isOwner(info), "files/chmod", { mode })]],
         shares.length > 0 && ["Shares", shareMarks(shares)],
-        ["ACL", [name(rules || (isFile ? "same as its directory" : "no rules")), change(isOwner(info), "files/acl")]],
+        acl !== undefined && ["ACL", [name(acl || none), change(isOwner(info), "files/acl")]],
         posix && ["POSIX ACL", name(posix)],
     ]);
 }
