@@ -22,6 +22,9 @@ import { baseName, isWithin, join, namesOf } from "./paths.js";
 
 const PAUSE_MS = 10_000;
 
+/** The node looks up the entry of each share, so shares are polled less often. */
+const SHARES_PAUSE_MS = 30_000;
+
 /** @type {{ spaces: Space[], shares: Share[] }} */
 export const places = { spaces: [], shares: [] };
 
@@ -90,7 +93,7 @@ export function withSidebar(current, ...sections) {
         places.spaces = outcome.records ?? places.spaces;
         update(aside, sidebar(current));
     });
-    watch({ route: "shares", pause: PAUSE_MS }, (outcome) => {
+    watch({ route: "shares", pause: SHARES_PAUSE_MS }, (outcome) => {
         places.shares = outcome.records ?? places.shares;
         current.onShares?.();
     });

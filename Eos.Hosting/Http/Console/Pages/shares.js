@@ -68,7 +68,7 @@ const recipientOf = (share) =>
 const termsOf = (share) => [
     ACCESS[share.access],
     share.expires > 0 && h("span", { title: time(share.expires) }, ` until ${time(share.expires).split(" ")[0]}`),
-    share.state !== "active" && [" ", badge("off", share.state)],
+    share.direction === "out" && share.owner !== session.caller.user && [", shared by ", name(share.owner)],
 ];
 
 /** @param {string} field @param {string[][]} options Pairs of a value and its text. @param {string} [chosen] */
@@ -187,24 +187,26 @@ function linkForm(path, change) {
 }
 
 /**
- * Returns what a command's output says beyond its success, such as that private entries stay closed.
+ * Returns a note if the output of a command says that private entries stay closed.
  * @param {string} message
  * @param {() => void} open Opens those entries.
  */
 function notesOf(message, open) {
-    if (!message.includes("eos share open")) return [];
-    return h(
-        "p.caution",
-        "Some entries are private, so the share does not include them. ",
-        button("Share them too", open),
-    );
+    const example = message.match(/^note: private entries such as (.*) stay closed;/m)?.[1];
+    if (!example) return [];
+    const text = ["Private entries such as ", name(baseName(example)), " stay closed. "];
+    return h("p.caution", text, button("Share them too", open));
 }
 
 /** @param {Share[]} shares @param {(id: string) => void} remove */
 function shareTable(shares, remove) {
     /** @type {[string, (share: Share) => unknown, string?][]} */
     const columns = [
-        ["Who", (share) => [recipientOf(share), h("small.quiet", termsOf(share)), share.url && h("small.url", share.url)], "text"],
+        [
+            "Who",
+            (share) => [recipientOf(share), h("small.quiet", termsOf(share)), share.url && h("small.url", share.url)],
+            "text",
+        ],
         ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share.id))], "actions"],
     ];
     return table(columns, shares, "You have not shared this with anyone.");
@@ -212,8 +214,8 @@ function shareTable(shares, remove) {
 
 /** @param {Share} share */
 function titleOf({ path, type, state }) {
-    const text = [name(baseName(path)), type === "directory" && "/"];
-    return state === "active" ? link(text, type === "directory" ? "files" : "entry", { path }) : text;
+    if (!path) return h("span.quiet", state === "deleted" ? `A deleted ${type}` : `A ${type} that you cannot read`);
+    return link([name(baseName(path)), type === "directory" && "/"], type === "directory" ? "files" : "entry", { path });
 }
 
 /**
@@ -267,7 +269,7 @@ export function sharedByMe() {
         "Shared by me",
         "out",
         [
-            ["Name", (share) => [titleOf(share), h("small.minor", trail(parentOf(share.path)))], "text"],
+            ["Name", (share) => [titleOf(share), share.path && h("small.minor", trail(parentOf(share.path)))], "text"],
             ["With", (share) => [recipientOf(share), h("small.quiet", termsOf(share))], "text"],
             ["", (share) => [share.url && copyButton(share.url), button("Remove", () => remove(share))], "actions"],
         ],
