@@ -9,6 +9,8 @@ namespace Eos.Tests.Unit.Accounts;
 
 public sealed class AccountRemovalTests
 {
+    private const string Lab = LabInMemory.Lab;
+
     private const string Home = $"{Homes}/ann",
         Received = $"{Homes}/bob/from-ann",
         Buckets = "/eos/dev/s3";

@@ -7,6 +7,8 @@ namespace Eos.Tests.Unit.Accounts;
 
 public sealed class TeamBinTests
 {
+    private const string Lab = LabInMemory.Lab;
+
     private const string Bin = "/eos/dev/proc/recycle",
         Home = $"{Homes}/ann";
 
