@@ -14,7 +14,6 @@ internal static class ConsoleAccess
     /// <summary>An id that stands for any user without a rule of their own. It is above the ids of accounts.</summary>
     private const uint StrangerId = 1 << 30;
 
-    private const uint ReadByGroupOrOthers = 0b000_100_100;
     private const int MaxParallelEntries = 8;
 
     public static async Task DescribeRightsAsync(ConsoleCall call) =>
@@ -71,7 +70,7 @@ internal static class ConsoleAccess
 
     /// <summary>Checks an entry of a listing. Only one that may be private costs a request.</summary>
     public static async Task<bool> MayReadAsync(EosClient client, string path, Entry entry, CancellationToken cancel) =>
-        (entry.Kind == EntryKind.File && (entry.Attributes.Mode & ReadByGroupOrOthers) != 0)
+        (entry.Kind == EntryKind.File && !PrivateEntries.IsPrivate(entry.Attributes.Mode))
         || await MayAsync(client, path, RightsToRead(entry), cancel);
 
     /// <summary>Checks whether the instance serves clients that have no credentials.</summary>

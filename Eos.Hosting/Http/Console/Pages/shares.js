@@ -4,7 +4,7 @@ import { act, commandOf, hasAccount, read, session, urlOf } from "./api.js";
 import { badge, button, h, link, name, quiet, table, time, update } from "./dom.js";
 import { panel, refreshPanels } from "./panels.js";
 import { baseName, isSame, isWithin, parentOf } from "./paths.js";
-import { places, trail, withSidebar } from "./places.js";
+import { places, sharedPlaces, trail, withSidebar } from "./places.js";
 
 /**
  * @typedef {object} Share A record of `eos share ls`.
@@ -33,8 +33,10 @@ const LIFETIMES = [
 
 /** @param {{ path: string, user?: string, type?: string }} item */
 export function mayShare({ path, user, type }) {
-    const { home, user: caller } = session.caller;
-    return hasAccount() && type !== "link" && (user === caller || (Boolean(home) && isWithin(path, home)));
+    if (!hasAccount() || type === "link") return false;
+    const isInTeam = places.spaces.some((space) => space.kind === "team" && isWithin(path, space.path));
+    const isReceived = sharedPlaces().some((place) => isWithin(path, place.path));
+    return session.caller.right === "root" || isInTeam || (user === session.caller.user && !isReceived);
 }
 
 /**
@@ -215,7 +217,9 @@ function shareTable(shares, remove) {
 /** @param {Share} share */
 function titleOf({ path, type, state }) {
     if (!path) return h("span.quiet", state === "deleted" ? `A deleted ${type}` : `A ${type} that you cannot read`);
-    return link([name(baseName(path)), type === "directory" && "/"], type === "directory" ? "files" : "entry", { path });
+    return link([name(baseName(path)), type === "directory" && "/"], type === "directory" ? "files" : "entry", {
+        path,
+    });
 }
 
 /**
