@@ -20,6 +20,8 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; "
         + "form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
 
+    public LinkEndpoint Links => new(dependencies, meter);
+
     /// <summary>Redirects a browser from a data port to a node that serves the console.</summary>
     public static async Task RedirectAsync(HttpContext http, Func<EosClient> node)
     {
@@ -94,7 +96,9 @@ internal sealed class ConsoleEndpoint(ConsoleDependencies dependencies, HttpMete
         route.Check(values);
 
         var call = new ConsoleCall(http, route, values, shown, client, dependencies);
-        await (route.Handler is { } answer ? answer(call) : call.RunAsync());
+        await ConsoleAdministrators.RunAsync(call, () =>
+            dependencies.Callers.ClientFor(dependencies.Node(), credentials with { RoleUid = 0, RoleGid = 0 })
+        );
     }
 
     private static ConsoleRoute RouteOf(HttpContext http, string name)

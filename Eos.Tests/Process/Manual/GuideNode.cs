@@ -16,7 +16,12 @@ public sealed partial class GuideNode : IAsyncLifetime
         sudo() { EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
         """;
 
-    private static readonly (int Port, string StatusKey)[] Ports = [(8444, "davs"), (8445, "s3s"), (1094, "root")];
+    private static readonly (int Port, string StatusKey)[] Ports =
+    [
+        (8444, "davs"),
+        (8445, "s3s"),
+        (1094, "root"),
+    ];
 
     private readonly Machine _machine = new("host1");
 
@@ -53,7 +58,8 @@ public sealed partial class GuideNode : IAsyncLifetime
     }
 
     /// <summary>Runs all examples under a heading, each of which must succeed, and returns their output.</summary>
-    internal async Task<string> FollowAsync(string page, string heading)
+    /// <param name="user">A user who has logged in with <see cref="LogInAsync"/>, or null for Ann.</param>
+    internal async Task<string> FollowAsync(string page, string heading, string? user = null)
     {
         var output = "";
         foreach (var line in Guide.Section(page, heading))
@@ -61,10 +67,17 @@ public sealed partial class GuideNode : IAsyncLifetime
             if (line == "sudo systemctl restart eos")
                 await RestartAsync();
             else
-                output += await RunAsync(line);
+                output += await RunAsync(user is null ? line : As(user, line));
         }
         return output;
     }
+
+    /// <summary>Accepts a new invitation of a user, and stores the login apart from Ann's.</summary>
+    internal Task LogInAsync(string user, string password) =>
+        RunAsync($"link=$(sudo eos user invite {user}); {As(user, $"echo '{password}' | eos login \"$link\"")}");
+
+    /// <summary>Wraps a script so that it uses the login of another user.</summary>
+    internal static string As(string user, string script) => $"(XDG_CONFIG_HOME=~/logins/{user}\n{script}\n)";
 
     internal async Task<string> RunAsync(string script)
     {
@@ -102,6 +115,7 @@ public sealed partial class GuideNode : IAsyncLifetime
         var status = NodeStatus.Read(_machine.Of("/var/lib/eos/node.status"))!;
         foreach (var (port, key) in Ports)
             _placeholders[$"host1:{port}"] = status.Values[key];
+        _placeholders["host1:8443"] = $"{status.Values["davs"].Split(':')[0]}:{_machine.TlsPort}";
     }
 
     /// <summary>Matches an endpoint, a local directory, or a name outside of paths and shell variables.</summary>
