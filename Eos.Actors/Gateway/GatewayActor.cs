@@ -25,6 +25,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private const int MaxSessions = 100_000;
     private readonly GatewayParts _parts;
     private readonly AuditTrail _audit;
+    private readonly Logbook _logbook = new(Logging.GetLogger(Context.System, "logbook"));
     private readonly AccountLog _accountLog;
     private readonly Props _workerProps;
     private readonly PathCache _cache;
@@ -214,7 +215,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
             return;
         }
         _callers[request.Head.Op] = who.Caller;
-        PrepareLogbookLine(request, who);
+        _logbook.Begin(request, who);
         _accountLog.Begin(request, who, _operationContext.Users().Accounts);
 
         var access = _access;
@@ -320,7 +321,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         }
         if (done is { Why: Errno.QuotaExceeded, Command: "OpenWrite" or "Touch" })
             _statistics.Add("OpenFailedQuota", _parts.Clock.Now, done.Took, caller);
-        WriteLogbookLine(done);
+        _logbook.End(done);
         _audit.End(done);
         _accountLog.End(done);
         foreach (var (request, client) in _admission.Leave(done.Op).ToList())

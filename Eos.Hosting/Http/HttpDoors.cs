@@ -180,17 +180,7 @@ public sealed class HttpDoors : IAsyncDisposable
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
-        var endpoint = new NamespaceEndpoint(
-            client,
-            callers,
-            logins.ForHttp,
-            accounts,
-            contents,
-            copies,
-            _meter,
-            server.Logger
-        );
+        var endpoint = new NamespaceEndpoint(client, callers, logins.ForHttp, contents, copies, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
             logins.ForHttp,
@@ -208,6 +198,7 @@ public sealed class HttpDoors : IAsyncDisposable
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }
 
+        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null

@@ -8,17 +8,20 @@ using Eos.Host.XRootD;
 using Eos.Identity;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
 namespace Eos.Host.Http;
 
 /// <summary>Handles <c>Authorization: Negotiate</c> and <c>Basic</c>, and the challenges for them.</summary>
 /// <param name="logins">Null if Kerberos tickets are not accepted.</param>
-internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
+internal sealed class HttpLogins(Authentications? logins, OwnerNames names, ILogger log)
 {
-    public const string UnusedPassword = "WebDAV needs a password from 'eos password new', not the login password";
+    private const string UnusedPassword = "WebDAV needs a password from 'eos password new', not the login password";
 
     private const string Negotiate = "Negotiate";
     private const string Basic = "Basic";
+
+    private readonly FailedLogins _failures = new(SystemClock.Instance, line => log.LogWarning("{Line}", line));
 
     /// <summary>The <c>WWW-Authenticate</c> values that request a Kerberos ticket; empty if Kerberos is off.</summary>
     public string[] KerberosChallenge => AcceptsKerberos ? [Negotiate] : [];
@@ -83,8 +86,17 @@ internal sealed class HttpLogins(Authentications? logins, OwnerNames names)
     public static string Explain(HttpRequest request, EosException error) =>
         UserOfUnusedPassword(request, error) is null ? error.Message : $"{error.Message}: {UnusedPassword}";
 
+    /// <summary>Logs a failed login if a request was denied after its password was ignored.</summary>
+    public async Task LogUnusedPasswordAsync(HttpContext http, EosException error)
+    {
+        if (UserOfUnusedPassword(http.Request, error) is not { } user)
+            return;
+        var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
+        _failures.Add("webdav", user, await names.ReadAsync(), host, UnusedPassword);
+    }
+
     /// <summary>Returns the user name if a request was denied after its password was ignored, or else null.</summary>
-    public static string? UserOfUnusedPassword(HttpRequest request, EosException error) =>
+    private static string? UserOfUnusedPassword(HttpRequest request, EosException error) =>
         error.Why is Errno.AccessDenied or Errno.NotPermitted
         && BasicOf(request) is { } login
         && LoginOf(request) is null

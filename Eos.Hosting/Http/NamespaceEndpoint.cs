@@ -16,7 +16,6 @@ internal sealed class NamespaceEndpoint(
     Func<EosClient> client,
     CallerResolver callers,
     HttpLogins logins,
-    AccountLogins accounts,
     ContentsRequests contents,
     ThirdPartyCopies copies,
     HttpMeter meter,
@@ -42,8 +41,7 @@ internal sealed class NamespaceEndpoint(
         catch (EosException refusal)
         {
             var text = HttpLogins.Explain(http.Request, refusal);
-            if (HttpLogins.UserOfUnusedPassword(http.Request, refusal) is { } user)
-                await accounts.LogFailureAsync(http, "webdav", user, HttpLogins.UnusedPassword);
+            await logins.LogUnusedPasswordAsync(http, refusal);
             if (logins.ChallengesFor(http, refusal, isDav) is [_, ..] challenges)
                 await ChallengeAsync(http, refusal.Why, text, challenges);
             else

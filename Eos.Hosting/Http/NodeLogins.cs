@@ -31,7 +31,7 @@ internal sealed class NodeLogins : IDisposable
                     : null;
             ForXRootD = new Authentications(root.Authentication, gsi, clock, log, Issuers);
         }
-        ForHttp = new HttpLogins(ForXRootD, settings.Names);
+        ForHttp = new HttpLogins(ForXRootD, settings.Names, log);
     }
 
     /// <summary>The client certificate verifier, or null if client certificates are not requested.</summary>

@@ -1,7 +1,5 @@
 using Eos.Api;
-using Eos.Identity;
 using Eos.Kernel;
-using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -14,6 +12,11 @@ namespace Eos.Cli.Commands;
 internal sealed class ModeWalk(Session session, string mode, bool isRecursive, bool includesFiles)
 {
     private const uint OwnerLists = 0x140; // 0500
+
+    /// <summary>A directory that passes on its attributes has bit 02000. A request clears it with 04000.</summary>
+    private const uint Inherits = 0x400,
+        StopsInheritance = 0x800;
+
     private const int Concurrency = 16;
 
     private readonly Lock _gate = new();
@@ -29,10 +32,10 @@ internal sealed class ModeWalk(Session session, string mode, bool isRecursive, b
     private async Task VisitAsync(string path, Entry entry, CancellationToken cancel)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
-        var old = entry.Attributes.Mode & ~Permission.Inherit;
-        if (isDirectory && (entry.Attributes.Mode & Permission.Inherit) == 0)
-            old |= OwnershipRules.NoInheritance;
-        var wanted = OwnershipRules.Octal(mode) ?? SymbolicMode.Apply(mode, old, isDirectory);
+        var old = entry.Attributes.Mode & ~Inherits;
+        if (isDirectory && (entry.Attributes.Mode & Inherits) == 0)
+            old |= StopsInheritance;
+        var wanted = ChmodCommand.ParseOctal(mode) ?? SymbolicMode.Apply(mode, old, isDirectory);
 
         // A directory is opened before its contents are changed, and closed after them.
         var staysReadable = (wanted & OwnerLists) == OwnerLists;

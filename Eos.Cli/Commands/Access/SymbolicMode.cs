@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
-using Eos.Identity;
 
 namespace Eos.Cli.Commands;
 
 /// <summary>Evaluates modes such as <c>g+rwX,o-rwx</c>, as POSIX <c>chmod</c> does with a umask of 0.</summary>
 internal static partial class SymbolicMode
 {
-    private const uint AllExecute = 0x49; // 0111
+    private const uint AllExecute = 0x49, // 0111
+        Sticky = 0x200; // 01000
 
     public static bool IsValid(string text) => text.Split(',').All(Clause().IsMatch);
 
@@ -36,8 +36,8 @@ internal static partial class SymbolicMode
         {
             'u' => 0x1c0,
             'g' => 0x38,
-            'o' => 0x7 | Permission.Sticky,
-            _ => 0x1ff | Permission.Sticky,
+            'o' => 0x7 | Sticky,
+            _ => 0x1ff | Sticky,
         };
 
     private static uint BitsOf(char letter, uint mode, bool isDirectory) =>
@@ -47,7 +47,7 @@ internal static partial class SymbolicMode
             'w' => AllExecute << 1,
             'x' => AllExecute,
             'X' => isDirectory || (mode & AllExecute) != 0 ? AllExecute : 0,
-            't' => Permission.Sticky,
+            't' => Sticky,
             'u' => ((mode >> 6) & 7) * AllExecute,
             'g' => ((mode >> 3) & 7) * AllExecute,
             _ => (mode & 7) * AllExecute,

@@ -101,13 +101,10 @@ internal sealed class AccountLogins(HttpSettings settings, Func<EosClient> node,
         }
         catch (EosException denied) when (denied.Why is Errno.AccessDenied or Errno.NotPermitted or Errno.KeyExpired)
         {
-            await LogFailureAsync(http, method, user, denied.Message);
+            _failures.Add(method, user, await settings.Names.ReadAsync(), HostOf(http), denied.Message);
             throw;
         }
     }
-
-    public async Task LogFailureAsync(HttpContext http, string method, string user, string reason) =>
-        _failures.Add(method, user, await settings.Names.ReadAsync(), HostOf(http), reason);
 
     /// <summary>Starts a console session and returns the value of its cookie.</summary>
     public async Task<string> BeginSessionAsync(HttpContext http, VerifiedUser user)

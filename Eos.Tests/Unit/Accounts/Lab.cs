@@ -28,13 +28,13 @@ internal sealed class Lab
     /// <summary>Builds an admin request from a command, and options of the form <c>name=value</c>.</summary>
     public Administer Request(uint uid, string command, params string[] options)
     {
-        var words = command.Split(' ');
+        var parts = command.Split(' ');
         var pairs = options.Select(one => one.Split('=', 2)).Select(one => KeyValuePair.Create(one[0], one[1]));
         return new(
             Eos.Head(uid),
-            words[0],
-            words.ElementAtOrDefault(1) ?? "",
-            [.. words.Skip(2)],
+            parts[0],
+            parts.ElementAtOrDefault(1) ?? "",
+            [.. parts.Skip(2)],
             NoOptions.AddRange(pairs)
         );
     }
