@@ -117,6 +117,11 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>
     private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, DirectoryRecord source)
     {
+        var isForTeam =
+            Facts.Users().Accounts.Teams.Any(team => team.Directory == $"{to}")
+            || (!to.IsRoot && await KnowAsync(to.Parent) is ({ } parent, null) && TeamDirectory.Is(parent.Record));
+        if (!isForTeam)
+            return new Done(Op);
         var inside = request is { Overwrite: true, IsExact: false } ? await LookAtAsync(to.Child(from.Name)) : default;
         var (path, found) =
             inside.Value.Found?.Entry is null && !to.IsRoot ? (await LookAtAsync(to)).Value : inside.Value;

@@ -27,6 +27,14 @@ public sealed class ProtocolModelTests
             Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
         });
 
+    [FuseFact("python3", "xrdcp", "setpriv")]
+    public Task Shares_and_moves_into_a_team_agree_with_the_model() =>
+        Seeds.RunAsync(async seed =>
+        {
+            var outcome = await ProtocolModel.RunSharesAsync(seed);
+            Assert.True(outcome.Code == 0, outcome.Output + outcome.Error);
+        });
+
     private static Task RunAsync(int seeds) =>
         Seeds.RunAsync(async seed =>
         {

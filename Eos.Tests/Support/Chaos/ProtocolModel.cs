@@ -15,6 +15,9 @@ internal static class ProtocolModel
     /// <summary>Checks who can list, restore and purge what the members of a team delete by any interface.</summary>
     public static Task<Outcome> RunTeamBinsAsync(int seed) => RunScriptAsync("team_bins.py", $"{seed}");
 
+    /// <summary>Checks what the recipients of shares can do, and what a team gets, by every interface.</summary>
+    public static Task<Outcome> RunSharesAsync(int seed) => RunScriptAsync("shares.py", $"{seed}");
+
     private static async Task<Outcome> RunScriptAsync(string name, string arguments)
     {
         using var script = StartScript.OfThisBuild();

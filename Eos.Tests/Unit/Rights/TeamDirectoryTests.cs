@@ -61,7 +61,7 @@ public sealed class TeamDirectoryTests
         );
 
         Assert.False(_lab.Reads(Bob, $"{Target}/sub/f"));
-        Assert.Equal(Errno.NotPermitted, _lab.Fails(Bob, $"share open {Target} --all"));
+        Assert.IsType<Refused>(_lab.Try(Bob, $"share open {Target} --all"));
         _lab.Run(Ann, $"share open {Target}");
         Assert.False(_lab.Reads(Bob, $"{Target}/sub/f"));
         _lab.Run(Ann, $"share open {Target} --all");
@@ -111,6 +111,7 @@ public sealed class TeamDirectoryTests
             var move = new Rename(lab.Eos.HeadOfAnother(Ann), Source, Lab, Overwrite: true);
             if (lab.Eos.DoUntil(move, steps) is not null)
                 break;
+            lab.Eos.Heal();
 
             Assert.IsType<Done>(lab.Eos.Do(move));
             Assert.True(lab.Uses(Bob, $"{Target}/sub/f"), $"after {steps} steps");
