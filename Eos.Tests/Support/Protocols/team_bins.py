@@ -27,6 +27,7 @@ class Team:
             f"user add owner --uid {OWNER} --gid {OWNER}",
             f"user add stranger --uid {STRANGER} --gid {STRANGER}",
             "team add lab owner colleague",
+            f"mkdir -p {BUCKETS}",
             f"ln {BUCKETS}/lab {TOP}",
             f"token --path {TOP}/ --tree --permission rwx --owner {OWNER} --expires 1d",
         )
