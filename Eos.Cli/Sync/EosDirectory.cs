@@ -313,7 +313,6 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
         {
             StoredName = EntryRoles.OfName(entry.Name).IsListed() ? null : entry.Name,
             IsOnlyOnTape = entry is { IsOnTape: true, Replicas: 0 },
-            IsModeInherited = entry.IsModeInherited,
             Target = entry.Target,
             Device = entry.Special.Device,
             Checksum = entry.Checksum,

@@ -52,9 +52,6 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     /// <summary>Whether the entry's own mode controls access. False if EOS directory permissions apply.</summary>
     public bool HasPosixRules { get; init; } = true;
 
-    /// <inheritdoc cref="Gateway.GatewayProtocol.Entry.IsModeInherited"/>
-    public bool IsModeInherited { get; init; }
-
     /// <summary>Whether the source has no owners or modes, so that existing target entries keep theirs.</summary>
     public bool HasDefaultOwnership { get; init; }
 

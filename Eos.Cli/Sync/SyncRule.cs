@@ -55,7 +55,7 @@ internal static class SyncRule
         if (
             entry.Kind is not (LocalKind.File or LocalKind.Directory)
             || entry.Attributes.ContainsKey(PosixAcl.AccessKey)
-            || (PrivateEntries.IsPrivate(entry.Mode) && !entry.IsModeInherited)
+            || PrivateEntries.IsPrivate(entry.Mode)
         )
             return entry;
         entry = entry with { Owner = entry.Owner with { Gid = team }, Mode = PrivateEntries.ForTeam(entry.Mode) };

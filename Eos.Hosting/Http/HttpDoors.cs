@@ -181,8 +181,7 @@ public sealed class HttpDoors : IAsyncDisposable
         _relay = new ContentsRelay(settings.PeerTimeout + settings.CommitTimeout, () => _local);
         var contents = new ContentsRequests(_relay, settings.EncryptsContents);
         var copies = new ThirdPartyCopies(settings, () => FstPort, SystemClock.Instance);
-        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
-        var files = new NamespaceEndpoint(client, callers, forHttp, accounts, contents, copies, _meter, server.Logger);
+        var files = new NamespaceEndpoint(client, callers, forHttp, contents, copies, _meter, server.Logger);
         var users = new ClientEndpoint(
             () => Clients,
             forHttp,
@@ -200,6 +199,7 @@ public sealed class HttpDoors : IAsyncDisposable
             server.MapWhen(ports.IsS3, branch => branch.Run(new S3Endpoint(parts, _meter, server.Logger).RunAsync));
         }
 
+        var accounts = _accounts = new AccountLogins(settings, client, loginLog);
         var login = new LoginEndpoint(accounts, Certificate?.Authority);
         var console = commands is null
             ? null

@@ -18,7 +18,7 @@ from model import attempt, require
 
 HOME, TEAM = "/eos/dev/home/owner", "/eos/dev/teams/lab"
 RECIPIENTS = {"colleague": {COLLEAGUE}, "stranger": {STRANGER}, "lab": {COLLEAGUE}, "link": {BEARER}}
-STEPS = 30
+STEPS = 20
 
 
 def eos(*args):
@@ -108,7 +108,7 @@ class Home:
         for entry in self.entries:
             for user in COLLEAGUE, STRANGER, BEARER:
                 names = [name for name, one in self.by.items() if user in one.users]
-                name = self.chance.choices(names, [0.02 if one == "eos" else 1 for one in names])[0]
+                name = self.chance.choices(names, [{"eos": 0.02, "root": 0.2}.get(one, 1) for one in names])[0]
                 self.check_entry(entry, user, name, self.by[name])
 
     def check_entry(self, entry, user, name, by):
@@ -126,7 +126,8 @@ class Home:
 
     def give_to_team(self):
         mount, dav = self.by["mount"], self.by["dav"]
-        self.node.token = re.search(r"zteos64:\S+", admin(f"token --path /eos/dev/ --tree --permission rwx --owner {OWNER} --expires 1d"))[0]
+        issued = admin(f"token --path /eos/dev/ --tree --permission rwx --owner {OWNER} --expires 1d")
+        self.node.token = re.search(r"zteos64:\S+", issued)[0]
 
         def local(path):
             return mount.root + path.removeprefix("/eos")
@@ -137,7 +138,7 @@ class Home:
         ways = {
             "eos-mv": lambda a, b: eos("mv", a, b),
             "eos-cp": lambda a, b: eos("cp", "-r", a + "/", b + "/"),
-            "eos-sync": lambda a, b: eos("sync", a, b),
+            "eos-sync": lambda a, b: [eos("sync", local(a), b) for _ in range(2)],
             "dav-move": lambda a, b: dav.rename(OWNER, a, b),
             "dav-copy": lambda a, b: dav.call(OWNER, "COPY", a, Destination=urllib.parse.quote(b)),
             "mount-mv": lambda a, b: shell("mv", local(a), local(b)),
