@@ -13,10 +13,12 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
     public async Task A_user_renames_copies_and_moves_a_file_and_undoes_its_deletion_on_a_phone()
     {
         const string home = "/eos/dev/home/tidy";
-        await eos.EosAsync("user", "add", "tidy");
-        await eos.EosAsync("-r", "tidy", "tidy", "mkdir", $"{home}/folder");
-        await eos.EosAsync("-r", "tidy", "tidy", "touch", $"{home}/old.txt");
-        await using var tab = await eos.LogInAsync("tidy");
+        await using var tab = await AddUserAsync("tidy");
+        await tab.Page.EvaluateExpressionAsync(
+            $"fetch('api/files/contents?path={home}/old.txt', {{ method: 'PUT', body: 'text' }}).then(() => true)"
+        );
+        await tab.ClickAsync("New directory");
+        await tab.SubmitAsync(("path", "folder"));
         await tab.Page.SetViewportAsync(new ViewPortOptions { Width = 380, Height = 800 });
 
         await tab.ChooseAsync("Rename", "old.txt");
@@ -124,8 +126,7 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
     [ChromiumFact]
     public async Task The_details_of_a_directory_show_the_ACL_rule_that_its_owner_has_set()
     {
-        await eos.EosAsync("user", "add", "ruler");
-        await using var tab = await eos.LogInAsync("ruler");
+        await using var tab = await AddUserAsync("ruler");
         await tab.GoAsync("entry?path=/eos/dev/home/ruler");
         await tab.ClickAsync("Change", "no rules");
         await tab.SubmitAsync(("rule", $"u:{ConsoleInstance.User}=rx"));
@@ -152,5 +153,16 @@ public sealed class ConsoleFileTests(ConsoleInstance eos)
             var response = await client.Http.GetAsync($"http://{port}/");
             Assert.Equal(isRedirected, response.Headers.Location?.ToString() == "/console/");
         }
+    }
+
+    private async Task<BrowserTab> AddUserAsync(string name)
+    {
+        var invitation = (await eos.EosAsync("user", "add", name)).Split("#invitation=")[1];
+        var tab = await eos.OpenAsync($"{eos.Origin()}/console/#invitation={invitation}");
+        await tab.SeesAsync($"Accept the invitation for {name}");
+        await tab.Page.TypeAsync("[name=password]", "a long password");
+        await tab.Page.TypeAsync("[name=repeated]", "a long password\n");
+        await tab.SeesAsync("Home", ".trail");
+        return tab;
     }
 }

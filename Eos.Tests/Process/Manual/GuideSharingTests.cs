@@ -30,8 +30,8 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         );
         await node.RunAsync(GuideNode.As("bob", $"echo more | eos cp - {Home}/project/by-bob"));
         Assert.Equal("more\n", await node.RunAsync($"eos cat {Home}/project/by-bob"));
-        await AssertDeniedAsync("cem", $"echo more | eos cp - {Home}/project/by-cem");
-        await AssertDeniedAsync("cem", $"eos cat {Home}/beside");
+        await AssertDeniedAsync("cem", $"echo more | eos cp - {Home}/project/by-cem", Errno.NotPermitted);
+        await AssertDeniedAsync("cem", $"eos cat {Home}/beside", Errno.AccessDenied);
 
         await node.RunAsync($"eos cp notes.txt {Home}/project/private; eos chmod 600 {Home}/project/private");
         node.Capture("LINK", await node.FollowAsync(Guide.ShareData, "Share by link"), @"https://\S+");
@@ -152,8 +152,8 @@ public sealed class GuideSharingTests(GuideNode node) : IClassFixture<GuideNode>
         Assert.Empty(ann.Faults);
     }
 
-    private async Task AssertDeniedAsync(string user, string command) =>
-        (await node.TryAsync(GuideNode.As(user, command))).MustBe(Errno.AccessDenied, "");
+    private async Task AssertDeniedAsync(string user, string command, Errno error) =>
+        (await node.TryAsync(GuideNode.As(user, command))).MustBe(error, "");
 
     private async Task AssertLinkServesOnlyItsFilesAsync()
     {
