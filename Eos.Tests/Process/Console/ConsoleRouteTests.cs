@@ -19,6 +19,7 @@ public sealed class ConsoleRouteTests(ConsoleInstance eos)
         "session",
         "files",
         "shares",
+        "quota/left",
         "bin",
         "spaces",
         "tokens/issue",
