@@ -9,8 +9,9 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>
-/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens enabled and, if remotely reachable,
-/// restricted permissions and redundancy. An existing one is unchanged, with a warning if it lacks those two.
+/// Creates <c>/eos/INSTANCE</c> when a gateway starts. A new instance gets tokens and lifecycle rules enabled and, if
+/// remotely reachable, restricted permissions and redundancy. An existing one is unchanged, with a warning if it lacks
+/// those two.
 /// </summary>
 internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, OperationFacts facts)
     : Operation(head, who, facts)
@@ -55,6 +56,9 @@ internal sealed class TopDirectoryOperation(Head head, VirtualIdentity who, Oper
         var settings = Facts.Settings;
         var tokens = KeyOf(LayoutPolicy.DefaultSpace, TokenRules.GenerationKey);
         var first = Revision.Set(ViewConfiguration.Section, tokens, now[ViewConfiguration.Section, tokens] ?? "1");
+        var lifecycle = KeyOf(LayoutPolicy.DefaultSpace, SpaceKeys.Lifecycle);
+        if (Facts.Roster() is { Format: >= Levels.TakeoverFormat })
+            first = first.And(ViewConfiguration.Section, lifecycle, now[ViewConfiguration.Section, lifecycle] ?? "on");
         return settings.IsReachable
             ? first.And(ViewConfiguration.Section, KeyOf(settings.Usual.Space, GatewaySettings.RedundantKey), "on")
             : first;

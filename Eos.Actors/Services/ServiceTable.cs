@@ -149,6 +149,7 @@ public static class ServiceTable
             new GeoBalancer(),
             new LruService(),
             new InspectorService(),
+            new LifecycleService(),
             new TrackerService(),
         ];
 

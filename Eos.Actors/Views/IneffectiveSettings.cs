@@ -96,6 +96,7 @@ internal static class IneffectiveSettings
         DisabledBranch.Key,
         "groupbalancer.blocklist",
         "iotype:*",
+        SpaceKeys.Lifecycle,
         "policy.altspaces",
         "policy.bandwidth*",
         "policy.blockchecksum",

@@ -10,6 +10,9 @@ namespace Eos.Views;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SpaceKeys
 {
+    /// <summary>The switch of the default space for the service that applies the lifecycle rules of buckets.</summary>
+    internal const string Lifecycle = "lifecycle";
+
     private static readonly HashSet<string> Switches =
     [
         "quota",
@@ -18,6 +21,7 @@ public static class SpaceKeys
         "geobalancer",
         "converter",
         "lru",
+        Lifecycle,
         "tracker",
         "inspector",
         "wfe",

@@ -143,6 +143,8 @@ internal static class SpaceVerbs
             return Unknown(name);
         if (SpaceKeys.Check(key, value) is { } bad)
             return Refuse(bad.Why, bad.Text);
+        if (key == SpaceKeys.Lifecycle && f.Format < Levels.TakeoverFormat)
+            return Refuse(Errno.NotSupported, "space.lifecycle needs 'eos upgrade finish' first");
         if (key.StartsWith(ViewConfiguration.AttributePrefix, StringComparison.Ordinal))
         {
             (value, var wrong) = NormalizeAttribute(f, key[ViewConfiguration.AttributePrefix.Length..], value);

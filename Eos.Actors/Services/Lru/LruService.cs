@@ -9,7 +9,7 @@ namespace Eos.Services;
 
 /// <summary>
 /// Removes and converts files and removes empty directories according to the <c>sys.lru.*</c> directory attributes.
-/// Also applies bucket lifecycle rules.
+/// Also applies bucket lifecycle rules while <see cref="LifecycleService"/> is off.
 /// </summary>
 internal sealed class LruService : IService
 {
@@ -41,30 +41,25 @@ internal sealed class LruService : IService
         ];
     }
 
+    /// <summary>Checks whether no rule may act in a directory, as in a read-only mirror.</summary>
+    public static bool IsSpared(WalkedDirectory directory, ServiceContext facts) =>
+        directory.Path.IsRoot
+        || facts.View.Configuration.Trees.GetValueOrDefault(directory.Record.Tree) is { State: not TreeState.Writable }
+        || LruJob.IsExempt(directory.Path, facts.Settings.Instance);
+
     private Job? Plan(SourceItem item, ServiceContext facts)
     {
         var directory = item.Walked!;
         if (!ReferenceEquals(_last.Directory, directory))
-        {
-            var isSpared =
-                directory.Path.IsRoot
-                || facts.View.Configuration.Trees.GetValueOrDefault(directory.Record.Tree)
-                    is { State: not TreeState.Writable }
-                || LruJob.IsExempt(directory.Path, facts.Settings.Instance);
-            _last = (directory, isSpared ? null : LruRules.Parse(directory.Attributes));
-        }
+            _last = (directory, IsSpared(directory, facts) ? null : LruRules.Parse(directory.Attributes));
 
         if (_last.Policy is not { } policy)
             return null;
-        return item.Entry is { } entry
-            ? PlanFile(item, entry, policy, facts.Now)
-            : PlanDirectory(directory, policy, facts.Now) ?? PlanBucket(directory);
+        if (item.Entry is { } entry)
+            return PlanFile(item, entry, policy, facts.Now);
+        return PlanDirectory(directory, policy, facts.Now)
+            ?? (LifecycleService.IsEnabled(facts) ? null : LifecycleService.PlanBucket(directory));
     }
-
-    private static Job? PlanBucket(WalkedDirectory bucket) =>
-        bucket.Record.Attributes.ContainsKey(ObjectAttributes.Lifecycle)
-            ? new Job($"apply the lifecycle rules of {bucket.Path}", start => new BucketExpiryJob(bucket, start))
-            : null;
 
     private static Job? PlanDirectory(WalkedDirectory directory, LruPolicy policy, Instant now)
     {

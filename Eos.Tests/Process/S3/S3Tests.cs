@@ -187,7 +187,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
     }
 
     [Fact]
-    public async Task The_LRU_service_applies_lifecycle_rules_which_are_rejected_while_it_is_off()
+    public async Task Lifecycle_rules_work_on_a_new_instance_and_otherwise_only_with_LRU()
     {
         await Ann.PutAsync(B, "tmp/f", "");
         await Ann.PutAsync(B, "stays", "");
@@ -197,9 +197,24 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
             Filter = new() { LifecycleFilterPredicate = new LifecyclePrefixPredicate { Prefix = "tmp/" } },
             Expiration = new() { Date = new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc) },
         };
-        await RefusedAsync("InvalidRequest", Ann.PutLifecycleConfigurationAsync(B, new() { Rules = [rule] }));
-
+        await Ann.PutLifecycleConfigurationAsync(B, new() { Rules = [rule] });
+        await MustAsync("attr", "set", "sys.lru.expire.match=stays:0s", Folder);
         await MustAsync("space", "config", "default", "space.lru.interval=1");
+        await Eventually.Is(
+            () => Ann.KeysAsync(B),
+            keys => keys.SequenceEqual(["stays"]),
+            "only the lifecycle rule acts"
+        );
+        await MustAsync("attr", "rm", "sys.lru.expire.match", Folder);
+
+        // An instance of an earlier release does not have the switch.
+        await MustAsync("space", "config", "default", "space.lifecycle=remove");
+        await Eventually.Is(
+            () => CodeOfAsync(Ann.PutLifecycleConfigurationAsync(B, new() { Rules = [rule] })),
+            code => code == "InvalidRequest",
+            "it is rejected"
+        );
+        await Ann.PutAsync(B, "tmp/g", "");
         await MustAsync("space", "config", "default", "space.lru=on");
 
         await Eventually.Is(
@@ -209,6 +224,7 @@ public sealed class S3Tests(OneNode one) : S3Test(one)
         );
         await Eventually.Is(() => Ann.KeysAsync(B), keys => keys.SequenceEqual(["stays"]), "it has expired");
         await MustAsync("space", "config", "default", "space.lru=off");
+        await MustAsync("space", "config", "default", "space.lifecycle=on");
     }
 
     [Fact]

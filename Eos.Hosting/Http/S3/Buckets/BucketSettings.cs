@@ -173,7 +173,7 @@ internal static class BucketSettings
         };
     }
 
-    /// <summary>Validates lifecycle rules, and rejects them if the LRU service is disabled.</summary>
+    /// <summary>Validates lifecycle rules, and rejects them if no service would apply them.</summary>
     private static async Task<string> LifecycleAsync(S3Call call, XElement body)
     {
         foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
@@ -183,7 +183,11 @@ internal static class BucketSettings
         ExpiryRule.ParseStored(text); // Stored text has a lower element limit than a request.
         var spaces = await call.Dependencies.RootClient.SpacesAsync(call.Cancel);
         return spaces.Rows.Any(space =>
-            space.Name == LayoutPolicy.DefaultSpace && space.Keys.GetValueOrDefault("lru") == "on"
+            space.Name == LayoutPolicy.DefaultSpace
+            && (
+                space.Keys.GetValueOrDefault(Views.SpaceKeys.Lifecycle) == "on"
+                || space.Keys.GetValueOrDefault("lru") == "on"
+            )
         )
             ? text
             : throw S3Error.Request(
