@@ -66,7 +66,9 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
             dependencies.Settings.Domains
         );
-        if (_buckets.GetCached(request) is { } guess)
+        // Probes are unsigned, and must not depend on a bucket that any user can create.
+        var isProbe = IsHealthCheck(request) && request.Header("authorization") is null && !HasSignedUrl(request);
+        if (!isProbe && _buckets.GetCached(request) is { } guess)
         {
             try
             {
@@ -79,7 +81,10 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             }
         }
 
-        var bucket = request.Bucket.Length == 0 ? null : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
+        var bucket =
+            isProbe || request.Bucket.Length == 0
+                ? null
+                : await _buckets.FindAsync(request.Bucket, http.RequestAborted);
         if (bucket is null && IsHealthCheck(request))
             await dependencies.RootClient.StatAsync("/eos", http.RequestAborted);
         else
@@ -94,6 +99,8 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
                 Bucket: "minio",
                 Key: "health/live" or "health/ready" or "health/cluster" or "health/cluster/read"
             };
+
+    private static bool HasSignedUrl(S3Request request) => request.Has("X-Amz-Signature") || request.Has("Signature");
 
     private async Task ServeAsync(HttpContext http, S3Request request, Bucket? bucket)
     {

@@ -110,10 +110,19 @@ public sealed class S3PolicyTests(OneNode one) : S3Test(one)
         Assert.Equal("text", await Ann.ReadAsync(B, "k"));
         await RefusedAsync("InvalidStorageClass", Ann.PutAsync(B, "k", "text", put => put.StorageClass = new("NONE")));
         await RefusedAsync("InvalidObjectState", Ann.RestoreObjectAsync(B, "k", 1));
-        Assert.Equal(
-            HttpStatusCode.OK,
-            (await Http.GetAsync($"http://{Node.Status.S3}/minio/health/ready")).StatusCode
-        );
+    }
+
+    [Fact]
+    public async Task A_bucket_named_minio_keeps_its_objects_and_does_not_affect_health_probes()
+    {
+        var probe = $"http://{Node.Status.S3}/minio/health/ready";
+        Assert.Equal("", await Http.GetStringAsync(probe));
+
+        await Ann.PutBucketAsync("minio");
+        await Ann.PutAsync("minio", "health/ready", "private");
+
+        Assert.Equal("", await Http.GetStringAsync(probe));
+        Assert.Equal("private", await Ann.ReadAsync("minio", "health/ready"));
     }
 
     [Theory]
