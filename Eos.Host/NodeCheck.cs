@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
+using Eos.Host.Authentication;
 using Eos.Host.Http;
 using Eos.Kernel;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -35,6 +36,8 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     /// <summary>Runs all checks and returns the errno of the first error. Warnings are not errors.</summary>
     public async Task<int> RunAsync()
     {
+        foreach (var (title, names) in NativeLibraries.All)
+            RunCheck("library", () => NativeLibraries.Load(title, names));
         foreach (var mistake in SettingsCheck.FindErrors(options))
             Fail("settings", Errno.Invalid, mistake);
         if (_firstErrno != Errno.None)
@@ -67,13 +70,27 @@ internal sealed class NodeCheck(HostOptions options, TextWriter output)
     {
         if (options.Token is null)
             NodeSetup.CheckIdentity(NodeConfig.Given(options), record, options.Data);
-        if (HttpSettings.From(new Settings(config, "eos.http")) is { Tls: { } tls } http)
+        if (HttpSettings.From(new Settings(config, "eos.http")) is { Tls: not null } http)
         {
             HttpTls.CreateUsers(http, NullLogger.Instance);
-            if (!http.HasOwnAuthority || tls.CertificatePath.Length > 0)
-                _ = new ServerCertificate(tls, SystemClock.Instance, NullLogger.Instance);
+            CheckCertificate(
+                CertificateNames.Complete(http, config, Path.Combine(options.Data, InstanceAuthority.FileName))!
+            );
         }
         return "all keys are known and all values are in range";
+    }
+
+    private void CheckCertificate(HttpTlsSettings tls)
+    {
+        var isAutomatic = tls is { CertificatePath: "", AuthorityPath.Length: > 0 };
+        var permittedAtStart = new NameConstraints(tls.PermittedNames);
+        if (isAutomatic && !InstanceAuthority.Exists(tls.AuthorityPath))
+            return;
+
+        var certificate = new ServerCertificate(tls, SystemClock.Instance, NullLogger.Instance);
+        var advice = isAutomatic ? "add it to eos.http.ssl.permitted-names on all nodes" : "get one that does";
+        foreach (var name in certificate.UncoveredNames.Where(name => !isAutomatic || !permittedAtStart.Permits(name)))
+            Print("warning", "tls", $"the certificate does not cover {name}: {advice}");
     }
 
     private string CheckData()

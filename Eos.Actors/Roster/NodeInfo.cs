@@ -28,6 +28,9 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
     /// <summary>The expiry time of the node's TLS certificate, in Unix seconds, or 0 if it has none.</summary>
     public uint CertificateExpires { get; init; }
 
+    /// <summary>The node's names that its TLS certificate does not cover, separated by commas.</summary>
+    public string UncoveredNames { get; init; } = "";
+
     /// <summary>The format recorded in the node's data folder.</summary>
     public int Format { get; init; }
 
@@ -111,6 +114,8 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             ("unreached", UnreachedVoters),
             ("geotag", Geotag),
         ];
+        if (UncoveredNames.Length > 0)
+            fields = [.. fields, ("uncovered", UncoveredNames)];
         return string.Join(' ', fields.Select(field => $"{field.Key}={Uri.EscapeDataString($"{field.Value}")}"));
     }
 
@@ -135,6 +140,7 @@ internal sealed record NodeInfo(Incarnation Node, string Name, string Version, L
             IsFolderOpen = Text("folder") == "open",
             Authority = Text("authority"),
             CertificateExpires = Number("certificate"),
+            UncoveredNames = Text("uncovered"),
             HasUplink = Text("uplink") == "yes",
             MemberTrouble = Text("member"),
             Voters = Text("voters"),

@@ -35,6 +35,9 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
     /// <summary>Returns the expiry time of the node's TLS certificate, in Unix seconds, or 0 if it has none.</summary>
     public Func<uint> CertificateExpires { get; init; } = () => 0;
 
+    /// <summary>Returns the current value of <see cref="NodeInfo.UncoveredNames"/>.</summary>
+    public Func<string> UncoveredNames { get; init; } = () => "";
+
     /// <summary>The live nodes with uplinks, maintained by this node's gateway if it has one.</summary>
     public LinkedNodes Linked { get; } = new();
 
@@ -119,6 +122,7 @@ internal sealed class NodeRoster(KvClient client, NodeInfo self, KeyRing ring, F
             SecondKeyId = signing.Previous?.Id ?? 0,
             Problem = _problem,
             CertificateExpires = CertificateExpires(),
+            UncoveredNames = roster.Format >= Levels.TakeoverFormat ? UncoveredNames() : "",
         };
         if (Member() is { } member)
             info = info.WithMember(member);

@@ -17,11 +17,16 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
 
     public static readonly TimeSpan CertificateLifetime = TimeSpan.FromDays(90);
 
-    private const int LifetimeYears = 20;
     private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
 
     /// <summary>How far certificates are backdated, to tolerate clients whose clocks are behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
+
+    /// <summary>An authority's validity is fixed, so that one key gives one certificate on all nodes.</summary>
+    private static readonly DateTimeOffset ValidFrom = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero),
+        ValidUntil = ValidFrom.AddYears(100);
+
+    private readonly NameConstraints? _constraints = NameConstraints.Of(certificate);
 
     /// <summary>The CA certificate as PEM, without the private key.</summary>
     public string Pem => certificate.ExportCertificatePem() + "\n";
@@ -45,27 +50,49 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         }
     }
 
-    /// <summary>Creates a new certificate authority file, unless the file already exists.</summary>
-    public static void Create(string path, string instance, DateTimeOffset now)
+    /// <summary>Checks whether the file exists and has more than a key.</summary>
+    public static bool Exists(string path) =>
+        File.Exists(path) && File.ReadAllText(path).Contains("BEGIN CERTIFICATE", StringComparison.Ordinal);
+
+    /// <summary>
+    /// Creates the file of an authority, unless it <see cref="Exists"/>. If the file has only a key, that key is used.
+    /// </summary>
+    /// <param name="permitted">The domains and networks that the authority may sign for.</param>
+    public static void Create(string path, string instance, IEnumerable<string> permitted)
     {
-        if (File.Exists(path))
+        if (Exists(path))
             return;
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = RequestFor($"Eos {instance} authority {RandomNumberGenerator.GetHexString(8, true)}", key);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
-        using var made = request.CreateSelfSigned(now - (2 * Backdating), now.AddYears(LifetimeYears));
-        KeyFile.Write(path, $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", overwrite: false);
+        using var key = ReadOrCreateKey(path);
+        var id = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()), 0, 4);
+        Write(path, new($"CN=Eos {instance} authority {id}"), key, new(permitted));
     }
 
+    /// <summary>
+    /// Lets the authority sign for more names. Its key and subject stay, so clients that have the earlier certificate
+    /// still accept the nodes that it covers.
+    /// </summary>
+    public void Permit(string path, IReadOnlyList<string> names)
+    {
+        if (_constraints is null || names.All(_constraints.Permits))
+            return;
+        using var key = certificate.GetECDsaPrivateKey()!;
+        Write(path, certificate.SubjectName, key, _constraints.With(names));
+    }
+
+    /// <summary>Checks whether clients accept a certificate from this authority for a name or an address.</summary>
+    public bool Permits(string name) => _constraints?.Permits(name) ?? true;
+
     /// <summary>Issues a server certificate with a new key.</summary>
-    /// <param name="names">The server's host names and IP addresses.</param>
+    /// <param name="names">
+    /// The server's host names and IP addresses. Those that are not permitted are left out, because one of them would
+    /// invalidate the whole certificate.
+    /// </param>
     public X509Certificate2 Issue(IReadOnlyList<string> names, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = RequestFor("Eos node", key);
+        var request = RequestFor(new("CN=Eos node"), key);
         var alternatives = new SubjectAlternativeNameBuilder();
-        foreach (var name in names.Distinct())
+        foreach (var name in names.Distinct().Where(Permits))
         {
             if (IPAddress.TryParse(name, out var address))
                 alternatives.AddIpAddress(address);
@@ -90,9 +117,40 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         return signed.CopyWithPrivateKey(key);
     }
 
-    private static CertificateRequest RequestFor(string name, ECDsa key)
+    /// <summary>Returns the key in a file that has no certificate yet, or a new key if there is no file.</summary>
+    private static ECDsa ReadOrCreateKey(string path)
     {
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        try
+        {
+            if (File.Exists(path))
+                key.ImportFromPem(File.ReadAllText(path));
+            return key;
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            key.Dispose();
+            throw new ConfigurationException($"{path} has neither a certificate nor an ECDSA private key", e);
+        }
+    }
+
+    private static void Write(string path, X500DistinguishedName subject, ECDsa key, NameConstraints constraints)
+    {
+        var request = RequestFor(subject, key);
+        var permitted = constraints.ToExtension();
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        request.CertificateExtensions.Add(permitted);
+
+        // Browsers reject two certificates with the same issuer and serial number.
+        var serial = SHA256.HashData([.. key.ExportSubjectPublicKeyInfo(), .. permitted.RawData])[..16];
+        using var made = request.Create(subject, new DeterministicSigner(key), ValidFrom, ValidUntil, serial);
+        KeyFile.Write(path, $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n", overwrite: true);
+    }
+
+    private static CertificateRequest RequestFor(X500DistinguishedName subject, ECDsa key)
+    {
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         return request;
     }

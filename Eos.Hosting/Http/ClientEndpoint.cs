@@ -57,7 +57,7 @@ internal sealed class ClientEndpoint(
         var lease = http.Features.GetRequiredFeature<ConnectionBudget.Lease>();
         lease.MoveTo(caller.Identity);
         http.Response.Headers[SocketFrames.ProtocolHeader] = caller.Protocol;
-        if (HttpCaller.IsProxied(http))
+        if (HttpCaller.IsRelayed(http))
             http.Response.Headers[SocketFrames.TunnelHeader] = "on";
         using var socket = await http.WebSockets.AcceptWebSocketAsync();
         await using var stream = WebSocketStream.Create(socket, WebSocketMessageType.Binary);

@@ -67,6 +67,17 @@ internal static class HttpCaller
         http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalForHeaderName)
         || http.Request.Headers.ContainsKey(ForwardedHeadersDefaults.XOriginalProtoHeaderName);
 
+    /// <summary>Checks whether the client cannot reach the data ports, and so must not be redirected.</summary>
+    public static bool IsRelayed(HttpContext http) =>
+        IsProxied(http) || http.Features.Get<RelayedFeature>() is not null;
+
+    /// <summary>The middleware for <c>eos.http.relay-contents</c>.</summary>
+    public static Task MarkAsRelayed(HttpContext http, RequestDelegate next)
+    {
+        http.Features.Set(new RelayedFeature());
+        return next(http);
+    }
+
     /// <summary>Checks whether the request may carry a secret: it uses TLS or comes from this machine.</summary>
     public static bool IsPrivate(HttpContext http) =>
         http.Request.IsHttps
@@ -75,4 +86,6 @@ internal static class HttpCaller
 
     public static ClientIdentity IdentityOf(IFeatureCollection connection) =>
         connection.Get<ClientIdentity>() ?? ClientIdentity.Nobody;
+
+    private sealed class RelayedFeature;
 }

@@ -57,6 +57,9 @@ public sealed record HttpSettings(
     /// <summary>The reverse proxies whose forwarding headers are trusted.</summary>
     internal IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
+    /// <summary>Whether no client is redirected to a data port.</summary>
+    internal bool RelaysContents { get; init; }
+
     /// <summary>The public URL of the namespace port, or null for the node's own host and port.</summary>
     internal Uri? PublicUrl { get; init; }
 
@@ -128,6 +131,7 @@ public sealed record HttpSettings(
                         )
                     ),
             ],
+            RelaysContents = s.Flag("relay-contents"),
             PublicUrl = UrlOf(s.Text("public-url")),
             ConsoleNeedsTls = s.Flag("console-needs-tls"),
             StripePatience = s.Duration("stripe-timeout", TimeSpan.FromMilliseconds(1)),

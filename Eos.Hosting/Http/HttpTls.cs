@@ -23,8 +23,11 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
     /// <summary>The file of the instance's own CA, or empty if certificates are not automatic.</summary>
     internal string AuthorityPath { get; init; } = "";
 
-    /// <summary>The host names and addresses of an automatic certificate.</summary>
+    /// <summary>The host names and addresses that the certificate should cover.</summary>
     internal IReadOnlyList<string> Names { get; init; } = [];
+
+    /// <summary>Further domains and networks that the instance's own CA may sign for.</summary>
+    internal IReadOnlyList<string> PermittedNames { get; init; } = [];
 
     /// <summary>The file of the CAs that are trusted for other servers, in addition to the system's.</summary>
     internal string TrustedForServers => Authorities.Length > 0 ? Authorities : AuthorityPath;
@@ -35,6 +38,7 @@ public sealed record HttpTlsSettings(int Port, string CertificatePath, string Ce
         {
             KeyPath = s.Text("certificate.key-path"),
             Names = s.Texts("names"),
+            PermittedNames = s.Texts("permitted-names"),
         };
 }
 

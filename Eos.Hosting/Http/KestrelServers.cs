@@ -70,6 +70,8 @@ internal sealed class KestrelServers(
         server.Use(HttpConnections.RejectOrServeAsync);
         if (settings.TrustedProxies.Count > 0)
             server.UseForwardedHeaders(CreateForwardingOptions());
+        if (settings.RelaysContents)
+            server.Use(HttpCaller.MarkAsRelayed);
         server.Use(ServeOnOneThread);
         return server;
     }

@@ -13,7 +13,7 @@ namespace Eos.Host.Http;
 internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string Path, bool IsDav)
 {
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
-    public bool IsRelayed => IsDav || HttpCaller.IsProxied(Http);
+    public bool IsRelayed => IsDav || HttpCaller.IsRelayed(Http);
 
     public HttpRequest Request => Http.Request;
 

@@ -58,12 +58,27 @@ internal sealed class ServerCertificate
 
     public DateTimeOffset Expires => Context.TargetCertificate.NotAfter;
 
+    /// <summary>The names of the node that clients would reject the certificate for.</summary>
+    public IEnumerable<string> UncoveredNames => _settings.Names.Distinct().Where(name => !Covers(name));
+
     /// <summary>The options for protocols that start TLS themselves. No client certificate is requested.</summary>
     public SslServerAuthenticationOptions Options =>
         new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13, ServerCertificateContext = Context };
 
     /// <summary>Forces all certificates in the process to reload, even if their files seem unchanged.</summary>
     public static void ReloadAll() => Interlocked.Increment(ref s_reloads);
+
+    private bool Covers(string name)
+    {
+        try
+        {
+            return Authority?.Permits(name) ?? Context.TargetCertificate.MatchesHostname(name.Trim('[', ']'));
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            return false;
+        }
+    }
 
     private void Check()
     {

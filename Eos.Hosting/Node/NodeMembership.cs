@@ -51,6 +51,7 @@ internal static class NodeMembership
             UplinkRoster = uplink is null ? null : () => uplink.Roster,
             CertificateExpires = () =>
                 (uint)Math.Clamp(endpoints.Certificate?.Expires.ToUnixTimeSeconds() ?? 0, 0, uint.MaxValue),
+            UncoveredNames = () => string.Join(", ", endpoints.Certificate?.UncoveredNames ?? []),
         };
         await roster.JoinAsync(ended);
         KvGroup.Get(system).Format = () => roster.Format;

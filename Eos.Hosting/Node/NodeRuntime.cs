@@ -205,29 +205,14 @@ internal sealed class NodeRuntime(
                 : null,
             Grid = GridSettings.From(Section("eos.grid")),
             Copies = CopySettings.From(Section("eos.grid.copy")),
-            Oidc = OidcSettings.From(Section("eos.oidc")),
-            Tls = http.HasOwnAuthority
-                ? http.Tls! with
+            Oidc = OidcSettings.From(Section("eos.oidc")) is { } oidc
+                ? oidc with
                 {
-                    AuthorityPath = folder.Authority,
-                    Names = NamesOf(http),
+                    SharedKey = () => SignedTicket.KeyOf(Keys.Current),
                 }
-                : http.Tls,
+                : null,
+            Tls = CertificateNames.Complete(http, config, folder.Authority),
         };
-
-    /// <summary>Returns all names by which clients may reach this node.</summary>
-    private string[] NamesOf(HttpSettings http) =>
-        [
-            settings.Host,
-            "localhost",
-            "127.0.0.1",
-            "::1",
-            .. http.Tls!.Names,
-            .. new[] { http.PublicUrl?.Host, Section("eos.root").Text("alias") }
-                .OfType<string>()
-                .Where(name => name.Length > 0),
-            .. Section("eos.s3").Texts("domains").SelectMany(domain => new[] { domain, $"*.{domain}" }),
-        ];
 
     private void WarnIfMoved(int wanted, int port)
     {

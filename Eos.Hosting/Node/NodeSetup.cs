@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Eos.Host.Authentication;
+using Eos.Host.Http;
 using Eos.Kernel;
 using Eos.Remoting;
 using Settings = Eos.Kernel.Settings;
@@ -105,7 +106,7 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         record = NodeRecord.Change(folder.Path, now =>
             WithDisks(now with { Settings = now.Settings.SetItems(options.Shorthands) }, disks, isNew)
         );
-        CreateAuthority(record);
+        PrepareAuthority(record);
         return options with
         {
             Name = options.HasName ? options.Name : record.Name ?? options.Name,
@@ -114,16 +115,23 @@ internal sealed class NodeSetup(HostOptions options, DataFolder folder)
         };
     }
 
-    /// <summary>Creates the certificate authority on the first node. Other nodes get a copy when they join.</summary>
-    private void CreateAuthority(NodeRecord record)
+    /// <summary>
+    /// Creates the certificate authority on the first node; other nodes get a copy when they join. Every node adds the
+    /// permitted names from its settings.
+    /// </summary>
+    private void PrepareAuthority(NodeRecord record)
     {
-        var settings = new Settings(NodeConfig.GivenOrSaved(options), "eos");
-        if (
-            !record.HasJoined
-            && settings.Flag("http.ssl.automatic")
-            && settings.Text("http.ssl.certificate.path").Length == 0
-        )
-            InstanceAuthority.Create(folder.Authority, settings.Text("instance"), DateTimeOffset.UtcNow);
+        var config = NodeConfig.GivenOrSaved(options);
+        var http = HttpSettings.From(new Settings(config, "eos.http"));
+        if (http is not { HasOwnAuthority: true, Tls: { CertificatePath: "" } tls })
+            return;
+        if (!record.HasJoined)
+            InstanceAuthority.Create(
+                folder.Authority,
+                new Settings(config, "eos").Text("instance"),
+                CertificateNames.ForNewAuthority(http, config, options.Members)
+            );
+        InstanceAuthority.Read(folder.Authority).Permit(folder.Authority, tls.PermittedNames);
     }
 
     private bool IsFirstOnOneMachine(NodeRecord record) =>

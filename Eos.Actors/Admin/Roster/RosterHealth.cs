@@ -22,6 +22,13 @@ internal static class RosterHealth
                     "Replace the certificate file; the node reloads it automatically."
                 );
         }
+        foreach (var info in roster.Running.Where(one => one.UncoveredNames.Length > 0))
+            yield return Warning(
+                $"the TLS certificate of {info.Name} does not cover {info.UncoveredNames}",
+                info.Authority.Length > 0
+                    ? "Add that to eos.http.ssl.permitted-names on all nodes, restart them in turn, and give clients the new ca.pem."
+                    : "Replace the certificate file; the node reloads it automatically."
+            );
         if (roster.Running.Select(info => info.Authority).Where(one => one.Length > 0).Distinct().Count() > 1)
             yield return Warning(
                 "the nodes have different certificate authorities",

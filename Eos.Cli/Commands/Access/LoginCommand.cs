@@ -12,6 +12,9 @@ internal static class LoginCommand
 {
     private const int DefaultPollSeconds = 5;
 
+    /// <summary>How much each <c>slow_down</c> lengthens the polling interval (RFC 8628).</summary>
+    private static readonly TimeSpan SlowDownStep = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
     public static Command Build(Session session)
@@ -166,14 +169,14 @@ internal static class LoginCommand
         var page = device["verification_uri_complete"] ?? device["verification_uri"];
         Reports.WriteLines(session.Terminal.Error, [$"Open {page} and confirm the code {device["user_code"]}"]);
         request["deviceCode"] = (string?)device["device_code"];
-        using var timer = new PeriodicTimer(
-            TimeSpan.FromSeconds(Math.Max(1, (int?)device["interval"] ?? DefaultPollSeconds))
-        );
+        var interval = TimeSpan.FromSeconds(Math.Max(1, (int?)device["interval"] ?? DefaultPollSeconds));
         JsonObject answer;
         do
         {
-            await timer.WaitForNextTickAsync(cancel);
+            await Task.Delay(interval, cancel);
             answer = await client.AskAsync(request, cancel);
+            if ((bool?)answer["slowDown"] == true)
+                interval += SlowDownStep;
         } while (answer["login"] is null);
         return answer;
     }

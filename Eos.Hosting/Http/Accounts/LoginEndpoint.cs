@@ -76,8 +76,10 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
             logins.Throttle.CountProviderRequest(http);
             return await logins.Provider.StartDeviceAsync(http.RequestAborted);
         }
-        if (await VerifyAsync(http, request) is not { } user)
-            return new { Pending = true };
+        var poll = request.DeviceCode is { } code ? await PollAsync(http, code) : null;
+        if (poll is { Identity: null })
+            return new { Pending = true, poll.SlowDown };
+        var user = await VerifyAsync(http, request, poll?.Identity);
         return new
         {
             Login = await logins.BeginLoginAsync(http, user, request.Label ?? ""),
@@ -86,16 +88,24 @@ internal sealed class LoginEndpoint(AccountLogins logins, InstanceAuthority? aut
         };
     }
 
-    /// <summary>Authenticates the request. Returns null while the device flow is still pending.</summary>
-    private async Task<VerifiedUser?> VerifyAsync(HttpContext http, LoginRequest request)
+    private async Task<DevicePoll> PollAsync(HttpContext http, string code)
     {
-        if (request.DeviceCode is { } code)
+        if (logins.Provider.OpenDeviceCode(code) is not { } grant)
         {
+            // A node of the previous release passes the provider's own code to the client.
             logins.Throttle.CountProviderRequest(http);
-            return await logins.Provider.PollDeviceAsync(code, http.RequestAborted) is { } identity
-                ? await logins.BindAsync(http, identity, request.Invitation ?? "")
-                : null;
+            return await logins.Provider.PollDeviceAsync(new(code, ""), http.RequestAborted);
         }
+        return logins.Throttle.MayPoll(grant)
+            ? await logins.Provider.PollDeviceAsync(grant, http.RequestAborted)
+            : new(null, SlowDown: true);
+    }
+
+    /// <param name="identity">Null unless the request has completed a single sign-on.</param>
+    private async Task<VerifiedUser> VerifyAsync(HttpContext http, LoginRequest request, ExternalIdentity? identity)
+    {
+        if (identity is not null)
+            return await logins.BindAsync(http, identity, request.Invitation ?? "");
         return request.Invitation is { Length: > 0 } invitation
             ? await logins.AcceptAsync(http, invitation, request.Password!)
             : await logins.CheckPasswordAsync(http, request.User ?? "", request.Password!);

@@ -20,6 +20,12 @@ internal sealed class LoginThrottle : IDisposable
         Bucket(30, 4, attempt => attempt.Address),
     ];
 
+    private readonly PartitionedRateLimiter<(string Address, string User)> _providerRequests = Bucket(60, 2, request =>
+        request.Address
+    );
+
+    private readonly PartitionedRateLimiter<(string Address, string User)> _polls = Bucket(5, 1, poll => poll.User);
+
     private readonly ConcurrencyLimiter _concurrency = new(
         new() { PermitLimit = Math.Max(1, Environment.ProcessorCount / 2), QueueLimit = MaxWaiting }
     );
@@ -46,17 +52,30 @@ internal sealed class LoginThrottle : IDisposable
         }
     }
 
-    /// <summary>Charges a request that calls the identity provider to the limit of the caller's address.</summary>
+    /// <summary>Limits the requests to the identity provider by address, apart from failed logins.</summary>
     public void CountProviderRequest(HttpContext http)
     {
-        using var lease = _limits[^1].AttemptAcquire((AddressOf(http), ""));
+        using var lease = _providerRequests.AttemptAcquire((AddressOf(http), ""));
         if (!lease.IsAcquired)
-            throw TooManyLoginsError();
+            throw new HttpStatusException(
+                StatusCodes.Status429TooManyRequests,
+                Errno.TryAgain,
+                "too many single sign-ons from this address: try again in a minute"
+            );
+    }
+
+    /// <summary>Checks whether a login that waits for its user may poll the identity provider now.</summary>
+    public bool MayPoll(DeviceGrant grant)
+    {
+        using var lease = _polls.AttemptAcquire(("", grant.Code));
+        return lease.IsAcquired;
     }
 
     public void Dispose()
     {
         Array.ForEach(_limits, limit => limit.Dispose());
+        _providerRequests.Dispose();
+        _polls.Dispose();
         _concurrency.Dispose();
     }
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -7,7 +6,6 @@ using Eos.Host.XRootD;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -20,11 +18,21 @@ namespace Eos.Host.Http;
 /// <summary>A user authenticated by the identity provider.</summary>
 /// <param name="Subject"><c>ISSUER#SUBJECT</c>.</param>
 /// <param name="VerifiedEmail">Empty if the provider has not verified an address.</param>
-internal sealed record ExternalIdentity(string Subject, string VerifiedEmail);
+internal sealed record ExternalIdentity(string Subject, string VerifiedEmail)
+{
+    /// <exception cref="EosException">EACCES: the claims have no valid subject.</exception>
+    public static ExternalIdentity From(string issuer, Func<string, string?> claim) =>
+        claim("sub") is { Length: > 0 and <= 255 } subject
+            ? new(
+                $"{issuer}#{subject}",
+                bool.TryParse(claim("email_verified"), out var isVerified) && isVerified ? claim("email") ?? "" : ""
+            )
+            : throw SingleSignOn.Failed("the provider did not return a valid subject");
+}
 
 /// <summary>
-/// Implements OpenID Connect. Browsers use ASP.NET Core's handler with the authorization code flow. For <c>eos
-/// login</c> the node runs the device flow, so the CLI needs no client secret and never holds a provider token.
+/// Implements OpenID Connect. Browsers use ASP.NET Core's handler with the authorization code flow, and <c>eos
+/// login</c> uses <see cref="DeviceLogins"/>.
 /// </summary>
 internal sealed class SingleSignOn : IDisposable
 {
@@ -34,22 +42,26 @@ internal sealed class SingleSignOn : IDisposable
     private const string Scheme = "oidc",
         InvitationItem = "invitation";
 
-    private const int MaxResponseBytes = 1 << 20;
+    private const int MaxResponseBytes = 1 << 20,
+        MaxDescriptionLength = 300;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private readonly OidcSettings _settings;
     private readonly ILogger _log;
     private readonly HttpClient _http;
     private readonly ServiceProvider _services;
+    private readonly DeviceLogins _devices;
 
     public SingleSignOn(HttpSettings settings, ILogger log)
     {
         (_settings, _log) = (settings.Oidc!, log);
         var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
         var handler = DirectHttp.Handler(Timeout);
+        handler.UseProxy = !new Uri(_settings.Issuer).IsLoopback; // The provider is usually outside the site.
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
             authorities.IsTrusted(shown, sent, errors);
         _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseBytes };
+        _devices = new DeviceLogins(_settings, _http);
         var services = new ServiceCollection()
             .AddLogging()
             .AddSingleton<Microsoft.Extensions.Configuration.IConfiguration>(
@@ -59,9 +71,7 @@ internal sealed class SingleSignOn : IDisposable
         _services = services.BuildServiceProvider();
     }
 
-    /// <summary>
-    /// Redirects a browser to the provider. It must return to this node; no other can decrypt its state.
-    /// </summary>
+    /// <summary>Redirects a browser to the provider. It may return to any node.</summary>
     public Task StartAsync(HttpContext http, string invitation) =>
         RunHandlerAsync(http, handler =>
             handler.ChallengeAsync(new AuthenticationProperties { Items = { [InvitationItem] = invitation } })
@@ -72,41 +82,22 @@ internal sealed class SingleSignOn : IDisposable
     {
         await RunHandlerAsync(http, handler => handler.HandleRequestAsync());
         return http.Items[Scheme] is TicketReceivedContext { Principal: { } user } ticket
-            ? (IdentityOf(user.FindFirstValue), ticket.Properties!.Items[InvitationItem] ?? "")
+            ? (
+                ExternalIdentity.From(_settings.Issuer, user.FindFirstValue),
+                ticket.Properties!.Items[InvitationItem] ?? ""
+            )
             : throw Failed("the provider's response is not valid");
     }
 
-    /// <summary>Starts the device flow and returns the provider's response, with the codes and URL.</summary>
+    /// <inheritdoc cref="DeviceLogins.StartAsync"/>
     public Task<JsonObject> StartDeviceAsync(CancellationToken cancel) =>
-        CallProviderAsync(async () =>
-        {
-            var endpoint = (await DiscoverAsync(cancel)).DeviceAuthorizationEndpoint
-                ?? throw Failed("the provider does not support the device flow");
-            var answer = await PostAsync(endpoint, [new("scope", string.Join(' ', _settings.Scopes))], cancel);
-            return answer["device_code"] is null ? throw Failed($"{answer["error"]}") : answer;
-        });
+        CallProviderAsync(async () => await _devices.StartAsync(await DiscoverAsync(cancel), cancel));
 
-    /// <summary>Polls the device flow. Returns null if the user has not approved the login yet.</summary>
-    public Task<ExternalIdentity?> PollDeviceAsync(string code, CancellationToken cancel) =>
-        CallProviderAsync(async () =>
-        {
-            var provider = await DiscoverAsync(cancel);
-            var answer = await PostAsync(
-                provider.TokenEndpoint,
-                [new("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), new("device_code", code)],
-                cancel
-            );
-            if ($"{answer["error"]}" is "authorization_pending" or "slow_down")
-                return null;
-            using var request = new HttpRequestMessage(HttpMethod.Get, provider.UserInfoEndpoint);
-            request.Headers.Authorization = new(
-                "Bearer",
-                (string?)answer["access_token"] ?? throw Failed($"{answer["error"]}")
-            );
-            using var response = await _http.SendAsync(request, cancel);
-            var claims = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>(cancel);
-            return IdentityOf(name => claims?[name]?.ToString());
-        });
+    /// <inheritdoc cref="DeviceLogins.Open"/>
+    public DeviceGrant? OpenDeviceCode(string code) => _devices.Open(code);
+
+    public Task<DevicePoll> PollDeviceAsync(DeviceGrant grant, CancellationToken cancel) =>
+        CallProviderAsync(async () => await _devices.PollAsync(await DiscoverAsync(cancel), grant, cancel));
 
     public void Dispose()
     {
@@ -119,7 +110,10 @@ internal sealed class SingleSignOn : IDisposable
         failure switch
         {
             EosException => failure.Message,
-            _ when failure?.Data["error"] is string { Length: > 0 } code => $"the provider answered with '{code}'",
+            _ when failure?.Data["error"] is string { Length: > 0 } code => DescribeError(
+                code,
+                $"{failure.Data["error_description"]}"
+            ),
             SecurityTokenExpiredException
             or SecurityTokenNotYetValidException
             or SecurityTokenInvalidLifetimeException =>
@@ -128,20 +122,18 @@ internal sealed class SingleSignOn : IDisposable
             SecurityTokenInvalidIssuerException => "the token was not issued by the configured provider",
             SecurityTokenInvalidSignatureException => "the token is not signed by a key of the provider",
             AuthenticationFailureException or OpenIdConnectProtocolInvalidNonceException =>
-                "the login was denied, has expired, or was started in another browser or on another node; try again",
+                "the login was denied, has expired, or was started in another browser; try again",
             _ => "the identity provider is unreachable or sent an invalid response: see the node's log",
         };
 
-    private static EosException Failed(string why) =>
-        new(Errno.AccessDenied, $"single sign-on failed: {PlainText.OneLine(why)}");
+    /// <summary>Words an OAuth error. ASP.NET Core passes a placeholder if the provider sent no description.</summary>
+    internal static string DescribeError(string code, string description) =>
+        description is "" or "error_description is null"
+            ? $"the provider answered with '{code}'"
+            : $"the provider answered with '{code}': {string.Concat(description.Take(MaxDescriptionLength))}";
 
-    private ExternalIdentity IdentityOf(Func<string, string?> claim) =>
-        claim("sub") is { Length: > 0 and <= 255 } subject
-            ? new(
-                $"{_settings.Issuer}#{subject}",
-                bool.TryParse(claim("email_verified"), out var isVerified) && isVerified ? claim("email") ?? "" : ""
-            )
-            : throw Failed("the provider did not return a valid subject");
+    internal static EosException Failed(string why) =>
+        new(Errno.AccessDenied, $"single sign-on failed: {PlainText.OneLine(why)}");
 
     private void Configure(OpenIdConnectOptions options)
     {
@@ -149,7 +141,7 @@ internal sealed class SingleSignOn : IDisposable
         options.ClientSecret = _settings.ClientSecret.Length > 0 ? _settings.ClientSecret : null;
         options.RequireHttpsMetadata = !new Uri(_settings.Issuer).IsLoopback;
         options.Backchannel = _http;
-        options.DataProtectionProvider = new EphemeralDataProtectionProvider();
+        options.DataProtectionProvider = new InstanceProtector(_settings.SharedKey);
         (options.CallbackPath, options.SignInScheme) = (CallbackPath, ConsoleLogins.App);
         (options.ResponseType, options.ResponseMode) = (
             OpenIdConnectResponseType.Code,
@@ -190,20 +182,6 @@ internal sealed class SingleSignOn : IDisposable
             .GetRequiredService<IOptionsMonitor<OpenIdConnectOptions>>()
             .Get(Scheme)
             .ConfigurationManager!.GetConfigurationAsync(cancel);
-
-    private async Task<JsonObject> PostAsync(
-        string endpoint,
-        List<KeyValuePair<string, string>> form,
-        CancellationToken cancel
-    )
-    {
-        form.Add(new("client_id", _settings.ClientId));
-        if (_settings.ClientSecret.Length > 0)
-            form.Add(new("client_secret", _settings.ClientSecret));
-        using var body = new FormUrlEncodedContent(form);
-        using var response = await _http.PostAsync(new Uri(endpoint), body, cancel);
-        return await response.Content.ReadFromJsonAsync<JsonObject>(cancel) ?? [];
-    }
 
     private async Task<T> CallProviderAsync<T>(Func<Task<T>> ask)
     {

@@ -59,7 +59,7 @@ internal sealed class DataTunnel(Func<EosClient> client, TimeSpan timeout, Cance
 
     private async Task<Stream> ConnectAsync(HttpContext http, string target, CancellationToken cancel)
     {
-        if (!HttpCaller.IsProxied(http))
+        if (!HttpCaller.IsRelayed(http))
             throw new EosException(Errno.AccessDenied, "only clients behind a trusted proxy may tunnel to a data port");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);

@@ -1,14 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
+using Eos.Host.Http;
 using Eos.Operations;
 using Eos.Services;
 using Eos.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Http;
 
-/// <summary>
-/// Tests that Eos ignores the environment's proxy, which .NET applies to every HTTP client by default.
-/// </summary>
+/// <summary>Tests that Eos uses the environment's proxy only for single sign-on. .NET would always use it.</summary>
 public sealed class ProxyTests : IDisposable
 {
     private readonly IWebProxy _before = HttpClient.DefaultProxy;
@@ -24,6 +24,19 @@ public sealed class ProxyTests : IDisposable
     {
         HttpClient.DefaultProxy = _before;
         _proxy.Dispose();
+    }
+
+    [Fact]
+    public async Task Requests_to_the_identity_provider_go_through_the_default_proxy()
+    {
+        var oidc = new OidcSettings("https://provider.invalid", "eos", "", []);
+        using var provider = new SingleSignOn(DataPort.Settings with { Oidc = oidc }, NullLogger.Instance);
+
+        _ = provider.StartDeviceAsync(CancellationToken.None);
+
+        using var caller = await _proxy.AcceptTcpClientAsync().WaitAsync(Eventually.Timeout);
+        using var reader = new StreamReader(caller.GetStream());
+        Assert.Equal("CONNECT provider.invalid:443 HTTP/1.1", await reader.ReadLineAsync());
     }
 
     [Fact]

@@ -60,6 +60,17 @@ public sealed class HealthRulesTests
         );
 
     [Fact]
+    public void A_certificate_that_does_not_cover_its_node_causes_a_warning()
+    {
+        var info = NodeInfo.Parse($"{Info(2) with { UncoveredNames = "h2, far", Authority = "ab" }}")!;
+
+        var problem = Assert.Single(RosterHealth.Problems(Roster(Info(1), info, Info(3)), Instant.Epoch));
+
+        Assert.Equal("the TLS certificate of node2 does not cover h2, far", problem.Text);
+        Assert.Contains("eos.http.ssl.permitted-names", problem.Advice);
+    }
+
+    [Fact]
     public void A_problem_of_a_member_is_reported_through_its_node_info()
     {
         var info = NodeInfo.Parse($"{Info(2) with { MemberTrouble = "its disk is full" }}")!;

@@ -37,7 +37,7 @@ public sealed class NodeCheckTests : IDisposable
         var (code, output) = await CheckAsync("--disk", _folder.Of("disk"));
         Assert.Equal(0, code);
         Assert.Superset(
-            new HashSet<string> { "settings", "data", "disk", "clock", "limits" },
+            new HashSet<string> { "library", "settings", "data", "disk", "clock", "limits" },
             output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line[8..17].Trim()).ToHashSet()
         );
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
@@ -97,6 +97,36 @@ public sealed class NodeCheckTests : IDisposable
         await Assert.ThrowsAsync<ConfigurationException>(() => SetUpAsync("--host", "host2"));
         var token = $"{JoinToken.Create("127.0.0.1:1")}";
         Assert.Equal(Errno.Exists, (await Assert.ThrowsAsync<EosException>(() => SetUpAsync("--join", token))).Why);
+    }
+
+    [Fact]
+    public async Task A_name_outside_the_authority_is_reported_until_it_is_permitted()
+    {
+        string[] alias = ["--set", "eos.http.ssl.names=files.example.net"];
+        string[] permitted = [.. alias, "--set", "eos.http.ssl.permitted-names=example.net"];
+        await SetUpAsync("--tls");
+
+        Assert.Contains(
+            "warning tls      the certificate does not cover files.example.net",
+            (await CheckAsync(alias)).Output
+        );
+        Assert.DoesNotContain("does not cover", (await CheckAsync(permitted)).Output);
+        await SetUpAsync(permitted);
+        Assert.DoesNotContain("does not cover", (await CheckAsync(alias)).Output);
+    }
+
+    [Fact]
+    public void A_library_that_cannot_be_loaded_is_reported_with_the_reason()
+    {
+        File.WriteAllText(_folder.Of("damaged.so"), "text");
+        var failure = Assert.Throws<EosException>(() => NativeLibraries.Load("SQLite", [_folder.Of("damaged.so")]));
+        Assert.Contains("can't be loaded: it is missing, damaged", failure.Message);
+        Assert.StartsWith(
+            "it needs glibc 2.34",
+            NativeLibraries.Explain(
+                "libc.so.6: version `GLIBC_2.33' not found\nlibc.so.6: version `GLIBC_2.34' not found"
+            )
+        );
     }
 
     private HostOptions OptionsOf(string[] more) =>

@@ -13,7 +13,8 @@ public sealed class ServerCertificateTests : IClock, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
-    public ServerCertificateTests() => InstanceAuthority.Create(_folder.Of("authority"), "dev", Now.ToDateTimeOffset());
+    public ServerCertificateTests() =>
+        InstanceAuthority.Create(_folder.Of("authority"), "dev", ["host1", "10.0.0.1", "first", "the-second-host"]);
 
     public Instant Now { get; private set; } = SystemClock.Instance.Now;
 
@@ -50,6 +51,17 @@ public sealed class ServerCertificateTests : IClock, IDisposable
         File.WriteAllText(_folder.Of("key"), "damaged");
         Now += TimeSpan.FromSeconds(3);
         Assert.True(certificate.Context.TargetCertificate.MatchesHostname("the-second-host"));
+    }
+
+    [Fact]
+    public void The_names_that_a_certificate_does_not_cover_are_listed()
+    {
+        Write("first");
+        var own = SettingsFor(_folder.Of("cert")) with { KeyPath = _folder.Of("key"), Names = ["first", "host1"] };
+        var automatic = SettingsFor("") with { AuthorityPath = _folder.Of("authority"), Names = ["host1", "far"] };
+
+        Assert.Equal(["host1"], Open(own).UncoveredNames);
+        Assert.Equal(["far"], Open(automatic).UncoveredNames);
     }
 
     [Fact]
