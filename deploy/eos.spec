@@ -1,4 +1,4 @@
-# deploy/package defines eos_version, and eos_tree with the files.
+# deploy/package defines eos_version, eos_glibc, and eos_tree with the files.
 %global __os_install_post %{nil}
 %global _build_id_links none
 %global _binary_payload w3.gzdio
@@ -10,7 +10,7 @@ Release: 1
 Summary: Distributed file store: node and command line
 License: Apache-2.0
 AutoReqProv: no
-Requires: ca-certificates, glibc >= 2.27, libgcc, libstdc++, openssl-libs
+Requires: ca-certificates, glibc >= %{eos_glibc}, libgcc, libstdc++, openssl-libs
 Requires(pre): shadow-utils
 Recommends: fuse3
 Suggests: autofs, krb5-libs, xrootd-client

@@ -13,6 +13,15 @@ public sealed class ReleaseTests
     [Fact]
     public Task Every_package_installs_and_works_and_the_samples_run_on_the_libraries() => RunAsync(".ci/packages");
 
+    [Fact]
+    public async Task The_manual_states_the_glibc_that_the_native_libraries_need()
+    {
+        var native = Path.Combine(AppContext.BaseDirectory, "runtimes/linux-x64/native");
+        var needed = (await Child.RunAsync(RepositoryFile.Path("deploy/glibc-version"), [native])).Output.Trim();
+        foreach (var page in (string[])["docs/reference/packages.md", "docs/guides/install.md"])
+            Assert.Contains($"need glibc {needed} or later", await File.ReadAllTextAsync(RepositoryFile.Path(page)));
+    }
+
     private static async Task RunAsync(string line)
     {
         // Run these programs as users do, without the settings from ChildRuntime.
