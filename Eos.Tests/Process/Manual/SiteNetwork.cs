@@ -29,7 +29,8 @@ public sealed partial class SiteNetwork : IAsyncLifetime
     /// <summary>The total number of command lines that the administrator has run on all machines.</summary>
     public int TypedLines { get; private set; }
 
-    public async Task InitializeAsync()
+    /// <summary>Creates the machines and their network, without any node.</summary>
+    public async Task StartMachinesAsync()
     {
         if (!IsPossible)
             return;
@@ -49,6 +50,13 @@ public sealed partial class SiteNetwork : IAsyncLifetime
             ]
         );
         await _shell.WaitForLine(line => line == "ready", Limit, "the network");
+    }
+
+    public async Task InitializeAsync()
+    {
+        if (!IsPossible)
+            return;
+        await StartMachinesAsync();
         foreach (Match user in Invitation().Matches(await FollowAsync(Guide.FirstDay, "Set up the instance")))
             Links[user.Groups[1].Value] = user.Groups[2].Value;
         await RunAsync(

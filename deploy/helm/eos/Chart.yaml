@@ -1,4 +1,4 @@
 apiVersion: v2
 name: eos
 description: Three nodes of Eos, a distributed file store
-version: 0.1.0
+version: 0.2.0

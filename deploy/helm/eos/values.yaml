@@ -1,5 +1,21 @@
 # An image that was built from deploy/Containerfile.
 image: eos:latest
+imagePullPolicy: IfNotPresent
+# Such as [{ name: registry }].
+imagePullSecrets: []
+
+# Labels for all objects, and further labels and annotations for the pods.
+commonLabels: {}
+podLabels: {}
+podAnnotations: {}
+
+# The URL at which users reach port 8443 of the Service. Invitations and the certificate use it.
+# The default fits `kubectl port-forward service/RELEASE 8443 8444 8445`.
+publicUrl: https://localhost:8443
+
+service:
+  type: ClusterIP
+  annotations: {}
 
 # Size and class of each node's volume, which holds metadata and file contents.
 storage:
@@ -14,10 +30,14 @@ buckets: []
 # Without a password, the log of the first pod shows an invitation link.
 credentialsSecret: ""
 
-# An existing Secret of type kubernetes.io/tls. Logins need TLS, here or at a trusted proxy.
+# An existing Secret of type kubernetes.io/tls, for the host in publicUrl.
+# Without one, the instance is its own certificate authority.
 tlsSecret: ""
 
-# Further settings, such as eos.http.public-url: https://files.example.org
+# How long a pod tries to drain its node before it stops anyway.
+drainSeconds: 240
+
+# Further settings, such as eos.oidc.issuer: https://login.example.org. They are stored in a Secret.
 settings: {}
 
 resources:

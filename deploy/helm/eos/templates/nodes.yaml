@@ -3,6 +3,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
+  labels: {{ include "eos.labels" . }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: 3
@@ -13,10 +14,12 @@ spec:
       app.kubernetes.io/instance: {{ .Release.Name }}
   template:
     metadata:
-      labels:
-        app.kubernetes.io/instance: {{ .Release.Name }}
+      labels: {{ merge (include "eos.labels" . | fromJson) .Values.podLabels | include "eos.strings" }}
+      # Changed settings start a rolling update.
+      annotations: {{ merge (dict "checksum/settings" (include "eos.conf" . | sha256sum)) .Values.podAnnotations | include "eos.strings" }}
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: {{ add .Values.drainSeconds 60 }}
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 990
@@ -32,6 +35,7 @@ spec:
       containers:
         - name: eos
           image: {{ .Values.image | quote }}
+          imagePullPolicy: {{ .Values.imagePullPolicy }}
           command:
             - sh
             - -c
@@ -42,39 +46,49 @@ spec:
             - eos
           args:
             - --posix
+            - --config
+            - /etc/eos/settings/eos.conf
             - --disk
             - /var/lib/eos/disk
             {{- range until 3 }}
             - --member
             - {{ $.Release.Name }}-{{ . }}.{{ $domain }}:2552
             {{- end }}
-            {{- $settings := deepCopy .Values.settings }}
-            {{- if .Values.tlsSecret }}
-            {{- $_ := set $settings "eos.http.enable-ssl" "on" }}
-            {{- $_ := set $settings "eos.http.ssl.certificate.path" "/etc/eos/tls/tls.crt" }}
-            {{- $_ := set $settings "eos.http.ssl.certificate.key-path" "/etc/eos/tls/tls.key" }}
-            {{- end }}
-            {{- range $key, $value := $settings }}
-            - --set
-            - {{ printf "%s=%s" $key (kindIs "slice" $value | ternary (toJson $value) (toString $value)) | quote }}
-            {{- end }}
           env:
             - name: POD
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - { name: EOS_DATA, value: /var/lib/eos/node }
             - { name: EOS_KEYTAB_FILE, value: /etc/eos/key/keytab }
+            {{- if not .Values.tlsSecret }}
+            - { name: EOS_AUTHORITY_FILE, value: /etc/eos/key/authority }
+            {{- end }}
             - { name: EOS_ADMIN_USER, value: {{ .Values.admin | quote }} }
             - { name: EOS_S3_BUCKETS, value: {{ join "," .Values.buckets | quote }} }
           {{- with .Values.credentialsSecret }}
           envFrom:
             - secretRef: { name: {{ . | quote }} }
           {{- end }}
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, -c, 'exec /usr/lib/eos/container-hook stop "$POD" {{ int64 .Values.drainSeconds }}']
+          # A rolling update waits for this probe. A restart would not speed up a repair, so it never gives up.
+          startupProbe:
+            exec:
+              command: [sh, -c, 'exec /usr/lib/eos/container-hook started "$POD"']
+            periodSeconds: 5
+            timeoutSeconds: 30
+            failureThreshold: 1000000
           readinessProbe:
-            httpGet: { path: /minio/health/ready, port: 8003 }
+            httpGet: { path: /health, port: 8000 }
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 2
           resources: {{ toJson .Values.resources }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/eos }
             - { name: keytab, mountPath: /etc/eos/key, readOnly: true }
+            - { name: settings, mountPath: /etc/eos/settings, readOnly: true }
             {{- if .Values.tlsSecret }}
             - { name: tls, mountPath: /etc/eos/tls, readOnly: true }
             {{- end }}
@@ -83,6 +97,8 @@ spec:
       volumes:
         - name: keytab
           secret: { secretName: {{ .Release.Name }}-keytab }
+        - name: settings
+          secret: { secretName: {{ .Release.Name }}-settings }
         {{- with .Values.tlsSecret }}
         - name: tls
           secret: { secretName: {{ . | quote }} }
@@ -97,4 +113,4 @@ spec:
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.storage.size }}
+            storage: {{ toJson .Values.storage.size }}

@@ -3,6 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}-nodes
+  labels: {{ include "eos.labels" . }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -15,7 +16,10 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
+  labels: {{ include "eos.labels" . }}
+  annotations: {{ include "eos.strings" .Values.service.annotations }}
 spec:
+  type: {{ .Values.service.type }}
   selector:
     app.kubernetes.io/instance: {{ .Release.Name }}
   ports:
@@ -23,16 +27,15 @@ spec:
     - { name: http, port: 8000 }
     - { name: webdav, port: 8002 }
     - { name: s3, port: 8003 }
-    {{- if .Values.tlsSecret }}
     - { name: https, port: 8443 }
     - { name: webdav-tls, port: 8444 }
     - { name: s3-tls, port: 8445 }
-    {{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ .Release.Name }}
+  labels: {{ include "eos.labels" . }}
 spec:
   maxUnavailable: 1
   selector:

@@ -1,0 +1,113 @@
+namespace Eos.Tests.Processes;
+
+/// <summary>Runs the output of <c>helm template</c>. The client reaches only the Service, and no pod by name.</summary>
+public sealed class HelmChartTests : IAsyncLifetime
+{
+    private readonly SiteNetwork _site = new();
+
+    public Task InitializeAsync() => _site.StartMachinesAsync();
+
+    public Task DisposeAsync() => _site.DisposeAsync();
+
+    [SiteFact("helm", "curl")]
+    public Task Three_pods_serve_an_outside_client_during_a_rolling_update() =>
+        _site.RunAsync(
+            """
+            cat >values.yaml <<'END'
+            settings:
+              eos.raft.timeouts: relaxed
+              eos.journal.session.duration: 15s
+              eos.formation.isolation: 40s
+              eos.master.lease: 30s
+              akka.cluster.failure-detector.acceptable-heartbeat-pause: 12s
+              eos: { gateway: { max-file-size: 50000000000 } }
+            END
+            helm template eos repository/deploy/helm/eos -f values.yaml >manifests
+            /usr/bin/python3 repository/Eos.Tests/Support/Site/pods.py manifests & kubelet=$!
+            await() { until [ -f "$1" ]; do kill -0 $kubelet; backoff; done; }
+            await ready
+            soon grep -q 'admin is set up' host1/log
+            link=$(grep -o 'https://localhost:8443/console/#invitation=\S*' host1/log)
+            echo 'a long password' | as ann eos login "$link"
+            cp home/ann/.config/eos/ca.pem ca.pem
+            for host in host1 host2 host3; do on $host curl -fsS http://localhost:8000/ca.pem | cmp - ca.pem; done
+            healthy() { admin health | grep '^health: OK' >/dev/null || { admin health >&2; return 1; }; }
+            soon healthy
+
+            H=/eos/dev/home/admin; head -c 2000000 /dev/urandom >random
+            as ann eos cp /mnt/random $H/first
+            token=$(as ann eos token --path $H/ --tree --permission rwx --expires 1h)
+            http() { web -H "Authorization: Bearer $token" "https://localhost:8443$H/$1" "${@:2}"; }
+            http first | cmp - random
+
+            touch roll; written=0
+            until [ -f rolled ]; do
+              kill -0 $kubelet
+              http $((++written)) -T random
+              sleep 0.5
+            done
+            for name in $(seq $written); do http $name | cmp - random; done
+            as ann eos cat $H/$written | cmp - random
+            soon healthy
+            """
+        );
+
+    [SiteFact]
+    public Task The_hooks_repeat_a_rejected_drain_and_only_a_drained_node_waits_for_redundancy() =>
+        _site.RunAsync(
+            """
+            cat >bin/eos <<'END'
+            #!/bin/bash
+            echo "${*:5}" >>calls
+            case "${*:5}" in
+              'node drain eos-1') [ "$(grep -c drain calls)" -gt 1 ] ;;
+              'node drain eos-2') false ;;
+              'health -m') cat health ;;
+            esac
+            END
+            hook() { EOS_DATA=/mnt repository/deploy/container-hook "$@"; }
+            report() { echo "type=summary status=WARNING files.lost=1 files.offline=$1 files.degraded=$2 tolerance.nodes=0" >health; }
+            report 0 3; hook started eos-1; [ ! -e calls ]
+
+            hook stop eos-1 60
+            fails degraded=3 hook started eos-1
+            has 'node resume eos-1' "$(cat calls)"
+            report 2 0; fails offline=2 hook started eos-1
+            report 0 0; echo 'type=nodes status=WARNING transient=1' >>health; fails transient hook started eos-1
+            : >health; fails '' hook started eos-1
+            report 0 0; hook started eos-1
+            report 0 3; hook started eos-1
+
+            fails '' hook stop eos-2 1
+            hook started eos-2
+            is 'node resume eos-2' "$(tail -1 calls)"
+            """
+        );
+
+    [SiteFact("helm")]
+    public Task Values_reach_the_manifests_with_their_types_and_secrets_stay_in_Secrets() =>
+        _site.RunAsync(
+            """
+            cat >values.yaml <<'END'
+            imagePullPolicy: Always
+            imagePullSecrets: [{ name: registry }]
+            commonLabels: { cost-center: 12345678 }
+            podLabels: { tier: storage }
+            storage: { size: 200000000000 }
+            tlsSecret: certificate
+            settings: { eos.oidc.client-secret: "hidden<&>", eos.gateway.max-file-size: 50000000000 }
+            END
+            helm lint --strict --quiet repository/deploy/helm/eos -f values.yaml
+            manifests=$(helm template eos repository/deploy/helm/eos -f values.yaml)
+            for text in 'imagePullPolicy: Always' '[{"name":"registry"}]' '"tier":"storage"' 'storage: 200000000000'; do
+              has "$text" "$manifests"
+            done
+            is 7 "$(grep -c '"cost-center":"12345678"' <<<"$manifests")"
+            lacks hidden echo "$manifests"
+            settings=$(sed -n 's/^  eos.conf: //p' <<<"$manifests" | base64 -d)
+            has 'eos.oidc.client-secret = "hidden<&>"' "$settings"
+            has 'eos.gateway.max-file-size = 50000000000' "$settings"
+            lacks automatic echo "$settings"
+            """
+        );
+}

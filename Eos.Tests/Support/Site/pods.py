@@ -1,0 +1,134 @@
+"""pods.py MANIFESTS: runs the StatefulSet from `helm template` on host1 to host3 of site.sh, as Kubernetes would.
+
+The Service is a TCP proxy on localhost:8443. The file `ready` appears when all pods are ready. The file `roll` starts a
+rolling update, in which each pod gets a new address, and `rolled` appears when it is over.
+"""
+
+import base64
+import contextlib
+import itertools
+import os
+import socket
+import subprocess
+import sys
+import threading
+import time
+import urllib.request
+from pathlib import Path
+
+import yaml
+
+objects = list(yaml.safe_load_all(Path(sys.argv[1]).read_text()))
+secrets = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "Secret"}
+(stateful,) = (one for one in objects if one["kind"] == "StatefulSet")
+spec = stateful["spec"]["template"]["spec"]
+(container,) = spec["containers"]
+user = str(spec["securityContext"]["runAsUser"])
+addresses = (f"10.9.0.{number}" for number in itertools.count(101))
+
+
+class Pod:
+    def __init__(self, number):
+        self.name, self.machine = f"{stateful['metadata']['name']}-{number}", f"host{number + 1}"
+        self.address, self.process, self.is_ready, self.is_ending = "", None, False, False
+        for mount in container["volumeMounts"]:
+            volume = next((one for one in spec["volumes"] if one["name"] == mount["name"]), None)
+            self.as_root(f"install -d -m 2775 -g {user} {mount['mountPath']}")
+            for key, data in secrets[volume["secret"]["secretName"]].items() if volume else ():
+                self.as_root(f"cat >{mount['mountPath']}/{key}", base64.b64decode(data))
+        self.as_root(f"install -d -o {user} /run/eos")
+
+    def as_root(self, line, data=b""):
+        subprocess.run(["on", self.machine, "sh", "-ec", line], input=data, check=True)
+
+    def spawn(self, command):
+        variables = {one["name"]: one.get("value", self.name) for one in container["env"]}
+        command = [word.replace("/usr/lib/eos/", "/mnt/repository/deploy/") for word in command]
+        identity = ["setpriv", "--reuid", user, "--regid", user, "--clear-groups"]
+        with open(f"{self.machine}/log", "ab") as log:
+            return subprocess.Popen(
+                ["on", self.machine, *identity, *command], env=os.environ | variables, stdout=log, stderr=log
+            )
+
+    def start(self):
+        self.address, self.is_ending = next(addresses), False
+        self.as_root(f"ip addr add {self.address}/24 dev eth0")
+        self.process = self.spawn(container["command"] + container["args"])
+        publish_names()
+        threading.Thread(target=self.probe, args=(self.process,), daemon=True).start()
+
+    def probe(self, process):
+        startup, readiness = container["startupProbe"], container["readinessProbe"]
+        while self.spawn(startup["exec"]["command"]).wait(startup["timeoutSeconds"]) != 0:
+            time.sleep(startup["periodSeconds"])
+        url = f"http://{self.address}:{readiness['httpGet']['port']}{readiness['httpGet']['path']}"
+        failures = 0
+        while process.poll() is None:
+            try:
+                urllib.request.urlopen(url, timeout=readiness["timeoutSeconds"]).close()
+                failures, self.is_ready = 0, True
+            except OSError:
+                failures += 1
+                self.is_ready &= failures < readiness["failureThreshold"]
+            time.sleep(1)
+
+    def stop(self):
+        self.is_ending = True
+        end = time.monotonic() + spec["terminationGracePeriodSeconds"]
+        hook = self.spawn(container["lifecycle"]["preStop"]["exec"]["command"])
+        assert hook.wait(end - time.monotonic()) == 0, f"{self.name} was not drained"
+        self.process.terminate()
+        assert self.process.wait(end - time.monotonic()) == 0, f"{self.name} did not stop cleanly"
+        self.is_ready = False
+        self.as_root("ip addr flush dev eth0")
+
+
+def publish_names():
+    domain = f"{stateful['spec']['serviceName']}.default.svc"
+    lines = ["127.0.0.1 localhost", *(f"{pod.address} {pod.name}.{domain}" for pod in pods if pod.address)]
+    for pod in pods:
+        with open(f"{pod.machine}/hosts", "r+") as hosts:  # In place, so that no lookup finds the file empty.
+            hosts.write("\n".join(lines).ljust(1000) + "\n")
+
+
+def forward(source, target):
+    with contextlib.suppress(OSError):
+        while data := source.recv(1 << 16):
+            target.sendall(data)
+    with contextlib.suppress(OSError):
+        target.shutdown(socket.SHUT_WR)
+
+
+def serve():
+    listener = socket.create_server(("127.0.0.1", 8443))
+    for turn in itertools.count():
+        client, _ = listener.accept()
+        ready = [pod for pod in pods if pod.is_ready and not pod.is_ending]
+        if not ready:
+            client.close()
+            continue
+        node = socket.create_connection((ready[turn % len(ready)].address, 8443))
+        for ends in (client, node), (node, client):
+            threading.Thread(target=forward, args=ends, daemon=True).start()
+
+
+def wait_until(condition):
+    while not condition():
+        assert all(pod.process.poll() is None for pod in pods), "a node has exited"
+        time.sleep(0.2)
+
+
+pods = [Pod(number) for number in range(stateful["spec"]["replicas"])]
+for pod in pods:
+    pod.as_root("ip addr flush dev eth0")
+    pod.start()
+threading.Thread(target=serve, daemon=True).start()
+wait_until(lambda: all(pod.is_ready for pod in pods))
+Path("ready").touch()
+wait_until(Path("roll").exists)
+for pod in reversed(pods):
+    pod.stop()
+    pod.start()
+    wait_until(lambda: all(pod.is_ready for pod in pods))
+Path("rolled").touch()
+wait_until(lambda: False)
