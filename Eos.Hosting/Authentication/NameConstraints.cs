@@ -29,8 +29,13 @@ internal sealed class NameConstraints
 
     /// <param name="entries">Domains, which include their subdomains, addresses and networks.</param>
     /// <exception cref="ConfigurationException">An entry is invalid.</exception>
-    public NameConstraints(IEnumerable<string> entries) =>
-        _entries = entries.Concat(Loopback).Select(Normalize).ToImmutableSortedSet(StringComparer.Ordinal);
+    public NameConstraints(IEnumerable<string> entries)
+    {
+        // Without redundant entries, nodes that permit the same names derive the same certificate.
+        var all = entries.Concat(Loopback).Select(Normalize).ToList();
+        _entries = all.Where(inner => !all.Exists(outer => outer != inner && Contains(outer, inner)))
+            .ToImmutableSortedSet(StringComparer.Ordinal);
+    }
 
     /// <summary>Returns the constraints of an authority, or null if it has none.</summary>
     public static NameConstraints? Of(X509Certificate2 authority)
@@ -76,13 +81,7 @@ internal sealed class NameConstraints
     public bool Permits(string name)
     {
         var wanted = Normalize(name);
-        if (NetworkText.Parse(wanted) is not { } inner)
-            return _entries.Any(domain => $".{wanted}".EndsWith($".{domain}", StringComparison.Ordinal));
-        return _entries.Any(entry =>
-            NetworkText.Parse(entry) is { } outer
-            && outer.PrefixLength <= inner.PrefixLength
-            && outer.Contains(inner.BaseAddress)
-        );
+        return _entries.Any(entry => Contains(entry, wanted));
     }
 
     public NameConstraints With(IEnumerable<string> more) => new(_entries.Concat(more));
@@ -104,6 +103,11 @@ internal sealed class NameConstraints
         }
         return new(Oid, writer.Encode(), critical: true);
     }
+
+    private static bool Contains(string outer, string inner) =>
+        NetworkText.Parse(outer) is { } large && NetworkText.Parse(inner) is { } small
+            ? large.PrefixLength <= small.PrefixLength && large.Contains(small.BaseAddress)
+            : $".{inner}".EndsWith($".{outer}", StringComparison.Ordinal);
 
     private static string Normalize(string entry)
     {

@@ -70,7 +70,11 @@ public sealed class AuthorityTests : IDisposable
         {
             var path = _folder.Of(node);
             File.WriteAllText(path, key.ExportECPrivateKeyPem());
-            InstanceAuthority.Create(path, "dev", NameConstraints.Around($"{node}.example.org"));
+            InstanceAuthority.Create(
+                path,
+                "dev",
+                [$"{node}.example.org", .. NameConstraints.Around($"{node}.example.org")]
+            );
             InstanceAuthority.Read(path).Permit(path, more);
             return InstanceAuthority.Read(path).Fingerprint;
         }
