@@ -54,7 +54,7 @@ public sealed record HostOptions(
           --config FILE     configuration file (HOCON)
           --set KEY=VALUE   setting that overrides the configuration file; can be repeated
           --init            save the host, disks and join in the data folder for later starts, then exit
-          --check           check settings, libraries, ports, disks, clock and limits, then exit without changes
+          --check           check settings, ports, disks, clock and limits, then exit without changing anything
           --no-token        do not print a join token at the first start
         """;
 
