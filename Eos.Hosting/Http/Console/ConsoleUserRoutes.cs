@@ -49,7 +49,10 @@ internal static class ConsoleUserRoutes
             {
                 Options = "--link --expires={lifetime?}",
             },
-            new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}") { Options = "--all" },
+            new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
+            {
+                Options = "--all",
+            },
             new(Post, "shares/remove", "Remove the share", "share rm", "{share}"),
         ];
 }
