@@ -12,7 +12,7 @@ public sealed class StreamBench : IBenchmark
     /// <summary>The buffer size in bytes, which is the same as that of PutAsync and GetAsync.</summary>
     private const int BufferSize = 1 << 20;
 
-    private static readonly string[] AnyPorts =
+    internal static readonly string[] AnyPorts =
     [
         .. "http.mgm-port http.fst-port root.port root.fst-port dav.port s3.port resp.port"
             .Split(' ')

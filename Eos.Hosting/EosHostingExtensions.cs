@@ -62,9 +62,9 @@ public static class EosHostingExtensions
     }
 
     /// <summary>
-    /// Registers an <see cref="EosClient"/> that acts as root, for <see cref="WithEos"/> or <see cref="WithEosProxy"/>.
-    /// Use <see cref="EosClient.As(GatewayProtocol.Claim)"/> to act as another user. Requests made before the node is
-    /// ready wait for it.
+    /// Registers <see cref="IEosFiles"/> and an <see cref="EosClient"/> that act as root, for <see cref="WithEos"/> or
+    /// <see cref="WithEosProxy"/>. Use <see cref="EosClient.As(GatewayProtocol.Claim)"/> to act as another user.
+    /// Requests made before the node is ready wait for it.
     /// </summary>
     /// <param name="services">The application's services.</param>
     public static IServiceCollection AddEosClient(this IServiceCollection services)
@@ -78,47 +78,53 @@ public static class EosHostingExtensions
                     "an EosClient needs endpoints, or an actor system with WithEos or WithEosProxy"
                 )
         );
-        return services;
+        return AddFiles(services, name: null);
     }
 
     /// <summary>
-    /// Registers an <see cref="EosClient"/> for an instance that runs in other processes. It neither needs nor changes
-    /// an actor system of the application. Invalid options prevent the host from starting.
+    /// Registers <see cref="IEosFiles"/> and an <see cref="EosClient"/> for an instance that runs in other processes.
+    /// It neither needs nor changes an actor system of the application. Invalid options prevent the host from starting.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the endpoints and credentials.</param>
-    public static IServiceCollection AddEosClient(this IServiceCollection services, Action<EosClientOptions> configure)
-    {
-        ArgumentNullException.ThrowIfNull(services);
-        ArgumentNullException.ThrowIfNull(configure);
-        services
-            .AddOptions<EosClientOptions>()
-            .Configure(configure)
-            .PostConfigure(options => options.Validate())
-            .ValidateOnStart();
-        services.TryAddSingleton(provider =>
-        {
-            var log = provider.GetService<ILogger<EosClient>>();
-            return provider
-                .GetRequiredService<IOptions<EosClientOptions>>()
-                .Value.Connect(text => log?.LogWarning("Eos: {Problem}", text));
-        });
-        return services;
-    }
+    public static IServiceCollection AddEosClient(
+        this IServiceCollection services,
+        Action<EosClientOptions> configure
+    ) => AddRemoteClient(services, name: null, configure);
 
-    /// <summary>
-    /// Registers an <see cref="EosClient"/> whose options are read from the application's configuration.
-    /// </summary>
+    /// <summary>Registers a client whose options are read from the application's configuration.</summary>
     /// <param name="services">The application's services.</param>
     /// <param name="section">A section with the properties of <see cref="EosClientOptions"/>, and no other
     /// keys.</param>
-    public static IServiceCollection AddEosClient(this IServiceCollection services, IConfiguration section)
+    public static IServiceCollection AddEosClient(this IServiceCollection services, IConfiguration section) =>
+        AddRemoteClient(services, name: null, BindTo(section));
+
+    /// <summary>
+    /// Registers a client under a name, for an application with several instances or tokens. Inject it as
+    /// <c>[FromKeyedServices(name)] IEosFiles</c>.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">The service key.</param>
+    /// <param name="configure">Sets the endpoints and credentials.</param>
+    public static IServiceCollection AddKeyedEosClient(
+        this IServiceCollection services,
+        string name,
+        Action<EosClientOptions> configure
+    )
     {
-        ArgumentNullException.ThrowIfNull(section);
-        return services.AddEosClient(options =>
-            section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true)
-        );
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return AddRemoteClient(services, name, configure);
     }
+
+    /// <summary>Registers a client under a name, with options from the application's configuration.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">The service key.</param>
+    /// <param name="section">A section with the properties of <see cref="EosClientOptions"/>.</param>
+    public static IServiceCollection AddKeyedEosClient(
+        this IServiceCollection services,
+        string name,
+        IConfiguration section
+    ) => services.AddKeyedEosClient(name, BindTo(section));
 
     /// <summary>
     /// Adds a health check of the registered <see cref="EosClient"/>. It fails if no node responds within five seconds
@@ -133,17 +139,81 @@ public static class EosHostingExtensions
         string name = "eos",
         HealthStatus? failureStatus = null,
         IEnumerable<string>? tags = null
+    ) => AddCheck(builder, clientName: null, name, failureStatus, tags);
+
+    /// <summary>Adds the health check of <see cref="AddEos"/> for a named client, as <c>eos-NAME</c>.</summary>
+    /// <param name="builder">The application's health checks.</param>
+    /// <param name="clientName">The name of the client.</param>
+    /// <param name="failureStatus">The status of a failed check. The default is unhealthy.</param>
+    /// <param name="tags">Tags by which checks are selected.</param>
+    public static IHealthChecksBuilder AddKeyedEos(
+        this IHealthChecksBuilder builder,
+        string clientName,
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null
+    )
+    {
+        ArgumentException.ThrowIfNullOrEmpty(clientName);
+        return AddCheck(builder, clientName, $"eos-{clientName}", failureStatus, tags);
+    }
+
+    private static IHealthChecksBuilder AddCheck(
+        IHealthChecksBuilder builder,
+        string? clientName,
+        string name,
+        HealthStatus? failureStatus,
+        IEnumerable<string>? tags
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
         return builder.Add(
             new HealthCheckRegistration(
                 name,
-                provider => new EosHealthCheck(provider.GetRequiredService<EosClient>()),
+                provider => new EosHealthCheck(provider.GetEosClient(clientName)),
                 failureStatus,
                 tags
             )
         );
+    }
+
+    /// <param name="name">The service key, or null for the default client.</param>
+    private static IServiceCollection AddRemoteClient(
+        IServiceCollection services,
+        string? name,
+        Action<EosClientOptions> configure
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(configure);
+        services
+            .AddOptions<EosClientOptions>(name)
+            .Configure(configure)
+            .PostConfigure(options => options.Validate())
+            .ValidateOnStart();
+        services.TryAddKeyedSingleton(name, (provider, _) =>
+        {
+            var options = name is null
+                ? provider.GetRequiredService<IOptions<EosClientOptions>>().Value
+                : provider.GetRequiredService<IOptionsMonitor<EosClientOptions>>().Get(name);
+            var log = provider.GetService<ILogger<EosClient>>();
+            Action<string>? warn = log is null ? null : text => log.LogWarning("Eos: {Problem}", text);
+            var client = options.Connect(warn);
+            client.Warned = warn;
+            return client;
+        });
+        return AddFiles(services, name);
+    }
+
+    private static IServiceCollection AddFiles(IServiceCollection services, string? name)
+    {
+        services.TryAddKeyedSingleton(name, (provider, _) => provider.GetEosClient(name).Files);
+        return services;
+    }
+
+    private static Action<EosClientOptions> BindTo(IConfiguration section)
+    {
+        ArgumentNullException.ThrowIfNull(section);
+        return options => section.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true);
     }
 
     private static AkkaConfigurationBuilder Add(AkkaConfigurationBuilder builder, EosSetup setup)

@@ -20,6 +20,7 @@ public static class ChangeRequests
         CancellationToken cancel = default
     )
     {
+        CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(since);
@@ -37,11 +38,15 @@ public static class ChangeRequests
         [EnumeratorCancellation] CancellationToken cancel = default
     )
     {
+        CallerContext.Leave();
         while (true)
         {
             var page = await client.ReadChangesAsync(path, since, cancel);
             foreach (var change in page.Changes)
+            {
                 yield return change;
+                CallerContext.Leave();
+            }
             since = page.Cursor;
             if (!page.HasMore)
                 await Task.Delay(PollInterval, cancel);

@@ -112,7 +112,11 @@ public sealed partial class EosClient
     public async Task<ImmutableSortedDictionary<string, string>> AttributesAsync(
         string path,
         CancellationToken cancel = default
-    ) => (await NotNull(path).AskAsync<AttributeList>(head => new ReadAttributes(head, path), cancel)).Attributes;
+    )
+    {
+        CallerContext.Leave();
+        return (await NotNull(path).AskAsync<AttributeList>(head => new ReadAttributes(head, path), cancel)).Attributes;
+    }
 
     /// <summary>
     /// Sets extended attributes. If <paramref name="onlyNew"/> is true, an existing key causes EEXIST.

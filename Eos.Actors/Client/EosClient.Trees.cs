@@ -28,13 +28,13 @@ public sealed partial class EosClient
     /// its ancestors. Failures are passed to <paramref name="take"/>; if it is null, they cause an exception at the
     /// end.
     /// </summary>
-    public async Task<TreeDone> RemoveTreeAsync(
+    public Task<TreeDone> RemoveTreeAsync(
         string path,
         Action<TreePart>? take = null,
         bool forced = false,
         CancellationToken cancel = default
     ) =>
-        await NotNull(path)
+        NotNull(path)
             .ChangeAsync(
                 head => new RemoveTree(head, path) { IsForced = forced, SkipsWorkflows = SkipsWorkflows },
                 take,
@@ -81,6 +81,7 @@ public sealed partial class EosClient
         CancellationToken cancel
     )
     {
+        CallerContext.Leave();
         var files = 0ul;
         var directories = 0ul;
         var faults = 0ul;
@@ -130,6 +131,7 @@ public sealed partial class EosClient
         CancellationToken cancel
     )
     {
+        CallerContext.Leave();
         await foreach (var reply in StreamRepliesAsync(request, cancel))
         {
             if (reply is TreeDone done)

@@ -7,14 +7,16 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>
-/// Provides access to an Eos instance for the CLI and for embedding applications. Each method returns its result or
-/// throws <see cref="EosException"/> with an errno and a message (ENONET if no gateway responded in time). This class
-/// is thread-safe.
+/// Provides every operation of an Eos instance; most applications need only <see cref="IEosFiles"/>. Each method
+/// returns its result or throws <see cref="EosException"/> with an errno and a message (ENONET if no gateway responded
+/// in time). This class is thread-safe.
 /// </summary>
 /// <param name="timeout">
 /// The timeout of each namespace operation, or null for none. It does not apply to transfers.
 /// </param>
-public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? timeout = null) : IAsyncDisposable
+public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? timeout = null)
+    : IAsyncDisposable,
+        IDisposable
 {
     private const int MaxOpens = 3;
 
@@ -54,11 +56,15 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>Gets the identity that this client states in its requests.</summary>
     public Claim Claim => claim;
 
+    /// <summary>Gets the interface through which applications use this client's files.</summary>
+    public IEosFiles Files => field ??= new EosFiles(this);
+
     internal IGatewayLink Link => link;
 
     /// <summary>
     /// Gets or sets a callback that receives a warning if a successful change cannot take effect yet, for example when
-    /// a directory requires more replicas of new files than there are nodes. It may be called on any thread.
+    /// a directory requires more replicas of new files than there are nodes, or if a written stream is disposed
+    /// without a commit. It may be called on any thread.
     /// </summary>
     public Action<string>? Warned { get; set; }
 
@@ -120,8 +126,11 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         NotNull(path).ListPagesAsync(path, detailed, cancel);
 
     /// <summary>Gets the type, size and other basic metadata of the entry at a path.</summary>
-    public async Task<Entry> StatAsync(string path, CancellationToken cancel = default) =>
-        (await NotNull(path).AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
+    public async Task<Entry> StatAsync(string path, CancellationToken cancel = default)
+    {
+        CallerContext.Leave();
+        return (await NotNull(path).AskAsync<Status>(head => new Stat(head, path), cancel)).Entry;
+    }
 
     /// <summary>
     /// Gets the full metadata of an entry as a <see cref="FileInformation"/> or a <see cref="DirectoryInformation"/>.
@@ -178,20 +187,19 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
+        CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(options);
-        return await OpenWriteAsync(head => options.ToRequest(head, path) with { Excluded = excluded ?? [] }, cancel);
+        return await OpenWriteAsync(head => options.ToConcurrentRequest(head, path, excluded ?? []), cancel);
     }
 
     internal async Task<Redirect> OpenWriteAsync(Func<Head, OpenWrite> request, CancellationToken cancel)
     {
         // The gateway cannot retry placement itself: a directory returns the same locations for the same operation.
-        for (var opens = 1; ; opens++)
-        {
-            var redirect = await AskAsync<Redirect>(request, cancel);
-            if (!redirect.IsOutdated || opens == MaxOpens)
-                return redirect;
-        }
+        var redirect = await AskAsync<Redirect>(request, cancel);
+        for (var opens = 1; redirect.IsOutdated && opens < MaxOpens; opens++)
+            redirect = await AskAsync<Redirect>(head => request(head) with { Abandons = redirect.Capability }, cancel);
+        return redirect;
     }
 
     /// <summary>Opens an update of an existing file and returns the location to write to.</summary>
@@ -207,6 +215,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// <summary>Opens or creates a file for reading and writing at any offset.</summary>
     public async Task<OpenedFile> OpenAsync(string path, OpenIntent intent, CancellationToken cancel = default)
     {
+        CallerContext.Leave();
         var file = NotNull(intent).Open(path);
         await file.BeginAsync(intent, cancel);
         return file;
@@ -225,6 +234,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CancellationToken cancel = default
     )
     {
+        CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(source);
         var wanted = options ?? new PutOptions();
@@ -259,87 +269,19 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             .CreateDownload(path, range, excluded => OpenReadAsync(path, excluded, options, cancel))
             .RunAsync(target, progress, cancel);
 
-    /// <summary>Lists the filesystems of the instance.</summary>
-    public Task<Filesystems> FilesystemsAsync(CancellationToken cancel = default) =>
-        AskAsync<Filesystems>(head => new ListFilesystems(head), cancel);
-
-    /// <summary>Lists the storage nodes of the instance.</summary>
-    public Task<Nodes> NodesAsync(CancellationToken cancel = default) =>
-        AskAsync<Nodes>(head => new ListNodes(head), cancel);
-
-    /// <summary>Lists the filesystem groups of the instance.</summary>
-    public Task<Groups> GroupsAsync(CancellationToken cancel = default) =>
-        AskAsync<Groups>(head => new ListGroups(head), cancel);
-
-    /// <summary>Lists the spaces of the instance.</summary>
-    public Task<Spaces> SpacesAsync(CancellationToken cancel = default) =>
-        AskAsync<Spaces>(head => new ListSpaces(head), cancel);
-
-    /// <summary>Gets the statistics of the instance.</summary>
-    public Task<Statistics> StatisticsAsync(CancellationToken cancel = default) =>
-        AskAsync<Statistics>(head => new AskStatistics(head), cancel);
-
-    /// <summary>
-    /// Moves the master role to a node, given by name or as "host:port". The task completes when that node holds the
-    /// role.
-    /// </summary>
-    public Task<MasterMoved> MoveMasterAsync(string node, CancellationToken cancel = default) =>
-        NotNull(node).AskAsync<MasterMoved>(head => new MoveMaster(head, node), cancel);
-
-    /// <summary>Sets whether standby nodes automatically take the master role when it is vacant.</summary>
-    public Task SetMasterFailoverAsync(bool on, CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new SetMasterFailover(head, on), cancel);
-
-    /// <summary>Clears the master log.</summary>
-    public Task ClearMasterLogAsync(CancellationToken cancel = default) =>
-        AskAsync<Done>(head => new ClearMasterLog(head), cancel);
-
-    /// <summary>Reads the master log.</summary>
-    public Task<MasterLog> MasterLogAsync(CancellationToken cancel = default) =>
-        AskAsync<MasterLog>(head => new ReadMasterLog(head), cancel);
-
-    /// <summary>Gets the version information of the instance.</summary>
-    public Task<InstanceVersion> VersionAsync(CancellationToken cancel = default) =>
-        AskAsync<InstanceVersion>(head => new AskVersion(head), cancel);
-
-    /// <summary>Runs an administrative command. A long report is fetched in parts.</summary>
-    public async Task<Report> AdministerAsync(
-        string noun,
-        string verb,
-        IEnumerable<string> arguments,
-        IEnumerable<KeyValuePair<string, string>>? options = null,
-        CancellationToken cancel = default
-    )
-    {
-        ArgumentNullException.ThrowIfNull(noun);
-        ArgumentNullException.ThrowIfNull(verb);
-        ArgumentNullException.ThrowIfNull(arguments);
-        var args = arguments.ToImmutableArray();
-        var named = ImmutableSortedDictionary.CreateRange(StringComparer.Ordinal, options ?? []);
-        var whole = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named), cancel);
-        for (var next = whole.Next; next != 0; )
-        {
-            var part = await AskAsync<Report>(head => new Administer(head, noun, verb, args, named, next), cancel);
-            whole = whole with
-            {
-                Records = whole.Records.AddRange(part.Records),
-                Lines = whole.Lines.AddRange(part.Lines),
-                Next = 0,
-            };
-            next = part.Next;
-        }
-        return whole;
-    }
-
     /// <summary>Closes the connections, unless this client was derived from another one.</summary>
     public async ValueTask DisposeAsync()
     {
+        CallerContext.Leave();
         if (!_ownsConnections)
             return;
         if (_transfer.IsValueCreated)
             _transfer.Value.Dispose();
         await link.DisposeAsync();
     }
+
+    /// <inheritdoc cref="DisposeAsync"/>
+    public void Dispose() => Blocking.Run(() => DisposeAsync().AsTask());
 
     /// <param name="open">Requests a read location that avoids the specified filesystems.</param>
     internal Download CreateDownload(string path, ByteRange? range, Func<ImmutableArray<FsId>, Task<Redirect>> open) =>
@@ -355,6 +297,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal async Task<T> AskAsync<T>(Func<Head, IRequest> request, CancellationToken cancel, Errno? expected = null)
         where T : IFinal
     {
+        CallerContext.Leave();
         var lane = Operations.Begin();
         var op = lane.Op;
         using var deadline = timeout is null ? null : CancellationTokenSource.CreateLinkedTokenSource(cancel);

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,6 +12,9 @@ public sealed class EosClientOptions
 
     private const string AppName = "dotnet";
 
+    /// <summary>Stands for the provider's token in a claim, so that clients for other users do not get it.</summary>
+    private const string ProvidedToken = "(provided)";
+
     /// <summary>
     /// Gets or sets the addresses of one or more nodes. They are either HTTP ports, such as `https://host:8443`, or
     /// remoting ports, such as `akka.tcp://host:2552`, which need a <see cref="Keytab"/>.
@@ -21,6 +26,18 @@ public sealed class EosClientOptions
     /// is anonymous.
     /// </summary>
     public string? Token { get; set; }
+
+    /// <summary>
+    /// Gets or sets a function that returns the current token, in place of <see cref="Token"/>. It is called for each
+    /// request, on any thread, so it should cache a token that is costly to get.
+    /// </summary>
+    public Func<CancellationToken, Task<string>>? TokenProvider { get; set; }
+
+    /// <summary>
+    /// Gets or sets the path of a PEM file with the certificate of an authority that HTTPS endpoints may use in
+    /// addition to the system's, such as the `ca.pem` that `eos login` saves.
+    /// </summary>
+    public string? CertificateAuthority { get; set; }
 
     /// <summary>Gets or sets the path of a copy of the instance's keytab. With it, the client acts as root.</summary>
     public string? Keytab { get; set; }
@@ -41,14 +58,60 @@ public sealed class EosClientOptions
     internal EosClient Connect(Action<string>? notices)
     {
         Validate();
-        var token = Token?.Trim() ?? "";
+        var token = TokenProvider is null ? Token?.Trim() ?? "" : ProvidedToken;
         var (link, claim) = IsHttp(Endpoints[0])
-            ? (HttpLink.ForApplication([.. Endpoints], usesKerberos: token.Length == 0, notices), Claim.Nobody)
+            ? (
+                HttpLink.ForApplication([.. Endpoints], usesKerberos: token.Length == 0, LoadAuthority(), notices),
+                Claim.Nobody
+            )
             : (
                 ClusterLink.To(Endpoints.Select(node => $"{node.Host}:{node.Port}"), Keytab, notices),
                 new Claim(0, 0, "root", "localhost", "")
             );
+        if (TokenProvider is { } provider)
+            link.AddToken = (stated, cancel) => AddTokenAsync(stated, provider, cancel);
         return new EosClient(link, claim with { App = AppName, Token = token }, Timeout);
+    }
+
+    private static async Task<Claim> AddTokenAsync(
+        Claim claim,
+        Func<CancellationToken, Task<string>> provider,
+        CancellationToken cancel
+    )
+    {
+        if (claim.Token != ProvidedToken)
+            return claim;
+        var token = await provider(cancel).WaitAsync(cancel);
+        return string.IsNullOrWhiteSpace(token)
+            ? throw new EosException(Errno.AccessDenied, $"the {nameof(TokenProvider)} returned an empty token")
+            : claim with
+            {
+                Token = token.Trim(),
+            };
+    }
+
+    /// <summary>Returns null if no authority is set.</summary>
+    private X509Certificate2? LoadAuthority() =>
+        string.IsNullOrEmpty(CertificateAuthority)
+            ? null
+            : X509Certificate2.CreateFromPem(File.ReadAllText(CertificateAuthority));
+
+    private string? FindAuthorityError()
+    {
+        try
+        {
+            LoadAuthority()?.Dispose();
+            return null;
+        }
+        catch (CryptographicException)
+        {
+            return $"the {nameof(CertificateAuthority)} {CertificateAuthority} is not a certificate in PEM format";
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            var reason = ErrorText.Of(error, CertificateAuthority);
+            return $"the {nameof(CertificateAuthority)} {CertificateAuthority} cannot be read: {reason}";
+        }
     }
 
     private string? FindError()
@@ -59,6 +122,10 @@ public sealed class EosClientOptions
             return $"'{endpoint}' must have the form http://HOST:PORT, https://HOST:PORT or akka.tcp://HOST:PORT";
         if (Timeout <= TimeSpan.Zero || Timeout > TimeSpan.FromDays(1))
             return $"{nameof(Timeout)} must be positive and at most one day, but is {Timeout}";
+        if (TokenProvider is not null && !string.IsNullOrEmpty(Token))
+            return $"set either {nameof(Token)} or {nameof(TokenProvider)}, not both";
+        if (FindAuthorityError() is { } error)
+            return error;
         if (string.IsNullOrEmpty(Keytab))
             return Endpoints.All(IsHttp) ? null : $"akka.tcp:// endpoints need a {nameof(Keytab)}";
         if (Endpoints.Any(IsHttp))

@@ -52,6 +52,7 @@ public sealed class OpenedFile : IAsyncDisposable
     /// </summary>
     public async Task<int> ReadAsync(Memory<byte> into, long offset, CancellationToken cancel = default)
     {
+        CallerContext.Leave();
         await SyncAsync(cancel);
         if (into.IsEmpty)
             return 0;
@@ -85,6 +86,7 @@ public sealed class OpenedFile : IAsyncDisposable
     /// <summary>Commits all changes and waits until they are durable and visible to all readers.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
     {
+        CallerContext.Leave();
         _failure?.Throw();
         if (_changes is null)
             return;
@@ -108,6 +110,7 @@ public sealed class OpenedFile : IAsyncDisposable
     /// </summary>
     public async Task AbortAsync()
     {
+        CallerContext.Leave();
         _failure ??= ExceptionDispatchInfo.Capture(new InvalidOperationException($"{_path}: the file was aborted"));
         await DropChangesAsync();
     }
@@ -119,6 +122,7 @@ public sealed class OpenedFile : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
+        CallerContext.Leave();
         if (_failure is null)
             await SyncAsync(_tokens.FirstOrDefault(token => token.IsCancellationRequested));
     }
@@ -186,6 +190,7 @@ public sealed class OpenedFile : IAsyncDisposable
 
     private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
     {
+        CallerContext.Leave();
         _failure?.Throw();
         _changes ??= await BeginAsync([], cancel);
         _tokens.Add(cancel);

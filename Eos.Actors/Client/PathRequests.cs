@@ -45,6 +45,7 @@ internal static class PathRequests
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
+        CallerContext.Leave();
         var after = "";
         while (true)
         {
@@ -53,7 +54,10 @@ internal static class PathRequests
                 cancel
             );
             foreach (var entry in page.Entries)
+            {
                 yield return entry;
+                CallerContext.Leave();
+            }
             if (!page.More || page.Entries.Length == 0)
                 yield break;
             after = page.Entries[^1].Name;

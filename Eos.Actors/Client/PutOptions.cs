@@ -50,6 +50,14 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <summary>The id of the file to replace, or null for no check. A mismatch causes ESTALE.</summary>
     public FileId? Replaces { get; init; }
 
+    /// <summary>Returns a request that leaves the running uploads of the path open.</summary>
+    internal OpenWrite ToConcurrentRequest(Head head, string path, ImmutableArray<FsId> excluded) =>
+        ToRequest(head, path) with
+        {
+            Excluded = excluded,
+            IsConcurrent = true,
+        };
+
     internal OpenWrite ToRequest(Head head, string path) =>
         new(head, path, Size, Overwrite, Checksum)
         {

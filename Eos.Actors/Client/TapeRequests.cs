@@ -17,13 +17,15 @@ public static class TapeRequests
         string request,
         FsId? only,
         CancellationToken cancel
-    ) =>
-        (
-            await client.AskAsync<Status>(
-                head => new WorkflowProtocol.Prepare(head, path, step, request) { Fs = only },
-                cancel
-            )
-        ).Entry;
+    )
+    {
+        CallerContext.Leave();
+        var status = await client.AskAsync<Status>(
+            head => new WorkflowProtocol.Prepare(head, path, step, request) { Fs = only },
+            cancel
+        );
+        return status.Entry;
+    }
 
     /// <summary>Runs a tape operation on each path, and returns its error, or null on success.</summary>
     internal static Task<EosException?[]> PrepareEachAsync(

@@ -1,5 +1,4 @@
 using System.Collections;
-using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.Extensions.FileProviders;
@@ -9,14 +8,14 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Provides the files under a directory, for example to ASP.NET Core's static file middleware. It hides versions,
+/// Provides the files under a directory to code that needs an <see cref="IFileProvider"/>. It hides versions,
 /// unfinished uploads, inaccessible files and symbolic links that leave the directory. Its methods block until a node
-/// responds, and throw <see cref="EosException"/> if none does or access to the directory is denied.
+/// responds, and throw <see cref="EosException"/> if none does or access to the directory is denied. To serve files,
+/// prefer <see cref="EosEndpointExtensions.MapEosFiles"/>, which blocks no thread.
 /// </summary>
 public sealed class EosFileProvider : IFileProvider
 {
-    private readonly EosClient _client;
-    private readonly string _root;
+    private readonly ServedDirectory _directory;
 
     /// <summary>Initializes a provider.</summary>
     /// <param name="client">The client whose permissions apply.</param>
@@ -25,21 +24,15 @@ public sealed class EosFileProvider : IFileProvider
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(root);
-        _client = client;
-        _root = root.StartsWith('/')
-            ? root.TrimEnd('/')
-            : throw new ArgumentException("the path must be absolute", nameof(root));
+        _directory = new ServedDirectory(client, root);
     }
 
     /// <inheritdoc/>
-    public IFileInfo GetFileInfo(string subpath) =>
-        Blocking.Run(() => FindAsync(subpath)) is { Entry.Kind: EntryKind.File } file
-            ? new Item(_client, file.Path, file.Entry)
-            : new NotFoundFileInfo(subpath);
+    public IFileInfo GetFileInfo(string subpath) => Blocking.Run(() => Conflicts.RetryAsync(() => OpenAsync(subpath)));
 
     /// <inheritdoc/>
     public IDirectoryContents GetDirectoryContents(string subpath) =>
-        Blocking.Run(() => FindAsync(subpath)) is { Entry.Kind: EntryKind.Directory } directory
+        Find(subpath) is { Entry.Kind: EntryKind.Directory } directory
             ? new Contents(this, subpath, directory.Path)
             : NotFoundDirectoryContents.Singleton;
 
@@ -47,57 +40,32 @@ public sealed class EosFileProvider : IFileProvider
     /// <param name="filter">Not used.</param>
     public IChangeToken Watch(string filter) => NullChangeToken.Singleton;
 
-    private async Task<Status?> FindAsync(string subpath)
+    private Status? Find(string subpath) => Blocking.Run(() => _directory.FindAsync(subpath, CancellationToken.None));
+
+    /// <summary>Opens the file now, because callers send its length and time before they create its stream.</summary>
+    private async Task<IFileInfo> OpenAsync(string subpath)
     {
-        var names = (subpath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
-        if (names.Any(name => name == ".." || !IsListed(name)))
-            return null;
+        if (await _directory.FindAsync(subpath, CancellationToken.None) is not { Entry.Kind: EntryKind.File } file)
+            return new NotFoundFileInfo(subpath);
+
+        // An open could recall the file from tape, although the caller may want only its length.
+        var unopened = new Item(_directory.Client, file.Path, file.Entry, null);
+        if (file.Entry is { IsOnTape: true, Replicas: 0 })
+            return unopened;
         try
         {
-            var found = await StatAsync($"{_root}/{string.Join('/', names)}");
-            return await IsInsideAsync(found) ? found : null;
+            return await _directory.OpenAsync(file, CancellationToken.None) is { } version
+                ? new Item(_directory.Client, file.Path, file.Entry, version)
+                : new NotFoundFileInfo(subpath);
         }
-        catch (EosException error) when (IsMissing(error))
+        catch (EosException error) when (error.Why is not (Errno.Stale or Errno.NoNetwork))
         {
-            // If access to the root is denied too, the credentials are wrong; do not report a missing file.
-            if (error.Why != Errno.NoEntry)
-                await StatAsync($"{_root}/");
-            return null;
+            return unopened; // The file exists although its contents are unavailable. Reading it reports why.
         }
     }
 
-    /// <summary>Checks whether an entry is under the root. For a hard link, checks the link's own path.</summary>
-    private async Task<bool> IsInsideAsync(Status found)
-    {
-        var real = found.RealPath;
-        if (EntryRoles.OfPath(real.Split('/')) == EntryRole.HardLinkTarget)
-        {
-            if ((await _client.ListAsync(found.Path).FirstOrDefaultAsync())?.Kind != EntryKind.File)
-                return false;
-            real = (await StatAsync(found.Path[..(found.Path.LastIndexOf('/') + 1)])).RealPath;
-        }
-        return IsBelow(real, _root) || IsBelow(real, (await StatAsync($"{_root}/")).RealPath);
-    }
-
-    private Task<Status> StatAsync(string path) =>
-        _client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, CancellationToken.None);
-
-    private static bool IsBelow(string path, string root) =>
-        $"{path}/".StartsWith($"{root.TrimEnd('/')}/", StringComparison.Ordinal) && path.Split('/').All(IsListed);
-
-    private static bool IsListed(string name) => EntryRoles.OfName(name).IsListed();
-
-    private static bool IsMissing(EosException error) =>
-        error.Why
-            is Errno.NoEntry
-                or Errno.NotADirectory
-                or Errno.AccessDenied
-                or Errno.NotPermitted
-                or Errno.Invalid
-                or Errno.NameTooLong
-                or Errno.Loop;
-
-    private sealed class Item(EosClient client, string path, Entry entry) : IFileInfo
+    /// <param name="opened">The version that the entry describes, or null if it has not been opened.</param>
+    private sealed class Item(EosClient client, string path, Entry entry, OpenedVersion? opened) : IFileInfo
     {
         public bool Exists => true;
         public bool IsDirectory => entry.Kind == EntryKind.Directory;
@@ -106,9 +74,11 @@ public sealed class EosFileProvider : IFileProvider
         public string? PhysicalPath => null;
         public DateTimeOffset LastModified => entry.Attributes.Times.Modified.ToDateTimeOffset();
 
-        /// <summary>Opens the file. Fails if it changed, since its length and time may already be in headers.</summary>
+        /// <summary>Reads the described version, never a later one.</summary>
         public Stream CreateReadStream() =>
-            Blocking.Run(() => DownloadStream.OpenAsync(client, path, entry, CancellationToken.None));
+            (
+                opened ?? Blocking.Run(() => OpenedVersion.OpenAsync(client, path, entry, CancellationToken.None))
+            ).CreateStream();
     }
 
     /// <summary>A directory listing that is read lazily, one page at a time.</summary>
@@ -118,7 +88,7 @@ public sealed class EosFileProvider : IFileProvider
 
         public IEnumerator<IFileInfo> GetEnumerator()
         {
-            var client = provider._client;
+            var client = provider._directory.Client;
             for (var (after, more) = ("", true); more; )
             {
                 var page = Blocking.Run(() =>
@@ -127,14 +97,11 @@ public sealed class EosFileProvider : IFileProvider
                         CancellationToken.None
                     )
                 );
-                foreach (var entry in page.Entries.Where(entry => IsListed(entry.Name)))
+                foreach (var entry in page.Entries.Where(entry => ServedDirectory.IsListed(entry.Name)))
                 {
-                    var shown =
-                        entry.Kind == EntryKind.Link
-                            ? Blocking.Run(() => provider.FindAsync($"{subpath}/{entry.Name}"))?.Entry
-                            : entry;
+                    var shown = entry.Kind == EntryKind.Link ? provider.Find($"{subpath}/{entry.Name}")?.Entry : entry;
                     if (shown is not null)
-                        yield return new Item(client, $"{path.TrimEnd('/')}/{entry.Name}", shown);
+                        yield return new Item(client, $"{path.TrimEnd('/')}/{entry.Name}", shown, null);
                 }
                 (after, more) = page is { More: true, Entries: [.., var last] } ? (last.Name, true) : ("", false);
             }

@@ -38,10 +38,17 @@ internal sealed class UploadSink(Func<Task<UploadStream>> create)
         public async Task<Stored> FinishAsync()
         {
             await _ended.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await using var file = await _file;
-            await _pendingOperation;
-            await _ended.Task;
-            return await file.CommitAsync();
+            var file = await _file.ConfigureAwait(false);
+            try
+            {
+                await _pendingOperation.ConfigureAwait(false);
+                await _ended.Task.ConfigureAwait(false);
+                return await file.CommitAsync().ConfigureAwait(false);
+            }
+            finally
+            {
+                await file.DiscardAsync().ConfigureAwait(false);
+            }
         }
 
         public override void PreStart() => PullAfter(_file);

@@ -94,7 +94,10 @@ public sealed class EmbeddedNode
             new GatewayLink(transport, settings) { Notices = notices },
             claim,
             EosClientOptions.DefaultTimeout
-        );
+        )
+        {
+            Warned = text => system.Log.Warning("Eos: {0}", text),
+        };
     }
 
     private async Task StartCoreAsync()

@@ -129,8 +129,9 @@ public sealed partial class DocumentTests
     [InlineData("reference/embedding.md", "samples/letters/Program.cs", "WithEos")]
     [InlineData("reference/embedding.md", "Eos.Tests/Cluster/Applications/GuestTests.cs", "EmbeddedNode.StartAsync(")]
     [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "AddEosClient")]
-    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "CommitAsync")]
-    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "UseStaticFiles")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "CreateAsync")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "UploadAsync")]
+    [InlineData("guides/dotnet-client.md", "samples/web-client/Program.cs", "MapEosFiles")]
     [InlineData("guides/embed-a-cluster.md", "samples/three-nodes/Program.cs", "UseRaft")]
     public void Quoted_code_matches_its_source_file(string page, string file, string mark)
     {

@@ -124,15 +124,15 @@ public sealed class GatewayTests : ActorTest
     {
         var first = await _eos.Client.OpenWriteAsync("/eos/dev/f", new PutOptions());
         var second = await _eos.Client.OpenWriteAsync("/eos/dev/f", new PutOptions());
+        await _eos.Directories.Ask<FstProtocol.Committed>(
+            _eos.CommitOf(second, SystemClock.Instance.Now),
+            TimeSpan.FromSeconds(60)
+        );
         var refused = await _eos.Directories.Ask<FstProtocol.CommitRefused>(
             _eos.CommitOf(first, SystemClock.Instance.Now),
             TimeSpan.FromSeconds(60)
         );
         Assert.Equal(Errno.Busy, refused.Why);
-        await _eos.Directories.Ask<FstProtocol.Committed>(
-            _eos.CommitOf(second, SystemClock.Instance.Now),
-            TimeSpan.FromSeconds(60)
-        );
         Assert.Equal(second.File.Value, (await _eos.Client.StatAsync("/eos/dev/f")).Id);
     }
 

@@ -260,11 +260,11 @@ public sealed class WholeNodeTests : IAsyncLifetime
     {
         var first = await _eos.Client.OpenWriteAsync("/eos/dev/x", new PutOptions(9));
         var second = await _eos.Client.OpenWriteAsync("/eos/dev/x", new PutOptions(9));
+        using var winner = await _http.PutAsync(second.Url, new ByteArrayContent("123456789"u8.ToArray()));
+        Assert.Equal(HttpStatusCode.Created, winner.StatusCode);
         using var late = await _http.PutAsync(first.Url, new ByteArrayContent("too late!"u8.ToArray()));
         Assert.Equal(HttpStatusCode.Conflict, late.StatusCode);
         Assert.Contains("another upload of the same name", await late.Content.ReadAsStringAsync());
-        using var winner = await _http.PutAsync(second.Url, new ByteArrayContent("123456789"u8.ToArray()));
-        Assert.Equal(HttpStatusCode.Created, winner.StatusCode);
         Assert.Equal("123456789", await _http.GetStringAsync("/eos/dev/x"));
         await Eventually.True(() => Files() == 2, "the bytes of the other go");
     }

@@ -83,7 +83,11 @@ public class DirectoryProperties
                     .Concat(s.Opens.Values.Select(o => new OwnerUsage(o.Owner, Usage.Measure(o))));
                 Assert.Equal<OwnerUsage>(UsageTable.Sum(usage.Select(u => ImmutableArray.Create(u))), s.Totals.Own);
                 Assert.Equal(s.Entries.All.OfType<ChildEntry>().Select(c => c.Id).Order(), s.Totals.Rows.Keys.Order());
-                Assert.Equal(s.Opens.Count, s.Current.Count);
+                Assert.Equal(s.Opens.Count, s.Opens.Values.DistinctBy(o => (o.Name, o.Rank)).Count());
+                Assert.Equal(
+                    s.Opens.Values.GroupBy(o => o.Name).ToDictionary(g => g.Key, g => g.MaxBy(o => o.Rank)!.Id),
+                    s.Current.ToDictionary()
+                );
                 Assert.All(s.Current, c => Assert.Equal(c.Key, s.Opens[c.Value].Name));
                 Assert.DoesNotContain(files, f =>
                     f.File.Content.Locations.Any(fs => s.Unlinked.GetValueOrDefault(fs)?.Contains(f.File.Id) == true)

@@ -157,7 +157,10 @@ public sealed class PagedDirectoryProperties() : ActorTest(FusedDisk.Config)
             var name = $"n{_random.Next(70)}";
             var other = $"n{_random.Next(70)}";
             var number = (ulong)_random.Next(1, 1 << 30);
-            var opens = _model.State.Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal).ToList();
+            var opens = _model
+                .State.Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal)
+                .ThenBy(o => o.Rank)
+                .ToList();
             var children = _model.State.Entries.All.OfType<ChildEntry>().ToList();
             var files = _model.State.Entries.All.OfType<FileEntry>().ToList();
             switch (_random.Next(24))

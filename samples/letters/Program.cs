@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Hosting;
 using Eos.Client;
 using Eos.Hosting;
@@ -13,14 +12,13 @@ using var host = builder.Build();
 await host.StartAsync();
 
 // The client is resolved from dependency injection like any other service.
-var files = host.Services.GetRequiredService<EosClient>();
-await files.MakeDirectoryAsync("/eos/dev/letters/2026", parents: true);
-var stored = await files.PutAsync("/eos/dev/letters/2026/first", new MemoryStream("hello"u8.ToArray()));
+var files = host.Services.GetRequiredService<IEosFiles>();
+await files.CreateDirectoryAsync("/eos/dev/letters/2026");
+await files.WriteAllTextAsync("/eos/dev/letters/2026/first", "hello");
 
-var read = new MemoryStream();
-await files.GetAsync("/eos/dev/letters/2026/first", read);
-var text = Encoding.UTF8.GetString(read.ToArray());
-Console.WriteLine($"{stored.Size} bytes: {text}");
+var info = await files.GetInfoAsync("/eos/dev/letters/2026/first");
+var text = await files.ReadAllTextAsync(info.FullName);
+Console.WriteLine($"{info.Length} bytes: {text}");
 
 await host.StopAsync();
 return text == "hello" ? 0 : 1;

@@ -48,20 +48,18 @@ albums.MapPut(
         string album,
         string photo,
         Stream body,
-        EosClient files,
+        IEosFiles files,
         IRequiredActor<Album> region,
         CancellationToken cancel
     ) =>
     {
-        await files.MakeDirectoryAsync($"/eos/dev/{album}", parents: true, cancel: cancel);
-        await using var output = await files.CreateAsync($"/eos/dev/{album}/{photo}", cancel);
-        await body.CopyToAsync(output, cancel);
-        await output.CommitAsync(cancel);
+        await files.CreateDirectoryAsync($"/eos/dev/{album}", cancel);
+        await files.UploadAsync($"/eos/dev/{album}/{photo}", body, cancel);
         await region.ActorRef.Ask<string>(new AddPhoto(album, photo), timeout, cancel);
         return Results.Created();
     }
 );
-albums.MapGet("/{photo}", async (string album, string photo, EosClient files, CancellationToken cancel) =>
+albums.MapGet("/{photo}", async (string album, string photo, IEosFiles files, CancellationToken cancel) =>
     Results.Stream(await files.OpenReadAsync($"/eos/dev/{album}/{photo}", cancel), enableRangeProcessing: true)
 );
 albums.MapGet("/", (string album, IRequiredActor<Album> region) =>

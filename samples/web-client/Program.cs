@@ -1,6 +1,5 @@
 using Eos.Client;
 using Eos.Hosting;
-using Eos.Kernel;
 
 // A web application that stores its files in a remote Eos instance.
 var builder = WebApplication.CreateBuilder(args);
@@ -10,32 +9,32 @@ builder.Services.AddHealthChecks().AddEos();
 var app = builder.Build();
 
 var directory = app.Configuration["Directory"] ?? "/eos/dev/uploads";
-var files = app.Services.GetRequiredService<EosClient>();
 
-app.MapPut("/uploads/{name}", async (string name, HttpRequest request, CancellationToken cancel) =>
+app.MapPut("/uploads/{name}", async (string name, Stream body, IEosFiles files, CancellationToken cancel) =>
 {
     try
     {
-        await using var output = await files.CreateAsync($"{directory}/{name}", cancel);
-        await request.Body.CopyToAsync(output, cancel);
-        var stored = await output.CommitAsync(cancel);
-        return Results.Created($"/files/{Uri.EscapeDataString(name)}", new { stored.Size });
+        await files.UploadAsync($"{directory}/{name}", body, cancel);
+        return Results.Created($"/files/{Uri.EscapeDataString(name)}", null);
     }
-    catch (EosException error)
+    catch (UnauthorizedAccessException error)
     {
-        return Results.Problem(error.Message, statusCode: error.Why == Errno.NoNetwork ? 503 : 400);
+        return Results.Problem(error.Message, statusCode: StatusCodes.Status403Forbidden);
     }
 });
 
-app.UseStaticFiles(
-    new StaticFileOptions
+app.MapPost("/index", (IEosFiles files, CancellationToken cancel) =>
+{
+    return files.CreateAsync($"{directory}/index.txt", WriteIndexAsync, cancel);
+
+    async Task WriteIndexAsync(Stream stream)
     {
-        RequestPath = "/files",
-        FileProvider = new EosFileProvider(files, directory),
-        ServeUnknownFileTypes = true,
-        // A browser must not run an uploaded page as part of this site.
-        OnPrepareResponse = file => file.Context.Response.Headers.ContentSecurityPolicy = "sandbox",
+        await using var writer = new StreamWriter(stream);
+        await foreach (var entry in files.EnumerateAsync(directory, cancellationToken: cancel))
+            await writer.WriteLineAsync($"{entry.Name} {entry.Length}");
     }
-);
+});
+
+app.MapEosFiles("/files", directory);
 app.MapHealthChecks("/health");
 app.Run();

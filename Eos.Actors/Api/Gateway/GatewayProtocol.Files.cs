@@ -107,6 +107,15 @@ public static partial class GatewayProtocol
         /// <summary>Whether to only check permissions and return <see cref="Done"/> without opening.</summary>
         internal bool IsTrial { get; init; }
 
+        /// <summary>
+        /// Whether earlier uploads of the name may still commit until this one does. Otherwise the open ends them,
+        /// which is how mounts and data servers settle an attempt whose outcome they do not know.
+        /// </summary>
+        internal bool IsConcurrent { get; init; }
+
+        /// <summary>The capability of an unfinished upload to end first, also in a trial; empty if none.</summary>
+        internal string Abandons { get; init; } = "";
+
         /// <summary>The name of the file that a staged upload will replace and whose quota it may use.</summary>
         internal string Supersedes { get; init; } = "";
 

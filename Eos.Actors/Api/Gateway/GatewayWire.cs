@@ -94,6 +94,8 @@ public static partial class GatewayWire
                     w.Bytes(31, m.Bytes.Span);
                     w.Text(32, m.Supersedes);
                     w.Text(33, m.Parts);
+                    w.Flag(35, m.IsConcurrent);
+                    w.Text(36, m.Abandons);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -110,6 +112,8 @@ public static partial class GatewayWire
                     Bytes = r.Bytes(31),
                     Supersedes = r.Text(32),
                     Parts = r.Text(33),
+                    IsConcurrent = r.Flag(35),
+                    Abandons = r.Text(36),
                 }
             ),
             Request<AdjustReplicas>(

@@ -38,6 +38,9 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
     /// <summary>A callback for messages that explain a wait: why no gateway responds, or which rule stalls.</summary>
     public Action<string>? Notices { get; init; }
 
+    /// <summary>A function that puts the application's current token into each claim, or null.</summary>
+    internal Func<Claim, CancellationToken, Task<Claim>>? AddToken { get; set; }
+
     /// <summary>Whether any request is waiting for a response.</summary>
     internal bool HasPendingRequests
     {
@@ -74,10 +77,11 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         new(ActorTransport.To(home, gateway), settings);
 
     /// <summary>Adds the transport's credentials to a claim. After disposal, returns it without waiting.</summary>
-    public ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
+    public async ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel)
     {
         var ticket = _isDisposed ? ValueTask.FromResult(claim) : _transport.ProveAsync(claim, cancel);
-        return ticket.IsCompleted ? ticket : WaitForTicketAsync(ticket);
+        var proved = await (ticket.IsCompleted ? ticket : WaitForTicketAsync(ticket));
+        return AddToken is null ? proved : await AddToken(proved, cancel);
     }
 
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)

@@ -39,10 +39,18 @@ public static class HttpLink
         To(nodes, timeout => new HttpDialer([], timeout) { Tickets = tickets }, null);
 
     /// <summary>Creates a link that keeps retrying when all nodes reject it, and fails requests meanwhile.</summary>
-    internal static GatewayLink ForApplication(IReadOnlyList<Uri> nodes, bool usesKerberos, Action<string>? notices) =>
+    internal static GatewayLink ForApplication(
+        IReadOnlyList<Uri> nodes,
+        bool usesKerberos,
+        X509Certificate2? authority,
+        Action<string>? notices
+    ) =>
         To(
             nodes,
-            timeout => usesKerberos ? new HttpDialer([], timeout) : new HttpDialer([], timeout) { Tickets = _ => null },
+            timeout =>
+                usesKerberos
+                    ? new HttpDialer([], timeout, authority)
+                    : new HttpDialer([], timeout, authority) { Tickets = _ => null },
             notices,
             outlivesRefusals: true
         );

@@ -6,13 +6,43 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Client;
 
 /// <summary>A seekable stream over one version of a file. Reads fail with ESTALE if that version is gone.</summary>
+/// <remarks>
+/// Readers of archives and documents make small reads and many short seeks. So small reads come from a buffer, a short
+/// forward seek reads on, and another seek requests a bounded range, after which the connection can be reused.
+/// </remarks>
 /// <param name="opened">The response to the open, which identifies the version.</param>
 internal sealed class DownloadStream(EosClient client, string path, Redirect opened) : Stream
 {
+    private const int BufferSize = 256 << 10;
+
+    /// <summary>The size from which a read bypasses the buffer, in bytes.</summary>
+    private const int DirectReadSize = 64 << 10;
+
+    /// <summary>The max bytes that a forward seek receives and discards instead of sending a new request.</summary>
+    private const int MaxSkip = 1 << 20;
+
+    /// <summary>The length of the first request after a seek, in bytes.</summary>
+    private const int FirstRangeLength = 64 << 10;
+
+    /// <summary>The factor by which each further request grows while the reader continues in order.</summary>
+    private const int RangeGrowth = 16;
+
     private readonly Redirect _version = opened;
-    private Download? _download;
     private long _position;
     private bool _isDisposed;
+
+    private Download? _download;
+
+    /// <summary>The offset of the download's next byte.</summary>
+    private long _downloadPosition;
+
+    /// <summary>The offset after the download's last byte.</summary>
+    private long _downloadEnd;
+    private long _rangeLength;
+
+    private byte[]? _buffer;
+    private long _bufferStart;
+    private int _bufferLength;
 
     /// <summary>The checksum error, if returned data was found to be corrupt. All later reads throw it.</summary>
     private EosException? _failure;
@@ -35,41 +65,37 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
             ArgumentOutOfRangeException.ThrowIfNegative(value);
-            if (value != _position)
-                Disconnect();
             _position = value;
         }
     }
 
-    /// <summary>Opens the current version of a file. A small file arrives inline with the response.</summary>
-    /// <param name="expected">The entry that the file must still match (else ESTALE), or null for any.</param>
-    public static async Task<Stream> OpenAsync(EosClient client, string path, Entry? expected, CancellationToken cancel)
-    {
-        var opened = await client.AskAsync<Redirect>(head => new OpenRead(head, path) { TakesBytes = true }, cancel);
-        if (expected is not null && opened.Entry is { } found && VersionOf(found) != VersionOf(expected))
-            throw Changed(path);
-        return (ulong)opened.Bytes.Length == opened.Size
-            ? new MemoryStream(opened.Bytes.ToArray(), writable: false)
-            : new DownloadStream(client, path, opened);
-    }
+    public static EosException ChangedError(string path) =>
+        new(Errno.Stale, $"{path} was changed, moved or removed while it was read");
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        ObjectDisposedException.ThrowIf(_isDisposed, this);
-        if (_failure is not null)
-            throw _failure;
-        if (buffer.IsEmpty || _position >= Length)
-            return 0;
+        CallerContext.Leave();
+        cancellationToken.ThrowIfCancellationRequested();
         _cancel = cancellationToken;
-        var read = await ReceiveAsync(buffer);
-        if (_position + read == Length && _download!.FindChecksumError() is { } error)
+        while (true)
         {
-            Disconnect();
-            _failure = error.ToEosException();
-            throw _failure;
+            if (ReadBuffered(buffer.Span) is { } count)
+                return count;
+
+            if (_download is null || _position - _downloadPosition is < 0 or > MaxSkip || _position >= _downloadEnd)
+                StartDownload(buffer.Length);
+            if (_position == _downloadPosition && buffer.Length >= DirectReadSize)
+            {
+                var read = await ReceiveAsync(buffer);
+                _position += read;
+                return read;
+            }
+
+            _buffer ??= GC.AllocateUninitializedArray<byte>((int)Math.Min(BufferSize, Length));
+            _bufferStart = _downloadPosition;
+            _bufferLength = 0; // A failed read must not leave old bytes under the new offset.
+            _bufferLength = await ReceiveAsync(_buffer);
         }
-        _position += read;
-        return read;
     }
 
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
@@ -78,8 +104,14 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         return ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
     }
 
-    public override int Read(byte[] buffer, int offset, int count) =>
-        Blocking.Run(() => ReadAsync(buffer, offset, count, CancellationToken.None));
+    public override int Read(byte[] buffer, int offset, int count)
+    {
+        ValidateBufferArguments(buffer, offset, count);
+        return ReadBuffered(buffer.AsSpan(offset, count))
+            ?? Blocking.Run(() => ReadAsync(buffer, offset, count, CancellationToken.None));
+    }
+
+    public override int Read(Span<byte> buffer) => ReadBuffered(buffer) ?? base.Read(buffer);
 
     public override long Seek(long offset, SeekOrigin origin)
     {
@@ -109,18 +141,59 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         base.Dispose(disposing);
     }
 
-    /// <summary>
-    /// Reads from the download. Servers close idle connections, and locations expire. Neither means that the replica is
-    /// bad, so a download that may have failed for either reason is restarted.
-    /// </summary>
+    /// <summary>Returns the number of bytes read from the buffer, or null if the read needs the server.</summary>
+    private int? ReadBuffered(Span<byte> into)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        if (_failure is not null)
+            throw _failure;
+        if (into.IsEmpty || _position >= Length)
+            return 0;
+        var offset = _position - _bufferStart;
+        if (offset < 0 || offset >= _bufferLength)
+            return null;
+
+        var count = Math.Min(into.Length, _bufferLength - (int)offset);
+        _buffer.AsSpan((int)offset, count).CopyTo(into);
+        _position += count;
+        return count;
+    }
+
+    /// <summary>Plans a request from the current position. At 0 it takes the whole file, to verify it.</summary>
+    private void StartDownload(int wanted)
+    {
+        Disconnect();
+        var isInOrder = _downloadEnd > 0 && _position - _downloadPosition is >= 0 and <= MaxSkip;
+        _rangeLength = Math.Max(wanted, isInOrder ? Math.Min(_rangeLength * RangeGrowth, Length) : FirstRangeLength);
+        _downloadPosition = _position;
+        _downloadEnd = _position == 0 ? Length : Math.Min(_position + _rangeLength, Length);
+    }
+
+    /// <summary>Reads the download's next bytes. The last ones are returned only if the checksum matches.</summary>
     private async ValueTask<int> ReceiveAsync(Memory<byte> buffer)
+    {
+        var read = await ReceiveWithRestartAsync(buffer);
+        _downloadPosition += read;
+        if (_downloadPosition < _downloadEnd)
+            return read;
+
+        _failure = _download!.FindChecksumError()?.ToEosException();
+        Disconnect();
+        return _failure is null ? read : throw _failure;
+    }
+
+    /// <summary>
+    /// Servers close idle connections, and locations expire. Neither means that the replica is bad, so a download that
+    /// may have failed for either reason is restarted.
+    /// </summary>
+    private async ValueTask<int> ReceiveWithRestartAsync(Memory<byte> buffer)
     {
         while (true)
         {
             var mayBeOutdated = _download is not null || _location is not null;
             _download ??= client.CreateDownload(
                 path,
-                _position == 0 ? null : new ByteRange(_position, null),
+                _downloadPosition == 0 ? null : new ByteRange(_downloadPosition, _downloadEnd - 1),
                 LocateAsync
             );
             _download.Version = _version;
@@ -130,7 +203,7 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
                     ? read
                     : throw new EosException(
                         Errno.InputOutput,
-                        $"{path}: the data ended after {_position} of {Length} bytes"
+                        $"{path}: the data ended after {_downloadPosition} of {Length} bytes"
                     );
             }
             catch (Exception failure)
@@ -150,11 +223,11 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
         try
         {
             var found = await client.OpenReadAsync(path, excluded, cancel: _cancel);
-            return _location = VersionOf(found) == VersionOf(_version) ? found : throw Changed(path);
+            return _location = VersionOf(found) == VersionOf(_version) ? found : throw ChangedError(path);
         }
         catch (EosException gone) when (gone.Why is Errno.NoEntry or Errno.NotADirectory or Errno.IsADirectory)
         {
-            throw Changed(path);
+            throw ChangedError(path);
         }
     }
 
@@ -166,10 +239,4 @@ internal sealed class DownloadStream(EosClient client, string path, Redirect ope
 
     private static (FileId, OpenId, ulong, uint?) VersionOf(Redirect file) =>
         (file.File, file.Open, file.Size, SignedCapability.Peek(file.Capability)?.Generation);
-
-    private static (ulong, ulong, Instant) VersionOf(Entry file) =>
-        (file.Id, file.Size, file.Attributes.Times.Modified);
-
-    private static EosException Changed(string path) =>
-        new(Errno.Stale, $"{path} was changed, moved or removed while it was read");
 }

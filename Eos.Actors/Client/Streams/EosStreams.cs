@@ -14,10 +14,15 @@ public static class EosStreams
     /// <param name="path">The path of the file.</param>
     /// <param name="cancellationToken">Cancels the open. Each read takes its own token.</param>
     /// <exception cref="EosException">The file does not exist or may not be read.</exception>
-    public static Task<Stream> OpenReadAsync(this EosClient client, string path, CancellationToken cancellationToken)
+    public static async Task<Stream> OpenReadAsync(
+        this EosClient client,
+        string path,
+        CancellationToken cancellationToken
+    )
     {
+        CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(client);
-        return DownloadStream.OpenAsync(client.NotNull(path), path, expected: null, cancellationToken);
+        return (await OpenedVersion.OpenAsync(client.NotNull(path), path, cancellationToken)).CreateStream();
     }
 
     /// <summary>Starts uploading a new file, which replaces an existing one when it is committed.</summary>
@@ -44,6 +49,7 @@ public static class EosStreams
         CancellationToken cancellationToken = default
     )
     {
+        CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(client);
         options ??= new PutOptions();
         await client

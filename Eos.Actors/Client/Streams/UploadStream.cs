@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Pipelines;
 using System.Runtime.ExceptionServices;
@@ -72,6 +73,7 @@ public sealed class UploadStream : Stream
     /// <exception cref="EosException">The file was rejected, or no server could store it.</exception>
     public async Task<Stored> CommitAsync(CancellationToken cancel = default)
     {
+        CallerContext.Leave();
         ThrowIfFailed();
         try
         {
@@ -94,6 +96,7 @@ public sealed class UploadStream : Stream
         CancellationToken cancellationToken = default
     )
     {
+        CallerContext.Leave();
         ThrowIfNotWritable();
         try
         {
@@ -105,7 +108,7 @@ public sealed class UploadStream : Stream
                     await SendAsync(cancellationToken);
             }
 
-            // Wait for the open: if the stream were discarded now, a late open could supersede the next upload.
+            // Wait for the open to report its errors. Before format 6, a late one would also end the next upload.
             if (_upload is not null && !_opened.Task.IsCompleted)
                 await await Task.WhenAny(_upload, _opened.Task).WaitAsync(cancellationToken);
         }
@@ -157,11 +160,31 @@ public sealed class UploadStream : Stream
             await upload.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Discards the file unless it was committed.</summary>
+    /// <summary>Cancels the transfer, which fails a waiting or later write. It may be called on any thread.</summary>
+    internal void Cancel() => _discarded.Cancel();
+
+    /// <summary>Discards the file unless it was committed, without the warning about a forgotten commit.</summary>
+    internal ValueTask DiscardAsync()
+    {
+        _isComplete = true;
+        return DisposeAsync();
+    }
+
+    /// <summary>Discards the file unless it was committed. Logs a warning if written data is lost.</summary>
     protected override void Dispose(bool disposing)
     {
+        var isForgotten = !_isComplete && _written > 0;
         Fail(new ObjectDisposedException(nameof(UploadStream)));
         base.Dispose(disposing);
+        if (!isForgotten)
+            return;
+
+        var warning =
+            $"{_path}: {_written} written bytes were discarded, because the stream was disposed without CommitAsync";
+        if (_client.Warned is { } warn)
+            warn(warning);
+        else
+            Trace.TraceWarning(warning);
     }
 
     /// <summary>Buffers data up to the end of the current chunk, and returns the number of bytes buffered.</summary>

@@ -37,6 +37,7 @@ internal sealed class Download(
     /// </summary>
     public async Task<long> RunAsync(Stream target, IProgress<long>? progress, CancellationToken cancel)
     {
+        CallerContext.Leave();
         var begin = target.CanSeek ? target.Position : 0;
         using var buffer = MemoryPool<byte>.Shared.Rent(Transfer.BufferSize);
         using var self = this;

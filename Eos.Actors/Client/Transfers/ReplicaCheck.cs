@@ -10,6 +10,7 @@ internal sealed class ReplicaCheck(EosClient client)
 {
     public async Task<ImmutableArray<ReplicaState>> RunAsync(FileInformation file, CancellationToken cancel)
     {
+        CallerContext.Leave();
         var states = ImmutableArray.CreateBuilder<ReplicaState>();
         var locations = file.File.Content.Locations;
         if (file.File.Content.Layout.IsCoded)

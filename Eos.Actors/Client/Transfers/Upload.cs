@@ -15,8 +15,28 @@ internal sealed class Upload(
 )
 {
     private readonly List<FileId> _tried = [];
+    private readonly UploadOpen _open = new(client);
 
     public async Task<Stored> RunAsync(
+        string path,
+        ReplayStream source,
+        PutOptions wanted,
+        IProgress<long>? progress,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await TransferAsync(path, source, wanted, progress, cancel);
+        }
+        catch
+        {
+            await _open.AbandonAsync(path);
+            throw;
+        }
+    }
+
+    private async Task<Stored> TransferAsync(
         string path,
         ReplayStream source,
         PutOptions wanted,
@@ -31,7 +51,7 @@ internal sealed class Upload(
             Redirect redirect;
             try
             {
-                redirect = await client.OpenWriteAsync(path, wanted, avoided, cancel);
+                redirect = await _open.OpenAsync(head => wanted.ToConcurrentRequest(head, path, avoided), cancel);
             }
             catch (EosException full)
                 when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain && avoided.Length > 0 && left > 0)
@@ -60,7 +80,8 @@ internal sealed class Upload(
             catch (TransferFault fault)
             {
                 source.ThrowIfFailed();
-                if (fault.IsServerFault && await FindEarlierSuccessAsync(path, cancel) is { } stored)
+                var mayBeStored = fault.IsServerFault || (_tried.Count > 1 && fault.Why is Errno.Exists or Errno.Stale);
+                if (mayBeStored && await FindEarlierSuccessAsync(path, cancel) is { } stored)
                     return stored; // Only the response was lost.
                 // Servers time out a client that sends no data.
                 var hasStalled = fault.IsServerFault && source.LongestWait > settings.Patience;

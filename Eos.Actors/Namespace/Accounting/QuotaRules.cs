@@ -132,8 +132,9 @@ public static class QuotaRules
         var file = (s.Entries.Find(q.Name) as FileEntry)?.File;
         if (file is not null && file.Owner == q.Owner && (q.Replaces || file.Open.Op == q.By))
             share += Usage.Measure(file);
-        var open = s.Current.TryGetValue(q.Name, out var id) ? s.Opens[id] : null;
-        if (open is not null && open.Owner == q.Owner)
+        // Concurrent uploads of the name replace each other, unless each may stay as a version.
+        var opens = ConcurrentUploads.OpensOf(s, q.Name).Where(open => open.Owner == q.Owner);
+        foreach (var open in q.Replaces ? opens : opens.TakeLast(1))
             share += Usage.Measure(open);
         return new ShareSaid(q.Directory, q.Op, share);
     }

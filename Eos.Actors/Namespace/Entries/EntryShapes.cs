@@ -110,6 +110,7 @@ public static class EntryShapes
             w.Flag(7, v.Fresh);
             w.At(8, v.Expires);
             w.Flag(9, v.IsIdle);
+            w.UInt(10, v.Rank);
         },
         r => new OpenRecord(
             r.Part(1, KernelShapes.Open),
@@ -123,6 +124,7 @@ public static class EntryShapes
         )
         {
             IsIdle = r.Flag(9),
+            Rank = r.UInt(10),
         }
     );
 

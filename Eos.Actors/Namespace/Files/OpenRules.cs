@@ -52,6 +52,8 @@ public static class OpenRules
             Fresh: !c.Overwrite,
             facts.Now + facts.Settings.OpenExpiry
         );
+        if (c.IsConcurrent)
+            open = ConcurrentUploads.Rank(s, open, facts, stored => ValidateOpening(s, c, stored, facts) is null);
         return Decision.Accept(new OpenStored(c.StampAt(facts), open), new FileOpened(c.Directory, c.Call.Op, open));
     }
 
@@ -149,7 +151,7 @@ public static class OpenRules
             : Decision.Accept(new OpenRenewed(new Stamp(c.Call.Op, 0, facts.Now), c.Open, facts.Now + life), done);
     }
 
-    /// <summary>Commits an upload if its open is the current one for the name. Safe to retry.</summary>
+    /// <summary>Commits an upload unless its open has ended. Safe to retry.</summary>
     public static Decision CommitFile(DirectoryState s, FstProtocol.CommitFile c, Facts facts)
     {
         if (s.Life is Life.Unborn or Life.Gone or Life.Sealed)

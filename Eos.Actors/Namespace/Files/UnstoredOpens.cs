@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -41,6 +42,10 @@ internal sealed class UnstoredOpens(long recoveredAt)
 
     /// <summary>Whether buffered events are waiting, so that the state is ahead of the journal.</summary>
     public bool HasBufferedEvents => _waiting.Count > 0;
+
+    /// <summary>Checks whether the attributes are small enough to be carried in the capability.</summary>
+    public static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.Sum(one => one.Key.Length + one.Value.Length) <= 512;
 
     /// <summary>Decides like <see cref="DirectoryRules"/>, but with receipts. Has no side effects.</summary>
     public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>

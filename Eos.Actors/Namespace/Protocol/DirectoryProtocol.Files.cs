@@ -11,9 +11,7 @@ public static partial class DirectoryProtocol
 {
     // Commands.
 
-    /// <summary>
-    /// Opens a file for writing, superseding earlier opens of the name. The reply is <see cref="FileOpened"/>.
-    /// </summary>
+    /// <summary>Opens a file for writing. The reply is <see cref="FileOpened"/>.</summary>
     public sealed record OpenFile(DirectoryId Directory, Call Call, string Name, bool Overwrite, OpenPlan Plan)
         : IFileCommand
     {
@@ -22,6 +20,9 @@ public static partial class DirectoryProtocol
 
         /// <summary>Whether a missing file is ENOENT. Set if a hard link was followed, as its file may move.</summary>
         internal bool MustExist { get; init; }
+
+        /// <inheritdoc cref="Gateway.GatewayProtocol.OpenWrite.IsConcurrent"/>
+        internal bool IsConcurrent { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForNewEntries;
 
@@ -309,5 +310,11 @@ public static partial class DirectoryProtocol
     {
         /// <summary>Whether the data server has stopped renewing the open, which then reserves no quota.</summary>
         internal bool IsIdle { get; init; }
+
+        /// <summary>
+        /// The position among the concurrent uploads of the name; a later one has a higher rank. An open of rank 0
+        /// ended all earlier ones. Other ranks require format 6.
+        /// </summary>
+        internal ulong Rank { get; init; }
     }
 }

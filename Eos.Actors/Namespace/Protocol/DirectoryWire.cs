@@ -84,11 +84,13 @@ public static class DirectoryWire
                     w.Part(5, Plan, m.Plan);
                     w.Flag(6, m.IsSmall);
                     w.Flag(7, m.MustExist);
+                    w.Flag(8, m.IsConcurrent);
                 },
                 r => new OpenFile(To(r), CallOf(r), r.Text(3), r.Flag(4), r.Part(5, Plan))
                 {
                     IsSmall = r.Flag(6),
                     MustExist = r.Flag(7),
+                    IsConcurrent = r.Flag(8),
                 }
             ),
             Command<RenewOpen>(

@@ -8,10 +8,13 @@ namespace Eos.Namespace;
 /// <remarks>This part applies the events of an upload, from the open to its commit, abort or expiry.</remarks>
 public sealed partial record DirectoryState
 {
-    /// <summary>Adds an open and ends any earlier open of the same name.</summary>
+    /// <summary>Adds or renews an open. A new open of rank 0 ends the earlier opens of its name.</summary>
     internal DirectoryState WithOpen(OpenRecord open)
     {
-        var cleared = Current.TryGetValue(open.Name, out var superseded) ? WithoutOpen(superseded) : this;
+        if (Opens.TryGetValue(open.Id, out var renewed))
+            return this with { Opens = Opens.SetItem(open.Id, open), Totals = Totals.Without(renewed).With(open) };
+
+        var cleared = open.Rank == 0 ? WithoutOpens(ConcurrentUploads.OpensOf(this, open.Name)) : this;
         return cleared with
         {
             Opens = cleared.Opens.SetItem(open.Id, open),
@@ -24,13 +27,17 @@ public sealed partial record DirectoryState
     {
         if (!Opens.TryGetValue(id, out var open))
             return this;
+        var latest = ConcurrentUploads.OpensOf(this, open.Name).LastOrDefault(other => other.Id != id);
         return this with
         {
             Opens = Opens.Remove(id),
-            Current = Current.Remove(open.Name),
+            Current = latest is null ? Current.Remove(open.Name) : Current.SetItem(open.Name, latest.Id),
             Totals = Totals.Without(open),
         };
     }
+
+    private DirectoryState WithoutOpens(IEnumerable<OpenRecord> opens) =>
+        opens.Aggregate(this, (state, open) => state.WithoutOpen(open.Id));
 
     /// <summary>
     /// Ends opens. One that ends before it expires has reached a filesystem, so its client has the response.
@@ -109,7 +116,8 @@ public sealed partial record DirectoryState
         file = open.Plan.Settings?.ApplyTo(file) ?? file;
         if (open.Plan.Import is { } import)
             file = ImportRules.Apply(Self!, file with { Owner = open.Owner }, import);
-        var cleared = answered.WithoutOpen(x.Open).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
+        var ended = ConcurrentUploads.OpensOf(this, open.Name).Where(other => other.Rank <= open.Rank);
+        var cleared = answered.WithoutOpens(ended).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // These filesystems may hold partial data.
         var stored = cleared
             .WithEntry(new FileEntry(open.Name, file.WithDropsOf(unused)))

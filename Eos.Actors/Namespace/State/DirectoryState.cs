@@ -42,10 +42,10 @@ public sealed partial record DirectoryState
 
     public DirectoryCounts Counts { get; init; }
 
-    /// <summary>The granted opens by id. A name has at most one.</summary>
+    /// <summary>The granted opens by id. Only concurrent uploads share a name.</summary>
     public ImmutableDictionary<OpenId, OpenRecord> Opens { get; init; } = ImmutableDictionary<OpenId, OpenRecord>.Empty;
 
-    /// <summary>The current open of each name that has one.</summary>
+    /// <summary>The latest open of each name that has one.</summary>
     [NotEncoded]
     public ImmutableDictionary<string, OpenId> Current { get; init; } = ImmutableDictionary<string, OpenId>.Empty;
 

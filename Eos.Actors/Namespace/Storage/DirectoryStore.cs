@@ -239,7 +239,7 @@ public static class DirectoryStore
             w.At(4, removal.At);
         }
         w.Value(5, Counts, s.Counts);
-        w.Parts(6, Open, s.Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal));
+        w.Parts(6, Open, s.Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal).ThenBy(o => o.Rank));
         w.Parts(7, UnlinkedCodec, s.Unlinked);
         w.Parts(8, AbortedCodec, s.Aborted);
         w.Parts(9, ClientCodec, s.Seen.Clients.OrderBy(c => c.Key));
@@ -267,7 +267,7 @@ public static class DirectoryStore
             Removal = removal is { } op ? (op, since) : null,
             Counts = r.Part(5, Counts),
             Opens = opens.ToImmutableDictionary(o => o.Id),
-            Current = opens.ToImmutableDictionary(o => o.Name, o => o.Id),
+            Current = opens.GroupBy(o => o.Name).ToImmutableDictionary(name => name.Key, name => name.Last().Id),
             Unlinked = r.Parts(7, UnlinkedCodec).ToImmutableSortedDictionary(),
             Aborted = [.. r.Parts(8, AbortedCodec)],
             Seen = new Outcomes

@@ -60,11 +60,12 @@ internal sealed class MirrorSource : IAsyncDisposable
         );
 
     /// <summary>Opens a source file. Fails with ESTALE if the name now refers to another file.</summary>
-    public Task<Stream> OpenAsync(DirectoryId directory, TreeEntry file, CancellationToken cancel)
+    public async Task<Stream> OpenAsync(DirectoryId directory, TreeEntry file, CancellationToken cancel)
     {
         var attributes = new EntryAttributes(0, default, Times.At(file.Properties.Modified), false);
         var expected = new Entry(file.Name, EntryKind.File, file.Id, attributes, file.Size, 0, Checksum.None);
-        return DownloadStream.OpenAsync(_client, $"cid:{directory.Value}/{file.Name}", expected, cancel);
+        var version = await OpenedVersion.OpenAsync(_client, $"cid:{directory.Value}/{file.Name}", expected, cancel);
+        return version.CreateStream();
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();

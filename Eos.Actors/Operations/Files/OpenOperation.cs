@@ -35,6 +35,23 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     private protected IEnumerable<FsId> Restarting =>
         ViewRules.Drained(Facts.View()).Where(fs => Facts.Places.PresenceOf(fs) == Presence.Away);
 
+    /// <summary>
+    /// Ends the open of an upload whose capability the caller holds, even an expired one. The directory receives this
+    /// before the operation's own requests. It does nothing if the upload has been committed.
+    /// </summary>
+    private protected void AbandonUpload(string capability)
+    {
+        if (
+            capability.Length > 0
+            && Facts.SigningKeys() is { } keys
+            && SignedCapability.Open(capability, keys, Instant.Epoch).Capability
+                is { Operation: CapabilityOperation.Write } upload
+        )
+            Context.TellDirectory(
+                new FstProtocol.AbandonOpen(upload.Directory, Facts.NewOp(), upload.Open, upload.File)
+            );
+    }
+
     /// <summary>Checks whether a filesystem that the open missed is now online, so that a retry will find it.</summary>
     private protected bool HasReturned(IEnumerable<FsId> missed) =>
         missed.Except(Lost).Any(fs => Facts.Places.PresenceOf(fs) == Presence.Online);

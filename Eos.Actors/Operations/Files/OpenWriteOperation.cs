@@ -32,6 +32,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     protected override async Task<IFinal> RunAsync()
     {
+        AbandonUpload(request.Abandons);
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
@@ -43,7 +44,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? ValidateTargetSize(options)) is { } contradiction)
             return Refuse(contradiction, path);
-        if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !FitsReceipt(request.OfNewKey)))
+        var key = request.OfNewKey;
+        if (!key.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !UnstoredOpens.FitsReceipt(key)))
             return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
@@ -130,6 +132,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, Overwrites, plan)
             {
                 IsSmall = IsSmall(options),
+                IsConcurrent = request.IsConcurrent,
                 MustExist = mustExist || ReservedNames.MustExist(path),
             },
             links
@@ -178,11 +181,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
         && (request.Opening == Opening.Transfer || Modified is not null)
         && Facts.Format >= Levels.PacksFormat
-        && FitsReceipt(request.Import?.Attributes ?? NoOptions);
-
-    /// <summary>Checks whether the attributes are small enough to be carried in the capability.</summary>
-    private static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
-        attributes.Sum(one => one.Key.Length + one.Value.Length) <= 512;
+        && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
     /// <summary>Checks whether suitable filesystems may only be unknown to this node or briefly offline.</summary>
     private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>

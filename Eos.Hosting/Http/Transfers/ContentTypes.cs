@@ -75,6 +75,6 @@ internal static class ContentTypes
             response.Headers.ContentSecurityPolicy = Sandbox;
     }
 
-    private static string StoredOrGuessed(string path, string stored) =>
+    public static string StoredOrGuessed(string path, string stored) =>
         ObjectAttributes.IsHeaderValue(stored) ? stored : Guess(path) ?? Default;
 }

@@ -192,7 +192,10 @@ public sealed class ClientTests(SharedInstance instance)
 
         var earlier = provider.GetFileInfo("a b.txt");
         await WriteTextAsync(Files, $"{top}/site/a b.txt", "later");
-        Assert.Equal(Errno.Stale, Assert.Throws<EosException>(earlier.CreateReadStream).Why);
+        Assert.Equal(bytes.Length, earlier.CreateReadStream().Length);
+        var listed = provider.GetDirectoryContents("/").First();
+        await WriteTextAsync(Files, $"{top}/site/a b.txt", "still later");
+        Assert.Equal(Errno.Stale, Assert.Throws<EosException>(listed.CreateReadStream).Why);
 
         Task<HttpResponseMessage> GetAsync(string path, Action<HttpRequestHeaders> prepare)
         {

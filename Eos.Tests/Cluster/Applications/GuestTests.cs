@@ -147,7 +147,7 @@ public sealed class GuestTests : IDisposable
         var options = new EosOptions(dataFolder);
         var system = ActorSystem.Create("application", settings.WithFallback(EmbeddedNode.Configuration(options)));
         var node = await EmbeddedNode.StartAsync(system, options);
-        await node.Client.PutAsync("/eos/dev/first", new MemoryStream("hello"u8.ToArray()));
+        await node.Client.Files.WriteAllTextAsync("/eos/dev/first", "hello");
 
         Assert.Equal("hello", await ReadTextAsync(node.Client, "/eos/dev/first"));
         await system.Terminate();

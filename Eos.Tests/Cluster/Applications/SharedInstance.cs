@@ -21,6 +21,9 @@ public sealed class SharedInstance : IAsyncLifetime
 
     public async Task DisposeAsync() => await Eos.DisposeAsync();
 
+    /// <summary>Returns the options of a client that connects by HTTP.</summary>
+    public EosClientOptions Options() => new() { Endpoints = [Eos.Endpoint], Token = Eos.Token };
+
     public async Task<string> NewDirectoryAsync()
     {
         var path = $"/eos/dev/{Guid.NewGuid():n}";

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using Eos.Hosting;
+using Eos.Kernel;
 using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
@@ -14,7 +17,7 @@ public sealed class SampleTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task An_application_built_on_the_packages_writes_a_file_and_reads_it_back()
+    public async Task Applications_built_on_the_packages_write_files_and_read_them_back()
     {
         var version = $"0.1.0-sample.{Environment.ProcessId}";
         foreach (var package in new[] { "Eos.Actors", "Eos.Hosting" })
@@ -32,23 +35,63 @@ public sealed class SampleTests : IDisposable
             );
         }
 
-        var sample = Directory.CreateDirectory(_folder.Of("letters")).FullName;
-        foreach (var file in new[] { "Letters.csproj", "Program.cs" })
-            File.Copy(RepositoryFile.Path($"samples/letters/{file}"), Path.Combine(sample, file));
+        var letters = await BuildAsync("letters", version);
+        Assert.Contains("5 bytes: hello", await DotnetAsync(Path.Combine(letters, "Letters.dll"), _folder.Of("data")));
+        await UseWebClientAsync(Path.Combine(await BuildAsync("web-client", version), "WebClient.dll"));
+    }
+
+    private static async Task UseWebClientAsync(string program)
+    {
+        await using var eos = await TemporaryInstance.StartAsync();
+        await eos.Client.Files.CreateDirectoryAsync("/eos/dev/uploads");
+        var start = new ProcessStartInfo("dotnet", [program, "--urls", "http://127.0.0.1:0"])
+        {
+            RedirectStandardOutput = true,
+            WorkingDirectory = Path.GetDirectoryName(program),
+            Environment = { ["Eos__Endpoints__0"] = $"{eos.Endpoint}", ["Eos__Token"] = eos.Token },
+        };
+        using var web = System.Diagnostics.Process.Start(start)!;
+        try
+        {
+            using var http = DirectHttp.Client(Eventually.Timeout);
+            while (http.BaseAddress is null)
+            {
+                var line = await web.StandardOutput.ReadLineAsync().WaitAsync(Eventually.Timeout);
+                Assert.NotNull(line);
+                http.BaseAddress = line.Split("Now listening on: ") is [_, var url] ? new Uri(url) : null;
+            }
+
+            (await http.PutAsync("/uploads/a", new StringContent("hello"))).EnsureSuccessStatusCode();
+            (await http.PostAsync("/index", null)).EnsureSuccessStatusCode();
+            Assert.Equal("hello", await http.GetStringAsync("/files/a"));
+            Assert.Equal("a 5\n", await http.GetStringAsync("/files/index.txt"));
+        }
+        finally
+        {
+            web.Kill();
+            await web.WaitForExitAsync();
+        }
+    }
+
+    /// <summary>Builds a copy of a sample, and returns the folder of the program.</summary>
+    private async Task<string> BuildAsync(string name, string version)
+    {
+        var sample = Directory.CreateDirectory(_folder.Of(name)).FullName;
+        foreach (var file in Directory.GetFiles(RepositoryFile.Path($"samples/{name}"), "*.cs*"))
+            File.Copy(file, Path.Combine(sample, Path.GetFileName(file)));
 
         // Take third-party packages from the global cache, but keep the Eos packages out of it.
         await DotnetAsync(
             "build",
             sample,
             "-o",
-            _folder.Of("program"),
+            _folder.Of($"{name}-program"),
             $"-p:EosVersion={version}",
             $"-p:EosPackages={_folder.Of("packages")}",
             $"-p:RestorePackagesPath={_folder.Of("restored")}",
             $"-p:RestoreFallbackFolders={await PackagesAsync()}"
         );
-        var output = await DotnetAsync(Path.Combine(_folder.Of("program"), "Letters.dll"), _folder.Of("data"));
-        Assert.Contains("5 bytes: hello", output);
+        return _folder.Of($"{name}-program");
     }
 
     private static async Task<string> PackagesAsync() =>

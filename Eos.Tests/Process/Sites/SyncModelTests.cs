@@ -44,7 +44,6 @@ public sealed class SyncModelTests(OneNode one) : S3Test(one)
                 inEos = [],
                 outside = [];
             server.Put("kept", "text");
-            var wasInterrupted = false;
             for (var round = 0; round < Rounds; round++)
             {
                 Change(random, source, server, hasAnyKeys: fromS3 && (toBucket || seed % 2 == 0));
@@ -67,13 +66,8 @@ public sealed class SyncModelTests(OneNode one) : S3Test(one)
                 {
                     var result = await Node.CliAsync(sync, cancel);
                     var copy = toBucket ? await ReadBucketAsync(bucket) : await ReadDirectoryAsync(target);
-                    // The open of an interrupted upload keeps its directory from being removed until it expires.
-                    wasInterrupted |= result.Code == Interrupted;
                     var isHealthy =
-                        !(wasInterrupted && !toBucket && result.Code == (int)Errno.Busy)
-                        && server.ListFaults.IsEmpty
-                        && server.ReadFaults.IsEmpty
-                        && result.Code != Interrupted;
+                        server.ListFaults.IsEmpty && server.ReadFaults.IsEmpty && result.Code != Interrupted;
                     Check(
                         source,
                         inEos,

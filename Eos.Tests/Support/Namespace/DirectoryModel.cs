@@ -139,6 +139,7 @@ public sealed class DirectoryModel
             State.Opens.Count > 0
                 ? State
                     .Opens.Values.OrderBy(o => o.Name, StringComparer.Ordinal)
+                    .ThenBy(o => o.Rank)
                     .ElementAt(random.Next(State.Opens.Count))
                 : null;
         var removal = new Call(new OpId(Client, 1_000_000 + (ulong)random.Next(3)), 0, Caller.Root);
@@ -167,7 +168,10 @@ public sealed class DirectoryModel
                 {
                     Versions = random.Next(2) == 0 ? null : new VersionPlan(new DirectoryId(file), 3),
                 }
-            ),
+            )
+            {
+                IsConcurrent = file % 4 > 0,
+            },
             6 or 7 or 8 when open is not null => CommitOf(open),
             9 when open is not null => new FstProtocol.AbandonOpen(Id, new OpId(Client, ++_number), open.Id, open.File),
             10 => new FstProtocol.ReplicaDropped(

@@ -59,7 +59,7 @@ public class DirectoryRulesTests
     }
 
     [Fact]
-    public void Only_the_latest_open_of_a_name_can_be_committed()
+    public void An_open_that_is_not_concurrent_ends_the_earlier_open_of_its_name()
     {
         var first = _dir.Open("f", 1);
         var second = _dir.Open("f", 2);

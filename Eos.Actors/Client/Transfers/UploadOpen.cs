@@ -1,0 +1,61 @@
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Client;
+
+/// <summary>
+/// Tracks the open of one upload, which reserves quota and keeps its directory from being removed until it ends. A
+/// data server ends the open of a failed transfer too, but only later, and only if the transfer has reached it.
+/// </summary>
+internal sealed class UploadOpen(EosClient client)
+{
+    /// <summary>How long a failed or canceled upload waits for each response that it needs to end its open.</summary>
+    private static readonly TimeSpan CleanupTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The capability of the latest attempt, or empty before the first.</summary>
+    private string _capability = "";
+
+    /// <summary>Opens an attempt, and ends the previous one.</summary>
+    public Task<Redirect> OpenAsync(Func<Head, OpenWrite> request, CancellationToken cancel) =>
+        TrackAsync(
+            limit => client.OpenWriteAsync(head => request(head) with { Abandons = _capability }, limit),
+            cancel
+        );
+
+    /// <summary>Sends an open with the file's contents. The response is a redirect unless they were stored.</summary>
+    public Task<IFinal> OpenWithBytesAsync(Func<Head, OpenWrite> request, CancellationToken cancel) =>
+        TrackAsync(limit => client.AskAsync<IFinal>(request, limit), cancel);
+
+    /// <summary>Ends the open, if there is one. Never throws: an open that is not renewed becomes idle.</summary>
+    public async Task AbandonAsync(string path)
+    {
+        if (_capability.Length == 0)
+            return;
+
+        // A trial changes nothing else, and its lookup makes it wait for the directory.
+        using var limit = new CancellationTokenSource(CleanupTimeout);
+        Task trial = client.AskAsync<Done>(
+            head => new OpenWrite(head, path, null, Overwrite: true, null) { IsTrial = true, Abandons = _capability },
+            limit.Token
+        );
+        await trial.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Awaits the response even after a cancellation, because only the response can end the open.</summary>
+    private async Task<T> TrackAsync<T>(Func<CancellationToken, Task<T>> open, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        using var limit = new CancellationTokenSource();
+        using var delay = cancel.Register(() => limit.CancelAfter(CleanupTimeout));
+        try
+        {
+            var response = await open(limit.Token);
+            if (response is Redirect redirect)
+                _capability = redirect.Capability;
+            return response;
+        }
+        finally
+        {
+            cancel.ThrowIfCancellationRequested();
+        }
+    }
+}
