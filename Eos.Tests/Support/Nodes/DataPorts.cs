@@ -102,7 +102,7 @@ public sealed class DataPorts : IGatewayLink
     public async IAsyncEnumerable<IReply> AskAsync(IRequest request, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Task.CompletedTask;
-        if (request is OpenRead or OpenWrite)
+        if (request is OpenRead or OpenWrite { IsTrial: false })
             Opened.Enqueue(request);
         yield return Answer(request, request.Head.Op);
     }
@@ -118,6 +118,8 @@ public sealed class DataPorts : IGatewayLink
     {
         switch (request)
         {
+            case OpenWrite { IsTrial: true }:
+                return new Done(op);
             case OpenWrite w:
                 var places = _ports.Where(p => !w.Excluded.Contains(p.Gate.Id)).Take(2).ToArray();
                 if (places.Length < 2)
