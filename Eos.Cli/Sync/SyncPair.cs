@@ -138,7 +138,7 @@ internal sealed record SyncPair(
         return Target?.Adapt(entry, old ?? current) ?? entry;
     }
 
-    /// <summary>Returns the source entry with the target's ids. Root's sync makes exact copies, also for a team.</summary>
+    /// <summary>Returns the source entry with the target's ids. Only root's sync is exact in a team.</summary>
     private SyncEntry FindMapped(SyncEntry? current)
     {
         var entry = Options.Owners.Apply(Entry!);

@@ -150,16 +150,9 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
 
     private async Task OpenAsync(DirectoryId directory, Caller caller, string name, string path, bool isPrivate)
     {
-        var reply = await ChangeWithOwnIdAsync(call => new PosixProtocol.OpenEntry(
-            directory,
-            call with
-            {
-                Caller = caller,
-            },
-            name,
-            _team,
-            isPrivate
-        ));
+        var reply = await Facts.OwnIds.UseAsync(caller, call =>
+            AskAsync(new PosixProtocol.OpenEntry(directory, call, name, _team, isPrivate))
+        );
         if (name.Length == 0)
             Facts.Cache.Forget(directory);
 

@@ -321,28 +321,15 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         {
             var current =
                 await AskAsync(Lookup(above.Id, EntryRoles.VisibleName(versions.Name))) as DirectoryProtocol.Found;
-            caller = caller with
-            {
-                Versions = Authorization.ForVersions(
-                    directory.Parent.CallerIn(Caller),
-                    above,
-                    versions,
-                    current?.Entry as FileEntry
-                ),
-            };
+            var file = current?.Entry as FileEntry;
+            var access = Authorization.ForVersions(directory.Parent.CallerIn(Caller), above, versions, file);
+            caller = caller with { Versions = access };
         }
 
-        var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(
-            directory.Id,
-            call with
-            {
-                Caller = caller,
-            },
-            name
-        )
-        {
-            SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,
-        });
+        var skips = request.SkipsWorkflows && Who.IsSudoer;
+        var reply = await Facts.OwnIds.UseAsync(caller, call =>
+            AskAsync(new DirectoryProtocol.RemoveFile(directory.Id, call, name) { SkipsWorkflows = skips })
+        );
         var left = FailureOf(reply, name, directory.PathOf(name));
         if (reply is DirectoryProtocol.Done)
             _report.Files++;
@@ -374,16 +361,8 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task RemoveDirectoryAsync(TreeNode directory)
     {
         var left = directory is { Parent.Self: { } above, Entry: { } child }
-            ? await WithOwnIdAsync(call =>
-                RemoveDirectoryAsync(
-                    directory.Path,
-                    above,
-                    child,
-                    call with
-                    {
-                        Caller = directory.Parent.CallerIn(Caller),
-                    }
-                )
+            ? await Facts.OwnIds.UseAsync(directory.Parent.CallerIn(Caller), call =>
+                RemoveDirectoryAsync(directory.Path, above, child, call)
             )
             : await RemoveDirectoryAsync(directory.Path, _topParent, _top, Call);
         if (left is null)

@@ -8,7 +8,7 @@ using static Eos.Tests.Support.LabInMemory;
 
 namespace Eos.Tests.Unit.Rights;
 
-/// <summary>Tests shares with users and teams. Ann has <c>way/top/sub</c> in her home, with a file at each level.</summary>
+/// <summary>Tests shares. Ann has <c>way/top/sub</c> in her home, with a file at each level.</summary>
 public sealed class ShareTests
 {
     private const string Home = $"{Homes}/ann",

@@ -90,7 +90,7 @@ internal static class PropertyRules
         return error is null ? CheckMode(caller, directory, file) : Verdict.NotPermitted(AccessRule.Owner, error);
     }
 
-    /// <summary>Allows a share for the entry's owner, and for users who may issue tokens, as a team's members.</summary>
+    /// <summary>Allows a share for the owner, and for users who may issue tokens, such as team members.</summary>
     public static Verdict CheckAddShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         caller.IsRoot ? ByRole(caller)
         : CheckShare(caller, directory, file) is { IsAllowed: true } byOwner ? byOwner
