@@ -58,6 +58,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         var node = mount.Nodes[request.Node];
         var client = request.Caller;
         var wanted = AttributeChange.Read(request);
+        if (node.CopiedToTeamBy == request.Pid)
+            wanted = wanted.ForTeam(node.IsDirectory);
         var isFresh = wanted.Size is null && await mount.Walker.ConfirmIfByNameAsync(node, request);
         if (node.IsDirectory && !isFresh && (wanted.Mode ?? wanted.Uid ?? wanted.Gid) is not null && !node.IsRemoved)
             await mount.Locator.LocateAsync(node, client);
@@ -305,6 +307,17 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
             T? If<T>(Fields field, T value)
                 where T : struct => fields.HasFlag(field) ? value : null;
         }
+
+        /// <summary>Keeps the team as the group, with the owner's permissions unless the mode is private.</summary>
+        public AttributeChange ForTeam(bool isDirectory) =>
+            this with
+            {
+                Gid = null,
+                Mode =
+                    Mode is { } mode && !Api.PrivateEntries.IsPrivate(mode)
+                        ? Api.PrivateEntries.ForTeam(mode) | (isDirectory ? Api.SetIds.Group : 0)
+                        : Mode,
+            };
 
         public Entry ApplyTo(Entry entry)
         {

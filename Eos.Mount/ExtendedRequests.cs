@@ -99,6 +99,7 @@ internal sealed class ExtendedRequests(MountContext mount)
         var key = AclAttributes.KeyOf(name) ?? name;
         if (
             mount.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true
+            || (key == PosixAcl.DefaultKey && mount.Nodes[request.Node].CopiedToTeamBy == request.Pid)
             || (key != name && await FindAclAsync(request, key) is null)
         )
             return;

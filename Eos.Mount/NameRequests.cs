@@ -129,7 +129,8 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
 
         // A later lookup may find another user's file, so that open needs a permission check.
         var isNew = made is not null;
-        made?.Node.CreatedAs = name;
+        if (made is { Node: var created })
+            RecordCreation(created, request, name);
         var node = made?.Node ?? await GetNodeAsync(request, name);
         try
         {
@@ -273,8 +274,15 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     private async Task MakeAsync(FuseRequest request, string name, Func<Head, string, IRequest> make)
     {
         var node = (await ChangeAsync(request, name, make))?.Node ?? await GetNodeAsync(request, name);
-        node.CreatedAs = name;
+        RecordCreation(node, request, name);
         AnswerEntry(request, node, mount.Options.Cache);
+    }
+
+    private void RecordCreation(Node node, FuseRequest request, string name)
+    {
+        node.CreatedAs = name;
+        if (Nodes[request.Node].Stored.IsOfTeam && request is { Uid: not 0, Pid: not 0 })
+            node.CopiedToTeamBy = request.Pid;
     }
 
     /// <param name="unnamed">The existing node to use for the created entry, or null to add a new node.</param>

@@ -45,6 +45,7 @@ internal static class EntryListing
         )
         {
             SetIds = directory.SetIds,
+            IsOfTeam = TeamDirectory.Is(directory),
             IsModeInherited = directory.Attributes.ContainsKey(PrivateEntries.InheritedKey),
             Accessed = directory.Accessed,
         };

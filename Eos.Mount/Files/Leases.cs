@@ -232,6 +232,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
                 ended.Directory?.ChangedAt = clock.Now;
             if (_toAcquire.Remove(id))
                 _toRelease.Add(id);
+            if (id == Configuration)
+                InvalidateAll(); // A share or a membership may have ended.
         }
 
         if (_epoch != 0)

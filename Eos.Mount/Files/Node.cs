@@ -99,6 +99,12 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The name under which this mount created the file, or null if it did not.</summary>
     public string? CreatedAs { get; set; }
 
+    /// <summary>
+    /// The thread of a user other than root that created the entry in a team's directory, or null. Permissions that
+    /// this thread sets are those of a copy's source, as with <c>cp -a</c>, and must not lock the team out.
+    /// </summary>
+    public uint? CopiedToTeamBy { get; set; }
+
     /// <summary>Whether the file was created with O_TMPFILE and exists only in this mount.</summary>
     public bool IsUnnamed => Stored.Id == FirstUnnamedId + id;
 

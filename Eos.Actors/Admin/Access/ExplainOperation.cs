@@ -65,7 +65,10 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
             Authorize(EntryAction.Own, real, directory, file?.Entry) is not null
             && (!TeamDirectory.Is(directory) || !Caller.IsIn(directory.Owner.Gid) || Caller.Token is not null)
         )
-            return Refuse(Errno.NotPermitted, $"{path}: only its owner and administrators can see who has access");
+            return Refuse(
+                Errno.NotPermitted,
+                $"{path}: only its owner, its team and administrators can see who has access"
+            );
         if (FindUser() is not { } user)
             return Refuse(Errno.Invalid, $"there is no user '{admin.Option("user")}'; see 'eos user ls'");
 

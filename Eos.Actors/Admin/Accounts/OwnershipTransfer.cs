@@ -27,7 +27,16 @@ internal sealed class OwnershipTransfer(
     /// <summary>Transfers a file, or a directory with its contents. Returns an error, or null.</summary>
     public async Task<Refusal?> TransferAsync(string path, DirectoryRecord parent, DirectoryEntry entry)
     {
-        _error = null;
+        // The successor also takes over what the recipients of the user's shares have created.
+        _error =
+            entry is ChildEntry top && !former.IsTeam
+                ? await new MovedTree(Facts, Context).ReplaceShareOwnerAsync(
+                    EosPath.ParseUnchecked(path),
+                    top.Id,
+                    $"{former.Bin.Id}",
+                    $"{successor.Uid}"
+                )
+                : null;
         var above = new TreeNode($"{EosPath.ParseUnchecked(path).Parent}", 0, parent.Id, null, null) { Self = parent };
         if (entry is ChildEntry tree)
             await new TreeWalk(Context, this, () => Caller, Facts) { LearnAsync = LearnLinkAsync }.RunAsync([

@@ -109,6 +109,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether the entry has the mark of <see cref="PrivateEntries.InheritedKey"/>.</summary>
         internal bool IsModeInherited { get; init; }
 
+        /// <summary>Whether this is a directory of a team.</summary>
+        internal bool IsOfTeam { get; init; }
+
         /// <inheritdoc cref="Api.Holes"/>
         internal string Holes { get; init; } = "";
 

@@ -86,6 +86,7 @@ public static partial class GatewayWire
             w.Flag(43, v.NeedsOpen);
             w.Flag(44, v.IsDelegated);
             w.Flag(45, v.IsModeInherited);
+            w.Flag(46, v.IsOfTeam);
         },
         r => new Entry(
             r.Text(1),
@@ -110,6 +111,7 @@ public static partial class GatewayWire
             NeedsOpen = r.Flag(43),
             IsDelegated = r.Flag(44),
             IsModeInherited = r.Flag(45),
+            IsOfTeam = r.Flag(46),
         }
     );
 

@@ -148,18 +148,25 @@ public sealed class GrabVersionOperation(
             return report;
         if (kept.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: has no version '{version}'");
+        if (
+            Caller.ShareIn(kept.Directory) is not null
+            && Authorize(EntryAction.Inspect, real, kept.Self, file) is { } closed
+        )
+            return Refuse(closed, path);
 
         var folder = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var plan = new DirectoryProtocol.VersionPlan(folder, VersionRules.All);
         var place = new DirectoryProtocol.Destination(there.Directory, path.Name, plan);
-        var none = ImmutableSortedDictionary<string, string>.Empty;
+        var shares = (there.Entry as FileEntry)?.File.ShareId is { } id
+            ? NoOptions.Add(AttributeKeys.ShareId, $"{id}")
+            : NoOptions;
         var done = await ChangeAtAsync(versions, path, _ => new DirectoryProtocol.HandOverFile(
             kept.Directory,
             Call,
             version,
             file.File.Id,
             place,
-            none
+            shares
         ));
         return done is Done ? report : done;
     }

@@ -29,6 +29,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         {
             Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { AvoidsLoading = true },
             Writes = new(Op, Facts, Context),
+            IsOnlyShared = node => !Caller.Shares.IsEmpty && node.SharesOf(Caller) is { IsExclusive: true },
         };
         if (found is FoundDirectory directory)
         {
@@ -69,7 +70,13 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         /// <summary>Whether the results exceed the limits.</summary>
         public bool HasEnough => limits.AreOver(report.Files, report.Directories);
 
-        public TreeStep Plan(TreeNode directory) => rules.Plan(directory.Entry?.Name ?? "", directory.Depth);
+        /// <summary>Checks whether only a share gives access to a directory, which excludes its versions.</summary>
+        public required Predicate<TreeNode> IsOnlyShared { get; init; }
+
+        public TreeStep Plan(TreeNode directory) =>
+            directory.IsVersionDirectory && IsOnlyShared(directory)
+                ? TreeStep.Skip
+                : rules.Plan(directory.Entry?.Name ?? "", directory.Depth);
 
         public void Enter(TreeNode directory)
         {

@@ -43,12 +43,10 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             await MakePosixAsync(path, top);
         if (Facts.Format < Levels.SharesFormat || RecycleBin.IsInside(path, RecycleBin.Root(Facts.Settings.Instance)))
             return;
-        if (to.IsPosix() && to.Attributes.ContainsKey(RecycleBin.Key) && !from.Attributes.ContainsKey(RecycleBin.Key))
-            await EnableBinAsync(path, top);
 
         var (before, now) = (ShareOwnerOf(from), ShareOwnerOf(to));
-        if (before is not null && before != now)
-            await SetEverywhereAsync(path, top, AttributeKeys.ShareOwner, null, one => ShareOwnerOf(one) == before);
+        if (before is not null && before != now && before != $"{mover}")
+            await ReplaceShareOwnerAsync(path, top, before, null);
         if (now is not null && before != now)
             await SetShareOwnerAsync(path, top, mover, now);
     }
@@ -61,6 +59,10 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
             && ShareOwnerOf(directory) != (shareOwner ?? $"{user}")
             && !TeamDirectory.Is(directory)
         );
+
+    /// <param name="now">The new uid, or null to remove the attribute.</param>
+    public Task<Refusal?> ReplaceShareOwnerAsync(EosPath path, DirectoryId top, string before, string? now) =>
+        SetEverywhereAsync(path, top, AttributeKeys.ShareOwner, now, directory => ShareOwnerOf(directory) == before);
 
     private static string? ShareOwnerOf(DirectoryRecord directory) =>
         directory.Attributes.GetValueOrDefault(AttributeKeys.ShareOwner);

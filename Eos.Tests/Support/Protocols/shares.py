@@ -143,6 +143,7 @@ class Home:
             "dav-copy": lambda a, b: dav.call(OWNER, "COPY", a, Destination=urllib.parse.quote(b)),
             "mount-mv": lambda a, b: shell("mv", local(a), local(b)),
             "mount-cp": lambda a, b: shell("cp", "-r", local(a), local(b)),
+            "mount-cp-a": lambda a, b: shell("cp", "-a", local(a), local(b)),
             "root-mv": lambda a, b: self.by["root"].rename(BEARER, a, b),
         }
         for name, give in ways.items():
@@ -152,6 +153,8 @@ class Home:
                 dav.write(OWNER, f"{directory}/f", b"data")
             admin(f"chmod 700 {source}/closed", f"chmod 600 {source}/f")
             give(source, target)
+            dav.write(COLLEAGUE, f"{target}/sub/other", b"new")
+            require(attempt(dav.write, OWNER, f"{target}/sub/other", b"") is None, f"{name} passes no access on")
             for path in f"{target}/sub/f", f"{target}/sub/new":
                 require(attempt(dav.write, COLLEAGUE, path, b"new") is None, f"{name} leaves {path} closed")
             for path in f"{target}/f", f"{target}/closed/f":

@@ -117,6 +117,64 @@ public sealed class ShareTests
     }
 
     [Fact]
+    public void A_recipient_uses_his_own_private_entries_which_the_owner_can_only_delete()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Mkdir(Cem, $"{Sub}/closed", "700");
+        _lab.Put(Cem, $"{Sub}/closed/f");
+        _lab.Put(Cem, $"{Sub}/own", "600");
+
+        _lab.Put(Cem, $"{Sub}/own");
+
+        Assert.All([$"{Sub}/closed/f", $"{Sub}/own"], path =>
+            Assert.Equal((true, false), (_lab.Reads(Cem, path), _lab.Reads(Ann, path)))
+        );
+        _lab.Remove(Ann, Sub);
+    }
+
+    [Theory]
+    [InlineData(Bob, "user rm ann --to=bob", $"{Homes}/bob/from-ann/way/top/sub")]
+    [InlineData(Bob, null, $"{Lab}/sub")]
+    [InlineData(Ann, null, $"{Home}/sub")]
+    public void What_a_recipient_has_created_stays_usable_after_a_move_or_handover(
+        uint user,
+        string? command,
+        string path
+    )
+    {
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+        _lab.Mkdir(Cem, $"{Sub}/made");
+        _lab.Put(Cem, $"{Sub}/made/f");
+
+        if (command is null)
+            Eos.Must(h => new Rename(h, Sub, path, false), Ann);
+        else
+            _lab.Run(Root, command);
+
+        _lab.Put(user, $"{path}/made/f");
+        _lab.Run(user, $"share add {path}/made --with=cem");
+    }
+
+    [Fact]
+    public void A_restored_version_keeps_the_share_and_a_recipient_can_neither_restore_nor_move_one()
+    {
+        _lab.Run(Ann, $"share add {Sub} --with=cem --write");
+        _lab.Run(Ann, $"share add {Sub}/f --with=bob");
+        Eos.Put($"{Sub}/f", Ann, versions: 3);
+        var versions = $"{Sub}/{HiddenNames.VersionsOf("f")}";
+        var version = Assert.Single(Eos.Ls(versions));
+
+        Assert.IsType<Refused>(_lab.Try(Cem, $"file grab {Sub}/f {version}"));
+        Assert.All([versions, $"{versions}/{version}"], path =>
+            Assert.IsType<Refused>(Eos.Do(h => new Rename(h, path, $"{Sub}/old", false), Cem))
+        );
+        Assert.Equal(Errno.None, Assert.IsType<TreeDone>(Eos.Do(h => new Find(h, Sub, "", new()), Cem)).First);
+        _lab.Run(Ann, $"file grab {Sub}/f {version}");
+
+        Assert.True(_lab.Reads(Bob, $"{Sub}/f"));
+    }
+
+    [Fact]
     public void A_recipient_renames_within_a_share_but_cannot_move_an_entry_out()
     {
         _lab.Run(Ann, $"share add {Top} --with=cem --write");
@@ -141,7 +199,7 @@ public sealed class ShareTests
         Assert.Contains($"'eos share open --all {Top}'", added.Lines[^1]);
         Assert.Empty(Readable(Cem, $"{Sub}/inner/f"));
         Assert.IsType<Refused>(Eos.Do(h => new OpenWrite(h, $"{Top}/f", 3, true, null), Cem));
-        Assert.IsType<Refused>(Eos.Do(h => new RemoveTree(h, Sub), Cem));
+        Assert.All([Sub, $"{Top}/f"], path => Assert.IsType<Refused>(Eos.Do(h => new RemoveTree(h, path), Cem)));
         Assert.Equal(Errno.NotPermitted, _lab.Fails(Cem, $"share open {Top}/f"));
 
         _lab.Run(Ann, $"share open {Top} --all");

@@ -93,6 +93,7 @@ internal static class PropertyRules
     /// <summary>Allows a share for the owner, and for users who may issue tokens, such as team members.</summary>
     public static Verdict CheckAddShare(Caller caller, DirectoryRecord directory, FileRecord? file) =>
         caller.IsRoot ? ByRole(caller)
+        : ShareRules.IsOwnerOfShare(caller, directory) ? new(AccessRule.Share)
         : CheckShare(caller, directory, file) is { IsAllowed: true } byOwner ? byOwner
         : caller.Token is null && CheckIssueToken(caller, directory, file) is { IsAllowed: true } byRule ? byRule
         : Verdict.NotPermitted(AccessRule.Owner, "only its owner, or a member of its team, can share it");

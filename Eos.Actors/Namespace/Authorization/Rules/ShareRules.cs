@@ -37,13 +37,20 @@ internal static class ShareRules
         if (IsOwnerOfShare(request))
             return new(AccessRule.Share);
 
+        // For the recipient's own private file, the share's owner needs the permission only on the directory.
+        var isPrivate = UsesPrivateFile(request);
+        var isOwn = isPrivate && request.File!.Owner.Uid == request.Caller.Uid;
         foreach (var grant in request.Caller.ShareIn(directory.Id)?.Grants ?? [])
         {
-            var ofOwner = request with { Caller = request.Caller.As(grant.Owner) };
+            var ofOwner = request with
+            {
+                Caller = request.Caller.As(grant.Owner),
+                Entry = isOwn ? null : request.Entry,
+            };
             if (
                 Covers(grant, request)
                 && grant.Opens(directory)
-                && (grant.Reach == ShareReach.File || !UsesPrivateFile(request))
+                && (grant.Reach == ShareReach.File || !isPrivate || isOwn)
                 && (PermissionRules.Check(ofOwner).IsAllowed || IsOwnerOfShare(ofOwner))
                 && IsAllowedAsOwner(request, (_, _) => true)
             )
@@ -61,12 +68,18 @@ internal static class ShareRules
             MayRemove = CheckLimit(removal) is null && (own.MayRemove || Check(removal) is not null),
         };
 
+    /// <summary>Checks whether the caller has shared this directory, or one above it, for writing.</summary>
+    public static bool IsOwnerOfShare(Caller caller, DirectoryRecord directory) =>
+        caller is { Token: null, IsLent: false }
+        && directory.Attributes.TryGetValue(AttributeKeys.ShareOwner, out var uid)
+        && uid == $"{caller.Uid}";
+
     private static bool Covers(ShareGrant grant, in AccessRequest request)
     {
         var intent = request.Action.Intent;
         if (request.Action.IsChange && !grant.IsWritable)
             return false;
-        if (intent == Intent.Read && request.Entry is { } entry && EntryRoles.OfName(entry.Name).IsObjectHistory())
+        if (intent is Intent.Read or Intent.RenameOut && IsHistory(request))
             return false;
         return grant.Reach switch
         {
@@ -77,18 +90,30 @@ internal static class ShareRules
         };
     }
 
-    /// <summary>Gives the owner of a writable share access to what the recipients have put in it.</summary>
+    private static bool IsHistory(in AccessRequest request) =>
+        request.Caller.Versions?.Directory == request.Directory!.Id
+        || (
+            request.Entry is { } entry
+            && EntryRoles.OfName(entry.Name) is var role
+            && (role.IsObjectHistory() || role.IsFileHistory())
+        );
+
+    /// <summary>
+    /// Gives the owner of a writable share access to what the recipients have put in it. Their private entries can
+    /// only be deleted, which includes listing a directory.
+    /// </summary>
     private static bool IsOwnerOfShare(in AccessRequest request)
     {
-        var caller = request.Caller;
-        return caller is { Token: null, IsLent: false }
-            && request.Directory!.Attributes.TryGetValue(AttributeKeys.ShareOwner, out var uid)
-            && uid == $"{caller.Uid}"
-            && IsAllowedAsOwner(request, (owner, isPrivate) => owner.Uid != 0 && !isPrivate);
+        if (!IsOwnerOfShare(request.Caller, request.Directory!))
+            return false;
+        var isRemoval =
+            request is { Action.Intent: Intent.Enter or Intent.Delete } or { Action.Intent: Intent.Read, Entry: null }
+            && !TeamDirectory.Is(request.Directory!);
+        return IsAllowedAsOwner(request, (owner, isPrivate) => owner.Uid != 0 && (!isPrivate || isRemoval));
     }
 
     private static bool UsesPrivateFile(in AccessRequest request) =>
-        request is { Action.Intent: Intent.Read or Intent.Update, File: { } file }
+        request is { Action.Intent: not Intent.Enter, File: { } file }
         && PosixRules.ModeApplies(request.Directory!, file)
         && PrivateEntries.IsPrivate(file.Mode, file.Attributes);
 
