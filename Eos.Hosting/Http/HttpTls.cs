@@ -55,7 +55,7 @@ internal static class HttpTls
             // Unlike a handshake callback, this runs in the handshake's async flow, which ProxyHandshake needs.
             OnAuthenticate = (connection, tls) =>
             {
-                (tls.ServerCertificate, tls.ServerCertificateContext) = (null, certificate.Context);
+                certificate.ApplyTo(tls);
                 if (users is not null)
                     RequestClientCertificate(connection, tls, users);
             },

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Net;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -24,6 +26,7 @@ internal sealed class ServerCertificate
     private readonly HttpTlsSettings _settings;
     private readonly IClock _clock;
     private readonly ILogger _log;
+    private readonly ConcurrentDictionary<string, X509Certificate2> _byName = new();
     private SslStreamCertificateContext _context;
     private Instant _checked;
     private string _stamp;
@@ -63,7 +66,35 @@ internal sealed class ServerCertificate
 
     /// <summary>The options for protocols that start TLS themselves. No client certificate is requested.</summary>
     public SslServerAuthenticationOptions Options =>
-        new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13, ServerCertificateContext = Context };
+        ApplyTo(new() { EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13 });
+
+    /// <summary>
+    /// Sets the certificate of a handshake. If the authority was widened, each name gets its own, because a client with
+    /// the earlier authority rejects a certificate that has any of the added names.
+    /// </summary>
+    public SslServerAuthenticationOptions ApplyTo(SslServerAuthenticationOptions options)
+    {
+        var context = Context;
+        var isByName = Authority is not null && _settings.PermittedNames.Any();
+        options.ServerCertificate = null;
+        options.ServerCertificateContext = isByName ? null : context;
+        options.ServerCertificateSelectionCallback = isByName ? (_, name) => Choose(name ?? "") : null;
+        return options;
+    }
+
+    /// <summary>Returns the certificate for a host name. A client that sends none has connected by address.</summary>
+    private X509Certificate2 Choose(string wanted)
+    {
+        var wildcard = $"*{wanted[Math.Max(0, wanted.IndexOf('.'))..]}";
+        var name = _settings.Names.FirstOrDefault(one =>
+            one.Equals(wanted, StringComparison.OrdinalIgnoreCase)
+            || one.Equals(wildcard, StringComparison.OrdinalIgnoreCase)
+        );
+        string[] names = name is not null
+            ? [name]
+            : [.. _settings.Names.Where((one, i) => i == 0 || IPAddress.TryParse(one, out _))];
+        return _byName.GetOrAdd(name ?? "", _ => Authority!.Issue(names, _clock.Now.ToDateTimeOffset()));
+    }
 
     /// <summary>Forces all certificates in the process to reload, even if their files seem unchanged.</summary>
     public static void ReloadAll() => Interlocked.Increment(ref s_reloads);
@@ -91,8 +122,10 @@ internal sealed class ServerCertificate
         (_checked, _stamp, _reloads) = (_clock.Now, stamp, s_reloads);
         try
         {
-            if (isDue)
-                _context = Load();
+            if (!isDue)
+                return;
+            _context = Load();
+            _byName.Clear();
         }
         catch (ConfigurationException e)
         {

@@ -67,11 +67,12 @@ internal sealed class ContentsTls
     private SslServerAuthenticationOptions OptionsFor(string wanted)
     {
         var (hint, name) = KeyPins.SplitHint(wanted);
-        var own = name == PinnedTls.ServerName ? null : _certificate?.Context;
+        if (name != PinnedTls.ServerName && _certificate is not null)
+            return _certificate.Options;
         return new SslServerAuthenticationOptions
         {
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            ServerCertificateContext = own ?? _ring.Keys.Choose(hint).Certificate,
+            ServerCertificateContext = _ring.Keys.Choose(hint).Certificate,
         };
     }
 }

@@ -1,8 +1,12 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Eos.Host.Authentication;
 using Eos.Tests.Support;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Eos.Tests.Unit.Setup;
 
@@ -57,6 +61,48 @@ public sealed class AuthorityTests : IDisposable
         Assert.True(IsTrusted(SignWithoutCheck("10.1.127.1"), widened));
         Assert.False(IsTrusted(SignWithoutCheck("10.1.128.1"), widened));
         Assert.True(IsTrusted(Issue(widened, "host1.example.org"), earlier));
+    }
+
+    [Fact]
+    public async Task A_client_with_the_earlier_authority_connects_after_an_alias_is_permitted()
+    {
+        InstanceAuthority.Create(AuthorityFile, "dev", ["host1", "127.0.0.1"]);
+        var earlier = InstanceAuthority.Read(AuthorityFile);
+        earlier.Permit(AuthorityFile, ["example.net"]);
+        var widened = InstanceAuthority.Read(AuthorityFile);
+        var settings = new Host.Http.HttpTlsSettings(0, "", "", "")
+        {
+            AuthorityPath = AuthorityFile,
+            Names = ["host1", "127.0.0.1", "*.example.net"],
+            PermittedNames = ["example.net"],
+        };
+        var certificate = new Host.Http.ServerCertificate(settings, Kernel.SystemClock.Instance, NullLogger.Instance);
+
+        await ConnectAsync("host1", earlier);
+        await ConnectAsync("127.0.0.1", earlier);
+        await ConnectAsync("files.example.net", widened);
+        await Assert.ThrowsAsync<AuthenticationException>(() => ConnectAsync("files.example.net", earlier));
+
+        async Task ConnectAsync(string name, InstanceAuthority trusted)
+        {
+            using var listener = new TcpListener(System.Net.IPAddress.Loopback, 0);
+            listener.Start();
+            using var socket = new TcpClient();
+            await socket.ConnectAsync((System.Net.IPEndPoint)listener.LocalEndpoint);
+            using var accepted = await listener.AcceptTcpClientAsync();
+            await using var server = new SslStream(accepted.GetStream());
+            await using var client = new SslStream(socket.GetStream());
+            var policy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            policy.CustomTrustStore.ImportFromPem(trusted.Pem);
+            _ = server.AuthenticateAsServerAsync(certificate.Options);
+            await client.AuthenticateAsClientAsync(
+                new SslClientAuthenticationOptions { TargetHost = name, CertificateChainPolicy = policy }
+            );
+        }
     }
 
     [Fact]

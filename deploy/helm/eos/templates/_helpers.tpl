@@ -25,6 +25,9 @@
 
 {{/* The nodes' configuration file. The user's settings come last, and so take precedence. */}}
 {{- define "eos.conf" -}}
+{{- if not (urlParse .Values.publicUrl).hostname }}
+{{- fail (printf "publicUrl must be a URL such as https://eos.example.org:8443, but is %q" .Values.publicUrl) }}
+{{- end }}
 {{- $chart := dict "public-url" .Values.publicUrl "relay-contents" true }}
 {{- if .Values.tlsSecret }}
 {{- $_ := set $chart "enable-ssl" true }}
