@@ -32,7 +32,7 @@ internal sealed record NodeRow(
         "mount-node",
         (v, w) =>
         {
-            w.Part(1, GatewayWire.EntryCodec, v.Stored);
+            w.Part(1, ListingWire.Codec, v.Stored);
             w.UInt(2, v.Lookups);
             w.Parts(3, NameCodec, v.Names);
             w.Text(4, v.FullPath);
@@ -42,7 +42,7 @@ internal sealed record NodeRow(
             w.UInt(8, v.Generation);
         },
         r => new NodeRow(
-            r.Part(1, GatewayWire.EntryCodec),
+            r.Part(1, ListingWire.Codec),
             r.UInt(2),
             r.Parts(3, NameCodec),
             r.Text(4),

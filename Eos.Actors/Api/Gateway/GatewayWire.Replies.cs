@@ -32,20 +32,20 @@ public static partial class GatewayWire
                 "gw.r.listing",
                 (m, w) =>
                 {
-                    w.Parts(2, EntryCodec, m.Entries);
+                    w.Parts(2, ListingWire.Codec, m.Entries);
                     w.Flag(3, m.More);
                 },
-                r => new Listing(OpOf(r), r.Parts(2, EntryCodec), r.Flag(3))
+                r => new Listing(OpOf(r), r.Parts(2, ListingWire.Codec), r.Flag(3))
             ),
             Reply<Status>(
                 "gw.r.status",
                 (m, w) =>
                 {
                     w.Text(2, m.Path);
-                    w.Part(3, EntryCodec, m.Entry);
+                    w.Part(3, ListingWire.Codec, m.Entry);
                     w.Text(4, m.RealPath);
                 },
-                r => new Status(OpOf(r), r.Text(2), r.Part(3, EntryCodec)) { RealPath = r.Text(4) }
+                r => new Status(OpOf(r), r.Text(2), r.Part(3, ListingWire.Codec)) { RealPath = r.Text(4) }
             ),
             Reply<FileInformation>(
                 "gw.r.file",
@@ -175,7 +175,7 @@ public static partial class GatewayWire
         w.Text(10, m.Warning);
         w.Text(11, m.ServerKeys.Text);
         w.Text(40, m.Appends);
-        w.Part(41, EntryCodec, m.Entry);
+        w.Part(41, ListingWire.Codec, m.Entry);
         w.Bytes(42, m.Bytes.Span);
         w.Flag(43, m.IsOutdated);
         w.Text(60, m.ContentType);
@@ -198,7 +198,7 @@ public static partial class GatewayWire
             Warning = r.Text(10),
             ServerKeys = new KeyPins(r.Text(11)),
             Appends = r.Text(40),
-            Entry = r.OptionalPart(41, EntryCodec),
+            Entry = r.OptionalPart(41, ListingWire.Codec),
             Bytes = r.Bytes(42),
             IsOutdated = r.Flag(43),
             ContentType = r.Text(60),

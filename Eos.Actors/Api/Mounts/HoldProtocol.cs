@@ -148,7 +148,7 @@ internal static class HoldProtocol
                 "gw.file-held",
                 (m, w) =>
                 {
-                    w.Part(2, GatewayWire.EntryCodec, m.Entry);
+                    w.Part(2, ListingWire.Codec, m.Entry);
                     w.Text(3, m.Ticket);
                     w.UInt(4, (ulong)m.Rights);
                     w.Flag(5, m.IsDelegated);
@@ -159,7 +159,7 @@ internal static class HoldProtocol
                     w.Optional(10, m.Granted);
                     w.Flag(11, m.KeepsVersions);
                 },
-                r => new FileHeld(GatewayWire.OpOf(r), r.Part(2, GatewayWire.EntryCodec), r.Text(3), (Rights)r.UInt(4))
+                r => new FileHeld(GatewayWire.OpOf(r), r.Part(2, ListingWire.Codec), r.Text(3), (Rights)r.UInt(4))
                 {
                     IsDelegated = r.Flag(5),
                     MaxSize = r.Optional(6),
