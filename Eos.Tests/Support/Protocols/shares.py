@@ -13,7 +13,20 @@ import tempfile
 import time
 import urllib.parse
 
-from interfaces import BEARER, COLLEAGUE, OWNER, STRANGER, Command, Http, Mount, Node, Refused, XRootD, admin, run
+from interfaces import (
+    BEARER,
+    COLLEAGUE,
+    OWNER,
+    STRANGER,
+    Command,
+    Http,
+    Mount,
+    Node,
+    Refused,
+    XRootD,
+    admin,
+    run,
+)
 from model import attempt, require
 
 HOME, TEAM = "/eos/dev/home/owner", "/eos/dev/teams/lab"

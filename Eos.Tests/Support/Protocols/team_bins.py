@@ -3,9 +3,32 @@ Members of a team delete by every interface, leave and join, and the team's recy
 
     team_bins.py SEED
 """
-import os, random, re, subprocess, sys, tempfile, time, types
+import os
+import random
+import re
+import subprocess
+import sys
+import tempfile
+import time
+import types
 
-from interfaces import BEARER, BUCKETS, COLLEAGUE, OWNER, S3, STRANGER, USERS, Command, Http, Mount, Node, Refused, XRootD, admin, run
+from interfaces import (
+    BEARER,
+    BUCKETS,
+    COLLEAGUE,
+    OWNER,
+    S3,
+    STRANGER,
+    USERS,
+    Command,
+    Http,
+    Mount,
+    Node,
+    Refused,
+    XRootD,
+    admin,
+    run,
+)
 from model import attempt, require
 
 TOP = "/eos/dev/teams/lab"
@@ -21,8 +44,8 @@ class Team:
 
     def __init__(self, node, chance):
         self.node, self.chance, self.members, self.bin, self.count = node, chance, {OWNER, COLLEAGUE}, {}, 0
-        self.by = dict(s3=S3(node), http=Http(node, "http"), dav=Http(node, "dav"), root=XRootD(node), eos=Command())
-        self.by["mount"] = Mount(node.mounts[0])
+        self.by = {"s3": S3(node), "http": Http(node, "http"), "dav": Http(node, "dav"), "root": XRootD(node)}
+        self.by |= {"eos": Command(), "mount": Mount(node.mounts[0])}
         made = admin(
             f"user add owner --uid {OWNER} --gid {OWNER}",
             f"user add stranger --uid {STRANGER} --gid {STRANGER}",
@@ -106,7 +129,7 @@ def main():
         Team(node, random.Random(int(sys.argv[1]))).play()
     finally:
         node.stop()
-        subprocess.run(["rm", "-rf", "--one-file-system", folder])
+        subprocess.run(["rm", "-rf", "--one-file-system", folder], check=False)
 
 
 if __name__ == "__main__":
