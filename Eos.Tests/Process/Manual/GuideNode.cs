@@ -16,12 +16,7 @@ public sealed partial class GuideNode : IAsyncLifetime
         sudo() { EOS_DATA=$NODE_DATA XDG_CONFIG_HOME=$NODE_DATA "$@"; }
         """;
 
-    private static readonly (int Port, string StatusKey)[] Ports =
-    [
-        (8444, "davs"),
-        (8445, "s3s"),
-        (1094, "root"),
-    ];
+    private static readonly (int Port, string StatusKey)[] Ports = [(8444, "davs"), (8445, "s3s"), (1094, "root")];
 
     private readonly Machine _machine = new("host1");
 
