@@ -108,9 +108,9 @@ public sealed class EarlierFolderTests
     {
         Assert.Equal(
             """
-            name=user1 uid=70000 state=active teams=team1 home=/eos/dev/home/user1
-            name=user2 uid=70001 state=invited teams=team1 home=/eos/dev/home/user2
-            name=user3 uid=70002 state=disabled teams= home=/eos/dev/home/user3
+            name=user1 uid=70000 state=active teams=team1 home=/eos/dev/home/user1 role=user
+            name=user2 uid=70001 state=invited teams=team1 home=/eos/dev/home/user2 role=user
+            name=user3 uid=70002 state=disabled teams= home=/eos/dev/home/user3 role=user
 
             """,
             await MustAsync(node, "user ls -m")
