@@ -32,6 +32,7 @@ public static class Manifests
         .. EntryWire.Manifests,
         .. PosixProtocol.Manifests,
         .. TreeProtocol.Manifests,
+        .. TreeSnapshotProtocol.Manifests,
         .. OpenStateProtocol.Manifests,
         .. HardLinkProtocol.Manifests,
         .. GhostWire.Manifests,

@@ -39,6 +39,7 @@ public static class AdminTable
         UpgradeVerbs.All,
         SiteVerbs.All,
         TreeVerbs.All,
+        TreeSnapshotVerbs.All,
         MirrorVerbs.All,
         FsVerbs.All,
         DiskVerbs.All,

@@ -21,23 +21,22 @@ public sealed class ReservedIds(
     OperationFacts facts
 ) : Operation(request.Head, who, facts)
 {
-    private const string Section = "global";
-
     /// <summary>Returns the highest reserved id, or 0 if none is reserved.</summary>
     public static ulong FindHighest(InstanceState instance, IdProtocol.Counter counter) =>
-        ulong.TryParse(
-            instance[Section, KeyOf(counter)],
-            NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var number
-        )
-            ? number
-            : 0;
+        ReservedIdLimits.Read(instance, KeyOf(counter));
 
     protected override async Task<IFinal> RunAsync()
     {
         var end = await ChangeInstanceAsync(now =>
         {
+            if (
+                Math.Max(file, directory) >= Api.TreeSnapshotIds.ReservationLimit
+                && !TreeSnapshotTable.Of(now).Trees.IsEmpty
+            )
+                return Revision.Refuse(
+                    Kernel.Errno.Invalid,
+                    $"with snapshots, ids must stay below {Api.TreeSnapshotIds.ReservationLimit}"
+                );
             var revision = Raise(Revision.None, now, IdProtocol.Counter.File, file);
             return Raise(revision, now, IdProtocol.Counter.Directory, directory);
         });
@@ -51,8 +50,8 @@ public sealed class ReservedIds(
     private static Revision Raise(Revision revision, InstanceState now, IdProtocol.Counter counter, ulong number) =>
         number <= FindHighest(now, counter)
             ? revision
-            : revision.And(Section, KeyOf(counter), number.ToString(CultureInfo.InvariantCulture));
+            : revision.And(ReservedIdLimits.Section, KeyOf(counter), number.ToString(CultureInfo.InvariantCulture));
 
     private static string KeyOf(IdProtocol.Counter counter) =>
-        counter == IdProtocol.Counter.File ? "reserved.fid" : "reserved.cid";
+        counter == IdProtocol.Counter.File ? ReservedIdLimits.FileKey : ReservedIdLimits.DirectoryKey;
 }

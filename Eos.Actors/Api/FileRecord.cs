@@ -104,6 +104,13 @@ public sealed record FileRecord(
     /// <summary>The state of the mounts that have the file open, or null if there are none.</summary>
     internal OpenState? Opened { get; init; }
 
+    /// <summary>The mark of the last directory with snapshots that the file has left, or 0.</summary>
+    internal DirectoryId Snapshots { get; init; }
+
+    /// <inheritdoc cref="TreeSnapshotItem"/>
+    [NotEncoded]
+    internal TreeSnapshotItem? InSnapshot { get; init; }
+
     public FileRecord ChangedAt(Instant now) => this with { Times = Times.ChangedAt(now) };
 
     public FileRecord ModifiedAt(Instant now) => this with { Times = Times.ModifiedAt(now) };
@@ -157,6 +164,19 @@ public sealed record DirectoryRecord(
 
     /// <summary>The root of the tree whose change feed covers this directory, or 0 if there is none.</summary>
     internal DirectoryId Tree { get; init; }
+
+    /// <summary>Whether this is the root of a tree that covers the instance, whose <c>proc</c> is left out.</summary>
+    internal bool HoldsProc { get; init; }
+
+    /// <summary>
+    /// The mark of the tree whose snapshots may show this directory, or 0. Unlike <see cref="Tree"/>, it stays when
+    /// the directory goes to the recycle bin.
+    /// </summary>
+    internal DirectoryId Snapshots { get; init; }
+
+    /// <inheritdoc cref="TreeSnapshotItem"/>
+    [NotEncoded]
+    internal TreeSnapshotItem? InSnapshot { get; init; }
 
     /// <inheritdoc cref="MirrorKeys"/>
     internal string Mirrored { get; init; } = "";

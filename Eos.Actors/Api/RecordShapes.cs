@@ -72,6 +72,7 @@ public static class RecordShapes
             w.Text(41, v.Appends);
             w.Text(43, v.Holes);
             w.Text(44, v.Mirrored);
+            w.UInt(45, v.Snapshots.Value);
             w.Part(42, OpenState.Codec, v.Opened);
         },
         r => new FileRecord(
@@ -93,6 +94,7 @@ public static class RecordShapes
             Appends = r.Text(41),
             Holes = r.Text(43),
             Mirrored = r.Text(44),
+            Snapshots = new DirectoryId(r.UInt(45)),
             Opened = r.OptionalPart(42, OpenState.Codec),
         }
     );
@@ -112,6 +114,8 @@ public static class RecordShapes
             w.At(41, v.Accessed);
             w.UInt(42, v.Tree.Value);
             w.Text(43, v.Mirrored);
+            w.UInt(44, v.Snapshots.Value);
+            w.Flag(45, v.HoldsProc);
         },
         r => new DirectoryRecord(
             new DirectoryId(r.UInt(1)),
@@ -127,6 +131,8 @@ public static class RecordShapes
             Accessed = r.At(41),
             Tree = new DirectoryId(r.UInt(42)),
             Mirrored = r.Text(43),
+            Snapshots = new DirectoryId(r.UInt(44)),
+            HoldsProc = r.Flag(45),
         }
     );
 

@@ -318,6 +318,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
                     Operations.End(lane);
                 switch (reply)
                 {
+                    case Refused { Reason: ErrorReason.CopyPending }:
+                        // The gateway has waited for some seconds. Each answer shows progress, so the timeout restarts.
+                        return await AskAsync<T>(request, cancel, expected);
                     case Refused refused when refused.Why != expected:
                         throw refused.Refusal.ToException();
                     case Elsewhere elsewhere:

@@ -44,6 +44,9 @@ internal sealed partial class RequestWorker : IOperationContext
 
     public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
     {
+        if (TreeSnapshotRouter.Handles(message.Directory, _request!.Facts))
+            return TreeSnapshotRouter.AskAsync(message, _request.Facts, this);
+
         RoundTripMeter.Count(isParallel: _pendingQueries.Count > 0 || _inline is not null);
         _parts.Directories.Tell(message, Self);
         _hasAsked = true;
@@ -56,7 +59,11 @@ internal sealed partial class RequestWorker : IOperationContext
         return question.Reply.Task;
     }
 
-    public void TellDirectory(IForDirectory message) => _parts.Directories.Tell(message, Self);
+    public void TellDirectory(IForDirectory message)
+    {
+        if (!TreeSnapshotRouter.Handles(message.Directory, _request!.Facts))
+            _parts.Directories.Tell(message, Self);
+    }
 
     public Task NextAnswerAsync() => (_nextAnswer ??= new TaskCompletionSource()).Task;
 
@@ -303,6 +310,11 @@ internal sealed partial class RequestWorker : IOperationContext
         if (question.IsTimed)
             Timers.Cancel(key);
         question.Reply.SetResult(reply);
+        SignalAnswer();
+    }
+
+    private void SignalAnswer()
+    {
         var next = _nextAnswer;
         _nextAnswer = null;
         next?.SetResult();
@@ -311,8 +323,10 @@ internal sealed partial class RequestWorker : IOperationContext
     /// <summary>Completes a row read. A read without rows has outlasted the request's deadline.</summary>
     private void Complete(GatewaySignals.RowsRead read)
     {
-        if (read.Rows is not null && _rowReads.Remove(read.Question))
-            read.Question.SetResult(read.Rows);
+        if (read.Rows is null || !_rowReads.Remove(read.Question))
+            return;
+        read.Question.SetResult(read.Rows);
+        SignalAnswer(); // A query to a snapshot ends with a row read.
     }
 
     private void StopWaiting((DirectoryId, OpId) key)

@@ -69,6 +69,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 
+    /// <summary>The first format with snapshots of trees, and with a tree that is the whole instance.</summary>
+    public const int SnapshotsFormat = 6;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels Current { get; } = Parse("messages 1..3, formats 3..6")!;
 

@@ -23,6 +23,11 @@ internal enum ErrorReason
 
     /// <summary>The caller's credentials are invalid, so every request with them fails.</summary>
     Credentials = 4,
+
+    /// <summary>
+    /// The file is being copied for a snapshot. The client repeats the request until the copy is done.
+    /// </summary>
+    CopyPending = 5,
 }
 
 /// <summary>

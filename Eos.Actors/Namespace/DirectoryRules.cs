@@ -119,7 +119,7 @@ public static class DirectoryRules
             return Decision.Answer(new Unborn(q.Directory, q.Op));
         // A removed directory still serves queries about its removed files and former children.
         if (s.Life == Life.Gone && q is not (LookDetached or ReadReport))
-            return Decision.Answer(new Gone(q.Directory, q.Op));
+            return Decision.Answer(new Gone(q.Directory, q.Op) { Snapshots = s.Self?.Snapshots ?? default });
         if (MoveRules.AwaitNames(s, q, facts) is { } wait)
             return wait;
         var answer = q.Answer(s);

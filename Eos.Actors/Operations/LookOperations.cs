@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -172,6 +173,13 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
 
     private async Task<FileInformation> InformationOfAsync(EosPath path, FoundFile file)
     {
+        if (
+            file.Record is { InSnapshot: { } item, Content.Size: > 0 } shown
+            && await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown))
+                is { File: { } stored }
+        )
+            file = file with { Entry = new(file.Entry.Name, shown with { Content = stored.Content }) };
+
         var content = file.Record.Content;
         var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);
         var health = Facts.Places.Evaluate(content, findings);

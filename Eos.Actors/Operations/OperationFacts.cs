@@ -54,6 +54,8 @@ public sealed record OperationFacts(
     /// <summary>The instance's format level. Every node supports the features that it enables.</summary>
     internal int Format => Roster()?.Format ?? Levels.Current.Formats.Highest;
 
+    internal TreeSnapshotTable Snapshots => TreeSnapshotTable.Of(Instance());
+
     internal FileCensus Census { get; init; } = new();
 
     internal ShareLocations ShareLocations { get; init; } = new();

@@ -37,6 +37,14 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.IsForced && !Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{path}: only root may bypass the recycle bin");
         var real = home.Path.Child(path.Name);
+        if (Who.IsRoot && TreeSnapshotIds.IsStore(home.Record.Snapshots, home.Directory))
+            return OutcomeOf(
+                await new TreeSnapshotStore(home.Record.Snapshots, Facts, Context).RemoveLostAsync(
+                    home.Directory,
+                    real.Name
+                ),
+                path
+            );
         if (!request.IsForced && (await KeepObjectAsync(home, real) ?? await KeepBackupAsync(home, real)) is { } kept)
             return kept;
         var (takes, wrong) =

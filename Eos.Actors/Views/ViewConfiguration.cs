@@ -69,6 +69,8 @@ public sealed record ViewConfiguration(
     internal ImmutableDictionary<DirectoryId, TreeSettings> Trees { get; init; } =
         ImmutableDictionary<DirectoryId, TreeSettings>.Empty;
 
+    internal TreeSnapshotTable Snapshots { get; init; } = TreeSnapshotTable.Empty;
+
     public static ViewConfiguration Parse(InstanceState instance)
     {
         var things = instance
@@ -98,6 +100,7 @@ public sealed record ViewConfiguration(
         )
         {
             Drained = [.. NodeDrain.ParseAll(instance.Section(NodeDrain.Section)).Values.Select(d => d.DataAddress)],
+            Snapshots = TreeSnapshotTable.Of(instance),
             Trees = instance
                 .Section(TreeSettings.Section)
                 .ToImmutableDictionary(tree => TreeSettings.IdOf(tree.Key), tree => TreeSettings.Parse(tree.Value)),

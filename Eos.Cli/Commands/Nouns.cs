@@ -58,6 +58,7 @@ internal static class Nouns
         new("route", RouteCommand.Build),
         new("site", SiteCommand.Build),
         new("tree", TreeCommand.Build),
+        new("snapshot", SnapshotCommand.Build),
         new("changes", TreeCommand.Changes),
         new("webhook", TreeCommand.Webhook),
         new("mirror", MirrorCommand.Build),

@@ -255,7 +255,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             return true;
 
         var at = _positions.FindLastIndex(answer => answer.Tick < asked.Tick);
-        if (at < 0 || asked.Tick < ChangedAt || cache == TimeSpan.Zero)
+        if (at < 0 || asked.Tick < ChangedAt || cache == TimeSpan.Zero || Api.TreeSnapshotIds.IsVirtual(id))
             return false;
 
         if (_held.Count >= MaxHeld)

@@ -74,7 +74,10 @@ internal sealed class ListingCache(Leases leases)
             && leases.IsCurrent(directory, page.Stamp, caller, isOfNames: true)
         )
             after = page.Next;
-        return after is null && EntryRoles.OfName(name).IsListed() && EosPath.CheckName(name) is null;
+        return after is null
+            && EntryRoles.OfName(name).IsListed()
+            && name != TreeSnapshotSettings.DirectoryName
+            && EosPath.CheckName(name) is null;
     }
 
     /// <summary>Caches a negative lookup result.</summary>

@@ -43,7 +43,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Roster = Facts.Roster(),
             Backups = [.. BackupNote.Read(rows.Values)],
             Mirrors = [.. await ReadMirrorsAsync()],
-            NotificationProblems = [.. await CheckNotificationsAsync()],
+            TreeProblems = [.. await CheckNotificationsAsync(), .. await TreeSnapshotHealth.CheckAsync(Context, Facts)],
             Policies =
                 Facts.Now - Policies?.ReadAt < PolicyHealth.MaxAge
                     ? Policies
@@ -122,7 +122,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             .. DeletionVerbs.Problems(Facts.DeletionPause),
             .. BackupNote.Problems(report.Backups, Facts.Now),
             .. report.Mirrors.SelectMany(mirror => mirror.Problems()),
-            .. report.NotificationProblems,
+            .. report.TreeProblems,
             .. report.Policies?.Problems ?? [],
         ];
         return report with { Problems = [.. problems.OrderByDescending(problem => problem.Level)] };

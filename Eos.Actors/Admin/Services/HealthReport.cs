@@ -55,8 +55,8 @@ internal sealed record HealthReport(
 
     public ImmutableArray<MirrorView> Mirrors { get; init; } = [];
 
-    /// <summary>The problems with bucket notifications.</summary>
-    public ImmutableArray<HealthProblem> NotificationProblems { get; init; } = [];
+    /// <summary>The problems with bucket notifications and snapshots.</summary>
+    public ImmutableArray<HealthProblem> TreeProblems { get; init; } = [];
 
     public PolicyProblems? Policies { get; init; }
 

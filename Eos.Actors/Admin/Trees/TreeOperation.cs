@@ -33,6 +33,9 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
     /// <summary>Whether the directory argument is not looked up, because it need not exist yet.</summary>
     public bool IgnoresDirectory { get; init; }
 
+    /// <inheritdoc cref="OperationFacts.ExpiryTime"/>
+    public Instant ExpiryTime => Facts.ExpiryTime;
+
     public static AdminVerb Verb(
         string noun,
         string verb,
@@ -54,6 +57,14 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
         await Context.WaitAsync(check);
         return await check;
     }
+
+    public Task<Api.TreeCounts> MeasurePreservedAsync(DirectoryId mark) =>
+        new TreeSnapshotStore(mark, Facts, Context).MeasureAsync();
+
+    public Task<DirectoryId> AllocateMarkAsync() => TreeSnapshotStore.AllocateMarkAsync(Context);
+
+    public async Task<string> PathOfAsync(DirectoryId top) =>
+        await AscendAsync(top, []) is { } path ? $"{path}" : $"cid:{top.Value}";
 
     public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin.Request, [.. records], []);
 
@@ -85,13 +96,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
                 .Section(TreeSettings.Section)
                 .Where(tree => Top is null || tree.Key == Top.Key)
         )
-            trees.Add(
-                (
-                    TreeSettings.IdOf(key),
-                    await AscendAsync(TreeSettings.IdOf(key), []) is { } path ? $"{path}" : $"cid:{key}",
-                    TreeSettings.Parse(text)
-                )
-            );
+            trees.Add((TreeSettings.IdOf(key), await PathOfAsync(TreeSettings.IdOf(key)), TreeSettings.Parse(text)));
         return trees;
     }
 
@@ -106,12 +111,15 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
         var (path, end) = await ParseAsync(text);
         (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
         var proc = $"/eos/{Facts.Settings.Instance}/proc";
+        if (found is FoundDirectory { Record.InSnapshot: not null })
+            return Refuse(Namespace.Authorization.SnapshotError, path);
         if (found is FoundDirectory { Record: var directory })
             Top = new(
                 directory.Id,
                 $"{found.Path}",
                 directory.Tree,
-                Identity.Scopes.IsWithin(proc, $"{found.Path}") || Identity.Scopes.IsWithin($"{found.Path}", proc)
+                (Identity.Scopes.IsWithin(proc, $"{found.Path}") || Identity.Scopes.IsWithin($"{found.Path}", proc))
+                    && !($"{found.Path}/proc" == proc && Facts.Format >= Levels.SnapshotsFormat)
             );
         else if (
             end is Refused { Why: Errno.NoEntry }

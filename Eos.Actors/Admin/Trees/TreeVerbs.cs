@@ -63,7 +63,7 @@ internal static class TreeVerbs
             ),
             _ when top.HasProc => Revision.Refuse(
                 Errno.Invalid,
-                $"{top.Path}: a tree cannot contain the instance's proc directory or be inside it"
+                $"{top.Path}: a tree cannot be inside the instance's proc directory, or above the instance's own"
             ),
             _ when now.Section(TreeSettings.Section).Count >= TreeSettings.MaxTrees => Revision.Refuse(
                 Errno.NoSpace,
@@ -79,6 +79,10 @@ internal static class TreeVerbs
             _ when now[MirrorSettings.Section, top.Key] is not null => Revision.Refuse(
                 Errno.Busy,
                 $"{top.Path}: is mirrored; run 'eos mirror rm' first"
+            ),
+            _ when TreeSnapshotTable.Of(now).CheckRemoval(top.Id) is { } busy => Revision.Refuse(
+                busy.Why,
+                $"{top.Path}: {busy.Text}"
             ),
             var tree => top.Set(End(top, tree, now)),
         };

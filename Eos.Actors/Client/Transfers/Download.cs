@@ -80,8 +80,14 @@ internal sealed class Download(
             catch (TransferFault fault)
             {
                 Disconnect();
-                if (!fault.IsServerFault || _triesLeft-- == 0)
+                // After an update of the live file, a snapshot's data is in a copy, which the next open finds.
+                var hasMoved =
+                    fault.Why == Errno.Stale
+                    && path.Contains($"/{Api.TreeSnapshotSettings.DirectoryName}/", StringComparison.Ordinal);
+                if (!(fault.IsServerFault || hasMoved) || _triesLeft-- == 0)
                     throw fault.ToEosException();
+                if (hasMoved)
+                    continue;
                 _lastFault = fault;
                 _bad.Add(fault.Fs);
                 if (fault.Why is Errno.Communication or Errno.TimedOut)

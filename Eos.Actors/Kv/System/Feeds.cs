@@ -23,6 +23,8 @@ internal sealed class Feeds(KeySpace rows)
     public const long ByUser = 1,
         ByMirror = 2;
 
+    private const byte Tag = (byte)'f';
+
     private const int MaxRows = 1000,
         MaxBytes = 1 << 20;
 
@@ -79,7 +81,10 @@ internal sealed class Feeds(KeySpace rows)
         rows.Put(RowOf(Change(new(Keys.Number(change.Key.Span)), number)), change.Value.Span);
     }
 
-    public IndexRows Scan(ScanIndex question)
+    public IndexRows Scan(ScanIndex question) => Scan(rows, Tag, question);
+
+    /// <summary>Reads one page of the rows whose stored keys start with a tag.</summary>
+    public static IndexRows Scan(KeySpace rows, byte tag, ScanIndex question)
     {
         var prefix = question.Prefix.ToArray();
         var from =
@@ -87,7 +92,7 @@ internal sealed class Feeds(KeySpace rows)
                 ? KeySpace.Successor(question.After[prefix.Length..])
                 : [];
         var (found, room) = (ImmutableArray.CreateBuilder<KvRow>(), MaxBytes);
-        foreach (var row in rows.Under(RowOf(prefix), from))
+        foreach (var row in rows.Under([tag, .. prefix], from))
         {
             if (found.Count == Math.Clamp(question.MaxRows, 1, MaxRows) || room < 0)
                 return new IndexRows(found.ToImmutable(), true);
@@ -98,5 +103,5 @@ internal sealed class Feeds(KeySpace rows)
         return new IndexRows(found.ToImmutable(), false);
     }
 
-    private static byte[] RowOf(ReadOnlySpan<byte> key) => [(byte)'f', .. key];
+    private static byte[] RowOf(ReadOnlySpan<byte> key) => [Tag, .. key];
 }

@@ -24,6 +24,8 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 
     public Feeds Feeds { get; } = new(rows);
 
+    public UndoRows Undo { get; } = new(rows);
+
     private bool MayHaveLong => _mayHaveLong ??= rows.Under(LongIndexForm.Mark).Any();
 
     public void Apply(ReadOnlySpan<byte> journal, ImmutableArray<IndexOp> changes, LogIndex entry)
@@ -36,6 +38,12 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
             if (change.Index == Feeds.Index)
             {
                 Feeds.Apply(change);
+                continue;
+            }
+
+            if (change.Index == UndoRows.Index)
+            {
+                Undo.Apply(change);
                 continue;
             }
 
@@ -54,6 +62,8 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
     {
         if (question.Index == Feeds.Index)
             return Feeds.Scan(question);
+        if (question.Index == UndoRows.Index)
+            return Undo.Scan(question);
         var prefix = question.Prefix.ToArray();
         var from = prefix;
         if (question.After.Length > 0)

@@ -7,8 +7,8 @@ namespace Eos.Kv;
 /// Builds the row keys of the system key space. The layouts are: `l` lease; `n` client = session; `o` client number =
 /// outcome; `x` time client = when to check a session; `j` slot id = end of a journal; `e` slot id number = event; `p`
 /// slot id number time = snapshot; `q` slot id number time chunk = snapshot data; `g` slot id key = snapshot page; `i`
-/// and `I` = index rows (<see cref="IIndexForm"/>); `f` = rows of <see cref="Feeds"/>; `k` counter; `c` key =
-/// configuration; `v` = configuration version.
+/// and `I` = index rows (<see cref="IIndexForm"/>); `f` = rows of <see cref="Feeds"/>; `h` = rows of
+/// <see cref="UndoRows"/>; `k` counter; `c` key = configuration; `v` = configuration version.
 /// Strings are UTF-8 and numbers are big-endian. An id that precedes another component has a length prefix.
 /// </summary>
 internal static class SystemKeys

@@ -12,6 +12,9 @@ namespace Eos.Namespace;
 /// </summary>
 internal static class Authorization
 {
+    /// <summary>The error for a change in a snapshot.</summary>
+    public static Kernel.Refusal SnapshotError => TreeSnapshotAccessRules.ReadOnlyError;
+
     /// <summary>Applies allow lists, bans, stalls and rate limits. Returns null if the request is admitted.</summary>
     public static AccessVerdict? Admit(AccessBook book, AccessQuestion question) =>
         AdmissionRules.Check(book, question);
@@ -52,6 +55,7 @@ internal static class Authorization
             ?? PathRules.CheckCredentialScope(request)
             ?? BucketAccessRules.CheckDenyStatements(request)
             ?? BucketAccessRules.CheckGrant(request)
+            ?? TreeSnapshotAccessRules.Check(request)
             ?? ShareRules.CheckLimit(request)
             ?? CheckPermission(request);
         if (!verdict.IsAllowed)

@@ -35,6 +35,7 @@ internal enum AccessRule
     WebdavLock,
     ObjectLock,
     ApplicationLock,
+    Snapshot,
 }
 
 /// <summary>The result of an authorization decision, and the rule that decided.</summary>

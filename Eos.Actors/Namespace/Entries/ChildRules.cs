@@ -74,7 +74,10 @@ public static class ChildRules
                 IsQuotaNode = false,
                 Mirrored = TreeRules.IsMirror(c.Call.Caller) ? template.Mirrored : "",
             };
-        seed = seed with { Tree = TreeRules.Inherited(parent, c.Name) };
+        var isKeeper = c.Call.Caller is { IsRoot: true, App: TreeSnapshotProtocol.KeeperApp };
+        seed = TreeRules.Inherit(parent, c.Name, seed) with { HoldsProc = false };
+        if (isKeeper && c.Template is { } store)
+            seed = seed with { Snapshots = store.Snapshots };
 
         return Decision.Accept(
             new ChildAdded(c.StampAt(facts), c.Name, seed),

@@ -206,6 +206,20 @@ public static class EntryRules
             return KeyHistory.Keep(s, c.Name, Decision.Accept(made, c.Done()), c.Bucket);
         }
 
+        if (c.Truncate && file.File.Content.Size > 0 && PreservationRules.MarkOf(s.Self!, file.File) != default)
+        {
+            // Snapshots find the old data by its id, so the empty file gets a new one.
+            var empty = EmptyFile(s, c.Call, c.File, file.File.Mode, file.File.Content.Layout, facts) with
+            {
+                Attributes = ObjectAttributes.AfterUpdate(file.File.Attributes),
+                Times = file.File.Times.ModifiedAt(facts.Now),
+            };
+            return Decision.Accept(
+                new FileMade(stamp, c.Name, RewriteRules.Continue(file.File, empty, isOldKept: false)),
+                c.Done()
+            );
+        }
+
         return Decision.Accept(
             new FileTouched(stamp, c.Name, c.Truncate),
             c.Done(),

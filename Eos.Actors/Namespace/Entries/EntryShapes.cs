@@ -75,6 +75,9 @@ public static class EntryShapes
             if (v.Headers is { } headers)
                 w.Map(60, headers);
             w.Flag(61, v.IsInline);
+            w.UInt(62, v.SnapshotEpoch);
+            w.Flag(63, v.IsPreserved);
+            w.Part(64, FileImport.Codec, v.Restored);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
         {
@@ -96,6 +99,9 @@ public static class EntryShapes
             OfNewKey = r.Map(21) is { IsEmpty: false } attributes ? attributes : null,
             Headers = r.Map(60) is { IsEmpty: false } headers ? headers : null,
             IsInline = r.Flag(61),
+            SnapshotEpoch = r.UInt(62),
+            IsPreserved = r.Flag(63),
+            Restored = r.OptionalPart(64, FileImport.Codec),
         }
     );
 

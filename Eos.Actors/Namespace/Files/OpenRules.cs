@@ -245,7 +245,7 @@ public static class OpenRules
         open with
         {
             Id = next,
-            Plan = open.Plan with { Updates = open.Id, Locations = locations, Preserves = null },
+            Plan = open.Plan with { Updates = open.Id, Locations = locations, Preserves = null, IsPreserved = false },
             Expires = facts.Now + facts.Settings.OpenExpiry,
         };
 

@@ -64,7 +64,7 @@ public static class HandoverRules
             op,
             To: existing?.Id ?? plan.Directory,
             HiddenNames.VersionOf(replaced.File),
-            replaced.File.Unshared(),
+            PreservationRules.Leaving(s.Self!, replaced.File.Unshared()),
             plan.Keep,
             Begins: existing is null ? SeedOfVersions(s.Self!, versions, plan.Directory, facts) : null
         )
@@ -162,6 +162,7 @@ public static class HandoverRules
             .RemoveRange(file.File.Attributes.Keys.Where(WriteLock.IsKey)) // A restore must not bring a lock back.
             .SetItems(changes);
         var leaving = PosixRules.Leaving(s.Self!, file.File.ChangedAt(facts.Now) with { Attributes = attributes });
+        leaving = PreservationRules.Leaving(s.Self!, leaving);
         return new Handover(s.Handed + 1, op, to.Directory, to.Name, leaving, VersionRules.All, Begins: null)
         {
             Versions = to.Versions,

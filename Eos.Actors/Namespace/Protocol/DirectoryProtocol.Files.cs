@@ -107,6 +107,15 @@ public static partial class DirectoryProtocol
         /// <summary>Whether the open is stored together with its commit. Requires format 6.</summary>
         internal bool IsInline { get; init; }
 
+        /// <summary>The epoch of the tree's latest snapshot when an update was opened, or 0 if it had none.</summary>
+        internal ulong SnapshotEpoch { get; init; }
+
+        /// <summary>Whether the tree's preserved files have a copy of the data that an update changes.</summary>
+        internal bool IsPreserved { get; init; }
+
+        /// <summary>The properties of a file that is restored from a snapshot, which the gateway has checked.</summary>
+        internal FileImport? Restored { get; init; }
+
         /// <inheritdoc cref="OpenHandle.Settings"/>
         internal FileSettings? Settings { get; init; }
 

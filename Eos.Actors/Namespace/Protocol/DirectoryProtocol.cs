@@ -169,7 +169,11 @@ public static partial class DirectoryProtocol
     public sealed record Unborn(DirectoryId Directory, OpId Op) : IReply;
 
     /// <summary>Indicates that the directory was removed. The sender should resolve the path again.</summary>
-    public sealed record Gone(DirectoryId Directory, OpId Op) : IReply;
+    public sealed record Gone(DirectoryId Directory, OpId Op) : IReply
+    {
+        /// <summary>The directory's <see cref="DirectoryRecord.Snapshots"/> in the reply to a query, or 0.</summary>
+        internal DirectoryId Snapshots { get; init; }
+    }
 
     /// <summary>Carries the result of a name lookup, with the directory's own record and counts.</summary>
     /// <param name="Entry">The entry, or null if the name does not exist.</param>

@@ -217,7 +217,11 @@ public static class DirectoryWire
             ),
             Reply<Unknown>("dir.unknown", (_, _) => { }, r => new Unknown(To(r), OpOf(r))),
             Reply<Unborn>("dir.unborn", (_, _) => { }, r => new Unborn(To(r), OpOf(r))),
-            Reply<Gone>("dir.gone", (_, _) => { }, r => new Gone(To(r), OpOf(r))),
+            Reply<Gone>(
+                "dir.gone",
+                (m, w) => w.UInt(3, m.Snapshots.Value),
+                r => new Gone(To(r), OpOf(r)) { Snapshots = new(r.UInt(3)) }
+            ),
             Reply<ChildMade>(
                 "dir.child-made",
                 (m, w) => w.Part(3, RecordShapes.Directory, m.Seed),

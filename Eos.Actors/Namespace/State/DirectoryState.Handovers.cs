@@ -43,6 +43,10 @@ public sealed partial record DirectoryState
         return leaves.Begins is { } seed ? next.WithEntry(new ChildEntry(HiddenNames.VersionsOf(name), seed)) : next;
     }
 
+    /// <summary>Moves a removed file, whose replicas are queued for deletion, to the outbox.</summary>
+    internal DirectoryState WithPreserved(Handover leaves, Instant at) =>
+        WithDetachedDropped(leaves.File.Id).WithDeparted(leaves.File, at).WithOutboxEntry(leaves);
+
     internal DirectoryState WithOutboxEntry(Handover leaves) =>
         this with
         {

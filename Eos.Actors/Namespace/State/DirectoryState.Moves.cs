@@ -45,7 +45,7 @@ public sealed partial record DirectoryState
         WithUnlinkedLocations(entry) is FileEntry file
             ? file with
             {
-                File = PosixRules.Leaving(Self!, file.File),
+                File = PreservationRules.Leaving(Self!, PosixRules.Leaving(Self!, file.File)),
             }
             : entry;
 

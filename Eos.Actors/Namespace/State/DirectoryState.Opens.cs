@@ -116,6 +116,8 @@ public sealed partial record DirectoryState
         file = open.Plan.Settings?.ApplyTo(file) ?? file;
         if (open.Plan.Import is { } import)
             file = ImportRules.Apply(Self!, file with { Owner = open.Owner }, import);
+        if (open.Plan.Restored is { } restored)
+            file = RestoredProperties.Apply(file, restored);
         var ended = ConcurrentUploads.OpensOf(this, open.Name).Where(other => other.Rank <= open.Rank);
         var cleared = answered.WithoutOpens(ended).WithoutFile(open.Name, x.Leaves, x.Stamp.At);
         var unused = open.Plan.WithoutStripes(x.Locations); // These filesystems may hold partial data.

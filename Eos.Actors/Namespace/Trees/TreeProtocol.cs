@@ -15,10 +15,16 @@ internal static class TreeProtocol
     /// <param name="IsArrival">Whether the feed already has readers, which must then list the directory.</param>
     public sealed record MarkTree(DirectoryId Directory, Call Call, DirectoryId Tree, bool IsArrival) : IWholeCommand
     {
+        /// <inheritdoc cref="DirectoryRecord.HoldsProc"/>
+        public bool HoldsProc { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
             directory.Self!.Tree == Tree
                 ? Decision.Answer(this.Done())
-                : Decision.Accept(new TreeMarked(this.StampAt(facts), Tree, IsArrival), this.Done());
+                : Decision.Accept(
+                    new TreeMarked(this.StampAt(facts), Tree, IsArrival) { HoldsProc = HoldsProc },
+                    this.Done()
+                );
     }
 
     /// <summary>Gives an entry the properties of its original. An empty file is created if the name is free.</summary>
@@ -40,10 +46,13 @@ internal static class TreeProtocol
 
     public sealed record TreeMarked(Stamp Stamp, DirectoryId Tree, bool IsArrival) : IDoneEvent
     {
+        /// <summary>Whether to set <see cref="DirectoryRecord.HoldsProc"/>, which is never cleared.</summary>
+        public bool HoldsProc { get; init; }
+
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
             {
-                Self = directory.Self! with { Tree = Tree },
+                Self = directory.Self! with { Tree = Tree, HoldsProc = HoldsProc || directory.Self.HoldsProc },
             };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
@@ -68,8 +77,9 @@ internal static class TreeProtocol
                 {
                     w.UInt(3, m.Tree.Value);
                     w.Flag(4, m.IsArrival);
+                    w.Flag(5, m.HoldsProc);
                 },
-                r => new MarkTree(To(r), CallOf(r), new DirectoryId(r.UInt(3)), r.Flag(4))
+                r => new MarkTree(To(r), CallOf(r), new DirectoryId(r.UInt(3)), r.Flag(4)) { HoldsProc = r.Flag(5) }
             ),
             Command<CopyEntry>(
                 "dir.copy-entry",
@@ -93,8 +103,9 @@ internal static class TreeProtocol
                 {
                     w.UInt(2, m.Tree.Value);
                     w.Flag(3, m.IsArrival);
+                    w.Flag(4, m.HoldsProc);
                 },
-                r => new TreeMarked(At(r), new DirectoryId(r.UInt(2)), r.Flag(3))
+                r => new TreeMarked(At(r), new DirectoryId(r.UInt(2)), r.Flag(3)) { HoldsProc = r.Flag(4) }
             ),
             Event<DirectoryCopied>(
                 "dir.e.directory-copied",

@@ -21,9 +21,25 @@ internal static class TreeRules
 
     public static bool IsMirror(Caller caller) => caller is { IsRoot: true, App: MirrorApp };
 
-    /// <summary>Returns the tree of a new directory. Directories for versions or upload parts belong to none.</summary>
-    public static DirectoryId Inherited(DirectoryRecord parent, string name) =>
-        EntryRoles.OfName(name).HasKey() ? parent.Tree : default;
+    /// <summary>Checks whether an entry is part of its directory's tree. Versions and upload parts are not.</summary>
+    public static bool IsMember(DirectoryRecord parent, string name) =>
+        EntryRoles.OfName(name).HasKey() && !IsProc(parent, name);
+
+    public static bool IsProc(DirectoryRecord parent, string name) => parent.HoldsProc && name == "proc";
+
+    /// <summary>Gives a new directory the tree and the snapshot mark of its parent.</summary>
+    public static DirectoryRecord Inherit(DirectoryRecord parent, string name, DirectoryRecord seed) =>
+        IsMember(parent, name)
+            ? seed with
+            {
+                Tree = parent.Tree,
+                Snapshots = parent.Snapshots,
+            }
+            : seed with
+            {
+                Tree = default,
+                Snapshots = default,
+            };
 
     /// <summary>Returns the feed rows that are stored with the last event of a decision.</summary>
     public static ImmutableArray<IndexOp> RowsFor(

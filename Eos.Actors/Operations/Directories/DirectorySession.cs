@@ -152,6 +152,8 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
         var self = (reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self;
         if (self is not null)
             await LearnLinkAsync(self);
+        if (self?.InSnapshot is not null && reply is DirectoryProtocol.Found { Entry: var entry })
+            await LearnLinksAsync((entry as FileEntry)?.File.InSnapshot ?? (entry as ChildEntry)?.Seed.InSnapshot);
         if (reply is DirectoryProtocol.Done { Stranded.Length: > 0 } done)
             await OnStranded(done.Directory, done.Stranded);
         return reply;
@@ -180,10 +182,21 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     }
 
     /// <summary>Loads the attributes of the directory that this one links to, and adds them to the caller.</summary>
-    public Task LearnLinkAsync(DirectoryRecord record) =>
-        ReadLinked is not null && AttributeRules.MissingLink(Caller, record) is { } link
-            ? LearnLinkAsync(link)
-            : Task.CompletedTask;
+    public async Task LearnLinkAsync(DirectoryRecord record)
+    {
+        if (ReadLinked is not null && AttributeRules.MissingLink(Caller, record) is { } link)
+            await LearnLinkAsync(link);
+        await LearnLinksAsync(record.InSnapshot);
+    }
+
+    /// <summary>
+    /// Loads the linked attributes of the directories whose permissions a reader of a snapshot needs.
+    /// </summary>
+    public async Task LearnLinksAsync(TreeSnapshotItem? item)
+    {
+        foreach (var record in item?.Directories.AddRange(item.Ancestors) ?? [])
+            await LearnLinkAsync(record);
+    }
 
     public async Task LearnLinkAsync(string link)
     {

@@ -22,8 +22,14 @@ internal sealed class EntryMover(DirectorySession session)
     public async Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call)
     {
         var reply = order.Seen ?? await session.AskAsync(session.Lookup(order.Source, order.Name, call.Op));
+        var to = new TreeName(order.Target, order.NewName);
         if (reply is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done })
             reply = new DirectoryProtocol.Done(order.Source, call.Op);
+        else if (
+            reply is DirectoryProtocol.Found { Entry: { } entry } found
+            && await TreeSnapshotMarker.PrepareArrivalAsync(session, found.Self, entry, to) is { } error
+        )
+            return session.Refuse(error);
         else if (reply is DirectoryProtocol.Found { Entry: FileEntry file })
             reply = await MoveFileAsync(order, file, call);
         else if (reply is DirectoryProtocol.Found { Entry: ChildEntry child })

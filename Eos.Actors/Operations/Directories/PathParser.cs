@@ -109,7 +109,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
                     return denied;
             }
         }
-        if (await session.AscendAsync(at, names) is { } path)
+        if (await session.AscendAsync(at, names) is { } path && (session.Who.IsRoot || !IsPreserved(path)))
             return await walker.MayReachAsync(path)
                 ? path
                 : session.Refuse(Errno.AccessDenied, $"{text}: no permission");
@@ -136,6 +136,9 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
     }
 
     /// <summary>Checks whether the caller may see a removed file, to which no directory's rules apply.</summary>
+    private bool IsPreserved(EosPath path) =>
+        RecycleBin.IsInside(path, TreeSnapshotStore.RootOf(session.Facts.Settings.Instance));
+
     private bool MaySee(FileRecord file) =>
         session.Caller.Token is null
         && session.Who.Scopes is null

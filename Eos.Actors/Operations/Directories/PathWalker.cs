@@ -79,8 +79,11 @@ internal sealed class PathWalker(DirectorySession session)
             await session.LearnLinkAsync(point.Record);
             if (point.Record.Attributes.ContainsKey(BucketPolicy.Key))
                 session.Paths.AddDirectory(way.Above(depth), point.Record);
+            var inSnapshot = point.Record.InSnapshot is null ? null : point.Entry as ChildEntry;
+            if (inSnapshot is not null)
+                await session.LearnLinksAsync(inSnapshot.Seed.InSnapshot);
             var (below, denied) = shares is null
-                ? (null, session.Authorize(EntryAction.Enter, way, point.Record))
+                ? (null, session.Authorize(EntryAction.Enter, way, point.Record, inSnapshot))
                 : await shares.StepAsync(way.Above(depth), point.Record, point.Entry);
             if (denied is not null && session.LinkedHome != $"{way}")
                 return session.Refuse(denied, path);
@@ -131,11 +134,9 @@ internal sealed class PathWalker(DirectorySession session)
     private async Task<Waypoint?> LookupNextAsync(DirectoryId directory, string name)
     {
         var last = session.ReadLinked is not null ? session.Facts.Cache.Last(directory, name, session.Facts.Now) : null;
-        var reply = await session.AskAsync(
-            session.Lookup(directory, name),
-            last is null ? null : session.Facts.Settings.PathPatience
-        );
-        if (reply is DirectoryProtocol.Found found)
+        var lookup = session.Lookup(directory, name);
+        var reply = await session.AskAsync(lookup, last is null ? null : session.Facts.Settings.PathPatience);
+        if (TreeSnapshotRouter.AddListEntry(lookup, reply, session.Facts) is DirectoryProtocol.Found found)
         {
             session.Facts.Cache.Remember(found.Self, session.Facts.Now, found.Epoch);
             if (found.Entry is ChildEntry child)
@@ -252,7 +253,7 @@ internal sealed class PathWalker(DirectorySession session)
                 await KnowAsync(path, links);
             if (isLimited && Authorize(place.Path, message) is { } denied)
                 return denied;
-            var reply = await session.AskAsync(message);
+            var reply = TreeSnapshotRouter.AddListEntry(message, await session.AskAsync(message), session.Facts);
             var self = reply switch
             {
                 DirectoryProtocol.Found found => found.Self,

@@ -36,7 +36,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             || !await IsInTreeAsync(page.Self)
         )
             return new(op, [Gone], "");
-        var entries = page.Entries.RemoveAll(entry => !IsDescribed(entry.Name));
+        var entries = page.Entries.RemoveAll(entry => !IsDescribed(page.Self, entry.Name));
         var described = await DescribeUpToLimitAsync(entries, entry => DescribeAsync(page.Directory, entry));
         var next =
             described.Length < entries.Length ? entries[described.Length - 1].Name
@@ -88,13 +88,13 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             return Gone;
         if (name.Name.Length == 0)
             return new(Describe("", found.Self).Entry! with { Settings = $"{await ReadSettingsAsync(found.Self)}" });
-        return found.Entry is { } entry && IsDescribed(name.Name)
+        return found.Entry is { } entry && IsDescribed(found.Self, name.Name)
             ? await DescribeAsync(name.Directory, entry)
             : new(null);
     }
 
-    private bool IsDescribed(string name) =>
-        EntryRoles.OfName(name) is var role && (role.HasKey() || (HasHistory && role.IsObjectHistory()));
+    private bool IsDescribed(DirectoryRecord directory, string name) =>
+        TreeRules.IsMember(directory, name) || (HasHistory && EntryRoles.OfName(name).IsObjectHistory());
 
     public async Task<QuotaAndBin> ReadSettingsAsync(DirectoryRecord directory)
     {
@@ -170,7 +170,17 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             tree is not null && directory is { Tree.Value: 0, Parent.Value: > 0 } && depth < EosPath.MaxPath;
             depth++
         )
-            directory = (await AskAsync(Lookup(directory.Parent, "")) as DirectoryProtocol.Found)?.Self;
+        {
+            var parent = (await AskAsync(Lookup(directory.Parent, "")) as DirectoryProtocol.Found)?.Self;
+            if (
+                parent is { HoldsProc: true }
+                && await AskAsync(Lookup(parent.Id, "proc")) is DirectoryProtocol.Found { Entry: ChildEntry proc }
+                && proc.Id == directory.Id
+            )
+                return false;
+            directory = parent;
+        }
+
         return tree is null || directory?.Tree == tree;
     }
 }

@@ -54,6 +54,10 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public ulong Capacity =>
         Facts.View().Filesystems.Values.Aggregate(0ul, (sum, fs) => sum + fs.Report.Usage.Capacity);
 
+    public TreeSnapshotStore SnapshotStore(DirectoryId mark) => new(mark, Facts, Context);
+
+    public TreeSnapshotMarker SnapshotMarker(DirectoryId mark) => new(mark, Facts, Context);
+
     public LostFileFinder LostFiles => new(Facts, Context);
 
     public QuotaAndBinWriter Settings => new(Facts, Context);
@@ -90,7 +94,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public async Task<DirectoryId> ExpectedTreeAsync(DirectoryId directory) =>
         await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
         && await FindAsync(spot.Directory) is { } parent
-            ? TreeRules.Inherited(parent, spot.Name)
+        && TreeRules.IsMember(parent, spot.Name)
+            ? parent.Tree
             : default;
 
     public async Task<DirectoryId?> TreeOfHiddenFileAsync(DirectoryId near, string hidden) =>
@@ -104,7 +109,11 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         var directory = after.Directory;
         if (after.Name.Length == 0 && await FindAsync(directory) is not null)
         {
-            await ChangeWithOwnIdAsync(call => new TreeProtocol.MarkTree(directory, call, tree, isArrival));
+            var holdsProc = directory == tree && await PathOfAsync(after) == $"/eos/{Facts.Settings.Instance}";
+            await ChangeWithOwnIdAsync(call => new TreeProtocol.MarkTree(directory, call, tree, isArrival)
+            {
+                HoldsProc = holdsProc,
+            });
             Facts.Cache.Forget(directory);
         }
 
@@ -118,7 +127,7 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
             .Where(entry => entry.File.IsHardLink)
             .Select(entry => entry.File.Link);
         return new(
-            [.. page.Entries.OfType<ChildEntry>().Where(child => EntryRoles.OfName(child.Name).HasKey())],
+            [.. page.Entries.OfType<ChildEntry>().Where(child => TreeRules.IsMember(page.Self, child.Name))],
             [.. links.Distinct().Except(page.Entries.Select(entry => entry.Name))],
             page.More ? page.Entries[^1].Name : ""
         );
@@ -141,14 +150,11 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
         {
             Template = seed,
         });
-        await ChangeAsync(call => new DirectoryProtocol.Begin(
-            id,
-            call,
-            seed with
-            {
-                Tree = TreeRules.Inherited(above, original.Name),
-            }
-        ));
+        if (
+            await AskAsync(Lookup(parent, original.Name)) is DirectoryProtocol.Found { Entry: ChildEntry made }
+            && made.Id == id
+        )
+            await ChangeAsync(call => new DirectoryProtocol.Begin(id, call, made.Seed));
         return id;
     }
 

@@ -67,6 +67,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         if (found.Entry is not FileEntry file)
             return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
 
+        if (file.File.InSnapshot is { } item)
+            return await OpenInSnapshotAsync(path, real, found, item, options);
         if (IsPrefetch && !await MayPrefetchAsync(found, file.File))
             return Refuse(Errno.NotSupported, $"{path}: cannot be prefetched; open it separately");
         if (file.Name.Length > 0 && FileHolder.Recall(Op, found.Directory, file, Facts, Context) is { } recalled)
@@ -110,6 +112,42 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
                     NeedsOpen = await HasOpenEventAsync(found.Self),
                 },
             };
+    }
+
+    /// <summary>Opens the file that holds the data of a snapshot's entry. The response describes the entry.</summary>
+    private async Task<IFinal> OpenInSnapshotAsync(
+        EosPath path,
+        EosPath real,
+        DirectoryProtocol.Found found,
+        TreeSnapshotItem item,
+        RequestOptions options
+    )
+    {
+        var shown = ((FileEntry)found.Entry!).File;
+        var data =
+            shown.Content.Size == 0
+                ? new(found.Directory, shown.WithLocations([]))
+                : await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown));
+        if (data.File is not { } stored)
+            return data.IsInTransit
+                ? new Unknown(Op, $"{path}: its data is being moved")
+                : Refuse(Errno.InputOutput, $"{path}: the snapshot's data was not found");
+
+        var file = shown with { Id = stored.Id, Open = stored.Open, Content = stored.Content, InSnapshot = null };
+        var holder = found with
+        {
+            Self = found.Self with { Id = data.Directory },
+            Entry = new FileEntry(real.Name, file),
+        };
+        var answer = await OpenAsync(path, real, holder, options);
+        return answer is Redirect redirect
+            ? redirect with
+            {
+                File = shown.Id,
+                Open = shown.Open,
+                Entry = redirect.Entry is { } entry ? entry with { Id = shown.Id.Value } : null,
+            }
+            : answer;
     }
 
     /// <summary>Gives this operation the shares and policies on the path of a known entry, from the cache.</summary>

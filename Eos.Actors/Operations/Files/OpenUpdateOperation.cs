@@ -74,8 +74,9 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return missing;
         if (!isLook && Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
             return Refuse(unsupported, path);
-        // Only the commits of a handle pass a gateway, which keeps the S3 version that each one replaces.
-        if (request is { Opening: Opening.Transfer, MaySync: true } && BucketRulesOf(directory) is not null)
+        // Only the commits of a handle pass a gateway, which keeps the S3 version or snapshot data that each replaces.
+        var keepsOld = BucketRulesOf(directory) is not null || PreservationRules.MarkOf(found.Self, file) != default;
+        if (request is { Opening: Opening.Transfer, MaySync: true } && keepsOld)
             return await new OpenUpdateOperation(request with { Opening = Opening.Handle }, Who, Facts).RunAsync(
                 Context
             );
@@ -93,7 +94,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (isLook)
             return RedirectTo(capability.ToReadBasis());
         if (Held is { Modified: not null })
-            return await StoreOpenAsync(path, real, directory, file, capability);
+            return await StoreOpenAsync(path, real, directory, found, capability);
         capability = capability with
         {
             Client = await ClientOfAsync(Writer, RequestOptions.None, real, found.Self, writes: true),
@@ -103,7 +104,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
                 path,
                 real,
                 directory,
-                file,
+                found,
                 capability with
                 {
                     Handle = HandleHolder.Direct(Writer),
@@ -118,10 +119,15 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         EosPath path,
         EosPath real,
         KnownPlace directory,
-        FileRecord file,
+        DirectoryProtocol.Found found,
         Capability capability
     )
     {
+        var file = ((FileEntry)found.Entry!).File;
+        var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts);
+        if (await preservation.RunAsync(Context) is not Done and var unpreserved)
+            return unpreserved;
+
         var entry = new FileEntry(real.Name, file);
         var bucket = BucketRulesOf(directory) is { } rules && KeyHistory.IsKept(entry, rules) ? rules : null;
         var (copy, failed) =
@@ -141,6 +147,8 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Unwritten = Holes.Accept(Held is null ? null : request.Head.Open),
             Bucket = bucket,
             Preserves = copy,
+            SnapshotEpoch = preservation.Epoch,
+            IsPreserved = preservation.IsPreserved,
         };
         var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(

@@ -92,7 +92,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             path.Parent,
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, Overwrites, plan!)
             {
-                IsSmall = commit is null && IsSmall(options),
+                IsSmall = commit is null && IsSmall(options) && plan!.Restored is null,
                 IsConcurrent = request.IsConcurrent,
                 MustExist = mustExist || ReservedNames.MustExist(path),
                 Inline = commit,
@@ -248,6 +248,13 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : left is { } volume ? Math.Max(unchanged, choice.Layout.LogicalOf(volume))
                 : null,
         };
+        if (request.Options.TryGetValue(CopyOptions.Restores, out var source))
+            return await new RestorePlanner(request.Head, Who, Facts, Context).PlanFileAsync(
+                plan,
+                source,
+                directory,
+                name
+            );
         if (CopiedPermissions.AreRequested(request.Options))
             plan = await new CopiedPermissions(request.Head, Who, Facts, Context).ApplyAsync(
                 plan,

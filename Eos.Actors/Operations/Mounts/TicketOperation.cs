@@ -25,6 +25,9 @@ internal sealed class TicketOperation(
     private readonly Head _head = request.Head with { Anchors = [], Open = null };
     private string? _realName;
 
+    /// <summary>The id that was not found, or null.</summary>
+    private FileId? _missed;
+
     protected override bool TakesDetached => true;
 
     /// <returns>The operation, or null if no valid ticket applies and normal checks are needed.</returns>
@@ -50,7 +53,10 @@ internal sealed class TicketOperation(
     protected override async Task<IFinal> RunAsync()
     {
         if ((await FindAtPathAsync() ?? await FindByIdAsync()) is not { } found)
-            return Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
+            return await IsBeingPreservedAsync()
+                ? new Unknown(Op, $"{request.Path}: the removed file is being preserved for snapshots")
+                : Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
+
         _realName = found.HasMoved || EntryNumber.IsOne(request.Path) ? $"{found.Named}" : null;
         var held = new HeldFile(holder, found.Real ?? found.Named, found.Answer, null) { DisplayPath = found.Named };
         switch (request)
@@ -107,6 +113,15 @@ internal sealed class TicketOperation(
         }
     }
 
+    /// <summary>
+    /// Checks whether the file was missed because it is between its directory and the preserved files.
+    /// </summary>
+    private async Task<bool> IsBeingPreservedAsync() =>
+        _missed is { } file
+        && !Facts.Snapshots.Trees.IsEmpty
+        && await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { } spot
+        && (spot.Name.Length == 0 || PreservedName.Parse(spot.Name)?.File == file);
+
     private async Task<OpenedFile?> FindAtPathAsync() =>
         !request.Path.StartsWith("fid:", StringComparison.Ordinal)
         && await ParseAsync(request.Path) is ({ IsRoot: false } path, null)
@@ -118,8 +133,14 @@ internal sealed class TicketOperation(
     private async Task<OpenedFile?> FindByIdAsync()
     {
         var id = request.Head.Open!.File;
-        for (var rewrites = 0; rewrites < MaxSuccessors && await FindAsync(id) is { } found; rewrites++)
+        for (var rewrites = 0; rewrites < MaxSuccessors; rewrites++)
         {
+            if (await FindAsync(id) is not { } found)
+            {
+                _missed = id;
+                break;
+            }
+
             if (!found.IsRemoved || found.File.Opened is not { Successor.Value: > 0 } replaced)
                 return found.File.Inode == ticket.Inode ? found : null;
             id = replaced.Successor;

@@ -86,7 +86,12 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         DirectoryProtocol.Call call
     )
     {
-        if (Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree) is { } denied)
+        if (
+            (
+                Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree) ?? Facts.Snapshots.CheckRemoval(tree.Id)
+            ) is
+            { } denied
+        )
             return Refuse(denied, path);
         var bin = await Locator.ChooseAsync(path, self.Self, owner);
         var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(self.Tree));

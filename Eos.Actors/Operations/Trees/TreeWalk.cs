@@ -156,6 +156,8 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         context.NoteProgress();
         if (reply is DirectoryProtocol.Page { Self: var record })
             await LearnAsync(record);
+        if (node.Entry is { Seed: { InSnapshot: not null } seed })
+            await LearnAsync(seed);
         switch (reply)
         {
             case DirectoryProtocol.Page page:
@@ -185,7 +187,11 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         if (plan == TreeStep.Look || node.IsClosed)
             node.SetEmptyPage();
         else if (
-            (Limit(node) ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!)) is
+            (
+                Limit(node)
+                ?? CheckSnapshotEntry(node)
+                ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!)
+            ) is
             { } denied
         )
         {
@@ -197,6 +203,12 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         else
             node.SetPage(page);
     }
+
+    /// <summary>Checks the entry of a snapshot, which carries the permissions of the directories above it.</summary>
+    private Refusal? CheckSnapshotEntry(TreeNode node) =>
+        node is { Entry: { Seed.InSnapshot: not null } entry, Parent: { Self: { } above } parent }
+            ? facts.Authorize(parent.CallerIn(caller()), EntryAction.Enter, above, entry)
+            : null;
 
     /// <summary>Requests the first pages of upcoming directories, in the order in which they will be needed.</summary>
     private void ReadAhead()

@@ -19,7 +19,7 @@ internal interface ITreeWorker : IAsyncDisposable
 /// A master service that runs one worker per tree and per bucket with notifications, and restarts a worker when its
 /// settings change.
 /// </summary>
-[Deletion(DeletionKind.Exempt, "Mirrors move entries aside, and check before they expire them.")]
+[Deletion(DeletionKind.Exempt, "Mirrors and snapshot workers check for a pause before they delete anything.")]
 internal sealed class TreeService : ReceiveActor, IWithTimers
 {
     public const string Name = "trees";
@@ -68,6 +68,8 @@ internal sealed class TreeService : ReceiveActor, IWithTimers
                 $"{text} {_instance[MirrorSettings.Section, key]} {_instance[MirrorSettings.TokenSection, key]}",
                 () => new TreeMaintainer(_dependencies, TreeSettings.IdOf(key), TreeSettings.Parse(text))
             );
+        foreach (var key in _instance.Section(TreeSnapshotSettings.Section).Keys)
+            yield return ($"snapshots {key}", "", () => new TreeSnapshotWorker(_dependencies, TreeSettings.IdOf(key)));
         foreach (var (key, name) in _instance.Section(NotificationSettings.BucketSection))
             yield return ($"bucket {key}", name, () => new BucketNotifier(_dependencies, TreeSettings.IdOf(key), name));
     }

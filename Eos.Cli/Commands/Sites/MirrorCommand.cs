@@ -169,8 +169,9 @@ internal static class MirrorCommand
                 {
                     await session.Client.AdministerAsync("mirror", "check", paths, options, cancel);
                     await session.Client.MakeDirectoryAsync(path, parents: true, cancel: cancel);
-                    await foreach (var _ in session.Client.ListAsync(path, cancel: cancel))
-                        throw new EosException(Errno.NotEmpty, $"{path}: a new mirror needs an empty directory");
+                    await foreach (var entry in session.Client.ListAsync(path, cancel: cancel))
+                        if (entry.Name != "proc" || path.TrimEnd('/').Split('/') is not ["", "eos", _])
+                            throw new EosException(Errno.NotEmpty, $"{path}: a new mirror needs an empty directory");
                     await TreeCommand.AddAsync(session, path, cancel);
                 }
                 var report = await session.Client.AdministerAsync("mirror", verb, paths, options, cancel);

@@ -63,6 +63,7 @@ internal static class ConsoleParameters
             "wfe"
         ),
         ["text"] = new("Text", "A part of the name. Case is ignored."),
+        ["snapshot"] = new("Snapshot", "The name of the snapshot."),
         ["to"] = new("New path", "An absolute path starting with /eos/."),
         ["token"] = new("Token", "A token from this instance or from a trusted issuer."),
         ["until"] = new("Expires after", "Such as 12h or 30d. Default: never."),

@@ -181,6 +181,12 @@ internal static class ConsoleRoutes
             {
                 Warning = "The file reverts to this version. Its current contents are kept as a new version.",
             },
+            new(Get, "files/history", "List an entry's states in snapshots", "snapshot history", "{path}"),
+            new(Post, "files/revert", "Restore from the snapshot", "snapshot restore", "{path} {snapshot}")
+            {
+                Options = "--force --to={to?}",
+                Warning = "Files that have changed since the snapshot are overwritten. Nothing is deleted.",
+            },
             new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
             {
                 Handler = ConsoleLists.RecycleBinAsync,

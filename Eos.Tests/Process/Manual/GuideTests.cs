@@ -72,6 +72,20 @@ public sealed class GuideTests(GuideNode node) : IClassFixture<GuideNode>
     }
 
     [Fact]
+    public async Task A_user_restores_a_file_from_a_snapshot_and_a_locked_one_stays()
+    {
+        Assert.Matches(
+            "(?s)monday.*\ngood\n.*1 entries restored",
+            await node.FollowAsync(Guide.UndoADeletion, "Restore from a snapshot")
+        );
+        Assert.Equal("good\n", await node.RunAsync("eos cat /eos/dev/home/ann/report.txt"));
+        Assert.Matches("monthly=12.* 604800 ", await node.FollowAsync(Guide.Backup, "Keep snapshots"));
+
+        await node.RunAsync("sudo eos snapshot create /eos/dev locked --lock 1h");
+        Assert.Equal((int)Errno.NotPermitted, (await node.TryAsync("sudo eos snapshot rm /eos/dev locked")).Code);
+    }
+
+    [Fact]
     public async Task A_scheduled_backup_is_created_automatically()
     {
         await node.RunAsync("mkdir -p /backup/eos");

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -145,6 +146,7 @@ public sealed class RunbookTests : IAsyncLifetime
         _site.Placeholders["COPY"] = _user.Of("results");
         await File.WriteAllTextAsync(_user.Of("results"), "the only results");
         await _site.EosAsync($"cp {_user.Of("results")} /eos/dev/results");
+        await _site.EosAsync("snapshot create /eos/dev with-results");
         var disks = ((string[])["host1", "host2", "host3"]).Select(host => _site[host].Of("/srv/eos")).ToList();
         await Eventually.True(() => disks.Count(disk => ResultsIn(disk) is not null) == 2, "both replicas are kept");
         foreach (var disk in disks)
@@ -158,6 +160,8 @@ public sealed class RunbookTests : IAsyncLifetime
             StringComparison.Ordinal
         );
         Assert.Equal("the only results", await _site.EosAsync("cat /eos/dev/results"));
+        await UntilAsync("health files lost", text => text.Contains("/proc/snapshots/"));
+        await _site.EosAsync($"rm {Regex.Match(await _site.EosAsync("health files lost"), @"/eos/dev/proc/\S+")}");
         await AssertHealthyAsync();
     }
 

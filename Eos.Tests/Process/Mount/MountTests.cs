@@ -293,6 +293,10 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             mkfifo hold; {{Calls}} hold_lock $B/g < hold > held & exec 3> hold; soon test -s held
             fails FILE_LOCK_CONFLICT by bin 'get g locked'; fails FILE_LOCK_CONFLICT by daemon 'get g locked'
             exec 3>&-; soon by bin 'get g free'; cmp second free
+
+            eos snapshot enable $E; stamp=$(eos snapshot create $E | grep -o '@GMT.*')
+            by daemon 'put second own/f'; has_stamp() { by daemon 'allinfo own/f' | grep -F $stamp; }; soon has_stamp
+            by daemon "get $stamp/own/f earlier"; cmp first earlier; fails NT_STATUS by daemon "put second $stamp/own/f"
             """
         );
 

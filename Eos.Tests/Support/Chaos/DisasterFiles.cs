@@ -10,14 +10,24 @@ internal sealed class DisasterFiles(Random random)
     private readonly SortedDictionary<string, string> _contents = new(StringComparer.Ordinal);
     private int _created;
 
+    /// <summary>The contents of each path in the snapshots that <see cref="ChangeAsync"/> has created.</summary>
+    private readonly Dictionary<string, string> _preserved = [];
+
     public IReadOnlyDictionary<string, string> Contents => _contents;
 
-    /// <summary>Creates a small and a large file in each layout, then replaces one file and removes one.</summary>
+    /// <summary>
+    /// Creates a small and a large file in each layout, takes a snapshot, replaces one and removes one.
+    /// </summary>
     public async Task ChangeAsync(CommandLineInProcess line)
     {
         foreach (var directory in Directories)
         foreach (var size in (int[])[1000, 200_000])
             await StoreAsync(line, $"{directory}/f{++_created}", size);
+        var snapshot = $"s{_created}";
+        (await line.RunAsync(["snapshot", "create", "/eos/dev", snapshot])).MustBe(0, "");
+        foreach (var (path, contents) in _contents)
+            _preserved[path.Replace("/eos/dev/", $"/eos/dev/.snap/{snapshot}/")] = contents;
+
         await StoreAsync(line, AnyPath(), random.Next(1, 150_000));
         var removed = AnyPath();
         (await line.RunAsync(["rm", removed])).MustBe(0, "");
@@ -29,7 +39,7 @@ internal sealed class DisasterFiles(Random random)
     public async Task<List<string>> ReadAllAsync(CommandLineInProcess line)
     {
         var errors = new List<string>();
-        foreach (var (path, expected) in _contents)
+        foreach (var (path, expected) in _contents.Concat(_preserved.TakeLast(_contents.Count * 2)))
         {
             var (code, output, error) = await line.RunAsync(["cat", path]);
             Assert.True(code != 0 || output == expected, $"{path} gives wrong bytes");
@@ -63,6 +73,11 @@ internal sealed class DisasterFiles(Random random)
             found[path] = (await line.RunAsync(["cat", path])).MustBe(0, "").Output;
         foreach (var (path, latest) in _contents)
             Assert.True(found.ContainsValue(latest), $"the contents of {path} are under no name");
+
+        // The snapshots since the backup are gone. The earlier ones stay in the model, and must be readable.
+        var snapshots = (await line.RunAsync(["ls", "/eos/dev/.snap"])).MustBe(0, "").Output.Split('\n');
+        foreach (var path in _preserved.Keys.Where(path => !snapshots.Contains(path.Split('/')[4])).ToList())
+            _preserved.Remove(path);
 
         _contents.Clear();
         foreach (var (path, contents) in found)

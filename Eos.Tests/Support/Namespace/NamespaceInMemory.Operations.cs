@@ -118,6 +118,9 @@ public sealed partial class NamespaceInMemory
 
         public Task<DirectoryProtocol.IReply?> AskDirectoryAsync(IForDirectory message, TimeSpan? timeout = null)
         {
+            if (TreeSnapshotRouter.Handles(message.Directory, eos.Facts))
+                return TreeSnapshotRouter.AskAsync(message, eos.Facts, this);
+
             var question = new Question(message, DirectoryQuery.OpOf(message), timeout is not null);
             _open.Add(question);
             if (question.Op.Client != client)
@@ -127,7 +130,11 @@ public sealed partial class NamespaceInMemory
             return question.Reply.Task;
         }
 
-        public void TellDirectory(IForDirectory message) => _told.Add(message);
+        public void TellDirectory(IForDirectory message)
+        {
+            if (!TreeSnapshotRouter.Handles(message.Directory, eos.Facts))
+                _told.Add(message);
+        }
 
         /// <summary>Delivers the one-way messages and advances the time.</summary>
         Task IOperationContext.DelayAsync(TimeSpan time)
@@ -162,7 +169,12 @@ public sealed partial class NamespaceInMemory
             ReadOnlyMemory<byte> prefix,
             ReadOnlyMemory<byte> after,
             int limit
-        ) => Task.FromResult<SystemProtocol.IndexRows?>(eos._rows.Scan(index, prefix, after, limit));
+        ) =>
+            Task.FromResult<SystemProtocol.IndexRows?>(
+                index == UndoRows.Index
+                    ? eos.Undo.Scan(new(index, prefix, after, limit))
+                    : eos._rows.Scan(index, prefix, after, limit)
+            );
 
         /// <summary>Lists directories in the store's row order, in short pages.</summary>
         Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)

@@ -197,10 +197,16 @@ public sealed partial class NamespaceInMemory : IClock
             Uptime = Uptime,
             Epoch = Epoch,
         };
-        var decision = Decide(message, facts);
+        var decision = TreeSnapshotGuard.Check(
+            State(message.Directory),
+            message,
+            Decide(message, facts),
+            () => View,
+            facts
+        );
         Commits += decision.Events.IsEmpty ? 0 : 1;
         Epoch += Epoch > 0 && InlineCommitRules.EndsEpoch(decision.Reply) ? 1u : 0;
-        Follow(message.Directory, decision);
+        decision = Follow(message.Directory, decision, message);
         Carry(message.Directory, OpenStateRules.SpareOpenFiles(decision, State(message.Directory), Now), facts);
         return decision.Reply;
     }
@@ -246,8 +252,7 @@ public sealed partial class NamespaceInMemory : IClock
                 DirectoryProtocol.IReply answer => HandoverRules.HandleReply(state, answer, facts),
                 _ => Decision.Nothing,
             };
-            Follow(from, heard);
-            Carry(from, heard, facts);
+            Carry(from, Follow(from, heard), facts);
         }
     }
 
@@ -319,10 +324,24 @@ public sealed partial class NamespaceInMemory : IClock
 
     internal List<FeedRow> Feed { get; } = [];
 
-    private void Follow(DirectoryId id, Decision decision)
+    internal UndoInMemory Undo => field ??= new(() => Instance.State);
+
+    /// <returns>The decision with the handovers of the files that snapshots preserve.</returns>
+    private Decision Follow(DirectoryId id, Decision decision, object? message = null)
     {
         var first = State(id);
-        foreach (var e in TotalsRules.WithDueMark(State(id), decision, Now).Events)
+        Apply(id, TotalsRules.WithDueMark(first, decision, Now).Events);
+        var preserving = PreservationRules.Add(first, decision, State(id));
+        Apply(id, preserving.Events[decision.Events.Length..]);
+        Feed.AddRange(FeedRules.Changes(first, decision, State(id), Now));
+        if (!decision.Events.IsEmpty)
+            Assert.Null(Undo.Append(UndoRules.RowsFor(first, message ?? decision, preserving, State(id))));
+        return preserving;
+    }
+
+    private void Apply(DirectoryId id, IEnumerable<DirectoryProtocol.IEvent> events)
+    {
+        foreach (var e in events)
         {
             var before = State(id);
             _directories[id] = before.Apply(e);
@@ -330,6 +349,5 @@ public sealed partial class NamespaceInMemory : IClock
                 _rows.Apply(id, [ghost with { Change = Kv.SystemProtocol.IndexChange.Set }]);
             _rows.Apply(id, IndexRules.Changes(before, e, _directories[id]));
         }
-        Feed.AddRange(FeedRules.Changes(first, decision, State(id), Now));
     }
 }

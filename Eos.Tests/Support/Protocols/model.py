@@ -49,6 +49,8 @@ def plan(seed, interfaces):
         features.add("s3-versions")
     if seed % 2:
         features.add("mirror")
+    if seed % 3 == 1:
+        features.add("snapshots")
     steps, weights = [], ACTIONS | (dict(join=3, grant=3) if "posix" in features else {})
     weights |= dict(forbid=3) if "links" in features else {}
     for number in range(STEPS):
@@ -73,7 +75,7 @@ class Run:
         self.top, self.outside = f"{BUCKETS}/run{Run.count}", f"/eos/dev/run{Run.count}"
         self.copy = f"{BUCKETS}/copy{Run.count}"
         self.files, self.links, self.versions, self.is_shared = {}, {}, {}, True
-        self.changes, self.events = collections.Counter(), []
+        self.changes, self.events, self.snapshots = collections.Counter(), [], {}
 
     def set_up(self):
         top, on, s3 = self.top, self.on, self.s3
@@ -113,11 +115,15 @@ class Run:
                 file.write(admin(f"token --path {top}/ --tree --permission rx --owner root --expires 1d").split()[-1])
             source = f"--from http://{self.node.at['http']} {top} --token-file {self.node.folder}/token"
             admin(f"tree add {top}", f"mirror add {self.copy} {source}")
+        if "snapshots" in on:
+            admin(f"snapshot enable {top}")
         self.node.take_events()
 
     def tear_down(self):
         if "mirror" in self.on:
             admin(f"mirror rm {self.copy}")
+        if "snapshots" in self.on:
+            admin(*[f"snapshot rm {self.top} {name}" for name in self.snapshots], f"snapshot disable {self.top}")
         if "drain" in self.on:
             admin("fs config 1 configstatus=rw")
 
@@ -262,7 +268,7 @@ class Run:
     def link(self, by, _, key, *__):
         name = f"{self.outside}/{len(self.links)}.{time.monotonic_ns()}"
         if "links" in self.on and key in self.files:
-            if self.expect(not self.on & {"s3-versions", "mirror"}, self.by[by].link, OWNER, self.path(key), name):
+            if self.expect(not self.on & {"s3-versions", "mirror", "snapshots"}, self.by[by].link, OWNER, self.path(key), name):
                 self.links[name] = self.files[key]
 
     def unlink(self, *_):
@@ -372,10 +378,11 @@ class Run:
 
     def move_folder(self, *_):
         is_locked = "lock" in self.on and any(key.startswith("d/") for key, _ in self.versions)
-        away = self.path("away") if "mirror" in self.on else f"{self.outside}/d"
+        is_tree = self.on & {"mirror", "snapshots"}
+        away = self.path("away") if is_tree else f"{self.outside}/d"
         if self.expect(not is_locked, self.dav.rename, OWNER, self.path("d"), away):
             self.dav.rename(OWNER, away, self.path("d"))
-            if "mirror" in self.on:
+            if is_tree:
                 self.note("RENAME", "dav", OWNER, "away")
             self.note("RENAME", "dav", OWNER, "d")
 
@@ -484,6 +491,27 @@ class Run:
         for one in self.s3, self.dav, self.mount:
             self.expect(False, one.write, OWNER, f"{self.copy}/a", b"not written")
 
+    def check_snapshots(self, number):
+        """Every interface reads what the bucket had at each snapshot. Then one is taken, and one may be removed."""
+        for name, files in self.snapshots.items():
+            top = f"{self.top}/.snap/{name}"
+            listed = elements(self.s3.call(OWNER, "GET", self.top + "/", query=f"prefix=.snap/{name}/"), "Contents")
+            require([one["Key"].split("/", 2)[2] for one in listed] == sorted(files), f"snapshot {name} has other keys")
+            for key, (data, was_closed) in files.items():
+                for by in "s3", "http", "dav", "a", "streams":
+                    read = attempt(self.by[by].read, OWNER, f"{top}/{key}")
+                    require(read == data, f"{by} reads other bytes in snapshot {name}: {read}")
+                self.expect(False, self.by["root"].read, BEARER, f"{top}/{key}")
+                for user in [STRANGER] + [COLLEAGUE] * (was_closed or not self.is_shared):
+                    self.expect(False, self.dav.read, user, f"{top}/{key}")
+            for one in self.s3, self.dav, self.mount:
+                self.expect(False, one.write, OWNER, f"{top}/a", b"not written")
+        removed = sorted(self.snapshots)[number % 3 :][:1] if len(self.snapshots) > 2 else []
+        admin(f"snapshot create {self.top} s{number}", *[f"snapshot rm {self.top} {name}" for name in removed])
+        self.snapshots = {name: files for name, files in self.snapshots.items() if name not in removed}
+        closed = lambda key: not self.may_read(COLLEAGUE, key)
+        self.snapshots[f"s{number}"] = {key: (file.data, closed(key)) for key, file in self.files.items()}
+
     def audited(self):
         logs = {os.path.realpath(log) for log in glob.glob(f"{self.node.folder}/data/*/io/audit/*.zst*")}
         text = b"".join(subprocess.run(["zstdcat", log], capture_output=True).stdout for log in logs)
@@ -515,6 +543,8 @@ def play(node, interfaces, features, steps):
             run.check(step)
             if "mirror" in features and (len(steps) - len(done)) % 10 == 0:
                 run.check_mirror()
+            if "snapshots" in features and (len(steps) - len(done)) % 7 == 0:
+                run.check_snapshots(len(done))
         run.check_totals()
     except (Fault, Refused) as fault:
         return str(fault), done

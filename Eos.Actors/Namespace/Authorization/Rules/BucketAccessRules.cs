@@ -99,7 +99,8 @@ internal static class BucketAccessRules
             context.Buckets!.Any(bucket =>
                 at.Names.AsSpan().StartsWith(bucket.Path.Names.AsSpan())
                 && context.Users.Any(user =>
-                    bucket.Policy.Evaluate(
+                    Evaluate(
+                        bucket.Policy,
                         user.ToPolicyCaller(),
                         request(KeyOf(at.Names.Skip(bucket.Path.Names.Length))) with
                         {
@@ -119,7 +120,25 @@ internal static class BucketAccessRules
             && request.Actions[0].EndsWith("BucketPolicy", StringComparison.Ordinal)
         )
             ? PolicyEffect.None
-            : BucketPolicy.Of(bucket)?.Evaluate(caller, request) ?? PolicyEffect.None;
+        : BucketPolicy.Of(bucket) is { } policy ? Evaluate(policy, caller, request)
+        : PolicyEffect.None;
+
+    /// <summary>Evaluates a policy. A Deny for a key also applies to that key in snapshots.</summary>
+    private static PolicyEffect Evaluate(BucketPolicy policy, PolicyCaller caller, PolicyRequest request)
+    {
+        const string prefixKey = "s3:prefix";
+        var live =
+            TreeSnapshotAccessRules.LiveKeyOf(request.Key) is { } key ? request with { Key = key }
+            : TreeSnapshotAccessRules.LiveKeyOf(request.Context.GetValueOrDefault(prefixKey)) is { } prefix
+                ? request with
+                {
+                    Context = request.Context.SetItem(prefixKey, prefix),
+                }
+            : null;
+        return live is not null && policy.Evaluate(caller, live) == PolicyEffect.Deny
+            ? PolicyEffect.Deny
+            : policy.Evaluate(caller, request);
+    }
 
     private static PolicyRequest? WithTags(PolicyRequest? request, FileRecord? file) =>
         request is null || file?.Attributes.GetValueOrDefault(ObjectAttributes.Tags) is not { } tags

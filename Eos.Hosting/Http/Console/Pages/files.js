@@ -15,6 +15,9 @@ import { uploader } from "./uploads.js";
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
 
+/** The node looks at every snapshot to find an entry's states. */
+const HISTORY_PAUSE_MS = 60_000;
+
 const octal = (mode) => (mode & 0o7777).toString(8).padStart(3, "0");
 const letters = (mode) => [..."rwxrwxrwx"].map((letter, bit) => (mode & (0o400 >> bit) ? letter : "-")).join("");
 const isRoot = () => session.caller.right === "root";
@@ -175,11 +178,18 @@ function actionsOf(item, { readable, movable, rename, done }) {
     };
 }
 
-/** Shows the details of a file or directory: permissions, attributes, versions and, for administrators, replicas. */
+/** Shows an entry's details: permissions, attributes, versions, snapshots and, for administrators, replicas. */
 export function entry(query) {
     const path = query.get("path") || "/eos";
     const filePanels = h("div.contents");
-    const redraw = () => [section, ...filePanels.children].forEach((one) => one.redraw());
+    const history = panel({
+        title: "Snapshots",
+        route: "files/history",
+        values: { path },
+        draw: (all) => earlierStates(path, all, own.writable),
+        pause: HISTORY_PAUSE_MS,
+    });
+    const redraw = () => [section, history, ...filePanels.children].forEach((one) => one.redraw());
     const own = watchRights(path, redraw);
     const parent = watchRights(join(parentOf(path), ""), redraw);
     const done = () => go("files", { path: parentOf(path) });
@@ -231,7 +241,7 @@ export function entry(query) {
         ];
     };
     const section = panel({ title: trail(path, false), route: "files/info", values: { path }, draw, pause: 5000 });
-    return withSidebar({ path, onShares: redraw }, section, filePanels);
+    return withSidebar({ path, onShares: redraw }, section, filePanels, history);
 }
 
 const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);
@@ -307,3 +317,25 @@ const versions = (path, all, mayRestore) =>
         all.toReversed(),
         "This file has no previous versions.",
     );
+
+function earlierStates(path, all, mayRestore) {
+    const seconds = (text) => Date.parse(text) / 1000;
+    const isDirectory = (state) => state.type === "directory";
+    const pageOf = (state) => (isDirectory(state) ? "files" : "entry");
+    const download = (state) => urlOf(isDirectory(state) ? "files/archive" : "files/contents", { path: state.path });
+    const actions = (state) => [
+        h("a.choice", { href: download(state), download: true }, "Download"),
+        mayRestore && action("Restore", "files/revert", { about: path, given: { path, snapshot: state.snapshot } }),
+    ];
+    return table(
+        [
+            ["Snapshot", (state) => link(name(state.snapshot), pageOf(state), { path: state.path })],
+            ["Taken", (state) => time(seconds(state.created))],
+            ["Modified", (state) => time(seconds(state.modified)), "minor"],
+            ["Size", (state) => bytes(state.size), "number"],
+            ["", actions, "actions"],
+        ],
+        all,
+        "No snapshot that you can read has this entry.",
+    );
+}

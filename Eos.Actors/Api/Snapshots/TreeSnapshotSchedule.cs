@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>
+/// How many hours, days, weeks and months keep their first scheduled snapshot. Periods are in UTC, and weeks start on
+/// Monday.
+/// </summary>
+internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, int Monthly)
+{
+    public static readonly TreeSnapshotSchedule None = new(0, 0, 0, 0);
+
+    private const long Hour = 3600,
+        Day = 24 * Hour;
+
+    /// <summary>How long each scheduled snapshot cannot be removed, in seconds.</summary>
+    public long LockSeconds { get; init; }
+
+    /// <summary>The max number of snapshots that the schedule keeps at a time, including the one being added.</summary>
+    [JsonIgnore]
+    public long Capacity =>
+        Periods.Select((period, i) => Math.Max(period.Count, i == 0 ? LockSeconds / period.MinSeconds : 0) + 1).Sum();
+
+    /// <summary>The periods in use, shortest first.</summary>
+    private IEnumerable<Period> Periods =>
+        new Period[]
+        {
+            new("hourly", Hourly, Hour, time => time / Hour),
+            new("daily", Daily, Day, time => time / Day),
+            new("weekly", Weekly, 7 * Day, time => ((time / Day) + 3) / 7),
+            new("monthly", Monthly, 28 * Day, MonthOf),
+        }.Where(period => period.Count > 0);
+
+    /// <summary>Parses arguments such as <c>hourly=24</c>, or the single argument <c>off</c>.</summary>
+    public static (TreeSnapshotSchedule Schedule, Refusal? Error) Parse(IReadOnlyList<string> arguments)
+    {
+        if (arguments is ["off"])
+            return (None, null);
+
+        var counts = new Dictionary<string, int>();
+        foreach (var argument in arguments.DefaultIfEmpty(""))
+        {
+            if (
+                argument.Split('=') is not [("hourly" or "daily" or "weekly" or "monthly") and var period, var text]
+                || !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+                || count is < 1 or >= TreeSnapshotSettings.MaxSnapshots
+                || !counts.TryAdd(period, count)
+            )
+                return (
+                    None,
+                    new(
+                        Errno.Invalid,
+                        $"'{PlainText.OneLine(argument)}' is not valid in a schedule; specify 'off', or each of "
+                            + "hourly=N, daily=N, weekly=N and monthly=N at most once, with N from 1 to "
+                            + $"{TreeSnapshotSettings.MaxSnapshots - 1}"
+                    )
+                );
+        }
+
+        return (new(Count("hourly"), Count("daily"), Count("weekly"), Count("monthly")), null);
+
+        int Count(string period) => counts.GetValueOrDefault(period);
+    }
+
+    /// <summary>Checks whether a new period has begun since the last scheduled snapshot.</summary>
+    public bool IsDue(long lastAt, long now) => Periods.Any(period => period.Index(lastAt) != period.Index(now));
+
+    /// <summary>
+    /// Returns the scheduled snapshots that are no longer kept, whether locked or not. Only periods with a snapshot
+    /// count, so that an outage expires none. Without a schedule, all are kept.
+    /// </summary>
+    /// <param name="snapshots">The snapshots, oldest first.</param>
+    public IEnumerable<TreeSnapshot> FindExpired(IEnumerable<TreeSnapshot> snapshots)
+    {
+        var scheduled = snapshots.Where(snapshot => snapshot.IsScheduled && Periods.Any()).ToList();
+        var kept = Periods.SelectMany(period =>
+            scheduled.DistinctBy(snapshot => period.Index(snapshot.CreatedAt)).TakeLast(period.Count)
+        );
+        return scheduled.Except(kept);
+    }
+
+    public override string ToString() =>
+        string.Join(' ', Periods.Select(period => $"{period.Name}={period.Count}").DefaultIfEmpty("off"));
+
+    private static long MonthOf(long time)
+    {
+        var date = DateTimeOffset.FromUnixTimeSeconds(time);
+        return (date.Year * 12) + date.Month;
+    }
+
+    /// <param name="Index">Returns the number of the period that contains a time.</param>
+    private sealed record Period(string Name, int Count, long MinSeconds, Func<long, long> Index);
+}

@@ -1,0 +1,76 @@
+using System.Text;
+using Eos.Api;
+using Eos.Kernel;
+
+namespace Eos.Kv;
+
+/// <summary>
+/// Builds the keys of <see cref="UndoRows"/>. Each starts with the tree's mark, and numbers are big-endian.
+/// <code>
+///   key                                           value
+///   mark, u, n, directory, name, 0, epoch         the entry at that epoch, or that the name did not exist
+///   mark, u, r, directory, 0, epoch               the directory's record
+///   mark, u, s, directory, 0, epoch               its times and counts, which change more often
+///   mark, c, shard, file, generation, row         nothing: the row shows these contents
+///   mark, p, hidden name or /directory, 0, row    nothing: the row shows this hard link target or directory
+///   mark, m, operation                            the epoch at which a pending move was committed
+/// </code>
+/// In a reference, "row" is the key of the undo row without the mark.
+/// </summary>
+internal static class UndoKeys
+{
+    public const int MarkLength = sizeof(ulong);
+
+    public const byte RowKind = (byte)'u',
+        MoveKind = (byte)'m';
+
+    private const int EpochLength = sizeof(ulong),
+        NameStart = MarkLength + 2 + sizeof(ulong);
+
+    public static byte[] Tree(DirectoryId mark) => Keys.Number(mark.Value);
+
+    public static byte[] Rows(DirectoryId mark) => [.. Tree(mark), RowKind];
+
+    public static byte[] Entries(DirectoryId mark, DirectoryId directory) => Rows(mark, 'n', directory);
+
+    public static byte[] Entry(DirectoryId mark, DirectoryId directory, string name) =>
+        [.. Entries(mark, directory), .. Encoding.UTF8.GetBytes(name), 0];
+
+    public static byte[] Record(DirectoryId mark, DirectoryId directory) => [.. Rows(mark, 'r', directory), 0];
+
+    public static byte[] Summary(DirectoryId mark, DirectoryId directory) => [.. Rows(mark, 's', directory), 0];
+
+    public static byte[] At(ReadOnlySpan<byte> item, ulong epoch) => [.. item, .. Keys.Number(epoch)];
+
+    public static byte[] Shard(DirectoryId mark, byte shard) => [.. Tree(mark), (byte)'c', shard];
+
+    public static byte[] Contents(DirectoryId mark, PreservedName name) =>
+        [.. Shard(mark, name.Shard), .. Keys.Number(name.File.Value), .. Keys.Number(name.Generation)];
+
+    public static byte[] Location(DirectoryId mark, string hiddenName) =>
+        [.. Tree(mark), (byte)'p', .. Encoding.UTF8.GetBytes(hiddenName), 0];
+
+    public static byte[] Location(DirectoryId mark, DirectoryId directory) => Location(mark, $"/{directory}");
+
+    public static byte[] Move(DirectoryId mark, OpId op) =>
+        [.. Tree(mark), MoveKind, .. op.Client.ToByteArray(bigEndian: true), .. Keys.Number(op.Number)];
+
+    public static ulong EpochOf(ReadOnlySpan<byte> key) => Keys.Number(key[^EpochLength..]);
+
+    /// <summary>Returns a row's key without its epoch.</summary>
+    public static ReadOnlySpan<byte> ItemOf(ReadOnlySpan<byte> key) => key[..^EpochLength];
+
+    /// <summary>Returns the directory and name of an entry's row, or of the row that a reference belongs to.</summary>
+    /// <param name="prefixLength">The length of what precedes the row's key without the mark.</param>
+    public static TreeName NameOf(ReadOnlySpan<byte> key, int prefixLength = MarkLength)
+    {
+        var row = key[(prefixLength - MarkLength)..];
+        return new(
+            new(Keys.Number(row[(NameStart - sizeof(ulong))..NameStart])),
+            Encoding.UTF8.GetString(row[NameStart..^(EpochLength + 1)])
+        );
+    }
+
+    private static byte[] Rows(DirectoryId mark, char kind, DirectoryId directory) =>
+        [.. Rows(mark), (byte)kind, .. Keys.Number(directory.Value)];
+}

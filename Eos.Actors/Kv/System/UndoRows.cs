@@ -1,0 +1,152 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Kv.SystemProtocol;
+
+namespace Eos.Kv;
+
+/// <summary>The value of an undo row.</summary>
+/// <param name="Previous">The encoded item before the change, or empty if it did not exist.</param>
+internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
+{
+    public static readonly Shape<UndoRow> Codec = new(
+        "undo-row",
+        (v, w) =>
+        {
+            w.Bytes(1, v.Previous.Span);
+            w.ByteStrings(2, v.References);
+            w.Bytes(3, v.Move.Span);
+        },
+        r => new UndoRow(r.Bytes(1)) { References = r.ByteStrings(2), Move = r.Bytes(3) }
+    );
+
+    /// <summary>The key prefixes of the references that exist as long as the row does.</summary>
+    public ImmutableArray<ReadOnlyMemory<byte>> References { get; init; } = [];
+
+    /// <summary>The key of the move whose commit dates the change, or empty if the change happens now.</summary>
+    public ReadOnlyMemory<byte> Move { get; init; }
+}
+
+/// <summary>The epochs of a tree, in the form of <see cref="TreeSnapshotSettings.Epochs"/>.</summary>
+/// <param name="Last">The epoch of the last snapshot that was created, even if it has been removed.</param>
+/// <param name="Snapshots">The epochs of the existing snapshots, in ascending order.</param>
+internal sealed record UndoEpochs(ulong Last, ImmutableArray<ulong> Snapshots)
+{
+    public ulong Latest => Snapshots.IsEmpty ? 0 : Snapshots[^1];
+
+    /// <summary>Parses the stored text, which is empty if the tree has no snapshot settings.</summary>
+    public static UndoEpochs Parse(ReadOnlySpan<byte> text)
+    {
+        var numbers = SystemKeys
+            .Text(text)
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(number => ulong.Parse(number, CultureInfo.InvariantCulture))
+            .ToList();
+        return new(numbers.FirstOrDefault(), [.. numbers.Skip(1)]);
+    }
+}
+
+/// <summary>
+/// Stores what directories contained before they changed. A directory sends an undo row with every change. The store
+/// keeps only the first after each snapshot, under that snapshot's epoch, so a snapshot reads an item's first row with
+/// at least its own epoch, or else the live item. <see cref="UndoKeys"/> lists the keys.
+/// </summary>
+internal sealed class UndoRows(KeySpace rows)
+{
+    public const string Index = "undo";
+
+    private const byte Tag = (byte)'h';
+
+    private (byte[] Text, UndoEpochs Epochs) _lastParsed = ([], new(0, []));
+
+    /// <summary>Returns an operation that rejects its append if the tree has a snapshot after the epoch.</summary>
+    public static IndexOp RequireEpoch(DirectoryId mark, ulong epoch) =>
+        new(Index, UndoKeys.Tree(mark), IndexChange.Set, default, (long)epoch);
+
+    public Refused? Validate(ImmutableArray<IndexOp> changes)
+    {
+        foreach (var change in changes)
+            if (
+                change is { Index: Index, Key.Length: UndoKeys.MarkLength }
+                && EpochsOf(ReadEpochs(change.Key.Span)).Latest > (ulong)change.Number
+            )
+                return new Refused(Errno.Stale, "its tree has a new snapshot");
+        return null;
+    }
+
+    public void Apply(IndexOp change)
+    {
+        var key = change.Key.Span;
+        if (key.Length == UndoKeys.MarkLength)
+            return;
+
+        if (change.Change == IndexChange.Delete)
+            Delete(key);
+        else if (ReadEpochs(key) is not { IsEmpty: false } text)
+            return;
+        else if (key[UndoKeys.MarkLength] == UndoKeys.MoveKind)
+            rows.Put(RowOf(key), Keys.Number(EpochsOf(text).Latest));
+        else
+            Add(key, change.Value, EpochsOf(text));
+    }
+
+    /// <summary>Reads rows. The first row of the response has no key, and holds the tree's epochs.</summary>
+    public IndexRows Scan(ScanIndex question)
+    {
+        var found = Feeds.Scan(rows, Tag, question);
+        return found with { Rows = found.Rows.Insert(0, new KvRow(default, ReadEpochs(question.Prefix.Span))) };
+    }
+
+    private static byte[] RowOf(ReadOnlySpan<byte> key) => [Tag, .. key];
+
+    private static byte[] ReferenceOf(ReadOnlyMemory<byte> prefix, ReadOnlySpan<byte> key) =>
+        [Tag, .. prefix.Span, .. key[UndoKeys.MarkLength..]];
+
+    private void Add(ReadOnlySpan<byte> item, ReadOnlyMemory<byte> value, UndoEpochs epochs)
+    {
+        if (epochs.Snapshots.IsEmpty)
+            return;
+
+        var row = UndoRow.Codec.Decode(value);
+        var epoch = epochs.Latest;
+        if (!row.Move.IsEmpty && rows.Get(RowOf(row.Move.Span)) is { } note)
+        {
+            var committed = Keys.Number(note.Span);
+            epoch = epochs.Snapshots.LastOrDefault(snapshot => snapshot <= committed);
+        }
+
+        var key = UndoKeys.At(item, epoch);
+        // A row under a later epoch, whose snapshot may be gone, already holds the state at this one.
+        if (epoch == 0 || rows.Has(RowOf(key)) || (epoch < epochs.Last && HasRowFrom(item, epoch)))
+            return;
+
+        rows.Add(RowOf(key), value.Span);
+        foreach (var prefix in row.References)
+            rows.Put(ReferenceOf(prefix, key), []);
+    }
+
+    private bool HasRowFrom(ReadOnlySpan<byte> item, ulong epoch) => rows.Under(RowOf(item), Keys.Number(epoch)).Any();
+
+    private void Delete(ReadOnlySpan<byte> key)
+    {
+        if (key[UndoKeys.MarkLength] == UndoKeys.RowKind && rows.Get(RowOf(key)) is { } value)
+            foreach (var prefix in UndoRow.Codec.Decode(value).References)
+                rows.Delete(ReferenceOf(prefix, key));
+        rows.Delete(RowOf(key));
+    }
+
+    private ReadOnlyMemory<byte> ReadEpochs(ReadOnlySpan<byte> key)
+    {
+        var setting = $"instance/v/{TreeSnapshotSettings.EpochSection}:{Keys.Number(key[..UndoKeys.MarkLength])}";
+        return rows.Get(SystemKeys.Setting(SystemKeys.Bytes(setting))) ?? default;
+    }
+
+    private UndoEpochs EpochsOf(ReadOnlyMemory<byte> text)
+    {
+        if (!text.Span.SequenceEqual(_lastParsed.Text))
+            _lastParsed = (text.ToArray(), UndoEpochs.Parse(text.Span));
+        return _lastParsed.Epochs;
+    }
+}

@@ -1,0 +1,116 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Wire;
+using static Eos.Kv.SystemProtocol;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>The parts of a directory that change with its entries.</summary>
+internal sealed record DirectorySummary(Times Times, DirectoryCounts Counts, TreeCounts Tree)
+{
+    public static readonly Shape<DirectorySummary> Codec = new(
+        "directory-summary",
+        (v, w) =>
+        {
+            w.Value(1, RecordShapes.Times, v.Times);
+            w.Value(2, RecordShapes.Counts, v.Counts);
+            w.Value(3, RecordShapes.Tree, v.Tree);
+        },
+        r => new(r.Part(1, RecordShapes.Times), r.Part(2, RecordShapes.Counts), r.Part(3, RecordShapes.Tree))
+    );
+
+    public static DirectorySummary Of(DirectoryState s) => new(s.Self!.Times, s.Counts, s.TreeCounts);
+}
+
+/// <summary>Produces the <see cref="UndoRows"/> of a directory in a tree with snapshots.</summary>
+internal static class UndoRules
+{
+    /// <summary>Checks whether snapshots record entries with this name.</summary>
+    public static bool IsRecorded(string name) =>
+        EntryRoles.OfName(name) is var role && (role.HasKey() || role == EntryRole.HardLinkTarget);
+
+    /// <summary>Returns the rows that are stored with the last event of a decision.</summary>
+    public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
+    {
+        List<IndexOp> rows = TreeSnapshotGuard.FindUnpreservedUpdate(before, message) is var (tree, epoch)
+            ? [UndoRows.RequireEpoch(tree, epoch)]
+            : [];
+        if (before.Self is not { Snapshots: { Value: > 0 } mark } self || TreeSnapshotIds.IsStore(mark, self.Id))
+            return rows;
+
+        foreach (var name in decision.Events.SelectMany(e => e.TouchedIn(before).Names).Distinct().Where(IsRecorded))
+        {
+            // A move happens at its commit in the source. In an exchange, the previous entry has left before that.
+            var move = before.Prepared.GetValueOrDefault(name);
+            var old = before.Entries.Find(name)
+                ?? (move is null ? null : before.Moves.GetValueOrDefault(move.Op)?.Entry);
+            if (!LooksSame(old, after.Entries.Find(name)))
+                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op));
+        }
+
+        if (message is CommitMove { Incoming: { } incoming } exchange && decision.Reply is MoveCommitted)
+            rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null));
+
+        var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
+        if (isRemoved || !HasSameSettings(self, after.Self!))
+            rows.Add(Row(UndoKeys.Record(mark, self.Id), new(RecordShapes.Directory.Encode(self))));
+        if (DirectorySummary.Of(before) is var summary && (isRemoved || summary != DirectorySummary.Of(after)))
+            rows.Add(Row(UndoKeys.Summary(mark, self.Id), new(DirectorySummary.Codec.Encode(summary))));
+
+        foreach (var e in decision.Events)
+        {
+            if (e is MoveSettled)
+                rows.Add(new(UndoRows.Index, UndoKeys.Move(mark, e.Stamp.Op), IndexChange.Delete, default, 0));
+            else if (e is EntryMoved or HardLinkProtocol.LinkSent && message is not PrepareMove)
+                rows.Add(new(UndoRows.Index, UndoKeys.Move(mark, e.Stamp.Op), IndexChange.Set, default, 0));
+        }
+
+        return rows;
+    }
+
+    private static IndexOp Row(byte[] item, UndoRow row) =>
+        new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
+
+    private static IndexOp EntryRow(DirectoryId mark, TreeName at, DirectoryEntry? old, OpId? move)
+    {
+        var references = new List<ReadOnlyMemory<byte>>();
+        if (old is FileEntry { File: var file })
+        {
+            old = new FileEntry(at.Name, file with { Content = file.Content with { Locations = [] }, Opened = null });
+            if (file.Content.Size > 0)
+                references.Add(UndoKeys.Contents(mark, PreservedName.Of(file)));
+            if (HiddenNames.IsShared(at.Name))
+                references.Add(UndoKeys.Location(mark, at.Name));
+        }
+        else if (old is ChildEntry child)
+            references.Add(UndoKeys.Location(mark, child.Id));
+
+        return Row(
+            UndoKeys.Entry(mark, at.Directory, at.Name),
+            new(old is null ? [] : EntryRecord.Encode(old))
+            {
+                References = [.. references],
+                Move = move is { } op ? UndoKeys.Move(mark, op) : [],
+            }
+        );
+    }
+
+    /// <summary>Compares two entries without their locations, access times and open state.</summary>
+    private static bool LooksSame(DirectoryEntry? old, DirectoryEntry? entry) =>
+        (old, entry) switch
+        {
+            (null, null) => true,
+            (ChildEntry x, ChildEntry y) => x.Id == y.Id,
+            (FileEntry { File: var x }, FileEntry { File: var y }) => PreservedName.Of(x) == PreservedName.Of(y)
+                && (x.Content.Size, x.Owner, x.Mode, x.SetIds, x.Times)
+                    == (y.Content.Size, y.Owner, y.Mode, y.SetIds, y.Times)
+                && x.Attributes.SequenceEqual(y.Attributes),
+            _ => false,
+        };
+
+    private static bool HasSameSettings(DirectoryRecord x, DirectoryRecord y) =>
+        (x.Owner, x.Mode, x.SetIds) == (y.Owner, y.Mode, y.SetIds)
+        && (ReferenceEquals(x.Attributes, y.Attributes) || x.Attributes.SequenceEqual(y.Attributes));
+}

@@ -1,0 +1,233 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Chooses the properties of an entry that is restored from a snapshot. It gets the first permissions that give nobody
+/// more access: the snapshot's, those of the file that it replaces, or private ones.
+/// </summary>
+internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head with { Anchors = [] }, who, facts, context)
+{
+    private const uint GroupAndOthers = 0x3f;
+
+    private static readonly Refusal WideningError = new(
+        Errno.NotPermitted,
+        "the ACL of its directory would give more users access than the snapshot does; restore it elsewhere, or copy it"
+    );
+
+    /// <summary>Adds the properties of the snapshot's file to the plan of the upload that restores it.</summary>
+    public async Task<(DirectoryProtocol.OpenPlan? Plan, Refusal? Error)> PlanFileAsync(
+        DirectoryProtocol.OpenPlan plan,
+        string sourcePath,
+        KnownPlace directory,
+        string name
+    )
+    {
+        var (source, end) = await ReadSourceAsync(sourcePath);
+        if (source is not { File: { IsLink: false } original })
+            return (null, (end as Refused)?.Refusal ?? new(Errno.Invalid, $"{sourcePath}: is not a regular file"));
+        if (await AskAsync(Lookup(directory.Directory, name)) is not DirectoryProtocol.Found found)
+            return (null, new(Errno.NoEntry, "the directory was removed"));
+
+        var existing = (found.Entry as FileEntry)?.File;
+        if (existing is { IsHardLink: true })
+            return (plan, null); // The upload follows the link, and is planned again.
+        if (
+            existing is { IsLink: true }
+            || (directory.Links > 0 && !ReservedNames.MustExist(directory.Path.Child(name)))
+        )
+            return (null, new(Errno.Loop, "a restore does not follow symbolic links"));
+        if (
+            existing is not null
+            && Authorize(EntryAction.Replace, directory.Path.Child(name), found.Self, found.Entry) is { } denied
+        )
+            return (null, denied);
+
+        var way = await ReadWayAsync(directory.Path);
+        var file = PosixRules.Leaving(source.Directory, original) with { InSnapshot = null };
+        file = file with
+        {
+            Owner = OwnerFor(file.Owner, found.Self),
+            Attributes = Allowed(file.Attributes, existing?.Attributes ?? NoOptions),
+        };
+        var closed = file with
+        {
+            Mode = file.Mode & ~GroupAndOthers,
+            Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
+        };
+        FileRecord?[] candidates =
+        [
+            file,
+            existing is null
+                ? null
+                : file with
+                {
+                    Owner = OwnerFor(existing.Owner, found.Self),
+                    Mode = existing.Mode,
+                    Attributes = RestoredProperties.Merge(
+                        file.Attributes,
+                        existing.Attributes,
+                        RestoredProperties.IsPermission
+                    ),
+                },
+            closed,
+            closed with
+            {
+                Owner = OwnershipRules.OwnerOfNew(Caller, found.Self),
+            },
+        ];
+        AccessSite[] earlier = existing is null ? [source] : [source, new(way, found.Self, existing)];
+        var comparison = new AccessComparison(Caller, Facts);
+        if (
+            candidates.FirstOrDefault(one =>
+                one is not null && comparison.IsNoWider(new(way, found.Self, one), earlier)
+            )
+            is not { } chosen
+        )
+            return (null, WideningError);
+
+        var setIds =
+            ReferenceEquals(chosen, file) && file.Owner == original.Owner
+                ? OwnershipRules.AllowedSetIds(Caller, file.Owner, file.SetIds)
+                : 0;
+        var attributes = RestoredProperties.Merge(NoOptions, chosen.Attributes, RestoredProperties.IsRestored);
+        return (
+            plan with
+            {
+                Restored = new(chosen.Owner, chosen.Mode | setIds, file.Times.Modified, attributes),
+                Replaces = existing?.Id,
+            },
+            null
+        );
+    }
+
+    /// <summary>Returns the record for a directory that the caller restores.</summary>
+    public async Task<Result<DirectoryRecord>> PlanDirectoryAsync(
+        string sourcePath,
+        EosPath target,
+        DirectoryRecord parent
+    )
+    {
+        var (source, end) = await ReadSourceAsync(sourcePath);
+        if (source is not { File: null, Directory: var original })
+            return new(end ?? Refuse(Errno.NotADirectory, $"{sourcePath}: is not a directory"));
+
+        var inherited = AttributeRules.Inherited(parent, target.Name);
+        var attributes = RestoredProperties.Merge(inherited, Allowed(original.Attributes, inherited), IsCopied);
+        var directory = new DirectoryRecord(
+            default,
+            parent.Id,
+            OwnerFor(original.Owner, parent),
+            original.Mode,
+            original.Times.ChangedAt(Facts.Now),
+            parent.IsPosix() ? attributes.SetItem(PosixRules.Key, PosixRules.Posix) : attributes
+        )
+        {
+            SetIds = original.SetIds,
+        };
+        var closed = directory with
+        {
+            Mode = directory.Mode & ~GroupAndOthers,
+            Attributes = WithoutAcls(directory.Attributes, inherited),
+        };
+        var way = (await ReadWayAsync(target.Parent)).Add((parent, null));
+        var comparison = new AccessComparison(Caller, Facts);
+        DirectoryRecord[] candidates =
+        [
+            directory,
+            closed,
+            closed with
+            {
+                Owner = OwnershipRules.OwnerOfNew(Caller, parent),
+            },
+        ];
+        await LearnLinkAsync(directory);
+        return candidates.FirstOrDefault(one => comparison.IsNoWider(new(way, one, null), [source])) is { } chosen
+            ? chosen
+            : Refuse(WideningError, target);
+
+        // Root also restores the policies, but neither quota, shares nor notifications.
+        bool IsCopied(string key) =>
+            RestoredProperties.IsRestored(key)
+            || (
+                Caller.IsRoot
+                && key is not (AttributeKeys.ShareOwner or QuotaRules.EnforceKey or ObjectAttributes.Notifications)
+            );
+    }
+
+    private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;
+
+    /// <summary>
+    /// Takes the ACLs that only an administrator may set from the new location, unless root restores.
+    /// </summary>
+    private ImmutableSortedDictionary<string, string> Allowed(
+        ImmutableSortedDictionary<string, string> attributes,
+        ImmutableSortedDictionary<string, string> inherited
+    ) => Caller.IsRoot ? attributes : RestoredProperties.Merge(attributes, inherited, IsSetByAdministrator);
+
+    private ImmutableSortedDictionary<string, string> WithoutAcls(
+        ImmutableSortedDictionary<string, string> attributes,
+        ImmutableSortedDictionary<string, string> inherited
+    ) =>
+        Allowed(
+            attributes.RemoveRange(
+                attributes.Keys.Where(key => RestoredProperties.IsPermission(key) && key != PosixRules.Key)
+            ),
+            inherited
+        );
+
+    /// <summary>
+    /// Returns the original owner for root. Others own what they restore, and keep a group that they are in.
+    /// </summary>
+    private Owner OwnerFor(Owner original, DirectoryRecord directory)
+    {
+        var own = OwnershipRules.OwnerOfNew(Caller, directory);
+        return Caller.IsRoot ? original
+            : own.Uid == Caller.Uid && Caller.IsIn(original.Gid) ? own with { Gid = original.Gid }
+            : own;
+    }
+
+    private async Task<Result<AccessSite?>> ReadSourceAsync(string text)
+    {
+        var (path, end) = await ParseAsync(text);
+        (var found, end) = end is null ? await FindAsync(path) : new(end);
+        if (end is not null)
+            return new(end);
+
+        var file = found as FoundFile;
+        var directory = file?.Above ?? ((FoundDirectory)found).Record;
+        if (directory.InSnapshot is null)
+            return Refuse(Errno.Invalid, $"{path}: is not in a snapshot");
+        if (
+            Authorize(file is null ? EntryAction.Enter : EntryAction.Read, found.Path, directory, file?.Entry) is
+            { } denied
+        )
+            return Refuse(denied, path);
+        return new AccessSite(
+            await ReadWayAsync(file is null ? found.Path : found.Path.Parent),
+            directory,
+            file?.Record
+        );
+    }
+
+    /// <summary>Reads the directories above one that the caller has reached.</summary>
+    private async Task<ImmutableArray<(DirectoryRecord, DirectoryEntry?)>> ReadWayAsync(EosPath path)
+    {
+        var way = ImmutableArray<(DirectoryRecord, DirectoryEntry?)>.Empty;
+        for (var depth = 0; depth < path.Names.Length; depth++)
+        {
+            if (await KnowAsync(path.Above(depth)) is not ({ Record: var record }, null))
+                continue;
+            var isList = TreeSnapshotIds.SlotOf(record.Id.Value) == TreeSnapshotIds.ListSlot;
+            way = way.Add((record, isList ? (await LookAtAsync(path.Above(depth + 1))).Value.Found?.Entry : null));
+        }
+
+        return way;
+    }
+}

@@ -1,0 +1,191 @@
+using Eos.Api;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Operations;
+
+namespace Eos.Services;
+
+/// <summary>
+/// Maintains the snapshots of one tree: marks its directories, runs its schedule, and deletes the undo rows and
+/// preserved files that no snapshot needs. Cleaning takes one page per round, so that it never delays the schedule.
+/// </summary>
+internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, DirectoryId mark) : ITreeWorker
+{
+    /// <summary>The pause after a pass over the preserved files, as a multiple of the time that it took.</summary>
+    private const int PauseFactor = 10;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1),
+        MinPause = TimeSpan.FromSeconds(5),
+        MaxPause = TimeSpan.FromHours(1),
+        MaxIdleTime = TimeSpan.FromDays(1);
+
+    /// <summary>
+    /// The number of removed snapshots when the last pass over the rows began, or null before the first.
+    /// </summary>
+    private ulong? _cleanedRemovals;
+
+    /// <summary>The positions of the running passes, or null if none is running.</summary>
+    private ReadOnlyMemory<byte>? _rowCursor;
+    private (int Shard, string After)? _fileCursor;
+
+    private TreeCounts? _cleanedTotals;
+    private Instant _passBeganAt;
+    private Instant _passEndedAt;
+
+    public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
+    {
+        if (TreeSnapshotTable.Of(dependencies.Instance).Trees.GetValueOrDefault(mark) is not { } tree)
+            return Interval;
+
+        if (tree.State == TreeSnapshotState.Ending)
+            await EndAsync(tree, cancel);
+        else if (!TreeSnapshotChanges.IsTree(dependencies.Instance, tree) && tree.Snapshots.IsEmpty)
+            await ChangeAsync(
+                now => now.Snapshots.IsEmpty ? now with { State = TreeSnapshotState.Ending } : now,
+                cancel
+            );
+        else if (tree is { State: TreeSnapshotState.Marking, Error: "" })
+            await BeginAsync(tree, cancel);
+        else if (tree.State == TreeSnapshotState.Ready)
+        {
+            await RunScheduleAsync(tree, cancel);
+            if (dependencies.Pause.Allows(DeletionKind.Cleanup) && await CleanAsync(tree, cancel))
+                return TimeSpan.Zero;
+        }
+
+        return Interval;
+    }
+
+    public ValueTask DisposeAsync() => default;
+
+    private Task<InstanceState> ChangeAsync(
+        Func<TreeSnapshotSettings, TreeSnapshotSettings?> change,
+        CancellationToken cancel
+    ) =>
+        dependencies.ChangeInstanceAsync(
+            now =>
+                TreeSnapshotTable.Of(now).Trees.GetValueOrDefault(mark) is { } tree
+                    ? TreeSnapshotTable.Set(mark, change(tree), $"snapshot state cid:{tree.Top}")
+                    : Revision.None,
+            cancel
+        );
+
+    private Task<T> InStoreAsync<T>(Func<TreeSnapshotStore, Task<T>> step, CancellationToken cancel) =>
+        dependencies.RunAsync(steps => step(steps.SnapshotStore(mark)), cancel);
+
+    private Task<Refusal?> MarkAsync(TreeSnapshotSettings tree, DirectoryId with, CancellationToken cancel) =>
+        dependencies.RunAsync(
+            async steps =>
+                await steps
+                    .SnapshotMarker(with)
+                    .MarkAsync(await steps.PathOfAsync(new(new(tree.Top), "")), new(tree.Top)),
+            cancel
+        );
+
+    private async Task BeginAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        var error = await InStoreAsync(store => store.CreateAsync(), cancel) ?? await MarkAsync(tree, mark, cancel);
+        await ChangeAsync(
+            now =>
+                now.State != TreeSnapshotState.Marking ? now
+                : error is null ? now with { State = TreeSnapshotState.Ready }
+                : now with { Error = error.Text },
+            cancel
+        );
+    }
+
+    private async Task EndAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        if (!dependencies.Pause.Allows(DeletionKind.Cleanup))
+            return;
+
+        await MarkAsync(tree, default, cancel);
+        for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
+        for (var after = ""; after is not null; )
+            after = await InStoreAsync(store => store.RemoveUnusedFilesAsync(shard, after, removesAll: true), cancel);
+        if (!await InStoreAsync(store => store.RemoveAsync(), cancel))
+            return;
+
+        // The first row of a scan holds the epochs.
+        while ((await dependencies.ScanAsync(UndoRows.Index, UndoKeys.Tree(mark))).Rows is [_, _, ..] rows)
+            await dependencies.WriteAsync(rows.Skip(1).Select(row => TreeDependencies.Delete(UndoRows.Index, row.Key)));
+        await ChangeAsync(_ => null, cancel);
+    }
+
+    private async Task RunScheduleAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        var (time, pause) = (dependencies.Now, dependencies.Pause);
+        if (TreeSnapshotChanges.RemoveExpired(dependencies.Instance, mark, pause.ExpiryTime(time)) != Revision.None)
+            await dependencies.ChangeInstanceAsync(
+                now => TreeSnapshotChanges.RemoveExpired(now, mark, pause.ExpiryTime(time)),
+                cancel
+            );
+
+        // A wrong clock would lock a snapshot for too long.
+        if (
+            !tree.Schedule.IsDue(tree.ScheduledAt, time.Seconds)
+            || pause.Check(DeletionKind.Expiry) == PauseCause.Clock
+        )
+            return;
+
+        var held = tree.MaxBytes > 0 ? (await InStoreAsync(store => store.MeasureAsync(), cancel)).Bytes : 0;
+        var mirror = MirrorSettings.Of(dependencies.Instance, new(tree.Top)) is null
+            ? null
+            : await dependencies.ReadAsync<MirrorStatus>(TreeRows.Key(new(tree.Top), TreeRows.Mirror));
+        if (Create(dependencies.Instance).Refusal is null)
+            await dependencies.ChangeInstanceAsync(Create, cancel);
+
+        Revision Create(InstanceState now) =>
+            TreeSnapshotChanges.CreateIfDue(now, mark, time, mirror?.SyncedAt ?? 0, held);
+    }
+
+    /// <summary>
+    /// Cleans one page: rows after a snapshot was removed, and files after that or after new ones came.
+    /// </summary>
+    /// <returns>Whether more work is waiting.</returns>
+    private async Task<bool> CleanAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        if (_rowCursor is null && _cleanedRemovals != tree.Removals)
+            (_cleanedRemovals, _rowCursor) = (tree.Removals, ReadOnlyMemory<byte>.Empty);
+
+        if (_rowCursor is { } row)
+        {
+            var (unused, next) = await InStoreAsync(store => store.FindUnusedRowsAsync(row), cancel);
+            await dependencies.WriteAsync(unused.Select(key => TreeDependencies.Delete(UndoRows.Index, key)));
+            _rowCursor = next.IsEmpty ? default(ReadOnlyMemory<byte>?) : next;
+            if (unused.Count > 0)
+                _cleanedTotals = null;
+            return true;
+        }
+
+        if (_fileCursor is not var (shard, after))
+            return await BeginFilePassAsync(cancel);
+
+        var last = await InStoreAsync(store => store.RemoveUnusedFilesAsync(shard, after, removesAll: false), cancel);
+        _fileCursor =
+            last is not null ? (shard, last)
+            : shard + 1 < TreeSnapshotIds.StoreDirectories ? (shard + 1, "")
+            : null;
+        _passEndedAt = dependencies.Now;
+        return true;
+    }
+
+    private async Task<bool> BeginFilePassAsync(CancellationToken cancel)
+    {
+        var (now, pause) = (dependencies.Now, (_passEndedAt - _passBeganAt) * PauseFactor);
+        if (
+            now >= _passEndedAt
+            && now - _passEndedAt < TimeSpan.FromTicks(Math.Clamp(pause.Ticks, MinPause.Ticks, MaxPause.Ticks))
+        )
+            return false;
+
+        var totals = await InStoreAsync(store => store.MeasureAsync(), cancel);
+        // The totals can stay the same although files have come and gone, so an idle tree is checked now and then.
+        if (totals == _cleanedTotals && now - _passEndedAt < MaxIdleTime)
+            return false;
+
+        (_cleanedTotals, _fileCursor, _passBeganAt) = (totals, (0, ""), now);
+        return true;
+    }
+}

@@ -1,0 +1,228 @@
+using System.CommandLine;
+using Eos.Cli.Copying;
+using Eos.Cli.Render;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>The <c>snapshot</c> command, which keeps earlier states of a tree and restores entries from them.</summary>
+internal static class SnapshotCommand
+{
+    private const string Noun = "snapshot";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    public static Command Build(Session session) =>
+        new(Noun, "Keep read-only snapshots of a tree, which users find in .snap in each of its directories.")
+        {
+            Enable(session),
+            Schedule(session),
+            Verb(
+                session,
+                "create",
+                "Create a snapshot.",
+                [
+                    TreeCommand.Directory(),
+                    new Argument<string?>("name")
+                    {
+                        Description = "The name of the snapshot (default: the time, as @GMT-2027.01.31-12.00.00).",
+                        Arity = ArgumentArity.ZeroOrOne,
+                    },
+                ],
+                Lock("Prevent the removal of the snapshot for this time, such as 7d.")
+            ),
+            Verb(
+                session,
+                "ls",
+                "List the trees with the space that their snapshots hold, and the snapshots.",
+                [TreeCommand.OptionalDirectory()]
+            ),
+            Verb(session, "rm", "Remove a snapshot, unless it is locked.", [TreeCommand.Directory(), Name()]),
+            Verb(session, "disable", "Stop supporting snapshots in a tree that has none.", [TreeCommand.Directory()]),
+            Verb(
+                session,
+                "history",
+                "List the earlier states of a file or directory, newest first.",
+                [Path()],
+                new Option<bool>("--all") { Description = "Also list the snapshots in which nothing differs." }
+            ),
+            Restore(session),
+        };
+
+    private static Argument<string> Name() => new("name") { Description = "The name of the snapshot." };
+
+    private static Argument<string> Path() =>
+        new("path") { Description = "A file or directory, which may have been deleted." };
+
+    private static Option<string> Lock(string description) =>
+        new("--lock") { Description = description, HelpName = "time" };
+
+    /// <summary>Builds a subcommand whose first argument is a path, which may be relative.</summary>
+    private static Command Verb(
+        Session session,
+        string verb,
+        string description,
+        Argument[] arguments,
+        params Option[] flags
+    )
+    {
+        var command = new Command(verb, description);
+        Array.ForEach(arguments, command.Add);
+        Array.ForEach(flags, command.Add);
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var values = arguments
+                    .SelectMany(argument => parsed.GetResult(argument)?.Tokens ?? [])
+                    .Select((token, i) => i == 0 ? session.Path(token.Value) : token.Value);
+                var report = await session.Client.AdministerAsync(
+                    Noun,
+                    verb,
+                    values,
+                    Reports.OptionsOf(parsed, flags),
+                    cancel
+                );
+                Reports.Print(session, printing.Form(parsed, session), report);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Enable(Session session)
+    {
+        var directory = TreeCommand.Directory();
+        var limit = new Option<string>("--limit")
+        {
+            Description = "Create no snapshot while the preserved files have this size (default: 0, no limit).",
+            HelpName = "bytes",
+        };
+        var command = new Command(
+            "enable",
+            "Prepare a directory for snapshots, or change its limit. Renames across its border then fail with EXDEV."
+        )
+        {
+            directory,
+            limit,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var options = Reports.OptionsOf(parsed, [limit]).ToList();
+                await session.Client.AdministerAsync(Noun, "check", [], options, cancel);
+                var path = await EnableAsync(session, parsed.GetValue(directory)!, options, cancel);
+                Reports.WriteLines(session.Out, [$"success: {path} can now have snapshots"]);
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    private static Command Schedule(Session session)
+    {
+        var directory = TreeCommand.Directory();
+        var periods = new Argument<string[]>("periods")
+        {
+            Description = "How many to keep: hourly=N, daily=N, weekly=N, monthly=N; or 'off'.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var locked = Lock("Prevent the removal of each scheduled snapshot for this time, such as 7d.");
+        var command = new Command(
+            "schedule",
+            "Create snapshots from now on, and remove the older ones. Enables snapshots if necessary."
+        )
+        {
+            directory,
+            periods,
+            locked,
+        };
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var (path, counts) = (session.Path(parsed.GetValue(directory)!), parsed.GetValue(periods)!);
+                var options = Reports.OptionsOf(parsed, [locked]).ToList();
+                await session.Client.AdministerAsync(Noun, "check", counts, options, cancel);
+                if (counts is not ["off"])
+                    await EnableAsync(session, path, [], cancel);
+                Reports.WriteLines(
+                    session.Out,
+                    (await session.Client.AdministerAsync(Noun, "schedule", [path, .. counts], options, cancel)).Lines
+                );
+                return 0;
+            }
+        );
+        return command;
+    }
+
+    /// <summary>Makes a directory a tree, waits until it can have snapshots, and returns its absolute path.</summary>
+    private static async Task<string> EnableAsync(
+        Session session,
+        string directory,
+        List<KeyValuePair<string, string>> options,
+        CancellationToken cancel
+    )
+    {
+        var path = await TreeCommand.AddAsync(session, directory, cancel);
+        await WaitWhileAsync(session, path, "ending", cancel);
+        await session.Client.AdministerAsync(Noun, "enable", [path], options, cancel);
+        return (await WaitWhileAsync(session, path, "marking", cancel))?.ValueOf("error") is { Length: > 0 } error
+            ? throw new EosException(Errno.Invalid, $"{path} cannot have snapshots: {error}")
+            : path;
+    }
+
+    /// <summary>
+    /// Waits until a tree has left a state. Returns its record, or null if snapshots are not enabled.
+    /// </summary>
+    private static async Task<AdminRecord?> WaitWhileAsync(
+        Session session,
+        string path,
+        string state,
+        CancellationToken cancel
+    )
+    {
+        using var progress = new ProgressLine(session);
+        while (true)
+        {
+            var tree = (
+                await session.Client.AdministerAsync(Noun, "ls", [path], null, cancel)
+            ).Records.FirstOrDefault();
+            if (tree?.ValueOf("state") != state)
+                return tree;
+            progress.ShowWaiting($"marking the directories of {path}");
+            await Task.Delay(PollInterval, cancel);
+        }
+    }
+
+    private static Command Restore(Session session)
+    {
+        var (path, name) = (Path(), Name());
+        var to = new Option<string>("--to")
+        {
+            Description = "The path of the copy (default: the original path).",
+            HelpName = "path",
+        };
+        var force = new Option<bool>("--force") { Description = "Overwrite files that have changed since." };
+        var command = new Command(
+            "restore",
+            "Copy a file or directory back from a snapshot, with its metadata and ACLs. Nothing is deleted."
+        )
+        {
+            path,
+            name,
+            to,
+            force,
+        };
+        command.SetAction(
+            (parsed, cancel) =>
+                new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
+                    session.Path(parsed.GetValue(path)!),
+                    parsed.GetValue(name)!,
+                    parsed.GetValue(to) is { } target ? session.Path(target) : null
+                )
+        );
+        return command;
+    }
+}

@@ -1,0 +1,140 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Tests the snapshots of the first-day instance, on three machines. Each test has its own users.</summary>
+public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
+{
+    [SiteFact("curl")]
+    public Task No_snapshot_has_a_gap_or_lacks_an_acknowledged_write_while_nodes_are_killed() =>
+        site.RunAsync(
+            """
+            enroll kim; H=/eos/dev/home/kim; as kim eos mkdir $H/d{0,1,2}; echo 0 >acknowledged; echo text >text
+            for ((i = 1; ; i++)); do
+              [ ! -e enough ] || break
+              until DAV=https://host$((RANDOM % 3 + 1)):8444 dav kim $H/d$((i % 3))/$i -m 20 -T text >/dev/null 2>&1
+              do sleep 0.1; done
+              echo $i >next; mv next acknowledged
+            done & writer=$!
+            take() {
+              local name=k$((++count)) last=$(<acknowledged)
+              soon on $1 eos snapshot create /eos/dev $name; echo $name $last >>taken
+            }
+            count=0
+            for pair in host1:host2 host2:host3 host3:host1; do
+              victim=${pair%:*} other=${pair#*:}
+              take $other; kill -9 $(<$victim/node); take $other; take $other
+              on $victim systemctl; soon on $victim eos ls /eos/dev; take $victim
+              soon web https://$victim:8445/minio/health/ready
+            done
+            touch enough; wait $writer
+            while read -r name last; do
+              admin find -f $H/.snap/$name | sed 's,.*/,,' | sort -n >found
+              seq $(wc -l <found) | cmp - found; test $(wc -l <found) -ge $last
+              admin snapshot rm /eos/dev $name
+            done <taken
+            test $(<acknowledged) -gt 12
+            """
+        );
+
+    [SiteFact("curl")]
+    public Task Writes_go_on_while_snapshots_are_created() =>
+        site.RunAsync(
+            """
+            enroll lea; H=/eos/dev/home/lea; as lea sh -ec "mkdir m; eos mount m --path $H"
+            head -c 200M /dev/urandom >large; as lea eos cp /mnt/large $H/log; admin snapshot create /eos/dev before
+            (for i in $(seq 12); do admin snapshot create /eos/dev w$i; done; touch created) & creator=$!
+            as lea sh -ec 'echo appended >>m/log; sync m/log'
+            as lea bash -ec '
+              echo kept >m/removed; exec 3<m/removed 4>>m/journal; rm m/removed
+              for ((i = 1; i < 20; i++)); do
+                echo $i >&4; sync m/journal; echo $i >m/saved; echo $i >>m/lines
+              done
+              until [ -e /mnt/created ]; do echo x >>m/busy; done
+              [ "$(cat <&3)" = kept ]'
+            wait $creator
+            for name in journal lines; do seq 19 | cmp - <(as lea eos cat $H/$name); done
+            for i in $(seq 12); do
+              as lea cat m/.snap/w$i/lines >found 2>/dev/null || true; seq $(wc -l <found) | cmp - found
+            done
+            as lea cat m/.snap/before/log | cmp - large; is appended "$(as lea tail -c 9 m/log)"
+            fails Read-only as lea touch m/.snap/before/log; fails Read-only as lea rm -f m/.snap/before/log
+            test "$(as lea stat -c %i m/log)" != "$(as lea stat -c %i m/.snap/w12/log)"
+            for name in before w{1..12}; do echo snapshot rm /eos/dev $name; done | admin -b
+            """
+        );
+
+    [SiteFact("curl", "aws", "xrdcp", "chromium", "node")]
+    public Task Every_protocol_reads_old_data_after_a_drain_and_a_lost_disk_and_nothing_is_left_afterward() =>
+        site.RunAsync(
+            """
+            enroll max; H=/eos/dev/home/max; as max sh -ec "mkdir m; eos mount m --path $H"
+            mkdir -p tree/d; head -c 3M /dev/urandom >tree/large; for i in $(seq 30); do echo "file $i" >tree/d/$i; done
+            as max cp -r /mnt/tree m/; s3 max s3api create-bucket --bucket old
+            s3 max s3 cp --quiet --recursive tree s3://old/
+            admin snapshot create /eos/dev then; admin snapshot schedule /eos/dev off
+            for name in $(admin snapshot ls -m | grep -oP 'name=\K@\S+'); do admin snapshot rm /eos/dev $name; done
+            admin rm -r -F --no-confirmation $H/tree; s3 max s3 rm --quiet --recursive s3://old/
+            holds() { [[ $(admin snapshot ls -m) = *"held.files=$1 "* ]]; }
+            soon holds 62
+
+            for host in host1 host2; do on $host mkdir /srv/more; admin fs add $host /srv/more; done
+            says() { [[ $(admin health) = *"$1"* ]]; }
+            gone() { lacks " id=$1 " admin fs ls -m; }
+            admin fs retire 1; soon gone 1; soon says 'health: OK'
+            on host2 sh -c 'mv /srv/eos /srv/dead; mkdir /srv/eos'; soon says "filesystem 2 is broken"
+            admin fs replace 2; soon says 'health: OK'
+
+            as max diff -r /mnt/tree m/.snap/then/tree
+            as max eos cat $H/.snap/then/tree/large | cmp - tree/large
+            is 'file 7' "$(dav max $H/.snap/then/tree/d/7)"; has then "$(dav max $H/.snap/ -X PROPFIND -H Depth:1)"
+            s3 max s3 cp --quiet --recursive s3://old/.snap/then/ by-s3; diff -r tree by-s3
+            is '' "$(s3 max s3 ls s3://old/)"
+            mkdir authorities; cp ca.pem authorities; openssl rehash authorities
+            by_root() {
+              local token=$(as max eos token --path $1 --tree --expires 1d)
+              X509_CERT_DIR=authorities xrdcp -s "roots://host3:1094/$H/.snap/then/tree/large?authz=$token" -
+            }
+            by_root $H/.snap/ | cmp - tree/large; ! by_root $H/ >/dev/null 2>&1 || exit 1
+            browse open:https://host1:8443/console/ type:user=max "type:password=max's password" \
+              'click:Log in with password' see:max \
+              "open:https://host1:8443/console/#entry?path=$H" see:Snapshots click:then see:tree \
+              "open:https://host1:8443/console/#entry?path=$H" see:then \
+              click:Restore see:overwritten click:Restore see:restored
+            as max diff -r /mnt/tree m/tree
+
+            admin snapshot rm /eos/dev then
+            soon holds 0; admin ns check
+            admin snapshot disable /eos/dev; soon lacks . admin ls /eos/dev/proc/snapshots
+            admin snapshot schedule /eos/dev hourly=24 daily=30
+            """
+        );
+
+    [SiteFact("restic")]
+    public async Task The_backup_guide_and_the_runbook_bring_encrypted_files_back()
+    {
+        await site.FollowAsync(Guide.FirstDay, "Work as a user", "ann");
+        await site.RunAsync("echo secret >/etc/restic-password; admin snapshot create /eos/dev monday");
+        await site.FollowAsync(Guide.Backup, "Copy a snapshot with restic");
+        await site.RunAsync(
+            """
+            on host1 restic -r /srv/restic -p /etc/restic-password dump latest /mnt/nightly/home/ann/notes.txt >dumped
+            is 'notes of ann' "$(<dumped)"
+            as ann sh -ec 'echo encrypted | dd of=eos/notes.txt conv=notrunc; echo pay >eos/ransom'
+            """
+        );
+        Assert.Contains(
+            "monday",
+            await site.FollowAsync(Guide.Runbook, "Files were deleted or encrypted"),
+            StringComparison.Ordinal
+        );
+        await site.FollowAsync(Guide.Runbook, "Restore the files");
+        await site.RunAsync(
+            """
+            is 'notes of ann' "$(admin cat /eos/dev/home/ann/notes.txt)"
+            has ' ann ' "$(admin ls -l /eos/dev/home/ann/notes.txt)"
+            admin snapshot rm /eos/dev monday
+            """
+        );
+    }
+}

@@ -1,0 +1,60 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Tests a mirror of a whole instance that has its own snapshots.</summary>
+public sealed class MirrorBackupTests : IAsyncLifetime
+{
+    private readonly LongLink _sites = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _sites.DisposeAsync();
+
+    [SiteFact("python3", "curl", "openssl")]
+    public async Task A_user_restores_a_home_at_the_mirror_after_the_source_was_encrypted_and_destroyed()
+    {
+        await _sites.RunAsync(
+            """
+            cat > functions <<'END'
+            a() { on site-a eos "$@"; }
+            b() { on site-b eos "$@"; }
+            put() { echo "$3" | $1 cp -s - "$2"; }
+            END
+            source functions; link 20
+            for site in a b; do
+                start site-$site --set eos.instance=$site --tls --posix
+                openssl x509 -in site-$site/authority.pem -out $site.pem
+            done
+            a user add ann bob; a team add lab ann bob; H=/eos/a/home
+            a -r ann ann mkdir $H/ann/d; put "a -r ann ann" $H/ann/d/thesis text; put "a -r ann ann" $H/ann/gone notes
+            a -r ann ann attr set user.color=red $H/ann/d/thesis; a -r ann ann ln $H/ann/link d/thesis
+            put "a -r bob bob" $H/bob/diary private; put "a -r bob bob" $H/bob/binned old; a -r bob bob rm $H/bob/binned
+            """
+        );
+        await _sites.FollowAsync(Guide.Backup, "Keep snapshots at a second site");
+        await _sites.RunAsync(
+            """
+            H=/eos/a/home M=/eos/b/home
+            soon has private b cat $M/bob/diary; soon has text b cat $M/ann/link; soon has notes b cat $M/ann/gone
+            soon has state=in-sync b mirror status -m; b snapshot create /eos/b good --lock 1d
+            has 'name=good .* synced=2' b snapshot ls -m; lacks binned b find /eos/b/proc
+
+            for path in ann/d/thesis bob/diary; do put a $H/$path encrypted; done; a rm $H/ann/gone; a rm $H/ann/link
+            a -r ann ann mv $H/ann/d /eos/a/teams/lab/d
+            soon has encrypted b cat /eos/b/teams/lab/d/thesis; soon has encrypted b cat $M/bob/diary
+            soon lacks gone b ls $M/ann; crash site-a; rm -rf site-a site-a.disk
+
+            b mirror promote /eos/b --force; fails locked b snapshot rm /eos/b good
+            has ' 4 entries restored' b -r ann ann snapshot restore $M/ann good
+            is 'text text notes' "$(b -r ann ann cat $M/ann/{d/thesis,link,gone} | xargs)"
+            has red b attr get user.color $M/ann/d/thesis; has ' ann ' b ls -l $M/ann/d/thesis
+            has ' 0 entries restored' b -r ann ann snapshot restore $M/ann good
+            fails errc=13 b -r ann ann cat /eos/b/.snap/good/home/bob/diary
+            fails errc=13 b -r ann ann snapshot restore $M/bob/diary good --to $M/ann/stolen
+            fails --force b -r bob bob snapshot restore $M/bob good; is encrypted "$(b cat $M/bob/diary)"
+            b -r bob bob snapshot restore $M/bob/diary good --force; is private "$(b cat $M/bob/diary)"
+            """
+        );
+    }
+}

@@ -1,0 +1,166 @@
+using Eos.Api;
+using Eos.Fst;
+using Eos.Instance;
+using Eos.Kernel;
+using Eos.Kv;
+using Eos.Namespace;
+using Eos.Operations;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Support;
+
+/// <summary>
+/// A tree with snapshots in an in-memory instance. It does the worker's steps on request, and tracks the stored data:
+/// the size of each file's replicas stands for its contents.
+/// </summary>
+internal sealed class SnapshotsInMemory
+{
+    private readonly Dictionary<FileId, ulong> _stored = [];
+    private readonly List<FstProtocol.DropReplicas> _drops = [];
+    private readonly string _top;
+
+    public SnapshotsInMemory(NamespaceInMemory eos, string top)
+    {
+        (Eos, _top) = (eos, top);
+        eos.Format = Levels.SnapshotsFormat;
+        Top = new(Assert.IsType<Status>(eos.Do(head => new Stat(head, top))).Entry.Id);
+        eos.Deleting = _drops.Add;
+        eos.BeforeMessage = message =>
+        {
+            if (message is FstProtocol.CommitFile { IsUpdate: false } commit)
+                _stored[commit.File] = commit.Size;
+        };
+    }
+
+    public NamespaceInMemory Eos { get; }
+
+    public DirectoryId Mark => TreeSnapshotTable.Of(Eos.Instance.State).MarkOf(Top);
+
+    public TreeSnapshotSettings Settings => TreeSnapshotTable.Of(Eos.Instance.State).Trees[Mark];
+
+    /// <summary>The files whose replicas have not been deleted.</summary>
+    public IEnumerable<FileId> StoredFiles
+    {
+        get
+        {
+            DeleteReplicas();
+            return _stored.Keys;
+        }
+    }
+
+    private DirectoryId Top { get; }
+
+    /// <summary>Makes the directory a tree, as <c>tree add</c> and the master would.</summary>
+    public void AddTree()
+    {
+        var top = Top;
+        Eos.Instance.Set(
+            TreeSettings.Section,
+            TreeSettings.KeyOf(top),
+            $"{new TreeSettings(TreeState.Writable) { IsReady = true }}"
+        );
+        var waiting = new Stack<DirectoryId>([top]);
+        while (waiting.TryPop(out var next))
+        {
+            var steps = new TreeSteps(
+                Eos.HeadOfAnother(),
+                async one => await one.MarkAsync(new(next, ""), top, false),
+                Eos.Facts
+            );
+            foreach (var child in ((MarkedPage)Assert.IsType<StepDone>(Eos.Do(steps.RunAsync)).Value!).Children)
+                waiting.Push(child.Id);
+        }
+    }
+
+    public SnapshotsInMemory Enable()
+    {
+        AddTree();
+        Assert.IsType<Report>(Try($"enable {_top}"));
+        Assert.Null(InStore(store => store.CreateAsync()));
+        var (mark, top) = (Mark, Top);
+        Assert.Null(Eos.Do(context => new TreeSnapshotMarker(mark, Eos.Facts, context).MarkAsync(_top, top)));
+        Change(_ => TreeSnapshotTable.Set(mark, Settings with { State = TreeSnapshotState.Ready }, ""));
+        return this;
+    }
+
+    public InstanceProtocol.IReply Change(Func<InstanceState, Revision> revise) =>
+        Eos.Instance.Answer(new InstanceProtocol.Change(Eos.HeadOfAnother().Op, revise), Eos.Now);
+
+    public IFinal Try(string command, uint uid = 0) =>
+        Eos.Do(LabInMemory.Request(Eos.HeadOfAnother(uid), $"snapshot {command}"));
+
+    /// <summary>Creates a snapshot without a request, so that it can happen between two steps of another one.</summary>
+    public void Create(string name)
+    {
+        Assert.IsType<InstanceProtocol.Changed>(
+            Change(now => TreeSnapshotChanges.Create(now, Mark, new(0, 0, name, Eos.Now.Seconds), 0))
+        );
+    }
+
+    public void Remove(string name) => Assert.IsType<Report>(Try($"rm {_top} {name}"));
+
+    public T InStore<T>(Func<TreeSnapshotStore, Task<T>> step)
+    {
+        var mark = Mark;
+        return Eos.Do(context => step(new(mark, Eos.Facts, context)));
+    }
+
+    /// <summary>Deletes the rows and files that no snapshot needs.</summary>
+    public void Clean()
+    {
+        var after = ReadOnlyMemory<byte>.Empty;
+        do
+        {
+            (var unused, after) = InStore(store => store.FindUnusedRowsAsync(after));
+            Eos.Undo.Append(
+                unused.Select(key => new SystemProtocol.IndexOp(
+                    UndoRows.Index,
+                    key,
+                    SystemProtocol.IndexChange.Delete,
+                    default,
+                    0
+                ))
+            );
+        } while (!after.IsEmpty);
+
+        for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
+        for (var name = ""; name is not null; )
+            name = InStore(store => store.RemoveUnusedFilesAsync(shard, name, removesAll: false));
+    }
+
+    /// <summary>Commits an update in place. Returns false if the directory rejects it.</summary>
+    public bool CommitUpdate(Redirect opened, ulong size)
+    {
+        if (Eos.Commit(opened, size) is not FstProtocol.Committed)
+            return false;
+        _stored[opened.File] = size;
+        return true;
+    }
+
+    public void Update(string path, ulong size) =>
+        Assert.True(CommitUpdate(Assert.IsType<Redirect>(Eos.Do(head => new OpenUpdate(head, path))), size));
+
+    /// <summary>Opens a file, and returns the size of the replica that the capability leads to.</summary>
+    public ulong Read(string path, uint uid = 0)
+    {
+        DeleteReplicas();
+        var answer = Eos.Do(head => new OpenRead(head, path), uid);
+        Assert.True(answer is Redirect, $"{path}: {answer}");
+        var redirect = (Redirect)answer;
+        var file = SignedCapability.Peek(redirect.Capability)!.File;
+        Assert.True(redirect.Size == 0 || _stored.ContainsKey(file), $"{path}: the replicas of {file} were deleted");
+        return redirect.Size == 0 ? 0 : _stored[file];
+    }
+
+    private void DeleteReplicas()
+    {
+        foreach (var order in _drops.ToList())
+        {
+            foreach (var file in order.Files)
+                _stored.Remove(file);
+            Eos.Tell(new FstProtocol.ReplicaDropped(order.Directory, Eos.HeadOfAnother().Op, order.Fs, order.Files));
+        }
+
+        _drops.Clear();
+    }
+}
