@@ -22,16 +22,14 @@ internal sealed partial class RequestWorker : IOperationContext
 {
     private readonly Dictionary<(DirectoryId, OpId), DirectoryQuery> _pendingQueries = [];
     private readonly HashSet<TaskCompletionSource<SystemProtocol.IndexRows?>> _rowReads = [];
-    private readonly Queue<TreePart> _unacknowledged = new();
+    private TreePartWindow? _window;
     private PendingOrders? _orders;
     private PendingInlineRequests? _inline;
     private int _resends;
     private TaskCompletionSource? _nextAnswer;
-    private TaskCompletionSource? _clientIsReady;
     private NodeSurvey? _survey;
     private MoverProtocol.MoveDirectory? _moving;
     private Func<object, bool>? _complete;
-    private uint _sent;
     private TimeSpan _retryDelay;
     private bool _hasAsked;
 
@@ -261,13 +259,9 @@ internal sealed partial class RequestWorker : IOperationContext
 
     public Task SendPartAsync(TreePart part)
     {
-        var numbered = part with { Run = _run, Sequence = ++_sent };
-        _unacknowledged.Enqueue(numbered);
-        _client.Tell(numbered, Self);
-        if (_unacknowledged.Count < _settings.WalkWindow)
-            return Task.CompletedTask;
-        _clientIsReady = new TaskCompletionSource();
-        return _clientIsReady.Task;
+        _window ??= new(_settings.WalkWindow);
+        _client.Tell(_window.Add(part with { Run = _run }), Self);
+        return _window.WaitForRoomAsync();
     }
 
     /// <summary>Sends a request to an actor that may reply late or twice.</summary>
@@ -313,12 +307,7 @@ internal sealed partial class RequestWorker : IOperationContext
         SignalAnswer();
     }
 
-    private void SignalAnswer()
-    {
-        var next = _nextAnswer;
-        _nextAnswer = null;
-        next?.SetResult();
-    }
+    private void SignalAnswer() => Interlocked.Exchange(ref _nextAnswer, null)?.SetResult();
 
     /// <summary>Completes a row read. A read without rows has outlasted the request's deadline.</summary>
     private void Complete(GatewaySignals.RowsRead read)
@@ -386,28 +375,23 @@ internal sealed partial class RequestWorker : IOperationContext
         ScheduleRetry(_retryDelay);
     }
 
-    /// <summary>Handles a cumulative acknowledgement. The client's address may have changed.</summary>
+    /// <summary>Handles an acknowledgement. The client's address may have changed.</summary>
     private void HandleAcknowledge(Acknowledge acknowledge)
     {
         if (acknowledge.Run != _run)
             return;
         _client = Sender;
-        while (_unacknowledged.TryPeek(out var part) && part.Sequence <= acknowledge.Sequence)
-            _unacknowledged.Dequeue();
         StartDeadline();
-        if (_unacknowledged.Count >= _settings.WalkWindow)
-            return;
-        var ready = _clientIsReady;
-        _clientIsReady = null;
-        ready?.SetResult();
+        _window?.Acknowledge(acknowledge.Sequence);
     }
 
     private void SendAgain(IActorRef client)
     {
         _client = client;
-        if (_unacknowledged.Count > 0)
-            StartDeadline(); // The client is slow, but still alive.
-        foreach (var part in _unacknowledged)
+        if (_window?.Unacknowledged is not { Count: > 0 } parts)
+            return;
+        StartDeadline(); // The client is slow, but still alive.
+        foreach (var part in parts)
             _client.Tell(part, Self);
     }
 }

@@ -166,11 +166,9 @@ internal sealed partial class RequestWorker(GatewayParts parts) : UntypedActor, 
             Timers.Cancel(key);
         _pendingQueries.Clear();
         _rowReads.Clear();
-        _unacknowledged.Clear();
+        _window = null;
         _inline = null;
         _nextAnswer = null;
-        _clientIsReady = null;
-        _sent = 0;
         _hasAsked = false;
         _client = ActorRefs.Nobody;
     }

@@ -141,17 +141,7 @@ public sealed partial class DirectoryActor
         decided = TreeRules.Guard(state, message, decided, _dependencies.View, Facts);
         decided = TreeSnapshotGuard.Check(state, message, decided, _dependencies.View, Facts);
         var decision = TotalsRules.WithDueMark(state, decided, _dependencies.Clock.Now);
-        var stored = new List<object>(decision.Events.Length);
-        state = ApplyNewEvents(state, decision, stored);
-        decision = PreservationRules.Add(_state, decision, state);
-        state = ApplyNewEvents(state, decision, stored);
-        if (stored is [.., Indexed last])
-            stored[^1] = last with
-            {
-                Rows = last
-                    .Rows.AddRange(TreeRules.RowsFor(_state, message, decision, state, Facts))
-                    .AddRange(UndoRules.RowsFor(_state, message, decision, state)),
-            };
+        (decision, var stored, state) = StoredEvents.Build(state, message, decision, _dependencies, Facts);
         return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _dependencies.Clock.Now), reports, stored, state)
         {
             IsCompaction = message is CompactJournal or Condense,
@@ -168,29 +158,6 @@ public sealed partial class DirectoryActor
                     && state.Life == _state.Life
                 ),
         };
-    }
-
-    /// <summary>Applies the decision's events that are not in the list yet, and adds them to it.</summary>
-    private DirectoryState ApplyNewEvents(DirectoryState state, Decision decision, List<object> stored)
-    {
-        foreach (var e in decision.Events.AsSpan()[stored.Count..])
-        {
-            var before = state;
-            state = before.Apply(e);
-            stored.Add(_dependencies.KeepsRows ? WithRows(before, e, state) : e);
-        }
-        return state;
-    }
-
-    private Indexed WithRows(DirectoryState before, DirectoryProtocol.IEvent e, DirectoryState after)
-    {
-        var format = _dependencies.Format();
-        var changes = IndexRules.Changes(before, e, after, format);
-        var hasCrowdedIndex = format >= Levels.VerifiedMetadata;
-        return new(
-            e,
-            hasCrowdedIndex ? CrowdedIndex.AddChanges(changes, before, e, after, _dependencies.View()) : changes
-        );
     }
 
     private (PendingReports Reports, Decision Decision) Decide(DirectoryState state, object message) =>

@@ -118,6 +118,12 @@ public sealed record RequestOptions
         return (options, refusal);
     }
 
+    /// <summary>Returns an error if the size of an upload contradicts the announced one.</summary>
+    internal Refusal? ValidateSize(ulong? size) =>
+        TargetSize is { } target && size is not null && target != size
+            ? new Refusal(Errno.Invalid, $"eos.targetsize is {target} bytes, but the upload has {size} bytes")
+            : null;
+
     private static RequestOptions? With(RequestOptions options, string key, string value) =>
         key switch
         {

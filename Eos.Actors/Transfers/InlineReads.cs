@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Reads small files through the node's <see cref="LocalTransfers"/>, for responses that carry them.</summary>
+/// <summary>Reads small files through <see cref="LocalTransfers"/>, to return their data with the open.</summary>
 internal sealed class InlineReads
 {
     private static readonly ConditionalWeakTable<ActorSystem, InlineReads> All = [];

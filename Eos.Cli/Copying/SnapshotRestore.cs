@@ -1,6 +1,5 @@
 using System.Globalization;
 using Eos.Api;
-using Eos.Cli.Commands;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -34,7 +33,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         var found = (
             await _client.AdministerAsync("snapshot", "history", [path, snapshot], [new("to", to ?? path)], cancel)
         ).Records[0];
-        var (source, target) = (found.ValueOf("path"), found.ValueOf("to"));
+        var (source, target) = (found["path"]!, found["to"]!);
         if (to is null)
             await RestoreParentsAsync(source, target, $"/{TreeSnapshotSettings.DirectoryName}/{snapshot}");
         await RestoreAsync(
@@ -46,7 +45,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         var counts = $"{_restored} entries restored, {_unchanged} unchanged";
         if (_failed > 0)
             throw new EosException(_error, $"{target}: {counts}, {_failed} failed");
-        Reports.WriteLines(session.Out, [$"success: {target}: {counts}"]);
+        session.Out.WriteLine($"success: {PlainText.OneLine(target)}: {counts}");
         return 0;
     }
 
@@ -89,7 +88,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             lock (_errorLock)
             {
                 (_failed, _error) = (_failed + 1, error.Why);
-                Reports.WriteLines(session.Terminal.Error, [$"error: {error.Message}"]);
+                session.Terminal.Error.WriteLine($"error: {PlainText.OneLine(error.Message)}");
             }
         }
     }
@@ -97,7 +96,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     /// <returns>The mode that the directory is meant to have, or null if it already existed.</returns>
     private async Task<uint?> MakeDirectoryAsync(string source, string target) =>
         (await _client.AdministerAsync("snapshot", "mkdir", [source, target], null, cancel)).Records is [var made]
-            ? uint.Parse(made.ValueOf("mode"), CultureInfo.InvariantCulture)
+            ? uint.Parse(made["mode"]!, CultureInfo.InvariantCulture)
             : null;
 
     private async Task<bool> RestoreDirectoryAsync(Entry entry, string source, string target)

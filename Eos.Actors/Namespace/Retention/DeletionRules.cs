@@ -77,10 +77,10 @@ public static class DeletionRules
                 return OwnershipOfUpdate(s, replica);
             var file = replica.File;
             // A file in the outbox is not recorded in any other directory yet.
-            if (owned.Contains(file) || leaving.Contains(file) || s.Kept.ContainsKey(file))
+            if (owned.Contains(file) || leaving.Contains(file))
                 return FstProtocol.Ownership.Keep;
-            if (unlinked.Contains(file))
-                return FstProtocol.Ownership.Drop;
+            if (unlinked.Contains(file)) // A mount may still have the removed file open.
+                return s.Kept.ContainsKey(file) ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.Drop;
             if (s.Away.Contains(file)) // The file has moved to another directory.
                 return FstProtocol.Ownership.Keep;
             if (s.Life == Life.Unborn)

@@ -13,7 +13,7 @@ internal sealed class InlineFilesystems(IClock clock)
     /// <summary>The time after which a request falls back to the data ports, which detect a lost node.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The filesystems that have timed out. Without a pause, a slow one would get every file twice.</summary>
+    /// <summary>Filesystems that timed out are skipped for a while, since each fallback resends the data.</summary>
     private readonly SuspectFilesystems _slow = new(TimeSpan.FromSeconds(5), clock);
 
     /// <summary>

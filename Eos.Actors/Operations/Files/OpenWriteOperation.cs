@@ -45,7 +45,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Size > max)
             return Refuse(Errno.FileTooLarge, $"{path}: {request.Size} bytes exceed the max file size of {max} bytes");
         var (options, badOption) = RequestOptions.Parse(request.Options);
-        if ((badOption ?? ValidateTargetSize(options)) is { } contradiction)
+        if ((badOption ?? options.ValidateSize(request.Size)) is { } contradiction)
             return Refuse(contradiction, path);
         var key = request.OfNewKey;
         if (!key.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !UnstoredOpens.FitsReceipt(key)))
@@ -372,11 +372,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 + (keepsOld ? 0 : Usage.Measure(file).Physical)
             : null;
     }
-
-    private Refusal? ValidateTargetSize(RequestOptions options) =>
-        options.TargetSize is { } target && request.Size is { } size && target != size
-            ? new Refusal(Errno.Invalid, $"eos.targetsize is {target} bytes, but the upload has {size} bytes")
-            : null;
 
     /// <summary>Chooses the layout, from client, space and directory settings, and the filesystems.</summary>
     private (LayoutChoice Choice, ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(

@@ -12,7 +12,7 @@ internal static class ConsoleLists
     /// <summary>The max number of index pages to read. A page may hold only files that were since repaired.</summary>
     private const int MaxPagesAtRisk = 20;
 
-    /// <summary>Checks the caller's right itself, because the gateway answers <c>fs ls</c> for everybody.</summary>
+    /// <summary>Lists the disks for administrators. The check is here, as <c>fs ls</c> is open to everybody.</summary>
     public static async Task DisksAsync(ConsoleCall call)
     {
         var status = await call.Client.AdministerAsync("console", "status", [], cancel: call.Cancel);

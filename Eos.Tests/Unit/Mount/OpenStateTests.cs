@@ -59,6 +59,19 @@ public sealed class OpenStateTests
         Assert.Contains(new FileId(_file.Id), _deleted);
     }
 
+    [Theory]
+    [InlineData(1u, FstProtocol.Ownership.Keep)]
+    [InlineData(2u, FstProtocol.Ownership.Unknown)]
+    public void A_removed_open_file_keeps_only_its_committed_replicas(uint fs, FstProtocol.Ownership expected)
+    {
+        Hold(A, HoldKind.Renew, Needs.Read);
+        _eos.Must(h => new RemoveFile(h, F));
+
+        var directory = new DirectoryId(Assert.IsType<Status>(_eos.Do(h => new Stat(h, D))).Entry.Id);
+        var query = new FstProtocol.WhoOwns(directory, _eos.Head().Op, new(fs), [new(new(_file.Id), default)]);
+        Assert.Equal(expected, Assert.Single(Assert.IsType<FstProtocol.Owned>(_eos.Tell(query)).Verdicts));
+    }
+
     [Fact]
     public void A_ticket_survives_chmod_and_rename_but_is_limited_to_its_user_rights_and_lifetime()
     {
