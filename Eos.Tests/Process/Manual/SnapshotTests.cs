@@ -100,7 +100,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               'click:Log in with password' see:max \
               "open:https://host1:8443/console/#entry?path=$H" see:Snapshots click:then see:tree \
               "open:https://host1:8443/console/#entry?path=$H" see:then \
-              click:Restore see:overwritten click:Restore see:restored
+              click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
             as max diff -r /mnt/tree m/tree
 
             admin snapshot rm /eos/dev then
