@@ -14,7 +14,8 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
 {
     private const int MaxConcurrency = 8;
 
-    private const uint OwnerBits = 0x1c0;
+    private const uint OwnerBits = 0x1c0,
+        OwnerWrite = 0x80;
 
     private readonly EosClient _client = session.Client;
     private readonly Lock _errorLock = new();
@@ -74,8 +75,6 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     {
         try
         {
-            if (!EntryRoles.OfName(entry.Name).IsListed() || entry.Special != default)
-                throw new EosException(Errno.NotSupported, $"{source}: only S3 or a mount can create such an entry");
             var isNew = await (
                 entry.Kind == EntryKind.Directory
                     ? RestoreDirectoryAsync(entry, source, target)
@@ -101,6 +100,8 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
 
     private async Task<bool> RestoreDirectoryAsync(Entry entry, string source, string target)
     {
+        if (await LookAsync(target) is null)
+            RequireRestorable(entry, source);
         var created = await MakeDirectoryAsync(source, target);
         var directories = new List<Entry>();
         await Parallel.ForEachAsync(
@@ -137,8 +138,9 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     private async Task<bool> RestoreFileAsync(Entry entry, string source, string target)
     {
         var existing = await LookAsync(target);
-        if (existing is not null && IsSame(entry, existing))
+        if (existing is not null && IsSame(entry, existing) && !(overwrites && IsWider(existing, entry)))
             return false;
+        RequireRestorable(entry, source);
         if (existing is not null && existing.Kind != entry.Kind)
             throw new EosException(
                 Errno.Exists,
@@ -153,18 +155,61 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             return true;
         }
 
-        await using var data = await _client.OpenReadAsync(source, cancel);
-        var options = new PutOptions(entry.Size, Overwrite: existing is not null)
+        try
         {
-            Query = NoOptions.Add(CopyOptions.Restores, source),
-        };
-        await _client.PutAsync(target, data, options, cancel: cancel);
+            await CopyAsync(entry, source, target, overwrite: existing is not null);
+        }
+        catch (EosException error)
+            when (error.Why == Errno.TooManyLinks
+                || (error.Why == Errno.AccessDenied && (existing?.Attributes.Mode & OwnerWrite) == 0)
+            )
+        {
+            await ReplaceNameAsync(entry, source, target);
+        }
         return true;
     }
 
+    private async Task CopyAsync(Entry entry, string source, string target, bool overwrite)
+    {
+        await using var data = await _client.OpenReadAsync(source, cancel);
+        var options = new PutOptions(entry.Size, overwrite) { Query = NoOptions.Add(CopyOptions.Restores, source) };
+        await _client.PutAsync(target, data, options, cancel: cancel);
+    }
+
+    /// <summary>Replaces a hard link or a read-only file by a rename, so that its other names keep their data.</summary>
+    private async Task ReplaceNameAsync(Entry entry, string source, string target)
+    {
+        var temporary = $"{ParentOf(target)}/.restore-{Guid.NewGuid():N}";
+        await CopyAsync(entry, source, temporary, overwrite: false);
+        try
+        {
+            await _client.AskAsync<Done>(head => new Rename(head, temporary, target, true) { IsExact = true }, cancel);
+        }
+        catch (EosException error) when (error.Why != Errno.NoNetwork)
+        {
+            await _client.RemoveAsync(temporary, cancel: cancel);
+            throw;
+        }
+    }
+
+    private static void RequireRestorable(Entry entry, string source)
+    {
+        if (entry.Special != default)
+            throw new EosException(Errno.NotSupported, $"{source}: is a special file; copy it on a mount");
+        if (!EntryRoles.OfName(entry.Name).IsListed())
+            throw new EosException(
+                Errno.NotSupported,
+                $"{ParentOf(source)}: has an S3 key that is no file name, such as 'dir/'; copy it with an S3 client"
+            );
+    }
+
+    private static bool IsWider(Entry existing, Entry entry) =>
+        (existing.Attributes.Mode & ~entry.Attributes.Mode) != 0;
+
     /// <summary>Checks for the same contents. The time alone proves nothing, because ransomware can keep it.</summary>
     private static bool IsSame(Entry entry, Entry existing) =>
-        (entry.Kind, entry.Size, entry.Target) == (existing.Kind, existing.Size, existing.Target)
+        (entry.Kind, entry.Size, entry.Target, entry.Special)
+            == (existing.Kind, existing.Size, existing.Target, existing.Special)
         && (
             entry.Kind == EntryKind.Link
             || (

@@ -23,7 +23,6 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         if (end is not null)
             return end;
 
-        // The deepest directory comes first, because its snapshots follow it through renames.
         var directories = new List<KnownPlace>();
         for (var depth = path.Names.Length; depth > 0; depth--)
             if (
@@ -53,8 +52,8 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         return _denied
             ?? Refuse(
                 Errno.NoEntry,
-                snapshots.Any(one => one.Name == name)
-                    ? $"{path}: is not in the snapshot '{name}'"
+                path.Names.Contains(TreeSnapshotSettings.DirectoryName) ? $"{path}: give the path without .snap/NAME"
+                    : snapshots.Any(one => one.Name == name) ? $"{path}: is not in the snapshot '{name}'"
                     : $"{path}: has no snapshot '{PlainText.OneLine(name)}'; see 'eos snapshot history'"
             );
     }
@@ -86,8 +85,28 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         return new(path!, end);
     }
 
+    /// <summary>
+    /// Finds the entry that had the path at that time. If there was none, it follows today's directories through their
+    /// renames. Of several paths to the same entry, it returns the one through the deepest <c>.snap</c>.
+    /// </summary>
+    /// <param name="directories">The directories of the path, from the deepest to the top of the tree.</param>
     /// <returns>The path in the snapshot, its entry, and the totals of a directory.</returns>
     private async Task<(EosPath, Entry, TreeCounts)?> FindAsync(
+        List<KnownPlace> directories,
+        TreeSnapshot snapshot,
+        EosPath path
+    )
+    {
+        var nearest = await FindFirstAsync(directories, snapshot, path);
+        return
+            nearest is { } near
+            && await FindFirstAsync([directories[^1]], snapshot, path) is { } exact
+            && exact.Entry.Id != near.Entry.Id
+            ? exact
+            : nearest;
+    }
+
+    private async Task<(EosPath Path, Entry Entry, TreeCounts Totals)?> FindFirstAsync(
         List<KnownPlace> directories,
         TreeSnapshot snapshot,
         EosPath path

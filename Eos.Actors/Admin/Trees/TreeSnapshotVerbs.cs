@@ -187,7 +187,7 @@ internal static class TreeSnapshotVerbs
         var snapshot = new TreeSnapshot(0, 0, name, f.Now.Seconds)
         {
             LockedUntil = f.Has("lock") ? f.Now.Seconds + LockSecondsOf(f) : 0,
-            SyncedAt = mirror?.SyncedAt ?? 0,
+            SyncedAt = mirror?.CompleteAt ?? 0,
         };
         return await ChangeAsync(
             operation,
@@ -237,7 +237,7 @@ internal static class TreeSnapshotVerbs
                     .Empty.Add("path", path)
                     .Add("state", tree.Error.Length > 0 ? "failed" : $"{tree.State}".ToLowerInvariant())
                     .Add("schedule", $"{tree.Schedule}")
-                    .Add("lock", (ulong)tree.Schedule.LockSeconds)
+                    .Add("lock.seconds", (ulong)tree.Schedule.LockSeconds)
                     .Add("snapshots", (ulong)tree.Snapshots.Length)
                     .Add("held.files", held.Files)
                     .Add("held.bytes", held.Bytes)

@@ -59,7 +59,7 @@ internal static class TreeVerbs
             { } => Revision.None,
             _ when now[TreeSettings.Section, TreeSettings.KeyOf(top.EnclosingTree)] is not null => Revision.Refuse(
                 Errno.Invalid,
-                $"{top.Path}: is inside a tree or a bucket with notifications"
+                $"{top.Path}: is inside a tree or a bucket with notifications; see 'eos tree ls'"
             ),
             _ when top.HasProc => Revision.Refuse(
                 Errno.Invalid,

@@ -57,6 +57,9 @@ internal static class TreeSnapshotGuard
             || ChangesOf(s, decision).Any(one => DataOf(one.Old) != DataOf(one.New))
         )
             ? new(Errno.ReadOnly, "holds the files that snapshots preserve; use 'eos snapshot rm'")
+            {
+                Reason = ErrorReason.ReadOnlyTree,
+            }
             : null;
 
     private static Refusal? CheckTree(DirectoryState s, ICommand c, Decision decision, TreeSnapshotTable trees)
@@ -73,7 +76,10 @@ internal static class TreeSnapshotGuard
             && s.Entries.Find(reserved) is null
             && !TreeRules.IsMirror(c.Call.Caller)
         )
-            return new(Errno.ReadOnly, $"the name '{reserved}' is reserved for snapshots");
+            return new(Errno.ReadOnly, $"the name '{reserved}' is reserved for snapshots")
+            {
+                Reason = ErrorReason.ReadOnlyTree,
+            };
 
         return
             names.Exists(name => s.Entries.Find(name) is FileEntry entry && entry.File.IsOnTape())

@@ -159,6 +159,10 @@ internal sealed record MirrorStatus(ulong Number)
     /// </summary>
     public long SyncedAt { get; init; }
 
+    /// <summary><see cref="SyncedAt"/>, or 0 while the tree may be incomplete.</summary>
+    [JsonIgnore]
+    public long CompleteAt => NeedsWalk ? 0 : SyncedAt;
+
     public long ContactAt { get; init; }
 
     public bool IsInSync { get; init; }

@@ -37,11 +37,8 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
 
         var existing = (found.Entry as FileEntry)?.File;
         if (existing is { IsHardLink: true })
-            return (plan, null); // The upload follows the link, and is planned again.
-        if (
-            existing is { IsLink: true }
-            || (directory.Links > 0 && !ReservedNames.MustExist(directory.Path.Child(name)))
-        )
+            return (null, new(Errno.TooManyLinks, "is a hard link; a restore must not change its other names"));
+        if (existing is { IsLink: true } || directory.Links > 0)
             return (null, new(Errno.Loop, "a restore does not follow symbolic links"));
         if (
             existing is not null

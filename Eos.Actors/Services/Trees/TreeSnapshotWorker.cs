@@ -137,7 +137,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             await dependencies.ChangeInstanceAsync(Create, cancel);
 
         Revision Create(InstanceState now) =>
-            TreeSnapshotChanges.CreateIfDue(now, mark, time, mirror?.SyncedAt ?? 0, held);
+            TreeSnapshotChanges.CreateIfDue(now, mark, time, mirror?.CompleteAt ?? 0, held);
     }
 
     /// <summary>

@@ -65,7 +65,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("curl", "aws", "xrdcp", "chromium", "node")]
-    public Task Every_protocol_reads_old_data_after_a_drain_and_a_lost_disk_and_nothing_is_left_afterward() =>
+    public Task Every_protocol_reads_old_data_after_compaction_a_drain_and_a_lost_disk_and_nothing_is_left() =>
         site.RunAsync(
             """
             enroll max; H=/eos/dev/home/max; as max sh -ec "mkdir m; eos mount m --path $H"
@@ -77,6 +77,12 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             admin rm -r -F --no-confirmation $H/tree; s3 max s3 rm --quiet --recursive s3://old/
             holds() { [[ $(admin snapshot ls -m) = *"held.files=$1 "* ]]; }
             soon holds 62
+
+            pack() { admin fileinfo --fullpath $H/.snap/then/tree/d/7 | grep -oP 'eospacks/[^@]+' | sort; }
+            first=$(pack); is_compacted() { [ "$(pack)" != "$first" ]; }
+            mkdir filler; head -c 15M /dev/urandom | split -b 60K - filler/
+            admin cp -r /mnt/filler $H/; admin rm -r -F --no-confirmation $H/filler
+            test "$first"; soon is_compacted; soon holds 62
 
             for host in host1 host2; do on $host mkdir /srv/more; admin fs add $host /srv/more; done
             says() { [[ $(admin health) = *"$1"* ]]; }
@@ -107,6 +113,25 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             soon holds 0; admin ns check
             admin snapshot disable /eos/dev; soon lacks . admin ls /eos/dev/proc/snapshots
             admin snapshot schedule /eos/dev hourly=24 daily=30
+            """
+        );
+
+    [SiteFact("curl")]
+    public Task A_forced_restore_replaces_only_the_named_files_and_narrows_their_modes() =>
+        site.RunAsync(
+            """
+            enroll ida; H=/eos/dev/home/ida; as ida sh -ec "mkdir m; eos mount m --path $H"
+            as ida sh -ec 'mkdir m/d; cd m/d; for f in a b c fixed opened; do echo $f >$f; done; mkfifo pipe
+              chmod 444 fixed; chmod 600 opened'
+            admin snapshot create /eos/dev links
+            as ida sh -ec 'cd m/d; ln -f a b; echo work >c; ln c ../kept; chmod 666 opened
+              rm -f fixed; echo other >fixed; chmod 444 fixed'
+            has ' 4 entries restored' "$(as ida eos snapshot restore $H/d links --force)"
+            is 'a b c fixed work' "$(as ida eos cat $H/d/{a,b,c,fixed} $H/kept | xargs)"
+            is 'a b c fixed opened pipe' "$(as ida ls -A m/d | xargs)"; is 600 "$(as ida stat -c %a m/d/opened)"
+            has ' 0 entries restored' "$(as ida eos snapshot restore $H/d links --force)"
+            echo text >text; fails 403 dav ida $H/d/.snap -T text
+            admin snapshot rm /eos/dev links
             """
         );
 

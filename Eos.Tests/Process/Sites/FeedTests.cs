@@ -60,7 +60,7 @@ public sealed class FeedTests(MountedInstance eos) : IClassFixture<MountedInstan
             fails 'has a hard link to a file outside' eos tree add $E/t; rm $A/t/d/link
             gone() { lacks $E/t eos tree ls; }; soon gone; eos tree add $E/t; sleep 1
             fails 'is inside a tree' eos tree add $E/t/d; fails 'is already a tree' eos tree add $E
-            fails proc eos tree add /eos/dev
+            fails proc eos tree add /eos
             soon lacks "$E " eos tree ls; fails errc=18 eos mv $E/out/f $E/t/f
             fails cross-device ln $A/out/f $A/t/f
             mv $A/out/f $A/t/f; is text "$(cat $B/t/f)"

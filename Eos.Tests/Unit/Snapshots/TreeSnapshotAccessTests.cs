@@ -182,6 +182,37 @@ public class TreeSnapshotAccessTests
         );
     }
 
+    [Fact]
+    public void A_restore_does_not_write_through_a_hard_link()
+    {
+        _lab.Put(Ann, $"{Home}/f");
+        _tree.Create("s");
+        Eos.Must(head => new MountProtocol.MakeHardLink(head, $"{Home}/g", $"{Home}/f"), Ann);
+
+        Assert.Equal(Errno.TooManyLinks, Eos.Refusal(head => RestoreRequest(head, $"{Home}/.snap/s/f", $"{Home}/f")));
+    }
+
+    [Fact]
+    public void The_history_of_a_path_shows_what_had_that_path_or_else_follows_a_renamed_directory()
+    {
+        foreach (var name in (string[])["site", "next"])
+        {
+            _lab.Mkdir(Ann, $"{Home}/{name}");
+            _lab.Put(Ann, $"{Home}/{name}/index");
+        }
+        _tree.Create("s");
+        Assert.Equal($"{Home}/site/.snap/s/index", SourceOf("site/index"));
+
+        Eos.Must(head => new Rename(head, $"{Home}/site", $"{Home}/old", false), Ann);
+        Eos.Must(head => new Rename(head, $"{Home}/next", $"{Home}/site", false), Ann);
+        Assert.Equal("/eos/dev/.snap/s/home/ann/site/index", SourceOf("site/index"));
+        Assert.Equal("/eos/dev/.snap/s/home/ann/site", SourceOf("site"));
+        Assert.Equal($"{Home}/old/.snap/s/index", SourceOf("old/index"));
+
+        string? SourceOf(string path) =>
+            Assert.Single(_lab.Run(Ann, $"snapshot history {Home}/{path}").Records)["path"];
+    }
+
     private static OpenWrite RestoreRequest(Head head, string source, string target) =>
         new(head, target, 3, true, null) { Options = NoOptions.Add(CopyOptions.Restores, source) };
 
