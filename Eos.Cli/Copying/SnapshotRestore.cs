@@ -176,7 +176,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         await _client.PutAsync(target, data, options, cancel: cancel);
     }
 
-    /// <summary>Replaces a hard link or a read-only file by a rename, so that its other names keep their data.</summary>
+    /// <summary>Replaces a hard link or a read-only file by a rename, so other names keep their data.</summary>
     private async Task ReplaceNameAsync(Entry entry, string source, string target)
     {
         var temporary = $"{ParentOf(target)}/.restore-{Guid.NewGuid():N}";

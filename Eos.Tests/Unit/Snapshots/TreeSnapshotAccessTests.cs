@@ -187,7 +187,7 @@ public class TreeSnapshotAccessTests
     {
         _lab.Put(Ann, $"{Home}/f");
         _tree.Create("s");
-        Eos.Must(head => new MountProtocol.MakeHardLink(head, $"{Home}/g", $"{Home}/f"), Ann);
+        Eos.Must(head => new MountProtocol.MakeHardLink(head, $"{Home}/f", $"{Home}/g"), Ann);
 
         Assert.Equal(Errno.TooManyLinks, Eos.Refusal(head => RestoreRequest(head, $"{Home}/.snap/s/f", $"{Home}/f")));
     }
