@@ -159,10 +159,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         {
             await CopyAsync(entry, source, target, overwrite: existing is not null);
         }
-        catch (EosException error)
-            when (error.Why == Errno.TooManyLinks
-                || (error.Why == Errno.AccessDenied && (existing?.Attributes.Mode & OwnerWrite) == 0)
-            )
+        catch (EosException error) when (error.Why == Errno.TooManyLinks || IsReadOnly(existing, error))
         {
             await ReplaceNameAsync(entry, source, target);
         }
@@ -202,6 +199,9 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
                 $"{ParentOf(source)}: has an S3 key that is no file name, such as 'dir/'; copy it with an S3 client"
             );
     }
+
+    private static bool IsReadOnly(Entry? existing, EosException error) =>
+        error.Why is Errno.AccessDenied or Errno.NotPermitted && (existing?.Attributes.Mode & OwnerWrite) == 0;
 
     private static bool IsWider(Entry existing, Entry entry) =>
         (existing.Attributes.Mode & ~entry.Attributes.Mode) != 0;
