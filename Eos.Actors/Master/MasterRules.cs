@@ -32,14 +32,15 @@ public static class MasterRules
             ),
             (_, MasterInput.Leave) => (s with { Leaves = true }, []),
             (MasterPhase.Standby, _) when s.Leaves => (s, []),
-            (MasterPhase.Contending, MasterInput.Granted x) when s.Leaves => (
+            // A lost lease can still be valid in the store, which then grants its holder the same token again.
+            (MasterPhase.Contending, MasterInput.Granted x) when s.Leaves || x.Token == s.LastToken => (
                 Standby(s),
                 [new MasterEffect.GiveBack(x.Token)]
             ),
             (MasterPhase.Standby, MasterInput.Looked x) => x.Holder.Length == 0 && MayTake(x, self)
                 ? (s with { Phase = MasterPhase.Contending, Sent = now }, [new MasterEffect.Acquire()])
                 : (s, []),
-            (MasterPhase.Contending, MasterInput.Granted x) => Take(x, now, settings),
+            (MasterPhase.Contending, MasterInput.Granted x) => Take(s, x, now, settings),
             (MasterPhase.Contending, MasterInput.NotGranted) => (Standby(s), []),
             (MasterPhase.Contending, MasterInput.Tick) when now - s.Sent >= settings.Lease => (Standby(s), []),
             (MasterPhase.Master, MasterInput.Granted x) => x.Token == s.Token
@@ -96,7 +97,12 @@ public static class MasterRules
                 Wanted = preferred.Contains(wishes.Last) ? wishes.Last : preferred[0],
             };
 
-    private static MasterState Standby(MasterState s) => MasterState.Start with { Leaves = s.Leaves };
+    private static MasterState Standby(MasterState s) =>
+        MasterState.Start with
+        {
+            Leaves = s.Leaves,
+            LastToken = s.LastToken,
+        };
 
     /// <summary>Returns the node that was requested as master, or null if it is not a live candidate.</summary>
     private static string? Wanted(MasterInput.Looked x) =>
@@ -107,9 +113,12 @@ public static class MasterRules
             ? wanted == self
             : x.Wishes.Failover || x.Wishes.Last.Length == 0 || x.Wishes.Last == self;
 
-    private static Step Take(MasterInput.Granted x, TimeSpan now, MasterSettings settings)
+    private static Step Take(MasterState s, MasterInput.Granted x, TimeSpan now, MasterSettings settings)
     {
-        var next = new MasterState(MasterPhase.Master, x.Token, Deadline(x, settings), x.SentAt);
+        var next = new MasterState(MasterPhase.Master, x.Token, Deadline(x, settings), x.SentAt)
+        {
+            LastToken = x.Token,
+        };
         return now < next.Until
             ? (
                 next,
@@ -118,7 +127,7 @@ public static class MasterRules
                     new MasterEffect.StartServices(x.Token),
                 ]
             )
-            : (MasterState.Start, [new MasterEffect.GiveBack(x.Token)]);
+            : (Standby(s), [new MasterEffect.GiveBack(x.Token)]);
     }
 
     /// <summary>

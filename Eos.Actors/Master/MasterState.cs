@@ -28,6 +28,9 @@ public enum MasterPhase
 public sealed record MasterState(MasterPhase Phase, ulong Token, TimeSpan Until, TimeSpan Sent, bool Leaves = false)
 {
     public static readonly MasterState Start = new(MasterPhase.Standby, 0, TimeSpan.Zero, TimeSpan.Zero);
+
+    /// <summary>The token with which this node last started the master's services, or 0.</summary>
+    internal ulong LastToken { get; init; }
 }
 
 /// <summary>Holds the configured preferences for the master role.</summary>

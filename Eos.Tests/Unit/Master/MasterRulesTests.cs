@@ -75,7 +75,7 @@ public sealed class MasterRulesTests
         Assert.Equal(MasterPhase.Yielding, state.Phase);
         Assert.IsType<MasterEffect.StopServices>(effects[0]);
         var (ended, nothing) = Next(state, new MasterInput.ServicesStopped(), 10);
-        Assert.Equal(MasterState.Start, ended);
+        Assert.Equal(MasterState.Start with { LastToken = 7 }, ended);
         Assert.Empty(nothing);
     }
 
@@ -90,6 +90,18 @@ public sealed class MasterRulesTests
         Assert.IsType<MasterEffect.StopServices>(effects[0]);
         Assert.Empty(Next(state, new MasterInput.ServicesStopped(), 1.1).Effects);
         Assert.Empty(Next(MasterState.Start, new MasterInput.SessionLost(), 1).Effects);
+    }
+
+    [Fact]
+    public void A_node_that_has_lost_the_role_takes_it_again_only_with_a_new_token()
+    {
+        var lost = Next(Master(), new MasterInput.SessionLost(), 1).State;
+        var standby = Next(lost, new MasterInput.ServicesStopped(), 1.1).State;
+        var (refused, effects) = Next(Next(standby, Free(), 2).State, new MasterInput.Granted(7, At(2)), 2.1);
+        Assert.Equal(new MasterEffect.GiveBack(7), Assert.Single(effects));
+
+        var taken = Next(Next(refused, Free(), 3).State, new MasterInput.Granted(9, At(3)), 3.1);
+        Assert.Contains(new MasterEffect.StartServices(9), taken.Effects);
     }
 
     [Fact]
@@ -117,7 +129,7 @@ public sealed class MasterRulesTests
         Assert.DoesNotContain(effects, e => e is MasterEffect.GiveBack);
         var (state, after) = Next(yielding, new MasterInput.ServicesStopped(), 1.1);
         Assert.Equal(new MasterEffect.GiveBack(7), Assert.Single(after));
-        Assert.Equal(MasterState.Start, state);
+        Assert.Equal(MasterState.Start with { LastToken = 7 }, state);
     }
 
     [Fact]
