@@ -341,13 +341,13 @@ public sealed class HttpDoors : IAsyncDisposable
             RootFstPort = Listen(
                 root.DataEndPoint(settings.Bind),
                 settings,
-                CreateRootDataPort(RootLogOf(server), settings, root, data, files, handles)
+                CreateRootDataPort(server, settings, root, data, files, handles)
             );
         return port.Number;
     }
 
     private RootPort CreateRootDataPort(
-        ILogger log,
+        WebApplication server,
         HttpSettings settings,
         RootSettings root,
         DataParts data,
@@ -368,9 +368,10 @@ public sealed class HttpDoors : IAsyncDisposable
             settings.ClientTimeout,
             Certificate is null ? null : () => Certificate.Options,
             session => Serve(session, firstHandle: 0, root.MaxFiles),
-            log
+            RootLogOf(server)
         )
         {
+            Stopping = server.Lifetime.ApplicationStopping,
             Authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? ""),
             RequiresTls = settings.EncryptsContents,
         };

@@ -25,7 +25,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
         await ((Task)answering).WaitAsync(timeout).ConfigureAwait(SuppressThrowing);
         if (answering.IsCompleted)
         {
-            if (await answering is { } reply)
+            if (await answering is { } reply && !IsWithheld(request, reply))
                 await writer.SendAsync(request.StreamId, reply);
             return;
         }
@@ -33,7 +33,7 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
             writer.SendAsync(request.StreamId, Reply.WaitForResponse(DelayedResponseSeconds)),
             answering
         );
-        if (await answering is { } late)
+        if (await answering is { } late && !IsWithheld(request, late))
             await writer.SendAsync(0, late.AsAttention(request.StreamId));
     }
 
@@ -66,6 +66,22 @@ internal sealed class RequestRunner(RootPort port, Func<Request, bool> blocks)
             return Reply.Error(RootError.Server, "internal server error; see the server log");
         }
     }
+
+    /// <summary>
+    /// Checks whether a reply is the error of a change to an open file on a stopping node. The connection is about to
+    /// end, and after that the client library reports a successful close without sending it. Without a reply, the
+    /// library instead reopens the file and resends the request, or else fails the close too.
+    /// </summary>
+    private bool IsWithheld(Request request, Reply reply) =>
+        port.Stopping.IsCancellationRequested
+        && reply.Status == ResponseStatus.Error
+        && request.Code
+            is RequestCode.Sync
+                or RequestCode.Write
+                or RequestCode.PageWrite
+                or RequestCode.WriteVector
+                or RequestCode.Truncate
+                or RequestCode.Checkpoint;
 
     /// <summary>Checks whether a request has a chunked response or can be resent safely.</summary>
     private static bool HasChunkedResponse(RequestCode code) =>

@@ -29,6 +29,9 @@ internal sealed class RootPort(
 
     public bool IsManager => isManager;
 
+    /// <summary>Signals that the node is shutting down. Set only for the data port.</summary>
+    public CancellationToken Stopping { get; init; }
+
     /// <summary>The authentication methods, or null if clients are authorized by capabilities alone.</summary>
     public Authentications? Authentications { get; init; }
 

@@ -130,6 +130,8 @@ public sealed class DataPort : IAsyncDisposable
         return ToRead(capability);
     }
 
+    public void BeginStop() => _endpoints.BeginStop();
+
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();

@@ -32,6 +32,26 @@ public sealed partial class DataTests
         Assert.Empty(PartFiles());
     }
 
+    /// <summary>After an error reply and a disconnect, the client library would report a successful close.</summary>
+    [Fact]
+    public async Task A_stopping_server_leaves_failed_changes_unanswered_but_reports_a_failed_close()
+    {
+        var port = await DataPort.StartAsync(_folder.Of("stopping"));
+        using var client = await RootClient.OpenedAsync(port.RootPort);
+        await using (port)
+        {
+            port.Gate.Verdict = _ => new EosException(Errno.TryAgain, "no gateway");
+            await client.AskAsync(Open, ForNew, PathOf(port.ToWrite(31)) + "&oss.asize=5");
+            Assert.Equal(RootAnswer.Error, (await client.AskAsync(Write, At(0, 0), "bytes")).Status);
+
+            port.BeginStop();
+            await client.SendAsync(RootClient.Request(Write, At(0, 0), [.. "bytes"u8]));
+            await client.SendAsync(RootClient.Request(Sync, "00000000"));
+            Assert.Equal(RootAnswer.Error, (await client.AskAsync(Close, "00000000")).Status);
+        }
+        Assert.True(await client.IsClosedAsync());
+    }
+
     [Theory]
     [InlineData("some\0\0\0\0\0\0")]
     [InlineData("some")]
