@@ -153,8 +153,8 @@ internal sealed class FileSystem
     private void Save(FuseRequest request, int code, ReadOnlySpan<byte> body)
     {
         NodeRow.JournalChanges(_mount.Nodes, _mount.Journal);
-        _mount.PendingRequests.Save(request, code, body);
         _mount.Names.OnResponse(request, (Errno)(-code));
+        _mount.PendingRequests.Save(request, code, body);
     }
 
     private void Track(Task task)

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Wire;
 using static Eos.Api.MountProtocol;
 
 namespace Eos.Mount;
@@ -34,7 +35,13 @@ internal sealed record PathRetry(Instant Since, Rights Opens)
 /// entry fails with ESTALE, after which the kernel resolves the path again, but only once per system call.
 /// </summary>
 /// <param name="isBusy">Checks whether a request for the given directory is in progress.</param>
-internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock clock, Predicate<Node> isBusy)
+internal sealed class KernelNames(
+    FuseChannel channel,
+    Journal journal,
+    TimeSpan cache,
+    IClock clock,
+    Predicate<Node> isBusy
+)
 {
     /// <summary>The max time from the kernel's use of an entry to the resulting request.</summary>
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
@@ -45,8 +52,16 @@ internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock cl
     private static readonly TimeSpan MaxRetryTime = TimeSpan.FromMinutes(1),
         MaxInvalidationWait = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The retries in progress, by thread.</summary>
-    private readonly Dictionary<uint, PathRetry> _retries = [];
+    private static readonly Shape<Rights> RetryCodec = new(
+        "mount-retry",
+        (v, w) => w.UInt(1, (ulong)v),
+        r => (Rights)r.UInt(1)
+    );
+
+    /// <summary>The retries in progress, by thread. The kernel retries only once, so they are journaled.</summary>
+    private readonly Dictionary<uint, PathRetry> _retries = journal
+        .Inherited(Table.Retries, RetryCodec)
+        .ToDictionary(row => (uint)row.Key, row => new PathRetry(clock.Now, row.Value));
 
     private readonly List<(Node Node, StaleName Stale, (Node Parent, string Name) Name)> _toInvalidate = [];
     private bool _isInvalidating;
@@ -141,18 +156,32 @@ internal sealed class KernelNames(FuseChannel channel, TimeSpan cache, IClock cl
             return;
 
         if (error == Errno.Stale && request.HasCaller)
+        {
             _retries[request.Pid] = new PathRetry(clock.Now, request.Opens);
+            journal.Put(Table.Retries, request.Pid, RetryCodec, request.Opens);
+        }
         else if (request.Opcode != Opcode.Lookup)
-            _retries.Remove(request.Pid);
-        else if (error != Errno.None)
-            RetryOf(request)?.HasEnded = true;
+        {
+            RemoveRetry(request.Pid);
+        }
+        else if (error != Errno.None && RetryOf(request) is { } retry)
+        {
+            retry.HasEnded = true;
+            journal.Remove(Table.Retries, request.Pid);
+        }
     }
 
     public void RemoveExpired()
     {
         foreach (var (thread, retry) in _retries)
             if (clock.Now - retry.Since > MaxRetryTime)
-                _retries.Remove(thread);
+                RemoveRetry(thread);
+    }
+
+    private void RemoveRetry(uint thread)
+    {
+        if (_retries.Remove(thread))
+            journal.Remove(Table.Retries, thread);
     }
 
     private bool MayCacheName(Node node) => node.Names.Count > 0 && clock.Now - node.LookedUpAt < cache + Margin;

@@ -48,7 +48,7 @@ internal sealed record MountContext(
     public Leases Leases { get; } = new(Nodes, Options.Cache, BootClock.Instance);
 
     public KernelNames Names =>
-        field ??= new KernelNames(Channel, Options.Cache, BootClock.Instance, directory =>
+        field ??= new KernelNames(Channel, Journal, Options.Cache, BootClock.Instance, directory =>
             PendingRequests.Running.Any(request => request.Node == directory.Id)
         );
 

@@ -20,6 +20,7 @@ internal enum Table : ushort
     Remains = 9,
     Locks = 10,
     Tickets = 11,
+    Retries = 12,
 }
 
 /// <summary>

@@ -3,6 +3,7 @@ using Eos.Client;
 using Eos.Kernel;
 using Eos.Mount;
 using Eos.Tests.Support;
+using Microsoft.Win32.SafeHandles;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit.Mount;
@@ -15,7 +16,11 @@ public sealed class KernelNamesTests
         ThreadOffset = 32;
 
     private readonly NodeTable _nodes = new(new Status(default, "/eos", EntryOf(EntryKind.Directory, 7)));
-    private readonly KernelNames _names = new(null!, TimeSpan.FromMinutes(1), BootClock.Instance, _ => false);
+    private SafeFileHandle? _journalFile;
+    private Eos.Mount.Journal _journal = null!;
+    private KernelNames _names = null!;
+
+    public KernelNamesTests() => StartWorker();
 
     [Theory]
     [InlineData(nameof(Opcode.Release))]
@@ -24,7 +29,6 @@ public sealed class KernelNamesTests
     [InlineData(nameof(Opcode.Write))]
     public void A_late_response_to_a_background_request_of_the_thread_does_not_end_its_retry(string opcode)
     {
-        _nodes.OnNameChanged = _names.OnNameChanged;
         var file = LookUp("a");
         LookUp("b");
         Assert.Equal(Errno.Stale, Open(file));
@@ -35,6 +39,22 @@ public sealed class KernelNamesTests
 
         Assert.Equal(Errno.None, Open(file));
         Assert.Null(_names.RetryOf(late));
+    }
+
+    [Fact]
+    public void The_next_worker_continues_a_retry_unless_it_has_ended()
+    {
+        var file = LookUp("a");
+        LookUp("b");
+        Assert.Equal(Errno.Stale, Open(file));
+
+        StartWorker();
+        LookUp("a");
+        Assert.Equal(Errno.None, Open(file));
+
+        StartWorker();
+        LookUp("b");
+        Assert.Equal(Errno.Stale, Open(file));
     }
 
     private static Entry EntryOf(EntryKind kind, ulong id) =>
@@ -54,6 +74,13 @@ public sealed class KernelNamesTests
         return new(null!, bytes, HeaderLength);
     }
 
+    private void StartWorker()
+    {
+        _journal = new(_journalFile, file => _journalFile = file);
+        _names = new(null!, _journal, TimeSpan.FromMinutes(1), BootClock.Instance, _ => false);
+        _nodes.OnNameChanged = _names.OnNameChanged;
+    }
+
     private Node LookUp(string name) => _nodes.Add(_nodes.Root, name, EntryOf(EntryKind.File, 1), _nodes.Tick());
 
     private Errno Open(Node file)
@@ -64,6 +91,7 @@ public sealed class KernelNamesTests
             ? stale.Why
             : Errno.None;
         _names.OnResponse(request, error);
+        _journal.Save();
         return error;
     }
 }
