@@ -114,22 +114,22 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
 
     /// <summary>Removes the files in a page of a shard that no snapshot needs.</summary>
     /// <param name="removesAll">Whether the tree is ending, so that it needs none.</param>
-    /// <returns>The name to continue after, or null after the last page.</returns>
-    public async Task<string?> RemoveUnusedFilesAsync(int shard, string after, bool removesAll)
+    /// <returns>The name to continue after, or null after the last page, and the number of removals.</returns>
+    public async Task<(string? Next, int Removed)> RemoveUnusedFilesAsync(int shard, string after, bool removesAll)
     {
         var directory = TreeSnapshotIds.StoreDirectory(mark, shard);
         if (
             await AskAsync(new DirectoryProtocol.Peek(directory, Facts.NewOp(), after, EntryPages.MaxEntries))
             is not DirectoryProtocol.Page { Entries.IsEmpty: false } page
         )
-            return null;
+            return (null, 0);
 
         var files = page.Entries.OfType<FileEntry>().ToList();
         var unused = removesAll ? files : await FindUnusedAsync((byte)shard, files);
         await ChangeEachAsync(unused, (file, call) =>
             new DirectoryProtocol.RemoveFile(directory, call, file.Name) { Only = file.File.Id }
         );
-        return page.More ? page.Entries[^1].Name : null;
+        return (page.More ? page.Entries[^1].Name : null, unused.Count);
     }
 
     /// <summary>

@@ -12,13 +12,9 @@ namespace Eos.Services;
 /// </summary>
 internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, DirectoryId mark) : ITreeWorker
 {
-    /// <summary>The pause after a pass over the preserved files, as a multiple of the time that it took.</summary>
-    private const int PauseFactor = 10;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1),
-        MinPause = TimeSpan.FromSeconds(5),
-        MaxPause = TimeSpan.FromHours(1),
-        MaxIdleTime = TimeSpan.FromDays(1);
+    private readonly CleanupPacer _pacer = new();
 
     /// <summary>
     /// The number of removed snapshots when the last pass over the rows began, or null before the first.
@@ -28,10 +24,6 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
     /// <summary>The positions of the running passes, or null if none is running.</summary>
     private ReadOnlyMemory<byte>? _rowCursor;
     private (int Shard, string After)? _fileCursor;
-
-    private TreeCounts? _cleanedTotals;
-    private Instant _passBeganAt;
-    private Instant _passEndedAt;
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
@@ -102,8 +94,11 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
 
         await MarkAsync(tree, default, cancel);
         for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
-        for (var after = ""; after is not null; )
-            after = await InStoreAsync(store => store.RemoveUnusedFilesAsync(shard, after, removesAll: true), cancel);
+        for (var next = ""; next is { } after; )
+            (next, _) = await InStoreAsync(
+                store => store.RemoveUnusedFilesAsync(shard, after, removesAll: true),
+                cancel
+            );
         if (!await InStoreAsync(store => store.RemoveAsync(), cancel))
             return;
 
@@ -155,37 +150,35 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             await dependencies.WriteAsync(unused.Select(key => TreeDependencies.Delete(UndoRows.Index, key)));
             _rowCursor = next.IsEmpty ? default(ReadOnlyMemory<byte>?) : next;
             if (unused.Count > 0)
-                _cleanedTotals = null;
+                _pacer.RequirePass();
             return true;
         }
 
         if (_fileCursor is not var (shard, after))
             return await BeginFilePassAsync(cancel);
 
-        var last = await InStoreAsync(store => store.RemoveUnusedFilesAsync(shard, after, removesAll: false), cancel);
+        var began = dependencies.Now;
+        var (last, removed) = await InStoreAsync(
+            store => store.RemoveUnusedFilesAsync(shard, after, removesAll: false),
+            cancel
+        );
         _fileCursor =
             last is not null ? (shard, last)
             : shard + 1 < TreeSnapshotIds.StoreDirectories ? (shard + 1, "")
             : null;
-        _passEndedAt = dependencies.Now;
+        _pacer.RecordPage(began, dependencies.Now, removed > 0);
         return true;
     }
 
     private async Task<bool> BeginFilePassAsync(CancellationToken cancel)
     {
-        var (now, pause) = (dependencies.Now, (_passEndedAt - _passBeganAt) * PauseFactor);
+        var now = dependencies.Now;
         if (
-            now >= _passEndedAt
-            && now - _passEndedAt < TimeSpan.FromTicks(Math.Clamp(pause.Ticks, MinPause.Ticks, MaxPause.Ticks))
+            _pacer.IsPaused(now) || !_pacer.TryBeginPass(now, await InStoreAsync(store => store.MeasureAsync(), cancel))
         )
             return false;
 
-        var totals = await InStoreAsync(store => store.MeasureAsync(), cancel);
-        // The totals can stay the same although files have come and gone, so an idle tree is checked now and then.
-        if (totals == _cleanedTotals && now - _passEndedAt < MaxIdleTime)
-            return false;
-
-        (_cleanedTotals, _fileCursor, _passBeganAt) = (totals, (0, ""), now);
+        _fileCursor = (0, "");
         return true;
     }
 }

@@ -125,7 +125,7 @@ internal sealed class SnapshotsInMemory
 
         for (var shard = 0; shard < TreeSnapshotIds.StoreDirectories; shard++)
         for (var name = ""; name is not null; )
-            name = InStore(store => store.RemoveUnusedFilesAsync(shard, name, removesAll: false));
+            name = InStore(store => store.RemoveUnusedFilesAsync(shard, name, removesAll: false)).Next;
     }
 
     /// <summary>Commits an update in place. Returns false if the directory rejects it.</summary>
