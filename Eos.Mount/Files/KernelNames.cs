@@ -58,7 +58,7 @@ internal sealed class KernelNames(
         r => (Rights)r.UInt(1)
     );
 
-    /// <summary>The retries in progress, by thread. The kernel retries only once, so they are journaled.</summary>
+    /// <summary>Pending retries by thread. Journaled for the next worker, because the kernel retries once.</summary>
     private readonly Dictionary<uint, PathRetry> _retries = journal
         .Inherited(Table.Retries, RetryCodec)
         .ToDictionary(row => (uint)row.Key, row => new PathRetry(clock.Now, row.Value));

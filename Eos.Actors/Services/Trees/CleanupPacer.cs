@@ -15,7 +15,7 @@ internal sealed class CleanupPacer
         MaxPause = TimeSpan.FromHours(1),
         MaxIdleTime = TimeSpan.FromDays(1);
 
-    /// <summary>The store's totals when the last pass began, or null if they say nothing about unused files.</summary>
+    /// <summary>The store's totals at the start of the last pass, or null if the next pass must run.</summary>
     private TreeCounts? _totals;
     private TimeSpan _scanTime;
     private Instant _lastPageAt;
