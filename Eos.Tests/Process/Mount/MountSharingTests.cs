@@ -220,7 +220,8 @@ public sealed class MountSharingTests(MountedInstance eos) : IClassFixture<Mount
             as 4005 touch other; fails 'not permitted' member chgrp 4002 other
             is "4001 4003 555" "$(stat -c '%u %g %a' $B/p/f)"
             member sh -c 'exec < d'; fails 'Permission denied' member sh -c 'exec < closed'
-            touch d/inside; fails 'Permission denied' member stat d/inside
+            touch $B/p/d/inside # On $A, the kernel would cache the name for all users.
+            fails 'Permission denied' member stat d/inside
             """
         );
 
