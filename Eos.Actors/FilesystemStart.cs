@@ -81,7 +81,11 @@ internal static class FilesystemStart
         return new EosFilesystem(actor, Gate(actor));
 
         PeerPort Peers() =>
-            new(endpoints.Duration("peer-timeout")) { Ring = KeyRing.Find(system), Local = (gates, transfers) };
+            new(endpoints.Duration("peer-timeout"))
+            {
+                Ring = KeyRing.Find(system),
+                Local = (gates.GetValueOrDefault, transfers),
+            };
 
         Task<IAnswer> ReadIndexAsync(ScanIndex scan) => index!.ReadAsync(scan, settings.Sweep.RetryInterval);
 

@@ -86,6 +86,8 @@ public sealed class FilesystemMeter
 
     internal PinnedStripes Pins { get; } = new();
 
+    internal StripeIndexCache StripeIndexes { get; } = new();
+
     /// <summary>The filesystem's state as text: <c>booted</c>, or the reason why it is not serving.</summary>
     public string State { get; internal set; } = "booting";
 

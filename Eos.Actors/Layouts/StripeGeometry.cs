@@ -51,6 +51,14 @@ public readonly record struct StripeGeometry(int Data, long Size)
         return new StripeGroup(start, (int)bytes, number * CellSize, CellOf(bytes));
     }
 
+    /// <summary>Returns a file offset's stripe, its offset there, and the file bytes left in its cell.</summary>
+    internal (int Stripe, long At, int Left) Locate(long offset)
+    {
+        var group = GroupAt(offset);
+        var (stripe, inCell) = Math.DivRem((int)(offset - group.Start), group.Cell);
+        return (stripe, group.At + inCell, (int)Math.Min(group.Cell - inCell, group.End - offset));
+    }
+
     /// <summary>Returns the data cells in a range of the stripes, in file order and without padding.</summary>
     /// <param name="at">The stripe offset of the range, a multiple of <see cref="CellSize"/>.</param>
     public IEnumerable<StripeCell> CellsIn(long at, int length)

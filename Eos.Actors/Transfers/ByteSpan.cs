@@ -7,4 +7,7 @@ namespace Eos.Transfers;
 public readonly record struct ByteSpan(long First, long Length)
 {
     public long Last => First + Length - 1;
+
+    /// <summary>The offset after the last byte.</summary>
+    internal long End => First + Length;
 }

@@ -10,10 +10,10 @@ namespace Eos.Transfers;
 /// <summary>Reads one file on a data server, whole or in ranges. Not thread-safe.</summary>
 /// <remarks>
 /// Data that fails its checksum is never served as valid. Each block is verified before it is sent; a bad block is read
-/// from another replica, or the read fails with EIO. Small files are read completely first, so that corruption causes
-/// an error response and not a broken connection. Files from earlier releases have no block checksums: a whole-file
-/// read withholds the last bytes until the checksum matches, and ranges of large files are not verified. If a disk
-/// fails during a read, another replica takes over.
+/// from another replica, or the read fails with EIO. Small files that are sent whole are verified first, so that
+/// corruption causes an error response and not a broken connection. Files from earlier releases have no block
+/// checksums: a whole-file read withholds the last bytes until the checksum matches, and ranges of large files are not
+/// verified. If a disk fails during a read, another replica takes over.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FileReader : IAsyncDisposable
@@ -43,6 +43,9 @@ public sealed class FileReader : IAsyncDisposable
 
     /// <summary>Whether each block is verified as it is read.</summary>
     internal bool ChecksBlocks => _replica.ChecksBlocks;
+
+    /// <inheritdoc cref="IFileBytes.IsLocal"/>
+    internal bool IsLocal => _replica.IsLocal;
 
     internal static async Task<FileReader> OpenAsync(
         IPeers peers,
@@ -120,10 +123,26 @@ public sealed class FileReader : IAsyncDisposable
             return default;
         var began = Stopwatch.GetTimestamp();
         var read = await TransferStep.Run(_replica.ReadAsync(into[..max], at, cancel).AsTask());
-        _gate.Meter.Read(read.Value);
-        await _admission.MovedAsync(isWrite: false, at, read.Value, began, cancel);
-        await _pacer.WentAsync(read.Value, cancel);
+        await CountAsync(at, read.Value, began, cancel);
         return read;
+    }
+
+    /// <inheritdoc cref="IFileBytes.Expect"/>
+    internal void Expect(ByteSpan range) => _replica.Expect(range);
+
+    /// <summary>Reads ranges that lie within the file. Returns the error, or null on success.</summary>
+    internal async Task<TransferRefusal?> ReadVectorAsync(IReadOnlyList<ReadTarget> ranges, CancellationToken cancel)
+    {
+        var began = Stopwatch.GetTimestamp();
+        if (await TransferStep.Run(_replica.ReadVectorAsync(ranges, cancel)) is { } error)
+            return error;
+
+        foreach (var range in ranges)
+        {
+            await CountAsync(range.At, range.Into.Length, began, cancel);
+            began = Stopwatch.GetTimestamp();
+        }
+        return null;
     }
 
     /// <summary>Verifies and sends the whole file. Returns null on success or if the receiver stops reading.</summary>
@@ -142,6 +161,14 @@ public sealed class FileReader : IAsyncDisposable
         await _replica.DisposeAsync();
         if (_transfer is { } begun)
             _gate.End(begun);
+    }
+
+    /// <summary>Records a read, and waits if it exceeds a bandwidth limit.</summary>
+    private async ValueTask CountAsync(long at, int bytes, long began, CancellationToken cancel)
+    {
+        _gate.Meter.Read(bytes);
+        await _admission.MovedAsync(isWrite: false, at, bytes, began, cancel);
+        await _pacer.WentAsync(bytes, cancel);
     }
 
     private async Task<IReadOnlyList<Checksum>?> VerifyWholeAsync(
@@ -176,6 +203,7 @@ public sealed class FileReader : IAsyncDisposable
         CancellationToken cancel
     )
     {
+        _replica.Expect(part);
         var sums = types.Distinct().Select(ChecksumStream.Create).ToArray();
         var buffer = ArrayPool<byte>.Shared.Rent(_settings.BlockSize);
         try
@@ -207,6 +235,7 @@ public sealed class FileReader : IAsyncDisposable
     /// </summary>
     private async Task SendAsync(ByteSpan part, PipeWriter to, ChecksumStream? sum, CancellationToken cancel)
     {
+        _replica.Expect(part);
         var at = part.First;
         var left = part.Length;
         while (left > 0)

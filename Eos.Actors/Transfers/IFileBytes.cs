@@ -22,6 +22,23 @@ internal interface IFileBytes : IAsyncDisposable
     /// </summary>
     ValueTask<int> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
 
+    /// <summary>Announces a range that will be read in order, so that it takes one request to each server.</summary>
+    void Expect(ByteSpan range) { }
+
+    /// <summary>Reads ranges that lie within the file.</summary>
+    async Task ReadVectorAsync(IReadOnlyList<ReadTarget> ranges, CancellationToken cancel)
+    {
+        foreach (var range in ranges)
+            await FillAsync(range, cancel);
+    }
+
+    /// <summary>Reads all of a range that lies within the file.</summary>
+    sealed async Task FillAsync(ReadTarget range, CancellationToken cancel)
+    {
+        for (var done = 0; done < range.Into.Length; )
+            done += await ReadAsync(range.Into[done..], range.At + done, cancel);
+    }
+
     /// <summary>Switches to another copy after a file checksum mismatch, or throws the failure.</summary>
     Task SwitchAfterMismatchAsync(EosException failure, CancellationToken cancel);
 

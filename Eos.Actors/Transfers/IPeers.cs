@@ -45,6 +45,10 @@ public interface IPeers : IDisposable
     internal Task<IPeerBytes> ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
         ReadAsync(from, part.First, cancel);
 
+    /// <summary>Opens a location's replica or stripe for its metadata. The result must not be read.</summary>
+    internal Task<IPeerBytes> StatAsync(ChainGrant at, CancellationToken cancel) =>
+        ReadPartAsync(at, new ByteSpan(0, 1), cancel);
+
     /// <summary>Keeps a location's stripe open for reads with this pin, until the result is disposed.</summary>
     /// <returns>Null if the protocol does not support pins.</returns>
     internal Task<IDisposable?> PinAsync(ChainGrant at, CancellationToken cancel) =>

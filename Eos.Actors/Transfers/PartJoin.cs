@@ -55,6 +55,7 @@ internal sealed class PartJoin(
 
         using var sum = ChecksumStream.Create(content.Checksum.Type);
         using var buffer = MemoryPool<byte>.Shared.Rent(PullBytes);
+        bytes.Expect(new ByteSpan(0, bytes.Length));
         for (var at = 0L; at < bytes.Length; )
         {
             var into = buffer.Memory[..(int)Math.Min(PullBytes, bytes.Length - at)];

@@ -36,6 +36,8 @@ internal sealed class RenewingPeers(IPeers peers, Func<CapabilityKeys> keys, ICl
     Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
         peers.ReadPartAsync(Renew(from), part, cancel);
 
+    Task<IPeerBytes> IPeers.StatAsync(ChainGrant at, CancellationToken cancel) => peers.StatAsync(Renew(at), cancel);
+
     Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel) => peers.PinAsync(Renew(at), cancel);
 
     public Task<int> FindStripeAsync(ChainGrant at, CancellationToken cancel) =>

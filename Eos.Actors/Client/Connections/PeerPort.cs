@@ -15,7 +15,7 @@ namespace Eos.Client;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerPort(TimeSpan patience) : IPeers
 {
-    /// <summary>The query key of a read for which only the blocks in its range must be intact.</summary>
+    /// <summary>The query key without which servers up to 0.5.0 verify a whole small file for a range.</summary>
     internal const string PartQuery = "part";
 
     /// <summary>The query key that holds the <see cref="ChainGrant.Pin"/> of a read.</summary>
@@ -39,10 +39,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     internal KeyRing? Ring { get; init; }
 
     /// <summary>This node's filesystems, whose stripes are read directly, or null if there are none.</summary>
-    internal (
-        IReadOnlyDictionary<FsId, IFilesystemGate> Gates,
-        Transfers.TransferSettings Settings
-    )? Local { get; init; }
+    internal (Func<FsId, IFilesystemGate?> Find, Transfers.TransferSettings Settings)? Local { get; init; }
 
     public async Task<PeerReplica> StoreAsync(
         ChainGrant to,
@@ -94,28 +91,14 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         using var response = await SendAsync(to, request, cancel);
     }
 
-    public async Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel)
-    {
-        if (
-            from.Capability.Content.Layout.IsCoded
-            && Local is var (gates, settings)
-            && gates.TryGetValue(from.Place.Fs, out var gate)
-            && await LocalStripe.OpenAsync(this, settings, new(from, gate), offset, cancel) is { } stripe
-        )
-            return stripe;
+    public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
+        OpenAsync(HttpMethod.Get, from, offset > 0 ? new ByteRange(offset, null) : null, cancel);
 
-        using var request = RequestFor(HttpMethod.Get, from, "");
-        if (offset > 0)
-            request.Headers.Range = new RangeHeaderValue(offset, null);
-        return await OpenResponseAsync(from, await SendWithTimeoutAsync(from, request, cancel), cancel);
-    }
+    Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
+        OpenAsync(HttpMethod.Get, from, new ByteRange(part.First, part.Last), cancel);
 
-    async Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel)
-    {
-        using var request = RequestFor(HttpMethod.Get, from, $"&{PartQuery}=1");
-        request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
-        return await OpenResponseAsync(from, await SendWithTimeoutAsync(from, request, cancel), cancel);
-    }
+    Task<IPeerBytes> IPeers.StatAsync(ChainGrant at, CancellationToken cancel) =>
+        OpenAsync(HttpMethod.Head, at, range: null, cancel);
 
     async Task<IDisposable?> IPeers.PinAsync(ChainGrant at, CancellationToken cancel)
     {
@@ -196,12 +179,25 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         }
     }
 
-    private async Task<IPeerBytes> OpenResponseAsync(
+    private async Task<IPeerBytes> OpenAsync(
+        HttpMethod method,
         ChainGrant from,
-        HttpResponseMessage response,
+        ByteRange? range,
         CancellationToken cancel
     )
     {
+        if (
+            from.Capability.Content.Layout.IsCoded
+            && Local is var (find, settings)
+            && find(from.Place.Fs) is { } gate
+            && await LocalStripe.OpenAsync(this, settings, new(from, gate), range?.First ?? 0, cancel) is { } stripe
+        )
+            return stripe;
+
+        using var request = RequestFor(method, from, range?.Last is null ? "" : $"&{PartQuery}=1");
+        if (range is { } part)
+            request.Headers.Range = new RangeHeaderValue(part.First, part.Last);
+        var response = await SendWithTimeoutAsync(from, request, cancel);
         try
         {
             return new PeerResponseReader(from, response, await response.Content.ReadAsStreamAsync(cancel), patience);

@@ -167,6 +167,9 @@ public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
 
     /// <summary>Whether the data port transfers file contents only over TLS.</summary>
     internal bool IsEncrypted { get; init; }
+
+    /// <summary>For a read, the stripe that this location has unless stripes have moved. Null if unknown.</summary>
+    internal int? LikelyStripe { get; init; }
 }
 
 /// <summary>Holds a capability, its transmitted text and the addressed position in its chain (-1 for none).</summary>

@@ -58,11 +58,13 @@ internal static class CapabilityWire
             w.UInt(3, (ulong)p.Port);
             w.UInt(4, (ulong)p.RootPort);
             w.Flag(5, p.IsEncrypted);
+            w.Optional(6, (ulong?)p.LikelyStripe);
         },
         r => new ReplicaPlace(new FsId(r.UInt32(1)), r.Text(2), (int)r.UInt(3))
         {
             RootPort = (int)r.UInt(4),
             IsEncrypted = r.Flag(5),
+            LikelyStripe = (int?)r.Optional(6),
         }
     );
 

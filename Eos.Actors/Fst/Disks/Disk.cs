@@ -97,6 +97,10 @@ public interface IDisk
     /// <summary>Opens the file's replica if it is newer than the given generation; otherwise returns null.</summary>
     IStoredBytes? OpenNewer(FileId file, uint generation);
 
+    /// <summary>Opens a newer generation if the replica has one, and otherwise the data of the given open.</summary>
+    internal IStoredBytes OpenCurrent(FileId file, OpenId open, uint generation) =>
+        OpenNewer(file, generation) ?? Open(file, open);
+
     /// <summary>Opens the file's raw data without a record, even if orphaned. Returns null if missing.</summary>
     internal (IByteSource Bytes, Instant Written)? OpenBare(FileId file) => null;
 

@@ -159,6 +159,19 @@ internal sealed class PackedDisk : IDisk, IDisposable
         return _folder.OpenNewer(file, generation);
     }
 
+    /// <remarks>Opening an item reads all of it, so this opens it only once.</remarks>
+    IStoredBytes IDisk.OpenCurrent(FileId file, OpenId open, uint generation)
+    {
+        var item = DiskFault.Guard(() => _items.Open(file));
+        if (item?.Record.Generation > generation)
+            return item;
+        var newer = _folder.OpenNewer(file, generation);
+        if (newer is null && item?.Record.Open == open)
+            return item;
+        item?.Dispose();
+        return newer ?? Open(file, open);
+    }
+
     (IByteSource Bytes, Instant Written)? IDisk.OpenBare(FileId file) =>
         DiskFault.Guard(() =>
             _items.FindBare(file) is { } bytes && Locate(file) is var (pack, _)

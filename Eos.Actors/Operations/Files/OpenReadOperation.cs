@@ -260,6 +260,15 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// <summary>Checks for an empty file without replicas, which any filesystem serves without an open id.</summary>
     private static bool IsEmptyWithoutReplicas(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
 
+    /// <summary>Numbers the stripes by the order of the locations, which is the order of the upload.</summary>
+    private static ImmutableArray<ReplicaPlace> WithLikelyStripes(
+        ImmutableArray<ReplicaPlace> places,
+        Content content
+    ) =>
+        content is { Layout.IsCoded: true, Size: > 0 }
+            ? [.. places.Select(place => place with { LikelyStripe = content.Locations.IndexOf(place.Fs) })]
+            : places;
+
     private IFinal RedirectTo(
         EosPath path,
         DirectoryRecord directory,
@@ -301,7 +310,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             file.Id,
             directory.Id,
             path.ToShortString(),
-            places,
+            WithLikelyStripes(places, file.Content),
             new CapabilityContent(
                 file.Content.Layout,
                 file.Content.Checksum,

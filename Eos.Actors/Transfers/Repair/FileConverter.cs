@@ -47,6 +47,7 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
 
     private async Task CopyAsync(IFileBytes source, FileWriter target, bool yields, CancellationToken cancel)
     {
+        source.Expect(new ByteSpan(0, source.Length));
         var since = Throttle.Now;
         var buffer = ArrayPool<byte>.Shared.Rent(settings.BlockSize);
         try

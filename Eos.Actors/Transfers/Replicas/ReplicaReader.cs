@@ -14,9 +14,10 @@ internal sealed class ReplicaReader : IFileBytes
     private readonly IFilesystemGate _gate;
     private readonly ChainGrant _grant;
     private readonly List<ChainGrant> _others;
+    private readonly ReadPlan _plan = new();
     private IStoredBytes? _local;
-    private IPeerBytes? _remote;
-    private long _remoteAt;
+    private PeerReader? _remote;
+    private ReaderPins? _pins;
     private bool _hasReported;
 
     /// <summary>Whether the local replica is disabled, or corrupt in a way that block checks miss.</summary>
@@ -81,9 +82,9 @@ internal sealed class ReplicaReader : IFileBytes
     private void OpenLocal(IDisk disk, bool alone)
     {
         var capability = _grant.Capability;
-        var pinned = _gate.Meter.Pins.Open(_grant);
-        _local = pinned is null ? disk.OpenNewer(capability.File, capability.Generation) : null;
-        if (_local is not null)
+        _local = _gate.Meter.Pins.Open(_grant)
+            ?? disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
+        if (_local.Head.Generation > capability.Generation)
         {
             if (alone) // The caller may already have data from another location.
             {
@@ -93,7 +94,6 @@ internal sealed class ReplicaReader : IFileBytes
             _others.Clear(); // Others may still have the old generation; never mix the two.
             return;
         }
-        _local = pinned ?? disk.Open(capability.File, capability.Open);
         ValidateCapability(_local);
     }
 
@@ -112,6 +112,8 @@ internal sealed class ReplicaReader : IFileBytes
             return await ReadAnywhereAsync(failure, into, at, cancel);
         }
     }
+
+    public void Expect(ByteSpan range) => _plan.Expect(range);
 
     /// <summary>Switches to another replica after a file checksum mismatch.</summary>
     public Task SwitchAfterMismatchAsync(EosException failure, CancellationToken cancel)
@@ -136,8 +138,7 @@ internal sealed class ReplicaReader : IFileBytes
     /// </summary>
     private async Task<int> ReadAnywhereAsync(Exception failure, Memory<byte> into, long at, CancellationToken cancel)
     {
-        var left = Math.Min(Length - at, BlockTable.UsualBlockSize - (at % BlockTable.UsualBlockSize));
-        var block = into[..(int)Math.Min(into.Length, left)];
+        var block = UpToBlockEnd(into, at);
         List<ChainGrant?> places = [.. _others.OrderBy(other => other == _source)];
         if (_local is not null)
             places.Insert(0, null);
@@ -203,7 +204,7 @@ internal sealed class ReplicaReader : IFileBytes
         {
             try
             {
-                await OpenRemoteAsync(other, 0, cancel);
+                await OpenRemoteAsync(other, cancel);
                 return;
             }
             catch (PeerFault)
@@ -261,7 +262,7 @@ internal sealed class ReplicaReader : IFileBytes
     {
         _local?.Dispose();
         CloseRemote();
-        return ValueTask.CompletedTask;
+        return _pins?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
     /// <summary>
@@ -273,37 +274,36 @@ internal sealed class ReplicaReader : IFileBytes
             throw Broken(why);
     }
 
-    private async Task OpenRemoteAsync(ChainGrant other, long at, CancellationToken cancel)
+    private async Task OpenRemoteAsync(ChainGrant other, CancellationToken cancel)
     {
-        CloseRemote();
-        _remote = await _peers.ReadAsync(other, at, cancel);
-        _remoteAt = at;
+        using var response = await _peers.StatAsync(other, cancel);
         _source = other;
-        Record ??= RecordOf(_remote);
+        Record ??= RecordOf(response);
+        if (other.Pin is not null)
+            await (_pins ??= new ReaderPins(_peers, _gate, [other], _peers.Patience)).Ready;
     }
 
     private async ValueTask<int> ReadRemoteAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
     {
-        if (_remote is null || at != _remoteAt)
-            await OpenRemoteAsync(from, at, cancel);
-        var read = await _remote!.ReadAsync(into, cancel);
-        _remoteAt += read;
-        return read > 0 ? read : throw TruncatedFault(from);
+        var end = _plan.EndFor(at, into.Length, Length);
+        var block = UpToBlockEnd(into, at);
+        _remote ??= new PeerReader(_peers, from, Length);
+        await _remote.ReadAsync(block, at, end, cancel);
+        return block.Length;
     }
 
     private async Task<int> ReadPartAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
     {
-        using var bytes = await _peers.ReadPartAsync(from, new ByteSpan(at, into.Length), cancel);
-        for (var done = 0; done < into.Length; )
-        {
-            var read = await bytes.ReadAsync(into[done..], cancel);
-            done += read > 0 ? read : throw TruncatedFault(from);
-        }
+        using var reader = new PeerReader(_peers, from, Length);
+        await reader.ReadAsync(into, at, at + into.Length, cancel);
         return into.Length;
     }
 
-    private PeerFault TruncatedFault(ChainGrant other) =>
-        new(other.Place.Fs, Errno.InputOutput, Broken("it is truncated").Message);
+    private Memory<byte> UpToBlockEnd(Memory<byte> into, long at)
+    {
+        var left = Math.Min(Length - at, BlockTable.UsualBlockSize - (at % BlockTable.UsualBlockSize));
+        return into[..(int)Math.Min(into.Length, left)];
+    }
 
     /// <summary>Builds a record from the capability and the remote server's modification time.</summary>
     private ReplicaRecord RecordOf(IPeerBytes bytes)

@@ -70,7 +70,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         for (var at = 0L; at < geometry.StripeLength; at += ChunkSize)
         {
             var length = (int)Math.Min(ChunkSize, geometry.StripeLength - at);
-            var stripes = await set.ReadAsync(at, length, wanted, job.Cancel);
+            var stripes = await set.ReadAsync(at, length, geometry.StripeLength, wanted, job.Cancel);
             foreach (var cell in isCopy ? [] : geometry.CellsIn(at, length))
                 fileSum.Append(stripes[cell.Stripe].Span.Slice(cell.Offset, cell.Length));
             yield return stripes;

@@ -49,18 +49,33 @@ internal sealed class StripeSet : IDisposable
     /// <summary>Whether the stripe on the local disk is open.</summary>
     public bool ReadsOwn => _sources.Any(source => source.IsOpenLocally);
 
+    /// <summary>Opens the given number of stripes, or K if one fails, without reading data.</summary>
+    /// <exception cref="EosException">EIO if too few stripes exist, ESTALE if the file changed.</exception>
+    public async Task OpenAsync(int count, CancellationToken cancel)
+    {
+        var found = await GatherAsync(
+            new StripeRead(0, 0, 0, [.. Enumerable.Range(0, _code.Total)]),
+            _sources,
+            count,
+            cancel
+        );
+        Modified = found.Values.First().Modified;
+    }
+
     /// <summary>Returns one range of the requested stripes, by index, valid until the next call.</summary>
+    /// <param name="end">The offset up to which the caller expects to read on.</param>
     /// <exception cref="EosException">EIO if a cell has fewer than K sources, ESTALE if the file changed.</exception>
     public async Task<IReadOnlyList<Memory<byte>>> ReadAsync(
         long at,
         int length,
+        long end,
         IReadOnlyCollection<int> wanted,
         CancellationToken cancel
     )
     {
         try
         {
-            return Complete(await GatherAsync(new ByteSpan(at, length), wanted, readsOn: true, cancel), wanted, length);
+            return await ReadOnceAsync(new StripeRead(at, length, end, wanted), cancel);
         }
         catch (EosException tooFew) when (tooFew.Why == Errno.InputOutput)
         {
@@ -88,12 +103,17 @@ internal sealed class StripeSet : IDisposable
         for (var done = 0; done < length; done += StripeGeometry.CellSize)
         {
             var cell = Math.Min(StripeGeometry.CellSize, length - done);
-            var found = await GatherAsync(new ByteSpan(at + done, cell), wanted, readsOn: false, cancel);
-            var cells = Complete(found, wanted, cell);
+            var cells = await ReadOnceAsync(new StripeRead(at + done, cell, at + done + cell, wanted), cancel);
             foreach (var index in wanted)
                 cells[index].CopyTo(stripes[index][done..]);
         }
         return stripes;
+    }
+
+    private async Task<Memory<byte>[]> ReadOnceAsync(StripeRead read, CancellationToken cancel)
+    {
+        var (order, enough) = OrderSources(read.Wanted);
+        return Complete(await GatherAsync(read, order, enough, cancel), read.Wanted, read.Length);
     }
 
     /// <summary>Returns the stripes that were read, and computes the requested ones that are missing.</summary>
@@ -126,16 +146,17 @@ internal sealed class StripeSet : IDisposable
     }
 
     /// <summary>Reads a range until all requested stripes, or any K, have arrived, and returns their sources.</summary>
+    /// <param name="enough">The number of sources that suffice if each returns a requested stripe in time.</param>
     private async Task<SortedDictionary<int, StripeSource>> GatherAsync(
-        ByteSpan part,
-        IReadOnlyCollection<int> wanted,
-        bool readsOn,
+        StripeRead read,
+        IEnumerable<StripeSource> order,
+        int enough,
         CancellationToken cancel
     )
     {
         var found = new SortedDictionary<int, StripeSource>();
         var running = new List<Task<SourceResult>>();
-        var waiting = new Queue<StripeSource>(OrderSources(wanted, out var enough));
+        var waiting = new Queue<StripeSource>(order);
         var asked = new List<StripeSource>();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var last = default(Exception);
@@ -147,7 +168,7 @@ internal sealed class StripeSet : IDisposable
                 while (found.Count + running.Count - slow < enough && waiting.TryDequeue(out var next))
                 {
                     asked.Add(next);
-                    running.Add(ReadSourceAsync(next, part, readsOn, ended.Token));
+                    running.Add(ReadSourceAsync(next, read, ended.Token));
                 }
                 if (running.Count == 0)
                     throw TooFewStripesError(found.Count, last);
@@ -165,7 +186,7 @@ internal sealed class StripeSet : IDisposable
                     else
                         found.TryAdd(source.Index, source);
                 }
-                if (ready is null || last is not null)
+                if (ready is null || last is not null || !found.Keys.All(read.Wanted.Contains))
                     enough = _code.Data; // Stripes that do not arrive are computed.
                 slow = ready is null ? running.Count : Math.Min(slow, running.Count);
             }
@@ -181,16 +202,11 @@ internal sealed class StripeSet : IDisposable
         }
     }
 
-    private async Task<SourceResult> ReadSourceAsync(
-        StripeSource source,
-        ByteSpan part,
-        bool readsOn,
-        CancellationToken cancel
-    )
+    private async Task<SourceResult> ReadSourceAsync(StripeSource source, StripeRead read, CancellationToken cancel)
     {
         try
         {
-            await source.ReadAsync(part.First, (int)part.Length, readsOn, cancel);
+            await source.ReadAsync(read.At, read.Length, read.End, cancel);
             return new SourceResult(source, null);
         }
         catch (Exception failure) when (failure is DiskFault or PeerFault or EosException)
@@ -210,19 +226,26 @@ internal sealed class StripeSet : IDisposable
     }
 
     /// <summary>
-    /// Returns the sources in the order to try. Those of the requested stripes come first, if all are known and none
-    /// was slow or failed.
+    /// Returns the sources in the order to try, and how many must respond. Those of the requested stripes come first,
+    /// if all are known and none was slow or failed.
     /// </summary>
-    /// <param name="enough">The number of sources that must respond.</param>
-    private IEnumerable<StripeSource> OrderSources(IReadOnlyCollection<int> wanted, out int enough)
+    private (IEnumerable<StripeSource> Order, int Enough) OrderSources(IReadOnlyCollection<int> wanted)
     {
-        var direct = _sources
-            .Where(source => wanted.Contains(source.Index) && !_late.Contains(source.Location.Position))
-            .DistinctBy(source => source.Index)
-            .ToList();
-        var isKnown = direct.Count == wanted.Count;
-        enough = isKnown ? wanted.Count : _code.Data;
-        return isKnown ? direct.Concat(_sources.Except(direct)) : _sources;
+        var prompt = _sources.Where(source => !_late.Contains(source.Location.Position)).ToList();
+        if (wanted.Count == 1)
+        {
+            var unknown = prompt.FindAll(source => source.CachedIndex is null);
+            var holder = prompt.Find(source => source.CachedIndex == wanted.First())
+                ?? unknown.Find(source => source.Location.Place.LikelyStripe == wanted.First());
+
+            // Asking the unknown locations first reveals the holder for the next read.
+            return holder is null
+                ? (unknown.Union(_sources), _code.Data)
+                : (unknown.Prepend(holder).Union(_sources), 1);
+        }
+
+        var direct = prompt.Where(source => wanted.Contains(source.Index)).DistinctBy(source => source.Index).ToList();
+        return direct.Count == wanted.Count ? (direct.Union(_sources), wanted.Count) : (_sources, _code.Data);
     }
 
     private void Deprioritize(StripeSource source, StripeSource instead)
@@ -257,6 +280,8 @@ internal sealed class StripeSet : IDisposable
             IsStale(last) ? Errno.Stale : Errno.InputOutput,
             $"only {found} of the {_code.Data} required stripes can be read: {last?.Message ?? "there are no more"}"
         );
+
+    private sealed record StripeRead(long At, int Length, long End, IReadOnlyCollection<int> Wanted);
 
     /// <summary>The result of reading from one source. <c>Failure</c> is null on success.</summary>
     private sealed record SourceResult(StripeSource Source, Exception? Failure);

@@ -1,5 +1,7 @@
+using System.Buffers;
 using Eos.Fst;
 using Eos.Kernel;
+using Eos.Layouts;
 
 namespace Eos.Transfers;
 
@@ -9,9 +11,12 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGrant place) : IDisposable
 {
+    private readonly PeerReader _remote = new(
+        peers,
+        place,
+        StripeGeometry.Of(place.Capability.Content.Layout, place.Capability.Content.Size ?? 0).StripeLength
+    );
     private IStoredBytes? _own;
-    private IPeerBytes? _remote;
-    private long _remoteAt;
     private byte[] _buffer = [];
 
     public ChainGrant Location => place;
@@ -20,6 +25,10 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
 
     /// <summary>The value reported by the first read. Before that read, the stripe index is -1.</summary>
     public int Index { get; private set; } = -1;
+
+    /// <summary>The index that the location has reported to this or an earlier reader, or null.</summary>
+    public int? CachedIndex =>
+        Index >= 0 ? Index : gate.Meter.StripeIndexes.Find(place.Capability.File, place.Place.Fs);
 
     /// <inheritdoc cref="Index"/>
     public Instant Modified { get; private set; }
@@ -34,21 +43,17 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     /// Reads a range of the stripe completely. Throws <see cref="DiskFault"/>, <see cref="PeerFault"/> or
     /// <see cref="EosException"/> if this location cannot supply it.
     /// </summary>
-    /// <param name="readsOn">Whether to request the rest of a remote stripe too.</param>
-    public async Task ReadAsync(long at, int length, bool readsOn, CancellationToken cancel)
+    /// <param name="length">The number of bytes, or 0 to fetch only the stripe's metadata.</param>
+    /// <param name="end">The offset up to which a remote stripe is requested.</param>
+    public async Task ReadAsync(long at, int length, long end, CancellationToken cancel)
     {
         if (_buffer.Length < length)
-            _buffer = new byte[length];
+            ReplaceBuffer(ArrayPool<byte>.Shared.Rent(length));
         Bytes = _buffer.AsMemory(0, length);
         try
         {
-            if (place.Place.Fs != gate.Id)
-            {
-                await ReadRemoteAsync(at, readsOn, cancel);
-                return;
-            }
-            await Task.Yield(); // Lets the other sources start in parallel.
-            ReadOwn(at);
+            await (place.Place.Fs == gate.Id ? ReadOwnAsync(at) : ReadRemoteAsync(at, end, cancel));
+            gate.Meter.StripeIndexes.Add(place.Capability.File, place.Place.Fs, Index);
         }
         catch
         {
@@ -60,14 +65,28 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
     /// <summary>Returns an independent source for the same location, to replace one that is still busy.</summary>
     public StripeSource CreateReplacement() => new(peers, gate, place) { Index = Index };
 
-    public void Dispose() => Close();
-
-    private void ReadOwn(long at)
+    public void Dispose()
     {
+        Close();
+        ReplaceBuffer([]);
+    }
+
+    private void ReplaceBuffer(byte[] next)
+    {
+        ArrayPool<byte>.Shared.Return(_buffer);
+        _buffer = next;
+    }
+
+    private async Task ReadOwnAsync(long at)
+    {
+        await Task.Yield(); // Lets the other sources start in parallel.
         if (_own is null)
         {
             var capability = place.Capability;
-            _own = gate.Meter.Pins.Open(place) ?? OpenOwn(capability);
+            _own = gate.Meter.Pins.Open(place)
+                ?? gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
+            if (_own.Head.Generation > capability.Generation)
+                throw new DiskFault(Errno.Stale, $"file {capability.File} was changed since it was opened");
             if (StoredBytesRules.FindMismatch(_own, capability.Content) is { } why)
                 throw new DiskFault(Errno.InputOutput, why);
             Index = _own.Head.Stripe!.Value.Index;
@@ -82,46 +101,20 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         }
     }
 
-    private IStoredBytes OpenOwn(Capability capability)
+    private async Task ReadRemoteAsync(long at, long end, CancellationToken cancel)
     {
-        using var newer = gate.Disk.OpenNewer(capability.File, capability.Generation);
-        return newer is null
-            ? gate.Disk.Open(capability.File, capability.Open)
-            : throw new DiskFault(Errno.Stale, $"file {capability.File} was changed since it was opened");
+        await (Bytes.IsEmpty ? _remote.StatAsync(cancel) : _remote.ReadAsync(Bytes, at, end, cancel));
+        var fs = place.Place.Fs;
+        Index = _remote.Metadata.Stripe
+            ?? throw new PeerFault(fs, Errno.InputOutput, $"filesystem {fs} did not return a stripe");
+        Modified = _remote.Metadata.Modified;
+        Holes = _remote.Metadata.Holes;
     }
-
-    private async Task ReadRemoteAsync(long at, bool readsOn, CancellationToken cancel)
-    {
-        if (_remote is null || at != _remoteAt || !readsOn)
-        {
-            _remote?.Dispose();
-            _remote = readsOn
-                ? await peers.ReadAsync(place, at, cancel)
-                : await peers.ReadPartAsync(place, new ByteSpan(at, Bytes.Length), cancel);
-            _remoteAt = at;
-            Index = _remote.Stripe ?? throw Failure("did not return a stripe");
-            Modified = _remote.Modified;
-            Holes = _remote.Holes;
-        }
-
-        for (var done = 0; done < Bytes.Length; )
-        {
-            var read = await _remote.ReadAsync(Bytes[done..], cancel);
-            done += read > 0 ? read : throw Failure("returned an incomplete stripe");
-            _remoteAt += read;
-        }
-        if (!readsOn)
-            Close();
-    }
-
-    private PeerFault Failure(string what) =>
-        new(place.Place.Fs, Errno.InputOutput, $"filesystem {place.Place.Fs} {what}");
 
     private void Close()
     {
         _own?.Dispose();
         _own = null;
-        _remote?.Dispose();
-        _remote = null;
+        _remote.Dispose();
     }
 }

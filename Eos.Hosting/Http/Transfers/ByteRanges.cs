@@ -54,6 +54,10 @@ internal static class ByteRanges
         return spans.Sum(span => span.Length) > length ? Merge(spans) : spans;
     }
 
+    /// <summary>Formats the <c>Content-Range</c> header of a response.</summary>
+    public static string ContentRange(ByteSpan span, long length) =>
+        string.Create(CultureInfo.InvariantCulture, $"bytes {span.First}-{span.Last}/{length}");
+
     /// <summary>Splits a <c>bytes=</c> header into its ranges. Returns none for any other header.</summary>
     private static string[] Split(string? header)
     {

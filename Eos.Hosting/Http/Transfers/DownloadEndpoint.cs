@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Globalization;
-using System.Text;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
@@ -97,8 +95,9 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         IReadOnlyList<ByteSpan>? parts
     )
     {
-        if (parts is [var part] && file.ChecksBlocks && http.Request.Query.ContainsKey(PeerPort.PartQuery))
-            return await SendPartAsync(http, file, part);
+        if (parts is not null && file.ChecksBlocks && !FileHeaders.DigestsWanted(http.Request).Any())
+            return await SendPartsAsync(http, file, parts);
+
         var response = http.Response;
         var wanted = FileHeaders.DigestsWanted(http.Request).Concat(FileHeaders.ContentDigestsWanted(http.Request));
         var verified = await file.VerifyAsync(wanted, http.RequestAborted);
@@ -106,24 +105,25 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
             return verified.Refusal;
         if (verified.Value is { } known)
             FileHeaders.WriteDigests(response, known);
-        switch (parts)
-        {
-            case null:
-                response.ContentLength = file.Length;
-                FileHeaders.WriteContentDigest(response, verified.Value ?? [file.Record.Checksum]);
-                return await file.SendAsync(response.BodyWriter, http.RequestAborted);
-            case [var one]:
-                return await SendPartAsync(http, file, one);
-            default:
-                return await SendPartsAsync(http, file, parts);
-        }
+        if (parts is not null)
+            return await SendPartsAsync(http, file, parts);
+
+        response.ContentLength = file.Length;
+        FileHeaders.WriteContentDigest(response, verified.Value ?? [file.Record.Checksum]);
+        return await file.SendAsync(response.BodyWriter, http.RequestAborted);
     }
+
+    private static Task<TransferRefusal?> SendPartsAsync(
+        HttpContext http,
+        FileReader file,
+        IReadOnlyList<ByteSpan> parts
+    ) => parts is [var one] ? SendPartAsync(http, file, one) : new MultipartRanges(http, file).SendAsync(parts);
 
     private static async Task<TransferRefusal?> SendPartAsync(HttpContext http, FileReader file, ByteSpan part)
     {
         var response = http.Response;
         response.StatusCode = StatusCodes.Status206PartialContent;
-        response.Headers.ContentRange = ContentRange(part, file.Length);
+        response.Headers.ContentRange = ByteRanges.ContentRange(part, file.Length);
         response.ContentLength = part.Length;
         var wanted = FileHeaders.ContentDigestsWanted(http.Request).ToList();
         var sums = await file.SumAsync(part, wanted, http.RequestAborted);
@@ -132,40 +132,6 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         if (sums.Value is { Count: > 0 } known)
             FileHeaders.WriteContentDigest(response, known);
         return await file.SendAsync(part, response.BodyWriter, http.RequestAborted);
-    }
-
-    private static async Task<TransferRefusal?> SendPartsAsync(
-        HttpContext http,
-        FileReader file,
-        IReadOnlyList<ByteSpan> parts
-    )
-    {
-        var response = http.Response;
-        var boundary = Guid.NewGuid().ToString("n");
-        var openings = parts
-            .Select(part =>
-                Encoding.ASCII.GetBytes(
-                    $"\r\n--{boundary}\r\nContent-Type: {response.ContentType}\r\nContent-Range: "
-                        + $"{ContentRange(part, file.Length)}\r\n\r\n"
-                )
-            )
-            .ToArray();
-        var closing = Encoding.ASCII.GetBytes($"\r\n--{boundary}--\r\n");
-        response.StatusCode = StatusCodes.Status206PartialContent;
-        response.ContentType = $"multipart/byteranges; boundary={boundary}";
-        response.Headers.Remove(HeaderNames.ContentEncoding); // The multipart body itself is not encoded.
-        response.ContentLength =
-            parts.Sum(part => part.Length) + openings.Sum(opening => opening.Length) + closing.Length;
-        for (var i = 0; i < parts.Count; i++)
-        {
-            response.BodyWriter.Write(openings[i]);
-            if (await file.SendAsync(parts[i], response.BodyWriter, http.RequestAborted) is { } broken)
-                return broken;
-        }
-
-        response.BodyWriter.Write(closing);
-        await response.BodyWriter.FlushAsync(http.RequestAborted);
-        return null;
     }
 
     /// <summary>
@@ -178,7 +144,4 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
             return true;
         return ifRange == FileHeaders.Date(record.Modified) && record.Modified.Seconds < clock.Now.Seconds;
     }
-
-    private static string ContentRange(ByteSpan span, long length) =>
-        string.Create(CultureInfo.InvariantCulture, $"bytes {span.First}-{span.Last}/{length}");
 }

@@ -8,7 +8,11 @@ internal sealed partial class DataRequests
 {
     private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeaderLength; // The largest readv range must fit.
 
-    private const int VectorPart = 64 << 10; // Limits a batch, so the client can process one while the next is read.
+    /// <summary>The max bytes of a batch of ranges. The client processes one batch while the next is read.</summary>
+    private const int LocalBatchSize = 64 << 10;
+
+    /// <summary>The max bytes of a batch from other servers, which needs enough ranges to keep all busy.</summary>
+    private const int RemoteBatchSize = 1 << 20;
 
     private async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
     {
@@ -18,34 +22,54 @@ internal sealed partial class DataRequests
         if (at < 0 || left < 0)
             throw new EosException(Errno.Invalid, "the offset and length must not be negative");
         file.Account?.RecordCall(isWrite: false, at, Math.Clamp(file.Length - at, 0, left));
-        var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
-        var buffer = ArrayPool<byte>.Shared.Rent(Math.Min(left, ChunkLength));
-        try
-        {
-            while (true)
+        var range = new ByteSpan(at, left);
+        if (!file.IsRemote)
+            return await SendRangeAsync(request, withSums, range, chunk =>
+                file.UseAsync(() => FillAsync(chunk), cancel)
+            );
+
+        // The chunks of concurrent reads must not alternate, or each would need new requests to the other servers.
+        return await file.UseAsync(
+            () =>
             {
-                var max = Math.Min(left, ChunkLength - (int)(at % Pages.Size));
-                var read = await FillAsync(file, buffer.AsMemory(0, max), at, cancel);
-                if (read.Refusal is { } refusal)
-                    return ToErrorReply(refusal);
-                left -= read.Value;
-                var isLast = left == 0 || read.Value < max;
-                var bytes = buffer.AsMemory(0, read.Value);
-                if (withSums)
-                    await to.SendPagesAsync(request.StreamId, at, bytes, isLast);
-                else
-                    await to.SendAsync(
-                        request.StreamId,
-                        new Reply(isLast ? ResponseStatus.Ok : ResponseStatus.OkSoFar, bytes)
-                    );
-                if (isLast)
-                    return null;
-                at += read.Value;
-            }
-        }
-        finally
+                file.ExpectRead(range);
+                return SendRangeAsync(request, withSums, range, FillAsync);
+            },
+            cancel
+        );
+
+        Task<TransferOutcome<int>> FillAsync(ReadTarget chunk) => file.FillAsync(chunk.Into, chunk.At, cancel);
+    }
+
+    private async Task<Reply?> SendRangeAsync(
+        Request request,
+        bool withSums,
+        ByteSpan range,
+        Func<ReadTarget, Task<TransferOutcome<int>>> fill
+    )
+    {
+        var (at, left) = range;
+        var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
+        using var buffer = MemoryPool<byte>.Shared.Rent((int)Math.Min(left, ChunkLength));
+        while (true)
         {
-            ArrayPool<byte>.Shared.Return(buffer);
+            var max = (int)Math.Min(left, ChunkLength - (at % Pages.Size));
+            var read = await fill(new ReadTarget(at, buffer.Memory[..max]));
+            if (read.Refusal is { } refusal)
+                return ToErrorReply(refusal);
+            left -= read.Value;
+            var isLast = left == 0 || read.Value < max;
+            var bytes = buffer.Memory[..read.Value];
+            if (withSums)
+                await to.SendPagesAsync(request.StreamId, at, bytes, isLast);
+            else
+                await to.SendAsync(
+                    request.StreamId,
+                    new Reply(isLast ? ResponseStatus.Ok : ResponseStatus.OkSoFar, bytes)
+                );
+            if (isLast)
+                return null;
+            at += read.Value;
         }
     }
 
@@ -54,70 +78,54 @@ internal sealed partial class DataRequests
     {
         var ranges = FileRange.ParseAll(request.Payload.Span)
             ?? throw new EosException(Errno.Invalid, FileRange.InvalidListMessage);
+        if (Array.Exists(ranges, range => range.Length > FileRange.MaxBytes))
+            throw new EosException(Errno.Invalid, $"a range may have at most {FileRange.MaxBytes} bytes");
         foreach (var ofFile in ranges.GroupBy(range => range.Handle, range => range.Length))
             Find(ofFile.Key).Account?.RecordVectorRead([.. ofFile]);
         var to = session.Stream(request.Byte(19));
-        var buffer = ArrayPool<byte>.Shared.Rent(VectorBuffer);
+        using var buffer = MemoryPool<byte>.Shared.Rent(VectorBuffer);
+        var waiting = new Queue<FileRange>(ranges);
         var filled = 0;
-        try
+        while (waiting.TryPeek(out var next))
         {
-            foreach (var range in ranges)
-            {
-                if (range.Length > FileRange.MaxBytes)
-                    throw new EosException(Errno.Invalid, $"a range may have at most {FileRange.MaxBytes} bytes");
-                if (filled > 0 && filled + FileRange.HeaderLength + range.Length > VectorPart)
-                {
-                    await to.SendAsync(request.StreamId, new Reply(ResponseStatus.OkSoFar, buffer.AsMemory(0, filled)));
-                    filled = 0;
-                }
-                range.Write(buffer.AsSpan(filled));
-                filled += FileRange.HeaderLength;
-                var read = await FillAsync(
-                    Find(range.Handle),
-                    buffer.AsMemory(filled, range.Length),
-                    range.Offset,
-                    cancel
-                );
-                if (read.Refusal is { } refusal)
-                    return ToErrorReply(refusal);
-                if (read.Value < range.Length)
-                    return Reply.Error(RootError.Filesystem, $"file ends before byte {range.Offset + range.Length}");
-                filled += range.Length;
-            }
-            await to.SendAsync(request.StreamId, Reply.Ok(buffer.AsMemory(0, filled)));
-            return null;
+            var file = Find(next.Handle);
+            (var batch, filled) = TakeBatch(waiting, file.IsRemote ? RemoteBatchSize : LocalBatchSize, buffer.Memory);
+            if (await file.UseAsync(() => ReadBatchAsync(file, batch, cancel), cancel) is { } error)
+                return error;
+            if (waiting.Count > 0)
+                await to.SendAsync(request.StreamId, new Reply(ResponseStatus.OkSoFar, buffer.Memory[..filled]));
         }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        await to.SendAsync(request.StreamId, Reply.Ok(buffer.Memory[..filled]));
+        return null;
     }
 
-    private static async Task<TransferOutcome<int>> FillAsync(
-        ServedFile file,
-        Memory<byte> into,
-        long at,
-        CancellationToken cancel
+    /// <summary>Lays out the response to the next ranges of one file, and returns where their data belongs.</summary>
+    private static (List<ReadTarget> Batch, int Length) TakeBatch(
+        Queue<FileRange> waiting,
+        int max,
+        Memory<byte> buffer
     )
     {
-        await file.LockAsync(cancel);
-        try
+        var handle = waiting.Peek().Handle;
+        var batch = new List<ReadTarget>();
+        var filled = 0;
+        while (waiting.TryPeek(out var range) && range.Handle == handle)
         {
-            var filled = 0;
-            while (filled < into.Length)
-            {
-                var read = await file.ReadAsync(into[filled..], at + filled, cancel);
-                if (read.Refusal is not null)
-                    return read;
-                if (read.Value == 0)
-                    break; // Only the end of the file leaves the buffer partly filled.
-                filled += read.Value;
-            }
-            return new TransferOutcome<int>(filled, null);
+            var start = filled + FileRange.HeaderLength;
+            if (filled > 0 && start + range.Length > max)
+                break;
+            waiting.Dequeue().Write(buffer.Span[filled..]);
+            if (range.Length > 0)
+                batch.Add(new ReadTarget(range.Offset, buffer.Slice(start, range.Length)));
+            filled = start + range.Length;
         }
-        finally
-        {
-            file.Unlock();
-        }
+        return (batch, filled);
+    }
+
+    private async Task<Reply?> ReadBatchAsync(ServedFile file, List<ReadTarget> batch, CancellationToken cancel)
+    {
+        foreach (var outside in batch.Where(range => range.At > file.Length - range.Into.Length))
+            return Reply.Error(RootError.Filesystem, $"file ends before byte {outside.End}");
+        return await file.ReadVectorAsync(batch, cancel) is { } error ? ToErrorReply(error) : null;
     }
 }

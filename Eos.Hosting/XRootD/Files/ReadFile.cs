@@ -18,6 +18,15 @@ internal sealed class ReadFile(FileReader reader, Admission from, HandleServer h
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         reader.ReadAsync(into, at, cancel);
 
+    public override bool IsRemote => !reader.IsLocal;
+
+    public override void ExpectRead(ByteSpan range) => reader.Expect(range);
+
+    public override Task<TransferRefusal?> ReadVectorAsync(
+        IReadOnlyList<ReadTarget> ranges,
+        CancellationToken cancel
+    ) => reader.ReadVectorAsync(ranges, cancel);
+
     public override ValueTask DisposeAsync()
     {
         handles.EndRead(from);

@@ -47,8 +47,59 @@ internal abstract class ServedFile : IAsyncDisposable
         _lock.Release();
     }
 
+    /// <summary>Runs an operation with exclusive access to the file.</summary>
+    public async Task<T> UseAsync<T>(Func<Task<T>> operation, CancellationToken cancel)
+    {
+        await LockAsync(cancel);
+        try
+        {
+            return await operation();
+        }
+        finally
+        {
+            Unlock();
+        }
+    }
+
     /// <summary>Reads at an offset. Returns 0 only at the end of the file.</summary>
     public abstract Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel);
+
+    /// <summary>Whether reads are requests to other servers.</summary>
+    public virtual bool IsRemote => false;
+
+    /// <summary>Announces a range that will be read in chunks.</summary>
+    public virtual void ExpectRead(ByteSpan range) { }
+
+    /// <summary>Fills the buffer, up to the end of the file. Returns the number of bytes read.</summary>
+    public async Task<TransferOutcome<int>> FillAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var filled = 0;
+        while (filled < into.Length)
+        {
+            var read = await ReadAsync(into[filled..], at + filled, cancel);
+            if (read.Refusal is not null)
+                return read;
+            if (read.Value == 0)
+                break;
+            filled += read.Value;
+        }
+        return new TransferOutcome<int>(filled, null);
+    }
+
+    /// <summary>Reads ranges that lie within the file. Returns the error, or null on success.</summary>
+    public virtual async Task<TransferRefusal?> ReadVectorAsync(
+        IReadOnlyList<ReadTarget> ranges,
+        CancellationToken cancel
+    )
+    {
+        foreach (var range in ranges)
+        {
+            var (read, error) = await FillAsync(range.Into, range.At, cancel);
+            if (read < range.Into.Length)
+                return error ?? new TransferRefusal(Errno.Stale, "the file was truncated while it was being read");
+        }
+        return null;
+    }
 
     /// <summary>
     /// Announces a large write that will arrive in chunks. Returns an error if it is known to fail, or null.

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Eos.Fst;
 using Eos.Kernel;
@@ -13,6 +14,9 @@ internal sealed class PeersInMemory : IPeers
     public TimeSpan Patience => TimeSpan.FromSeconds(60);
 
     public void Add(FsId fs, DataServer server) => _servers[fs] = server;
+
+    /// <summary>The read requests so far. One without a length asks for all remaining data.</summary>
+    public ConcurrentQueue<(FsId Fs, long? Length)> Requests { get; } = new();
 
     /// <summary>The filesystems that accept read requests but never respond.</summary>
     public HashSet<FsId> Silent { get; } = [];
@@ -62,8 +66,15 @@ internal sealed class PeersInMemory : IPeers
         return Task.CompletedTask;
     }
 
-    public async Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel)
+    public Task<IPeerBytes> ReadAsync(ChainGrant from, long offset, CancellationToken cancel) =>
+        OpenAsync(from, offset, null, cancel);
+
+    Task<IPeerBytes> IPeers.ReadPartAsync(ChainGrant from, ByteSpan part, CancellationToken cancel) =>
+        OpenAsync(from, part.First, part.Length, cancel);
+
+    private async Task<IPeerBytes> OpenAsync(ChainGrant from, long offset, long? length, CancellationToken cancel)
     {
+        Requests.Enqueue((from.Place.Fs, length));
         if (Silent.Contains(from.Place.Fs))
             await new TaskCompletionSource().Task.WaitAsync(cancel);
         var server = _servers[from.Place.Fs];

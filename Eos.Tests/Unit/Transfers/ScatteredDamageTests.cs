@@ -37,6 +37,8 @@ public sealed class ScatteredDamageTests : IDisposable
         var server = files.ServerOf(files.Gates[0]);
         var admitted = server.Admit(DataPort.Signed(capability), CapabilityOperation.Read, null).Value!;
         await using var file = (await server.OpenReadAsync(admitted, false, default)).Value!;
+        file.Expect(new(0, bytes.Length));
+        Assert.Null((await file.ReadAsync(new byte[1], 0, default)).Refusal);
         foreach (var gate in files.Gates)
             gate.Disk.Delete([capability.File]);
 

@@ -65,7 +65,7 @@ public sealed class StripeTests
         using var files = new StripedFiles("raid6");
         var capability = await files.StoreAsync(HttpFiles.Bytes(1, 1_000_000));
         files.Stop(1, 2, 3);
-        Assert.Equal(Errno.InputOutput, (await files.ReadAsync(capability, 0, 0, 1)).Refusal!.Why);
+        Assert.Equal(Errno.InputOutput, (await files.ReadAsync(capability, 0, 0, 100_000)).Refusal!.Why);
     }
 
     [Fact]
