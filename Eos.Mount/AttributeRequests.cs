@@ -14,6 +14,9 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 
     private const ulong BlockSize = 4096;
 
+    /// <summary>The flag of a <c>getattr</c> that the kernel sends for its own use, before it reads or seeks.</summary>
+    private const uint ForDescriptorFlag = 1;
+
     [Flags]
     private enum Fields : uint
     {
@@ -29,16 +32,37 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     public async Task GetAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
-        var client = request.Caller;
+        var isForKernel = (request.U32() & ForDescriptorFlag) != 0;
         await KernelNames.AwaitInvalidationAsync(node);
+        var isCached =
+            isForKernel
+            && node.Attributes.KernelModified is not null
+            && BootClock.Instance.Now < node.Pages.AttributesExpireAt;
+        var lifetime = isCached ? TimeSpan.Zero : await RefreshAsync(node, request.Caller);
+
+        var attributes = node.Attributes;
+        if (!node.IsDirectory)
+            node.Pages.OnAttributesSent(attributes);
+        if (attributes.KernelModified is not null && !isCached)
+            node.Pages.AttributesExpireAt = BootClock.Instance.Now + lifetime;
+        if (attributes.KernelModified is not null && !isForKernel)
+        {
+            // The kernel passes attributes that an invalidation has overtaken to the program, but does not adopt them.
+            mount.Channel.InvalidateAttributes(node.Id);
+            attributes = attributes with { KernelModified = null };
+        }
+
+        request.Respond(new FuseResponse().Attributes(attributes, lifetime));
+    }
+
+    /// <summary>Fetches the attributes unless they are current, and returns how long they may be cached.</summary>
+    private async Task<TimeSpan> RefreshAsync(Node node, EosClient client)
+    {
         var young = node.IsDirectory ? null : mount.Leases.UnleasedTtlOf(node.LastLookup?.Stamp, client);
         // A program that follows a growing file must see its new size within the cache lifetime.
         var margin = node.Open is { Readers.Count: > 0 } ? mount.Options.Cache / 2 : TimeSpan.Zero;
         if ((mount.Leases.TtlOf(node, client) ?? young) - margin is { Ticks: > 0 } life)
-        {
-            request.Respond(new FuseResponse().Attributes(node.Attributes, life));
-            return;
-        }
+            return life;
 
         try
         {
@@ -50,7 +74,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
             // Programs that have the file open get the cached attributes.
         }
 
-        request.Respond(new FuseResponse().Attributes(node.Attributes, mount.Options.Cache - margin));
+        return mount.Options.Cache - margin;
     }
 
     public async Task SetAsync(FuseRequest request)
@@ -68,6 +92,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
                 ? ChangeAsync(node, request, wanted)
                 : files.UseAsync(node, client, file => ChangeFileAsync(file, request, wanted))
         );
+
+        node.Pages.Reset(); // The kernel adopts the time in this response and keeps its pages.
 
         // Do not let the kernel cache the result, since only the server has the new ctime.
         request.Respond(new FuseResponse().Attributes(node.Attributes, TimeSpan.Zero));

@@ -29,6 +29,8 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     /// <summary>ENXIO.</summary>
     private const Errno BeyondData = (Errno)6;
 
+    private readonly FileOpener _opener = new(mount, files);
+
     public async Task OpenAsync(FuseRequest request)
     {
         var node = mount.Nodes[request.Node];
@@ -54,7 +56,7 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var isOpen = false;
         try
         {
-            var keepsCache = await PrepareAsync(request, handle, flags, made);
+            var keepsCache = await _opener.PrepareAsync(request, handle, flags, made);
             await handle.File.Position.WatchAsync(handle);
             files.JournalHandle(handle);
             node.OpenedBy = request.Pid;
@@ -78,7 +80,8 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
         var offset = (long)request.U64();
         var size = (int)request.U32();
         using var buffer = MemoryPool<byte>.Shared.Rent(size);
-        using var turn = await handle.File.Mutex.AcquireAsync();
+        using var turn = await handle.File.Mutex.AcquireSharedAsync();
+        handle.File.Node.Pages.HasPages = true;
         var read = await handle.File.ReadAsync(handle.Reader, offset, buffer.Memory[..size]);
         if (offset + read >= handle.File.Length)
             handle.File.Node.IsUnread = false;
@@ -113,6 +116,8 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
                 file.Position.KernelSize = offset + size;
         }
 
+        if (IsDirect(handle) && file.Node.Pages.HasPages) // The write has bypassed the cached last page.
+            await mount.Channel.InvalidateDataAsync(request.Node, offset);
         if (IsDirect(handle)) // Otherwise the kernel keeps a page locked until the response.
             await file.Position.WatchAsync(handle);
         request.Respond(new FuseResponse().U32((uint)size).U32(0));
@@ -162,6 +167,7 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     {
         var handle = files[request.U64()];
         var owner = request.Skip(8).U64();
+        _opener.OnClose(handle, request.Pid);
         await handle.File.Locks.ReleaseAsync(held => held.Owner == owner && !held.Range.IsFlock);
         if (handle.Writes)
             await CommitAsync(handle);
@@ -226,32 +232,6 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
     private bool IsDirect(Handle handle) =>
         handle.Appends && (mount.Channel.MapsDirectFiles || !handle.ReadsAndAppends);
 
-    /// <summary>Checks an open with the server or a lease, and truncates the file if requested.</summary>
-    /// <inheritdoc cref="RevalidateAsync"/>
-    private async Task<bool> PrepareAsync(
-        FuseRequest request,
-        Handle handle,
-        OpenFlags flags,
-        GatewayProtocol.IFinal? made
-    )
-    {
-        var node = handle.File.Node;
-        using var turn = await handle.File.Mutex.AcquireAsync();
-        var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
-        var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
-        var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await RevalidateAsync(handle, request);
-        if (made is HoldProtocol.FileHeld held)
-            handle.File.Hold.Accept(handle.Client, held);
-        else if (!isLeased && !node.IsRemoved && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes))
-            await handle.File.Hold.OpenAsync(handle.Client, handle.Rights);
-        await files.HoldForReadersAsync(handle.File);
-        if (made is null && path is not null && path == NodeTable.PathOf(node))
-            mount.LeasedOpens.RecordOpen(handle, asked);
-        if (flags.HasFlag(OpenFlags.Truncate) && made is null && !request.IsAnswered)
-            await handle.File.TruncateAsync(handle.Client, 0, mayWait: true);
-        return keepsCache;
-    }
-
     /// <summary>Buffers a write, or commits it if the file is shared.</summary>
     /// <param name="offset">The file offset, or null for an append.</param>
     /// <param name="mayContinue">Whether this may be the first part of an append that the kernel has split.</param>
@@ -290,70 +270,6 @@ internal sealed class FileRequests(MountContext mount, OpenFiles files)
                 mount.PendingRequests.MarkApplied(request);
             return isFurther;
         }
-    }
-
-    /// <summary>Revalidates a file with the server to provide close-to-open consistency.</summary>
-    /// <returns>Whether the kernel's cached data is still valid.</returns>
-    private async Task<bool> RevalidateAsync(Handle handle, FuseRequest request)
-    {
-        var (file, node) = (handle.File, handle.File.Node);
-        if (node is { IsRemoved: true, IsRemovedElsewhere: false } && file is { Users: > 1, HasAllBytes: true })
-        {
-            files.RequireEquivalentOpen(file, handle.Client, handle.Rights.HasFlag(Rights.Read), handle.Writes, handle);
-            return true;
-        }
-
-        // A small file is not held open on the server at first, so fetch its data before it can be removed.
-        if (!handle.Writes && node is { IsUnread: true, Stored.Size: <= Fst.Capability.SmallBytes })
-            node.Cached = null;
-        try
-        {
-            if (await TryStartDownloadAsync(handle))
-                mount.Names.ThrowIfStale(node, request);
-            else
-                await mount.Walker.ConfirmNameAsync(node, request, handle.Rights);
-            return await RefreshAsync(handle);
-        }
-        catch (EosException gone)
-            when (gone.Why == Errno.Stale && mount.Names.RetryOf(request)?.Held is var (held, ticket) && held == node)
-        {
-            // The file was replaced after the lookup, which has checked the permissions.
-            file.Hold.Resume(handle.Client, ticket);
-            await file.Hold.LocateAsync(handle.Client, handle.Rights);
-            return await RefreshAsync(handle);
-        }
-    }
-
-    /// <summary>Validates the name and starts the download in one request, if the kernel needs the data.</summary>
-    /// <returns>False if a separate check is still needed, which then reports any error.</returns>
-    private async Task<bool> TryStartDownloadAsync(Handle handle)
-    {
-        var node = handle.File.Node;
-        var isNeeded = !handle.Writes && handle.File.Changes is null && !Node.IsSameVersion(node.Cached, node.Stored);
-        if (!isNeeded || node is not { Stored.Size: > 0, Names.Count: > 0 })
-            return false;
-
-        var asked = mount.Leases.Stamp(handle.Client);
-        if (await handle.Reader.TryOpenAsync() is not { } entry)
-            return false;
-
-        mount.Nodes.Update(node, entry, asked.Tick);
-        mount.Leases.RecordLookup(node, asked);
-        return true;
-    }
-
-    /// <inheritdoc cref="RevalidateAsync"/>
-    private async Task<bool> RefreshAsync(Handle handle)
-    {
-        var node = handle.File.Node;
-        if (Node.IsSameVersion(node.Cached, node.Stored) && !node.Stored.NeedsOpen)
-            return true;
-
-        if (!handle.Writes && handle.File.Changes is null)
-            await handle.File.BeginReadingAsync(handle.Reader);
-        mount.Channel.InvalidateAttributes(node.Id);
-        (node.Cached, node.IsUnread) = (node.Stored, true);
-        return false;
     }
 
     private static async Task CommitAsync(Handle handle)

@@ -195,8 +195,26 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
         var shift = changes.AreAppends ? (long)redirect.Size - changes.Written.All[0].Start : 0;
         var length = changes.AreAppends ? changes.Written.End + shift : changes.ResultingLength(redirect.Size);
         var attempt = new CommitAttempt((long)redirect.Size, AppendMarks.Of(redirect.Open), default);
-        await SendAsync(attempt, WriteAsync, body => _client.DataPorts.PatchAsync(redirect, body, default));
-        CacheResult(_node.Stored with { Size = (ulong)length });
+        var result = ResultOf(_node.Stored with { Size = (ulong)length });
+        var isOwn = IsBasedOnStored(redirect);
+        if (isOwn)
+            _node.Pages.Expect(result, isCommitted: false);
+        else
+            _node.Pages.Reset();
+
+        var checksum = Checksum.None;
+        await SendAsync(attempt, WriteAsync, async body =>
+            (checksum, _) = await _client.DataPorts.PatchAsync(redirect, body, default)
+        );
+        CacheResult(
+            _node.Stored with
+            {
+                Size = (ulong)length,
+                Checksum = checksum.Hex.Length > 0 ? checksum : result.Checksum,
+            }
+        );
+        if (isOwn)
+            _node.Pages.Expect(_node.Stored, isCommitted: true);
 
         async Task WriteAsync(Stream to)
         {
@@ -210,6 +228,12 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
                 await UpdateFrames.WriteLengthAsync(to, length, default);
         }
     }
+
+    /// <summary>Checks whether an update changes the version that this mount knows, and not a newer one.</summary>
+    private bool IsBasedOnStored(Redirect update) =>
+        update.Size == _node.Stored.Size
+        && Fst.SignedCapability.Peek(update.Capability)?.Content.Checksum == _node.Stored.Checksum
+        && (file.Hold.IsDelegated || _node.Stored.Checksum.Hex.Length > 0);
 
     /// <summary>Checks whether appends whose response was lost were stored, to avoid duplicating them.</summary>
     private bool WasStored(CommitAttempt doubt, Redirect now, bool hasTicket) =>
@@ -282,9 +306,11 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
     }
 
     /// <summary>Caches the expected result of the commit until the entry is next fetched.</summary>
-    private void CacheResult(Entry stored)
+    private void CacheResult(Entry stored) => mount.Nodes.Update(_node, ResultOf(stored), mount.Nodes.Tick());
+
+    private Entry ResultOf(Entry stored)
     {
         var attributes = stored.Attributes with { Times = stored.Attributes.Times.ModifiedAt(changes.Modified) };
-        mount.Nodes.Update(_node, stored with { Attributes = attributes, SetIds = 0, Holes = "" }, mount.Nodes.Tick());
+        return stored with { Attributes = attributes, SetIds = 0, Holes = "" };
     }
 }

@@ -28,13 +28,27 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The first id for unnamed files, far above any id that the server assigns.</summary>
     public const ulong FirstUnnamedId = 1ul << 62;
 
+    private PageCache? _pages;
+
     public ulong Id => id;
 
     /// <summary>Distinguishes the node in file handles from an entry with the same id in another instance.</summary>
     public uint Generation { get; init; } = id == NodeTable.RootId ? 0 : (uint)stored.Attributes.Times.Born.Nanoseconds;
 
     /// <summary>The last entry received from the server.</summary>
-    public Entry Stored { get; set; } = stored;
+    public Entry Stored
+    {
+        get;
+        set
+        {
+            var isOwnUpdate = !IsSameVersion(field, value) && _pages?.OnChanged(value) == true;
+            if (isOwnUpdate && IsSameVersion(Cached, field))
+                Cached = value;
+            field = value;
+        }
+    } = stored;
+
+    public PageCache Pages => _pages ??= new PageCache();
 
     /// <summary>The <see cref="NodeTable.Tick"/> at which <see cref="Stored"/> was requested.</summary>
     public long FetchedAtTick { get; set; }
@@ -113,8 +127,20 @@ internal sealed class Node(ulong id, Entry stored)
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
-    public FuseAttributes Attributes =>
-        Open?.Changes is { } changes ? changes.ApplyTo(StoredAttributes()) : StoredAttributes();
+    public FuseAttributes Attributes
+    {
+        get
+        {
+            var real = Open?.Changes is { } changes ? changes.ApplyTo(StoredAttributes()) : StoredAttributes();
+            return _pages?.MaskFor(real.Times.Modified) is { } time
+                ? real with
+                {
+                    KernelModified = time,
+                    IsVolatile = true,
+                }
+                : real;
+        }
+    }
 
     /// <summary>Returns an odd inode for a file and an even one for a directory, since their ids overlap.</summary>
     public static ulong InodeOf(Entry entry) =>

@@ -8,7 +8,7 @@ namespace Eos.Mount;
 
 /// <summary>
 /// Combines the stored data of an open file with its uncommitted changes. All of the mount's descriptors for the file
-/// share one instance. Callers of its methods must hold <see cref="Mutex"/>.
+/// share one instance. Callers of its methods must hold <see cref="Mutex"/>, which readers may share.
 /// </summary>
 internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
 {
@@ -118,9 +118,15 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         return count;
     }
 
-    /// <summary>Starts the download, so that the reader gets this version even if the file is replaced soon.</summary>
-    public Task BeginReadingAsync(StoredReader reader) =>
-        RetryAsync(reader.Client, retries => node.Stored.Size > 0 ? reader.BeginAsync(retries) : Task.CompletedTask);
+    /// <summary>
+    /// Opens the data. Unless the server holds the file open, this starts the download, so that the reader gets this
+    /// version even if the file is replaced soon.
+    /// </summary>
+    public Task BeginReadingAsync(StoredReader reader) => RetryAsync(reader.Client, retries =>
+        {
+            var isHeld = node.Stored.Size > Fst.Capability.SmallBytes && Hold.TicketOf(reader.Client) is not null;
+            return node.Stored.Size > 0 ? reader.BeginAsync(retries, downloads: !isHeld) : Task.CompletedTask;
+        });
 
     /// <summary>Checks the quota and prepares the file for <see cref="Write"/>.</summary>
     /// <param name="offset">The offset of the write, or null for an append.</param>
@@ -146,6 +152,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
     /// <param name="mayWait">Whether a descriptor is open whose <c>close</c> will commit.</param>
     public async Task TruncateAsync(EosClient writer, long length, bool mayWait)
     {
+        node.Pages.Reset();
         if (length == 0)
             await CommitBeforeReplacingAsync();
         await PrepareWriteAsync(writer, length, 0);
@@ -233,6 +240,7 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         KeepChanges();
         DropChanges();
         node.Cached = null;
+        node.Pages.Reset();
         mount.Channel.InvalidateAttributes(node.Id);
     }
 
@@ -349,6 +357,8 @@ internal sealed class OpenFile(Node node, MountContext mount) : IDisposable
         if (Changes is null)
             (Changes, _lastPath) = (new Changes(node.Id, mount, mount.Spools.Rent(), writer), Path);
         Changes.Writer = writer;
+        if (node.Stored.SetIds == 0) // Otherwise the kernel must see that the write has cleared them.
+            node.Pages.OnOwnWrite(Length);
         return Changes;
     }
 

@@ -8,25 +8,30 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Mount;
 
 /// <summary>
-/// Reads the stored data of a file. Sequential reads share one download, which continues with the same version if the
-/// file is replaced.
+/// Reads the stored data of a file for one descriptor. Reads can run concurrently, and each run of consecutive reads
+/// gets its own read-ahead.
 /// </summary>
 internal sealed class StoredReader(Node node, EosClient client) : IDisposable
 {
     /// <summary>The time after which the reader fails over from an unresponsive server.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>The max number of idle streams with a download, and of those without one.</summary>
+    private const int MaxStreams = 16;
+
+    /// <summary>The streams that no read is using, least recently used first.</summary>
+    private readonly List<ReadStream> _idle = [];
     private Entry? _version;
     private Redirect? _redirect;
-    private HttpResponseMessage? _response;
-    private Stream? _body;
-    private long _position;
-    private long _end;
-
-    /// <summary>The number of bytes read sequentially.</summary>
-    private long _sequentialBytes;
+    private bool _isDisposed;
 
     public EosClient Client => client;
+
+    /// <summary>Whether a read at the start of the file requests all of it.</summary>
+    public bool ExpectsWholeFile { get; set; }
+
+    /// <summary>Whether the program has read the whole file in order, or null if its reads do not tell.</summary>
+    public bool? HasReadWholeFile { get; private set; }
 
     /// <summary>Opens the file by its path. The response may include the data of a small file.</summary>
     /// <returns>The current entry, or null if the path is unreadable or refers to another file.</returns>
@@ -50,42 +55,89 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     /// <summary>Uses the result of a prefetched open.</summary>
     public void Adopt(Redirect open) => (_version, _redirect) = (open.Entry, open);
 
-    /// <summary>Makes one attempt to start downloading the whole file.</summary>
-    public Task BeginAsync(TransferRetryPolicy retries) => RequestAsync(0, (long)node.Stored.Size, retries);
+    /// <summary>Makes one attempt to open the file at the gateway.</summary>
+    /// <param name="downloads">Whether to also start downloading the whole file.</param>
+    public async Task BeginAsync(TransferRetryPolicy retries, bool downloads)
+    {
+        var version = node.Stored;
+        var source = await LocateAsync(version, retries);
+        if (downloads && source.Redirect.Bytes.IsEmpty)
+            Return(new ReadStream(version, 0) { Download = await RequestAsync(source, 0, (long)version.Size) });
+    }
 
     /// <summary>Makes one attempt to read stored data. Fails with ESTALE if the node must be located again.</summary>
     public async Task ReadAsync(long offset, Memory<byte> into, TransferRetryPolicy retries)
     {
-        if (offset != _position)
-            _sequentialBytes = 0;
-        if (offset != _position || !Node.IsSameVersion(_version, node.Stored))
-            EndDownload();
-
-        while (!into.IsEmpty)
+        var stream = Take(offset);
+        try
         {
-            var isFresh = _body is null;
-            if (isFresh)
-                await RequestAsync(
-                    offset,
-                    Math.Min((long)node.Stored.Size, offset + into.Length + (4 * _sequentialBytes)),
-                    retries
-                );
-            if (_body is null)
-            {
-                _redirect!.Bytes.Slice((int)offset, into.Length).CopyTo(into);
-                return;
-            }
-
-            var read = await ReceiveAsync(into[..(int)Math.Min(into.Length, _end - offset)], isFresh);
-            into = into[read..];
-            _position = offset += read;
-            _sequentialBytes += read;
-            if (_position == _end)
-                EndDownload();
+            await ReadAsync(stream, offset, into, retries);
+            if (into.Length < (long)stream.Version.Size)
+                HasReadWholeFile = stream.HasReadWholeFile;
+        }
+        finally
+        {
+            Return(stream);
         }
     }
 
-    public void Dispose() => EndDownload();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        Drop(_idle);
+    }
+
+    private async Task ReadAsync(ReadStream stream, long offset, Memory<byte> into, TransferRetryPolicy retries)
+    {
+        while (!into.IsEmpty)
+        {
+            var isFresh = stream.Download is null;
+            if (isFresh)
+            {
+                var source = await LocateAsync(stream.Version, retries);
+                if (!source.Redirect.Bytes.IsEmpty)
+                {
+                    source.Redirect.Bytes.Slice((int)offset, into.Length).CopyTo(into);
+                    return;
+                }
+
+                var wanted = offset == 0 && ExpectsWholeFile ? (long)stream.Version.Size : offset + into.Length;
+                stream.Download = await RequestAsync(source, offset, stream.RequestEndFor(wanted));
+            }
+
+            var read = await ReceiveAsync(stream, offset, into, isFresh);
+            into = into[read..];
+            offset += read;
+        }
+    }
+
+    /// <summary>Takes the stream that a read continues out of the idle ones, or starts a new stream.</summary>
+    private ReadStream Take(long offset)
+    {
+        Drop(_idle.Where(stream => !Node.IsSameVersion(stream.Version, node.Stored)));
+        var taken = _idle.FindLast(stream => stream.ContinuesAt(offset)) ?? new ReadStream(node.Stored, offset);
+        _idle.Remove(taken);
+        foreach (var interrupted in _idle)
+            interrupted.Download?.TryBufferRest();
+        return taken;
+    }
+
+    /// <summary>Makes a stream idle. Random reads leave no download, so they cannot displace sequential ones.</summary>
+    private void Return(ReadStream stream)
+    {
+        _idle.Add(stream);
+        var alike = _idle.Where(other => (other.Download is null) == (stream.Download is null));
+        Drop(alike.SkipLast(_isDisposed ? 0 : MaxStreams));
+    }
+
+    private void Drop(IEnumerable<ReadStream> streams)
+    {
+        foreach (var stream in streams.ToList())
+        {
+            _idle.Remove(stream);
+            stream.Dispose();
+        }
+    }
 
     private Task<Redirect> OpenAsync(ImmutableArray<FsId> avoided, Address at) =>
         client.AskAsync<Redirect>(
@@ -93,79 +145,67 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
             default
         );
 
-    /// <summary>Starts a download, unless the open response contains all data.</summary>
-    private async Task RequestAsync(long start, long end, TransferRetryPolicy retries)
+    private async Task<Source> LocateAsync(Entry version, TransferRetryPolicy retries)
     {
-        var version = node.Stored;
         var known = Node.IsSameVersion(_version, version) ? _redirect : null;
-        _redirect = null;
         var redirect = known
             ?? await OpenAsync(
                 retries.Avoided,
                 node.Open?.Hold.AddressFor(client, MountProtocol.Rights.Read) ?? new(Address.Of(node).Path, null)
             );
-        if (redirect.File.Value != version.Id || redirect.Size < version.Size)
-            throw NodeTable.StaleError();
-        if (!redirect.Bytes.IsEmpty)
-        {
-            (_version, _redirect) = (version, redirect);
-            return;
-        }
+        _version = version;
+        _redirect = redirect.File.Value == version.Id && redirect.Size >= version.Size ? redirect : null;
+        return new Source(_redirect ?? throw NodeTable.StaleError(), IsCached: known is not null);
+    }
 
+    private async Task<RangeDownload> RequestAsync(Source source, long start, long end)
+    {
+        var redirect = source.Redirect;
+        HttpResponseMessage response;
         try
         {
-            _response = await client.DataPorts.OpenAsync(redirect, new ByteRange(start, end - 1), default);
+            response = await client.DataPorts.OpenAsync(redirect, new ByteRange(start, end - 1), default);
         }
-        catch (TransferFault old) when (old.Why == Errno.Invalid || (known is not null && old.Why != Errno.TimedOut))
+        catch (TransferFault fault)
         {
-            throw NodeTable.StaleError(); // The file has shrunk, or the capability has expired.
+            _redirect = null;
+            if (fault.Why == Errno.Invalid || (source.IsCached && fault.Why != Errno.TimedOut))
+                throw NodeTable.StaleError(); // The file has shrunk, or the capability has expired.
+            throw;
         }
 
-        if (
-            _response is not { StatusCode: HttpStatusCode.PartialContent, Content.Headers.ContentRange: { } range }
-            || range.From != start
-            || range.To != end - 1
-        )
+        // After an update of the live file, a server sends the new data, and a snapshot's data is in a copy.
+        var hasMoved = TreeSnapshotIds.IsVirtual(redirect.File.Value) && !Transfer.HasVersion(response, redirect);
+        var range = response.StatusCode == HttpStatusCode.PartialContent ? response.Content.Headers.ContentRange : null;
+        if (hasMoved || range?.From != start || range.To != end - 1)
         {
-            EndDownload();
+            _redirect = null;
+            response.Dispose();
             throw NodeTable.StaleError();
         }
 
-        _body = await _response.Content.ReadAsStreamAsync();
-        _version = version;
-        _redirect = redirect;
-        _position = start;
-        _end = end;
+        var body = new ResponseBody(redirect, response, await response.Content.ReadAsStreamAsync(), Timeout);
+        return new RangeDownload(body, redirect.Locations.FirstOrDefault(), start, end);
     }
 
     /// <param name="isFresh">Whether the download is new. Servers may close idle ones without error.</param>
     /// <returns>The number of bytes read, or 0 if the download must be restarted.</returns>
-    private async Task<int> ReceiveAsync(Memory<byte> into, bool isFresh)
+    private async Task<int> ReceiveAsync(ReadStream stream, long offset, Memory<byte> into, bool isFresh)
     {
-        using var limit = new CancellationTokenSource(Timeout);
         try
         {
-            return await _body!.ReadAtLeastAsync(into, 1, throwOnEndOfStream: true, limit.Token);
+            return await stream.ReadAsync(offset, into);
         }
-        catch (Exception broken) when (broken is IOException or HttpRequestException or OperationCanceledException)
+        catch (TransferFault broken)
         {
-            var server = _redirect!.Locations.FirstOrDefault();
             _redirect = null;
-            EndDownload();
-            if (!isFresh && !limit.IsCancellationRequested)
-                return 0;
-            throw new TransferFault(
-                server,
-                limit.IsCancellationRequested ? Errno.TimedOut : Errno.InputOutput,
-                $"the download broke off: {ErrorText.Of(broken)}"
-            );
+            stream.Dispose();
+            if (isFresh || broken.Why == Errno.TimedOut)
+                throw;
+            return 0;
         }
     }
 
-    private void EndDownload()
-    {
-        _response?.Dispose();
-        _response = null;
-        _body = null;
-    }
+    /// <param name="IsCached">Whether the redirect is from an earlier request, and may be outdated.</param>
+    private readonly record struct Source(Redirect Redirect, bool IsCached);
 }

@@ -121,7 +121,7 @@ internal sealed class FuseChannel(SafeFileHandle device)
         );
 
     /// <summary>Invalidates a node's cached data. This waits for pending reads, so it runs on another thread.</summary>
-    public Task InvalidateDataAsync(ulong node) => Task.Run(() => Invalidate(node, 0));
+    public Task InvalidateDataAsync(ulong node, long from = 0) => Task.Run(() => Invalidate(node, from));
 
     /// <summary>Makes the kernel look up names again. This waits for requests in their directories.</summary>
     /// <param name="evicts">Whether to also evict the names and their nodes, as Linux always does before 6.2.</param>

@@ -27,6 +27,9 @@ internal sealed record FuseAttributes(
     /// <summary>Whether the kernel must ask again each time that it needs the attributes.</summary>
     public bool IsVolatile { get; init; }
 
+    /// <summary>The modification time to send instead of the real one, so that the kernel keeps its pages.</summary>
+    public Instant? KernelModified { get; init; }
+
     public ulong DataBytes =>
         Holes.Length == 0 ? Size : Size - (ulong)Api.Holes.Parse(Holes).Sum(hole => hole.End - hole.Start);
 }
@@ -74,7 +77,7 @@ internal sealed class FuseResponse
 
     private FuseResponse Add(FuseAttributes a)
     {
-        ReadOnlySpan<Instant> times = [a.Accessed, a.Times.Modified, a.Times.Changed];
+        ReadOnlySpan<Instant> times = [a.Accessed, a.KernelModified ?? a.Times.Modified, a.Times.Changed];
         U64(a.Inode).U64(a.Size).U64((a.DataBytes + 511) / 512);
         foreach (var time in times)
             U64((ulong)time.Seconds);

@@ -72,7 +72,8 @@ internal sealed class ChangeStream
     {
         try
         {
-            return await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), _abort.Token);
+            var patched = await transfer.PatchAsync(redirect, _changes.Reader.AsStream(leaveOpen: true), _abort.Token);
+            return patched.Handle;
         }
         finally
         {

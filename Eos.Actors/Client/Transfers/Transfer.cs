@@ -46,8 +46,12 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
     }
 
     /// <summary>Sends in-place changes to a file; see <see cref="Transfers.UpdateFrames"/>.</summary>
-    /// <returns>For a new file, the capability that keeps it open from now on.</returns>
-    public async Task<string?> PatchAsync(GatewayProtocol.Redirect redirect, Stream changes, CancellationToken cancel)
+    /// <returns>The file's new checksum and, for a new file, the capability that keeps it open.</returns>
+    public async Task<(Checksum Checksum, string? Handle)> PatchAsync(
+        GatewayProtocol.Redirect redirect,
+        Stream changes,
+        CancellationToken cancel
+    )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         using var content = new PumpContent(changes, null, null, settings.Patience, limit);
@@ -56,7 +60,8 @@ internal sealed class Transfer(TransferSettings settings, GatewayLink? link) : I
         request.Content = content;
         request.Headers.ExpectContinue = true;
         using var response = await SendAsync(redirect, request, () => null, limit.Token, cancel);
-        return response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
+        var handle = response.Headers.TryGetValues(FstProtocol.HandleHeader, out var held) ? held.First() : null;
+        return (DigestOf(response), handle);
     }
 
     /// <summary>Starts a download and returns the headers. <see cref="ResponseBody"/> reads the body.</summary>

@@ -1,0 +1,33 @@
+using Eos.Tests.Support;
+
+namespace Eos.Tests.Processes;
+
+/// <summary>Tests reads of pieces of files. The tests count all disk reads, so they have their own instance.</summary>
+public sealed class MountReadTests(MountedInstance eos, Xunit.Abstractions.ITestOutputHelper output)
+    : IClassFixture<MountedInstance>
+{
+    private const string Reads = "/usr/bin/python3 $REPOSITORY/Eos.Tests/Support/read-costs.py";
+
+    [FuseFact("curl", "xrootd")]
+    public async Task A_small_read_costs_its_checksum_blocks_by_every_protocol_layout_size_and_location() =>
+        output.WriteLine(
+            await eos.RunForOutputAsync(
+                $"""
+                export EOS_DATA=$L/data EOS_ANY_PORTS=1; trap 'fusermount3 -uz mounted; eos down' EXIT
+                eos up --nodes 3 --fs 2; eos mkdir -p /eos/dev/s3/costs; eos chmod 755 /eos/dev/s3/costs
+                mkdir mounted; eos mount mounted --path /eos/dev/s3/costs
+                {Reads} table
+                """
+            )
+        );
+
+    [FuseFact("xrootd")]
+    public Task Reading_a_footer_does_not_download_the_file() => eos.RunAsync($"{Reads} footers");
+
+    [FuseFact("xrootd", "fincore")]
+    public Task Own_writes_keep_the_page_cache_and_those_of_others_are_seen() => eos.RunAsync($"{Reads} own_writes");
+
+    [FuseFact("xrootd")]
+    public Task An_open_file_of_a_snapshot_keeps_its_data_when_the_live_file_changes() =>
+        eos.RunAsync($"{Reads} snapshot_reader");
+}
