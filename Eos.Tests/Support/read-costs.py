@@ -7,11 +7,15 @@ import os
 import random
 import re
 import signal
+import socket
 import statistics
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 
 from XRootD import client
@@ -123,6 +127,54 @@ def footers() -> None:
         Path(f"{B}/{number}").write_bytes(DATA[:size])
         costs.append(cost_of(by_mount(f"{A}/{number}"), size - 64 * KIB, 64 * KIB))
     assert 10 * statistics.median(costs) < 3 * MIB, costs
+
+
+def start_relay(address: str, on_request: Callable[[], object]) -> str:
+    """Forwards a port from 127.0.0.2, and calls back before each GET."""
+    port = int(address.rpartition(":")[2])
+    listener = socket.create_server(("127.0.0.2", port))
+
+    def copy(source: socket.socket, target: socket.socket) -> None:
+        with suppress(OSError), target:
+            while piece := source.recv(MIB):
+                if piece.startswith(b"GET "):
+                    on_request()
+                target.sendall(piece)
+
+    def serve() -> None:
+        while True:
+            ends = listener.accept()[0], socket.create_connection(("127.0.0.1", port))
+            for pair in ends, ends[::-1]:
+                threading.Thread(target=copy, args=pair, daemon=True).start()
+
+    threading.Thread(target=serve, daemon=True).start()
+    return f"127.0.0.2:{port}"
+
+
+def concurrent_readers() -> None:
+    """Holds back all data requests until eight have arrived. Each reader starts when the last one is waiting."""
+    arrived, released = threading.Semaphore(0), threading.Event()
+    for node in NODES:
+        start_relay(node["fst"], lambda: (arrived.release(), released.wait()))
+    Path(f"{A}/f").write_bytes(DATA[: 10 * MIB])
+    os.mkdir("relayed")
+    run("eos", "mount", "relayed", "--path", E, "--mgm", "http://" + start_relay(NODES[0]["http"], lambda: None))
+
+    def sample(at: int) -> bytes:
+        os.close(os.open("relayed/f", os.O_RDONLY))
+        with open("relayed/f", "rb", buffering=0) as file:
+            return os.pread(file.fileno(), 5, at)
+
+    with ThreadPoolExecutor(8) as pool:
+        reads = {}
+        try:
+            for at in range(MIB, 9 * MIB, MIB):
+                reads[at] = pool.submit(sample, at)
+                assert arrived.acquire(timeout=20), f"reader {len(reads)} waits for the others"
+        finally:
+            released.set()
+    assert all(read.result() == DATA[at : at + 5] for at, read in reads.items())
+    run("eos", "umount", "relayed")
 
 
 def cached_pages(path: str) -> int:

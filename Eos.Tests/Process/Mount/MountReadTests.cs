@@ -24,6 +24,10 @@ public sealed class MountReadTests(MountedInstance eos, Xunit.Abstractions.ITest
     [FuseFact("xrootd")]
     public Task Reading_a_footer_does_not_download_the_file() => eos.RunAsync($"{Reads} footers");
 
+    [FuseFact("xrootd")]
+    public Task Readers_of_one_file_open_read_and_close_it_concurrently() =>
+        eos.RunAsync($"{Reads} concurrent_readers");
+
     [FuseFact("xrootd", "fincore")]
     public Task Own_writes_keep_the_page_cache_and_those_of_others_are_seen() => eos.RunAsync($"{Reads} own_writes");
 
