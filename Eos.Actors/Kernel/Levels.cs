@@ -73,7 +73,7 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     public const int SnapshotsFormat = 6;
 
     /// <summary>Each range includes the highest level of the previous release.</summary>
-    public static Levels Current { get; } = Parse("messages 1..3, formats 3..6")!;
+    public static Levels Current { get; } = Parse("messages 1..3, formats 3..7")!;
 
     /// <summary>The first format with short index rows and compressed pages and snapshots.</summary>
     public const int CompactMetadata = 4;

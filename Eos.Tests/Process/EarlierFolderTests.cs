@@ -13,6 +13,8 @@ public sealed class EarlierFolderTests
 {
     private const string Folder = "Eos.Tests/Golden/node-of-format-";
 
+    private static readonly string Numbers = string.Concat(Enumerable.Range(1, 100_000).Select(n => $"{n}\n"));
+
     private static readonly string[] Commands =
     [
         "find --count /eos/dev/me",
@@ -73,8 +75,7 @@ public sealed class EarlierFolderTests
         );
         await StoresSmallFilesAsync(node, line, "before", hasPacks: format == 4);
         Assert.Equal($"{Math.Max(format, 3)}\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
-        Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
-        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "6\n", "it has format 6");
+        await FinishUpgradeAsync(node, line);
         await StoresSmallFilesAsync(node, line, "after", hasPacks: true);
         await node.KillAsync();
         using var state = SqliteFile.Open(Path.Combine(node.Data, "qdb/main/state.db"), create: false, TimeSpan.Zero);
@@ -88,9 +89,8 @@ public sealed class EarlierFolderTests
         await using var node = new EosProcess();
         await StartOnFolderAsync(node, 5, "--set", "eos.fst.filesystems=3");
 
-        var numbers = string.Concat(Enumerable.Range(1, 100_000).Select(n => $"{n}\n"));
-        Assert.Equal(numbers, await MustAsync(node, "cat /eos/dev/lab/g"));
-        Assert.Equal(numbers, await MustAsync(node, "cat /eos/dev/lab/rs/f"));
+        Assert.Equal(Numbers, await MustAsync(node, "cat /eos/dev/lab/g"));
+        Assert.Equal(Numbers, await MustAsync(node, "cat /eos/dev/lab/rs/f"));
         Assert.Equal("last\n", await MustAsync(node, "cat /eos/dev/lab/last"));
         Assert.Equal("private\n", await MustAsync(node, "cat /eos/dev/home/user1/link"));
         Assert.StartsWith("path=/eos/dev/lab state=ready ", await MustAsync(node, "tree ls -m"));
@@ -102,6 +102,48 @@ public sealed class EarlierFolderTests
         await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
         await line.SettlesWithoutDifferencesAsync();
         Assert.Equal("5\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+    }
+
+    /// <summary>Release 0.5.0 created this instance and was then killed. The credentials are only examples.</summary>
+    [Fact]
+    public async Task A_folder_of_format_6_keeps_its_snapshots_shares_and_bucket_through_the_upgrade()
+    {
+        await using var node = new EosProcess();
+        await StartOnFolderAsync(node, 6, "--set", "eos.fst.filesystems=3");
+        await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab);
+        using var owner = new S3User(node.Status.S3, new BasicAWSCredentials("EXAMPLEKEY", "example-only-secret"));
+
+        await HasSnapshotsAndSharesAsync(line, owner);
+        Assert.Equal("6\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+
+        await FinishUpgradeAsync(node, line);
+        await HasSnapshotsAndSharesAsync(line, owner);
+        await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
+    }
+
+    private static async Task HasSnapshotsAndSharesAsync(CommandLineInProcess line, S3User owner)
+    {
+        Task<Outcome> ReadAsAsync(string uid, string path) => line.RunAsync(["-r", uid, uid, "cat", $"/eos/dev/{path}"]);
+
+        foreach (var path in new[] { "home/user1/note", "home/user1/gone/b", "lab/rs/f", "lab/link", "teams/team1/f" })
+            Assert.Equal(Numbers, (await ReadAsAsync("0", $".snap/monday/{path}")).Output);
+        Assert.Equal("new\n", (await ReadAsAsync("70001", "home/user1/note")).Output);
+        Assert.Equal(Numbers, (await ReadAsAsync("70001", "home/user1/renamed/a")).Output);
+        (await ReadAsAsync("70001", "home/user1/secret")).MustBe(Errno.AccessDenied, "");
+        (await ReadAsAsync("70002", "home/user1/renamed/a")).MustBe(Errno.AccessDenied, "");
+
+        foreach (var (top, round) in new[] { (".snap/monday/", "one"), (".snap/tuesday/", "two"), ("", "three") })
+        {
+            using var stored = await owner.GetObjectAsync("site", $"{top}d/small");
+            using var reader = new StreamReader(stored.ResponseStream);
+            Assert.Equal((round, round), (await reader.ReadToEndAsync(), stored.Metadata["round"]));
+        }
+    }
+
+    private static async Task FinishUpgradeAsync(EosProcess node, CommandLineInProcess line)
+    {
+        Assert.Equal(0, (await line.RunAsync(["upgrade", "finish"])).Code);
+        await Eventually.True(() => File.ReadAllText(Path.Combine(node.Data, "format")) == "7\n", "it has format 7");
     }
 
     private static async Task HasAccountsAsync(EosProcess node)
