@@ -1,6 +1,7 @@
 using Eos.Cli;
 using Eos.Program;
 
+args = MountArguments.WithCommandFirst(args);
 var variables = Environment.GetEnvironmentVariables().Keys.Cast<string>();
 foreach (var warning in IneffectiveVariables.WarningsFor(args.FirstOrDefault(), variables))
     Console.Error.WriteLine(warning);

@@ -20,8 +20,6 @@ internal static class MountCommands
 
     private const string Mounted = "mounted";
 
-    private static readonly string[] ConnectionOptions = ["--mgm", "--socket", "--key", "--timeout"];
-
     public static async Task<int> MountAsync(Home home, string[] args)
     {
         var given = new LocalCommandOptions(
@@ -39,7 +37,7 @@ internal static class MountCommands
                 "--read-only",
                 "--noexec",
                 "--foreground",
-                .. ConnectionOptions.Select(option => $"{option}="),
+                .. MountArguments.ConnectionOptions.Select(option => $"{option}="),
             ]
         );
         var ofWorker = Home.Variable(WorkerVariable)?.Split(':', 2);
@@ -130,8 +128,8 @@ internal static class MountCommands
         var arguments = new GlobalArguments();
         var root = new RootCommand();
         arguments.AddTo(root);
-        var args = ConnectionOptions
-            .Where(option => given[option] is not null)
+        var args = MountArguments
+            .ConnectionOptions.Where(option => given[option] is not null)
             .Select(option => $"{option}={given[option]}");
         var parsed = root.Parse([.. args]);
         var options = arguments.Read(parsed, new GlobalOptions(), inShell: false);
