@@ -155,7 +155,8 @@ public sealed partial class EosClient
         using var silence = new CancellationTokenSource();
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
         var proved = await ProveAsync(either.Token);
-        await using var replies = SendWithStallRetryAsync(request(new Head(op, op.Number, proved)), either.Token)
+        await using var replies = RequestRetries
+            .SendAsync(this, request(new Head(op, op.Number, proved)), request, either.Token)
             .GetAsyncEnumerator(either.Token);
         while (true)
         {

@@ -294,7 +294,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     internal EosClient NotNull(object argument, [CallerArgumentExpression(nameof(argument))] string name = "") =>
         argument is null ? throw new ArgumentNullException(name) : this;
 
-    private async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
+    internal async ValueTask<Claim> ProveAsync(CancellationToken cancel) =>
         await link.ProveAsync(Verify is null ? Prove(claim) : await Verify(claim, cancel), cancel);
 
     /// <param name="expected">An errno for which the error response is returned instead of thrown.</param>
@@ -312,7 +312,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
             var proved = await ProveAsync(either);
             var asked = request(new Head(op, op.Number, proved));
             using var span = Traces.BeginStep("gateway")?.SetTag("eos.request", asked.GetType().Name);
-            await foreach (var reply in SendWithStallRetryAsync(asked, either))
+            await foreach (var reply in RequestRetries.SendAsync(this, asked, request, either))
             {
                 if (reply is IFinal)
                     Operations.End(lane);

@@ -44,6 +44,9 @@ public sealed class TicketSigner(Func<byte[]> key, TimeSpan life, IClock clock)
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SignedTicket
 {
+    /// <summary>Clients recognize this text, and retry with a new ticket.</summary>
+    internal const string Expired = "the ticket has expired";
+
     private const int MaxText = 16 * 1024;
 
     /// <summary>Caches the derived keys, because every request with a ticket needs one.</summary>
@@ -114,9 +117,7 @@ public static class SignedTicket
             if (!CryptographicOperations.FixedTimeEquals(Hmac.Sha256(key, body.Span), mac.Span))
                 return Reject(Errno.NotPermitted, "the ticket has a bad signature");
             var ticket = BodyCodec.Decode(body);
-            return ticket.Expires <= now
-                ? Reject(Errno.KeyExpired, "the ticket has expired")
-                : new TicketCheck(ticket, null);
+            return ticket.Expires <= now ? Reject(Errno.KeyExpired, Expired) : new TicketCheck(ticket, null);
         }
         catch (InvalidDataException)
         {

@@ -100,14 +100,14 @@ internal sealed class ClientConnectionHandler(
         if (ticket is null)
             return refusal;
         if (ticket != CallerResolver.Unsigned(caller) with { Expires = ticket.Expires })
-            return new Refusal(Errno.NotPermitted, "the ticket was issued to another caller");
+            return new Refusal(Errno.NotPermitted, SocketFrames.OtherCaller);
 
         // Rules for tokens and trusted proxy hosts rely on the protocol that a request states.
         return caller.Identity.Credentials == Proof.UnixSocket || claim.Door == caller.Protocol
             ? null
             : new Refusal(
                 Errno.NotPermitted,
-                $"the request arrived over {caller.Protocol}, but states another protocol"
+                $"the request arrived over {caller.Protocol}, {SocketFrames.OtherProtocol}"
             );
     }
 
