@@ -34,6 +34,10 @@ internal sealed record RangeLock(LockKind Kind, long First, long Last)
 
     /// <summary>Checks whether the two locks conflict when they have different owners.</summary>
     public bool ConflictsWith(RangeLock other) => Overlaps(other) && (IsExclusive || other.IsExclusive);
+
+    /// <summary>Checks whether every lock that conflicts with the other one also conflicts with this one.</summary>
+    public bool Covers(RangeLock other) =>
+        IsFlock == other.IsFlock && First <= other.First && other.Last <= Last && (IsExclusive || !other.IsExclusive);
 }
 
 /// <summary>All locks that the programs on one mount hold on one file.</summary>
@@ -51,7 +55,17 @@ internal sealed record LockClaim(ulong Mount, ImmutableArray<RangeLock> Locks, b
             w.UInt(1, v.Mount);
             w.Parts(2, RangeLock.Codec, v.Locks);
             w.Flag(3, v.IsRenewal);
+            w.Parts(4, RangeLock.Codec, v.Delegation);
         },
         r => new LockClaim(r.UInt(1), r.Parts(2, RangeLock.Codec), r.Flag(3))
+        {
+            Delegation = r.Parts(4, RangeLock.Codec),
+        }
     );
+
+    /// <summary>
+    /// Wider locks within which the mount wants to lock and unlock without requests. They are stored instead of
+    /// <see cref="Locks"/> if no other mount uses the file. A claim without them returns the delegation.
+    /// </summary>
+    public ImmutableArray<RangeLock> Delegation { get; init; } = [];
 }

@@ -63,6 +63,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with an index of inodes, and in which readers do not fence a silent mount.</summary>
     public const int SilentMountsFormat = 6;
 
+    /// <summary>The first format in which the locks of a file can be delegated to a mount.</summary>
+    public const int LockDelegationsFormat = 7;
+
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 

@@ -8,6 +8,21 @@ namespace Eos.Operations;
 /// <summary>Builds the entries that <c>ls</c> and <c>stat</c> return for files and directories.</summary>
 internal static class EntryListing
 {
+    /// <summary>Limits the size of responses. A file with a longer access path is not opened under leases.</summary>
+    private const int MaxAccessPath = 64;
+
+    /// <summary>Adds the directories that a mount must lease to cache a file with links in several of them.</summary>
+    /// <param name="walked">The directories on the paths to the link and the home, if access was checked.</param>
+    public static Entry WithHome(this Entry entry, DirectoryId home, IReadOnlyCollection<DirectoryId> walked) =>
+        entry.IsSpread
+            ? entry with
+            {
+                Home = home.Value,
+                AccessPath =
+                    walked.Count <= MaxAccessPath && walked.Contains(home) ? [.. walked.Select(id => id.Value)] : [],
+            }
+            : entry;
+
     public static Entry ToEntry(string name, FileRecord file) =>
         new(
             name,

@@ -38,11 +38,11 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             return Refuse(denied, path);
 
         var entries = await ResolveHardLinksAsync(page);
-        if (await RepeatIfFlushedAsync(page.Directory, entries) is { } again)
+        if (await RepeatIfFlushedAsync(page.Directory, entries.Select(one => one.Entry)) is { } again)
             return again;
 
         var known = request.Long ? await QuerySubdirectoriesAsync(page) : [];
-        return new Listing(Op, [.. entries.Select(entry => Row(entry, known))], page.More);
+        return new Listing(Op, [.. entries.Select(one => Row(one.Entry, known).WithHome(one.Home, []))], page.More);
     }
 
     /// <returns>The page after mounts have committed their buffered writes, or null if there are none.</returns>
@@ -60,19 +60,23 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
     }
 
     /// <summary>Returns the page's entries, with hard links replaced by their target files.</summary>
-    private async Task<IEnumerable<DirectoryEntry>> ResolveHardLinksAsync(DirectoryProtocol.Page page)
+    private async Task<IEnumerable<(DirectoryEntry Entry, DirectoryId Home)>> ResolveHardLinksAsync(
+        DirectoryProtocol.Page page
+    )
     {
         if (!page.Entries.Any(entry => entry is FileEntry { File.IsHardLink: true }))
-            return page.Entries;
+            return page.Entries.Select(entry => (entry, page.Directory));
 
-        var shown = new List<DirectoryEntry?>();
+        var shown = new List<(DirectoryEntry? Entry, DirectoryId Home)>();
         foreach (var some in page.Entries.Chunk(Facts.Settings.WalkWidth))
-            shown.AddRange(await Task.WhenAll(some.Select(entry => Shared.ResolveAsync(page.Directory, entry))));
+            shown.AddRange(
+                await Task.WhenAll(some.Select(entry => Shared.ResolveWithHomeAsync(page.Directory, entry)))
+            );
 
         // Keep the last entry, because its name is the cursor for the next page.
-        if (page.More)
-            shown[^1] ??= page.Entries[^1];
-        return shown.OfType<DirectoryEntry>();
+        if (page.More && shown[^1].Entry is null)
+            shown[^1] = (page.Entries[^1], page.Directory);
+        return shown.Where(one => one.Entry is not null).Select(one => (one.Entry!, one.Home));
     }
 
     /// <summary>Lists a single file as a page with one entry.</summary>

@@ -8,27 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
 
-/// <summary>A file lock that a local process holds.</summary>
-/// <param name="Owner">The kernel's lock owner id, which identifies a process or an open file.</param>
-/// <param name="Handle">The file handle through which the lock was taken.</param>
-internal sealed record LocalLock(RangeLock Range, ulong Owner, ulong Handle, uint Pid)
-{
-    public static readonly Shape<LocalLock> Codec = new(
-        "mount-lock",
-        (v, w) =>
-        {
-            w.Part(1, RangeLock.Codec, v.Range);
-            w.UInt(2, v.Owner);
-            w.UInt(3, v.Handle);
-            w.UInt(4, v.Pid);
-        },
-        r => new LocalLock(r.Part(1, RangeLock.Codec), r.UInt(2), r.UInt(3), r.UInt32(4))
-    );
-}
-
 /// <summary>
 /// Manages the locks on an open file. The mount resolves local conflicts and claims the combined locks from the server.
-/// Changes are committed before an unlock, and cached data is revalidated after a lock is acquired.
+/// Changes are committed before an unlock, and cached data is revalidated after a lock is acquired. Locks within a
+/// <see cref="LockDelegation"/> need no claim.
 /// </summary>
 internal sealed class FileLocks(OpenFile file, MountContext mount)
 {
@@ -37,8 +20,13 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     /// <summary>Serializes lock claims, so that a renewal cannot undo a change.</summary>
     private readonly AsyncFifoMutex _claimMutex = new();
 
+    private readonly LockDelegation _delegation = new(file.Node, mount);
+    private readonly LockedFileCache _cache = new(file, mount);
     private ImmutableList<LocalLock> _held = [];
+
+    /// <summary>The locks that the server protects, either one by one or through the delegation.</summary>
     private ImmutableArray<RangeLock> _claimed = [];
+
     private Instant _claimedAt;
     private EosClient? _holder;
 
@@ -48,9 +36,12 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     /// <summary>Whether another mount has taken a conflicting lock while this one was silent.</summary>
     public bool AreLost { get; private set; }
 
-    public bool NeedRenewal => _claimMutex.IsFree && IsRenewalDue;
+    public bool NeedRenewal =>
+        _claimMutex.IsFree && (IsRenewalDue || (_delegation.MayBeStored && (IsClaimOld || !_delegation.IsWatched)));
 
-    private bool IsRenewalDue => !_claimed.IsEmpty && SystemClock.Instance.Now - _claimedAt > LockClaim.Lifetime / 3;
+    private bool IsRenewalDue => !_claimed.IsEmpty && IsClaimOld;
+
+    private bool IsClaimOld => SystemClock.Instance.Now - _claimedAt > LockClaim.Lifetime / 3;
 
     /// <summary>Restores the locks of open files from the previous worker.</summary>
     /// <returns>The files for which <see cref="ReclaimAsync"/> must be called.</returns>
@@ -80,7 +71,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     {
         using var turn = await _claimMutex.AcquireAsync();
         if (!AreLost)
-            await SendClaimAsync(_claimed);
+            await SendClaimAsync(_claimed, mayDelegate: false);
         ThrowIfLost();
     }
 
@@ -88,6 +79,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     public Task PublishAsync()
     {
         _claimed = [];
+        _delegation.Suspend();
         return ClaimAsync(_held);
     }
 
@@ -112,7 +104,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     {
         if (FindLocalConflict(wanted) is { } local)
             return local;
-        if (file.Node.IsRemoved)
+        if (file.Node.IsRemoved || IsDelegated([wanted.Range]))
             return null;
 
         var path = await mount.Locator.LocateAsync(file.Node, client);
@@ -134,21 +126,39 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
         if (wanted.Range.Kind is LockKind.Read or LockKind.Shared || _held.IsEmpty)
             await CommitAsync();
         var before = _holder;
+        var wasDelegated = IsDelegated(RangesOf(next));
         try
         {
             _holder = client;
-            await ClaimAsync(next);
+            await ClaimAsync(next, mayDelegate: true);
         }
         catch (EosException refused)
         {
             _holder = before ?? client;
-            if (refused.Why == Errno.TryAgain)
-                return false;
+            if (refused.Why != Errno.TryAgain)
+                throw;
+            _delegation.RecordConflict();
+            return false;
+        }
+
+        var previous = _held;
+        SaveLocks(next);
+        _delegation.RecordLock();
+        try
+        {
+            if (_delegation.IsGranted && !wasDelegated)
+                await _cache.AcquireLeasesAsync(client);
+            await _cache.RevalidateAsync(client, usesLeases: _delegation.IsGranted);
+        }
+        catch (EosException) when (IsDelegated(RangesOf(previous)))
+        {
+            // The server would have refused a claim too, for example because the user is banned.
+            _holder = before ?? client;
+            await ClaimAsync(previous);
+            SaveLocks(previous);
             throw;
         }
 
-        SaveLocks(next);
-        await RefreshAsync(client);
         return true;
     }
 
@@ -164,10 +174,41 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
         {
             using var turn = await _claimMutex.AcquireAsync();
             if (IsRenewalDue)
-                await SendClaimAsync(_claimed);
+                await SendClaimAsync(_claimed, _delegation.IsGranted);
         }
 
         ThrowIfLost();
+    }
+
+    /// <summary>Renews the locks and the delegation if they are due, and answers a recall.</summary>
+    public async Task RenewAsync()
+    {
+        using (await _claimMutex.AcquireAsync())
+        {
+            if (IsRenewalDue || (_delegation.IsGranted && IsClaimOld))
+                await SendClaimAsync(_claimed, _delegation.IsGranted);
+            else
+                await _delegation.CheckAsync(_holder!);
+        }
+
+        if (!_delegation.IsGranted)
+            await ReturnDelegationAsync();
+        ThrowIfLost();
+    }
+
+    /// <summary>Replaces the delegation with the actual locks. If that fails, the delegation expires.</summary>
+    public async Task ReturnDelegationAsync()
+    {
+        using var turn = await _claimMutex.AcquireAsync();
+        try
+        {
+            if (_delegation.MayBeStored)
+                await SendClaimAsync(_claimed, mayDelegate: false);
+        }
+        finally
+        {
+            _delegation.MayBeStored = false;
+        }
     }
 
     public void ThrowIfLost()
@@ -203,6 +244,8 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     private static ImmutableArray<RangeLock> RangesOf(IEnumerable<LocalLock> locks) =>
         [.. locks.Select(one => one.Range).Distinct()];
 
+    private bool IsDelegated(ImmutableArray<RangeLock> ranges) => !IsClaimOld && _delegation.Covers(ranges);
+
     private void SaveLocks(ImmutableList<LocalLock> locks)
     {
         _held = locks;
@@ -218,36 +261,22 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
         await file.Hold.ReturnDelegationAsync();
     }
 
-    /// <summary>Revalidates the file's name, attributes and data, which the last holder may have changed.</summary>
-    private async Task RefreshAsync(EosClient client)
-    {
-        var node = file.Node;
-        if (!node.IsRemoved && !await mount.Locator.IsAtItsNameAsync(node, client))
-        {
-            mount.Nodes.ForgetNames(node);
-            await file.Hold.DetectRemovalAsync(client);
-        }
-
-        mount.Channel.InvalidateAttributes(node.Id);
-        await KernelNames.AwaitInvalidationAsync(node);
-        if (node.IsRemoved || Node.IsSameVersion(node.Cached, node.Stored))
-            return;
-
-        node.Cached = node.Stored;
-        await mount.Channel.InvalidateDataAsync(node.Id);
-    }
-
-    private async Task ClaimAsync(ImmutableList<LocalLock> locks)
+    private async Task ClaimAsync(ImmutableList<LocalLock> locks, bool mayDelegate = false)
     {
         using var turn = await _claimMutex.AcquireAsync();
         var ranges = RangesOf(locks);
         if (AreLost || ranges.SequenceEqual(_claimed))
             return;
+        if (IsDelegated(ranges))
+        {
+            _claimed = ranges;
+            return;
+        }
 
         var isRelease = ranges.IsEmpty;
         try
         {
-            await SendClaimAsync(ranges);
+            await SendClaimAsync(ranges, mayDelegate || _delegation.IsGranted);
         }
         finally
         {
@@ -259,9 +288,14 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
     }
 
     /// <summary>Sends a lock claim. A removed file needs none, because no other mount can lock it.</summary>
-    private async Task SendClaimAsync(ImmutableArray<RangeLock> ranges)
+    private async Task SendClaimAsync(ImmutableArray<RangeLock> ranges, bool mayDelegate)
     {
-        var claim = new LockClaim(mount.MountId, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty);
+        var claim = new LockClaim(mount.MountId, ranges, IsRenewal: !_claimed.IsEmpty && !ranges.IsEmpty)
+        {
+            Delegation = mayDelegate ? _delegation.Propose(ranges) : [],
+        };
+        _delegation.Suspend();
+        _delegation.MayBeStored |= !claim.Delegation.IsEmpty;
         var sentAt = SystemClock.Instance.Now;
         var path = file.Node.IsRemoved ? null : await PathAsync();
         var retries = new TransferRetryPolicy(_holder!);
@@ -298,10 +332,12 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
             Lose();
         else
             (_claimed, _claimedAt, _isRecorded) = (ranges, sentAt, path is not null);
+        await _delegation.OnClaimedAsync(_holder!, path is null ? [] : claim.Delegation);
 
         void Lose()
         {
             (AreLost, _claimed) = (true, []);
+            _delegation.MayBeStored = false;
             SaveLocks(_held);
         }
 
@@ -325,31 +361,7 @@ internal sealed class FileLocks(OpenFile file, MountContext mount)
         _held.Find(held => held.Owner != wanted.Owner && held.Range.ConflictsWith(wanted.Range));
 
     /// <summary>Returns the held locks, minus the given lock's range for its owner.</summary>
-    private ImmutableList<LocalLock> Without(LocalLock cut)
-    {
-        return
-        [
-            .. _held.SelectMany(held =>
-                held.Owner == cut.Owner && held.Range.Overlaps(cut.Range) ? Beside(held) : [held]
-            ),
-        ];
-
-        IEnumerable<LocalLock> Beside(LocalLock held)
-        {
-            var before = held.Range with { Last = cut.Range.First - 1 };
-            var behind = held.Range with { First = cut.Range.Last + 1 };
-            if (held.Range.First < cut.Range.First)
-                yield return held with
-                {
-                    Range = before,
-                };
-            if (held.Range.Last > cut.Range.Last)
-                yield return held with
-                {
-                    Range = behind,
-                };
-        }
-    }
+    private ImmutableList<LocalLock> Without(LocalLock cut) => [.. _held.SelectMany(held => held.Without(cut))];
 
     private sealed record Row(ImmutableArray<LocalLock> Held, Login Holder, bool AreLost)
     {

@@ -32,7 +32,7 @@ internal sealed class LeasedOpens(MountContext mount)
     public async Task<bool> TryOpenAsync(Handle handle)
     {
         var node = handle.File.Node;
-        if (handle.Writes || node is not { FullPath: null, Stored.IsSpread: false, Names: [.., var (directory, name)] })
+        if (handle.Writes || node is not { FullPath: null, Names: [.., var (directory, name)] })
             return false;
 
         if (
@@ -69,16 +69,17 @@ internal sealed class LeasedOpens(MountContext mount)
         bool TryTake()
         {
             if (
-                batch.Stamp is not { } asked
+                !batch.Files.TryGetValue(name, out var file)
+                || batch.Stamp?.ForAccessTo(file.Entry!) is not { } asked
                 || !mount.Leases.IsCurrent(directory, asked, handle.Client)
-                || !batch.Files.Remove(name, out var file)
+                || !batch.Files.Remove(name)
                 || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
             )
                 return false;
 
             batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditPerHit);
             mount.Nodes.Update(node, file.Entry!, asked.Tick);
-            mount.Leases.RecordLookup(node, asked);
+            mount.Leases.RecordLookup(node, batch.Stamp);
             node.LastOpen = new CheckedOpen(directory, asked, null);
             handle.Reader.Adopt(file);
             return true;
@@ -97,12 +98,12 @@ internal sealed class LeasedOpens(MountContext mount)
         )
             return;
 
-        if (mount.Leases.AcquirePath(directory, asked, isUrgent: true))
-            node.LastOpen = new CheckedOpen(directory, asked, ticket);
+        if (asked.ForAccessTo(node.Stored) is { } stamp && mount.Leases.AcquirePath(directory, stamp, isUrgent: true))
+            node.LastOpen = new CheckedOpen(directory, stamp, ticket);
     }
 
     private static bool IsSmall(Entry entry) =>
-        entry is { Kind: EntryKind.File, Size: > 0 and <= Capability.SmallBytes, OtherLinks: 0 };
+        entry is { Kind: EntryKind.File, Size: > 0 and <= Capability.SmallBytes };
 
     private Batch BatchOf(Node directory)
     {
@@ -124,11 +125,13 @@ internal sealed class LeasedOpens(MountContext mount)
                     ? []
                     : (
                         await caller.AskAsync<Prefetched>(
-                            head => new Prefetch(at.ApplyTo(head), at.Path, [.. names]),
+                            head => new Prefetch(at.ApplyTo(head), at.Path, [.. names]) { IncludesHardLinks = true },
                             default
                         )
                     ).Files;
             batch.Credit -= files.IsEmpty ? MaxFiles * CreditPerMiss : names.Count;
+            foreach (var id in files.SelectMany(file => file.Entry!.AccessPath).Distinct())
+                mount.Leases.Acquire(id, asked);
             var whole = await Task.WhenAll(files.Select(file => DownloadAsync(file, caller)));
             (batch.Stamp, batch.Files) = (asked, whole.ToDictionary(file => file.Entry!.Name));
         }

@@ -1,12 +1,9 @@
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Api.LeaseProtocol;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Mount;
-
-/// <summary>Records who sent a request and when, which determines the age of its response.</summary>
-/// <param name="Tick">The logical time, from <see cref="NodeTable.Tick"/>.</param>
-internal sealed record RequestStamp(EosClient Caller, long Tick, Instant SentAt);
 
 /// <summary>Records that the server resolved a name to a node.</summary>
 /// <param name="Parent">The parent directory, or null for the mount's root.</param>
@@ -44,6 +41,9 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     private Instant? _confirmedAt;
     private long _invalidatedAt;
 
+    /// <summary>Replaces <see cref="Node.ChangedAt"/> for all leased directories that have no node.</summary>
+    private Instant? _dependencyChangedAt;
+
     /// <summary>A callback that requests an early renewal.</summary>
     public Action RequestRenewal { get; set; } = () => { };
 
@@ -69,7 +69,10 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     public TimeSpan? TtlOf(Node node, EosClient caller)
     {
         LastUsedAt = clock.Now;
-        if (node is not { LastLookup: var (asked, parent, name), IsRemoved: false, Stored.IsSpread: false })
+        if (
+            node is not { LastLookup: var (stamp, parent, name), IsRemoved: false }
+            || stamp.ForAttributesOf(node.Stored) is not { } asked
+        )
             return null;
         if (parent is null)
             return TtlOf(node, asked, caller);
@@ -79,12 +82,17 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Returns how long a lease covers a response about a directory's entries, or null if none does.</summary>
-    public TimeSpan? TtlOf(Node directory, RequestStamp asked, EosClient caller)
+    public TimeSpan? TtlOf(Node directory, RequestStamp asked, EosClient caller) =>
+        TtlOf(directory.Stored.Id, asked, caller);
+
+    /// <inheritdoc cref="TtlOf(Node, RequestStamp, EosClient)"/>
+    public TimeSpan? TtlOf(ulong directory, RequestStamp asked, EosClient caller)
     {
         var now = LastUsedAt = clock.Now;
         var life = cache - (now - _confirmedAt);
         var isGood = asked.Caller == caller && asked.Tick > _invalidatedAt && now - asked.SentAt < MaxResponseAge;
-        return life is { Ticks: > 0 } && isGood && Covers(directory, asked) ? life : null;
+        var isCovered = Covers(directory, asked) && asked.Dependencies.All(id => Covers(id, asked));
+        return life is { Ticks: > 0 } && isGood && isCovered ? life : null;
     }
 
     /// <summary>Checks whether a response about a directory's entries reflects all acknowledged changes.</summary>
@@ -117,6 +125,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         Acquire(Configuration, null, asked);
         foreach (var above in NodeTable.AncestorsOf(directory) ?? [])
             Acquire(above, asked);
+        foreach (var id in asked.Dependencies)
+            Acquire(id, asked);
         if (isUrgent && _toAcquire.Count > 0)
             RequestRenewal();
         return true;
@@ -142,6 +152,23 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             Acquire(parent, asked);
         if (node.IsDirectory)
             Acquire(node, asked);
+        AcquireHome(node.Stored, asked);
+    }
+
+    /// <summary>Acquires the lease on the directory that stores a file with links in several directories.</summary>
+    public void AcquireHome(Entry entry, RequestStamp asked)
+    {
+        if (entry.Home != 0)
+            Acquire(entry.Home, asked);
+    }
+
+    /// <summary>Leases a directory that the kernel may not know, such as one outside the mount.</summary>
+    public void Acquire(ulong id, RequestStamp asked)
+    {
+        if (nodes.FindDirectory(id) is { } directory)
+            Acquire(directory, asked);
+        else if (!(AreBinding && asked.SentAt < _dependencyChangedAt + QuietTime))
+            Acquire(id, null, asked);
     }
 
     /// <summary>Records a node's state from the response to this mount's own change, which no lease covers.</summary>
@@ -174,6 +201,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         {
             ChangedAt = nodes.Tick();
             node.LastLookup = null;
+            if (node.Stored.Home != 0)
+                Release(node.Stored.Home);
             if (DirectoryOf(node) is { } directory)
                 Release(directory);
             else if (!node.IsRemoved)
@@ -232,6 +261,8 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         {
             if (_held.Remove(id, out var ended))
                 ended.Directory?.ChangedAt = clock.Now;
+            if (ended is { Directory: null })
+                _dependencyChangedAt = clock.Now;
             if (_toAcquire.Remove(id))
                 _toRelease.Add(id);
             if (id == Configuration)
@@ -248,7 +279,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
     }
 
     /// <summary>Acquires a lease even if the directory has just changed.</summary>
-    /// <param name="directory">The leased directory, or null for the lease on the configuration.</param>
+    /// <param name="directory">The leased directory, or null for the configuration and if it has no node.</param>
     public bool Acquire(ulong id, Node? directory, RequestStamp asked)
     {
         if (_held.ContainsKey(id))

@@ -45,6 +45,8 @@ internal sealed class ListingCache(Leases leases)
             listing is { More: true, Entries: [.., var last] } ? last.Name : null
         );
         leases.AcquirePath(directory, asked, isUrgent: false);
+        foreach (var entry in page.Entries)
+            leases.AcquireHome(entry, asked);
         AddPage(directory, after, page);
         return page;
     }
@@ -104,7 +106,9 @@ internal sealed class ListingCache(Leases leases)
 
     /// <summary>Returns how long a lease allows the kernel to cache an entry, or null if no lease covers it.</summary>
     public TimeSpan? LeaseTtlOf(Node directory, Entry entry, RequestStamp asked, EosClient caller) =>
-        entry.Kind == EntryKind.Directory || entry.IsSpread ? null : leases.TtlOf(directory, asked, caller);
+        entry.Kind != EntryKind.Directory && asked.ForAttributesOf(entry) is { } stamp
+            ? leases.TtlOf(directory, stamp, caller)
+            : null;
 
     /// <summary>Counts a lookup that needed a request to the server.</summary>
     public void CountLookup(Node directory, RequestStamp asked)

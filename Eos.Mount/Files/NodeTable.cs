@@ -80,6 +80,8 @@ internal sealed class NodeTable
 
     public Node? Find(Entry entry) => _byInode.GetValueOrDefault(Node.InodeOf(entry));
 
+    public Node? FindDirectory(ulong id) => id == Root.Stored.Id ? Root : Find(Root.Stored with { Id = id });
+
     /// <summary>Adds or updates the node for an entry that is about to be returned to the kernel.</summary>
     public Node Add(Node parent, string name, Entry entry, long askedAt)
     {

@@ -155,6 +155,8 @@ internal sealed class OpenFiles(MountContext mount)
         }
 
         if (file.Users == 1)
+            await RunAndLogErrorsAsync(file, file.Locks.ReturnDelegationAsync);
+        if (file.Users == 1)
             await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
         if (handle.IsJournaled)
             mount.Journal.Remove(Table.Handles, handle.Id);
@@ -213,7 +215,7 @@ internal sealed class OpenFiles(MountContext mount)
             .. _files
                 .Where(file => file.Locks.NeedRenewal)
                 .ToList()
-                .Select(file => RunAndLogErrorsAsync(file, file.Locks.ConfirmAsync)),
+                .Select(file => RunAndLogErrorsAsync(file, file.Locks.RenewAsync)),
             .. _files.Where(IsOverdue).ToList().Select(CommitAsync),
             .. _files
                 .Where(file => file.Hold.NeedsCheck)

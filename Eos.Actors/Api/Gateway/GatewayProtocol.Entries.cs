@@ -100,6 +100,12 @@ public static partial class GatewayProtocol
         /// <summary>Whether the file has links in other directories and can change without this directory.</summary>
         internal bool IsSpread { get; init; }
 
+        /// <summary>The id of the directory that stores a file with <see cref="IsSpread"/>, or 0 if unknown.</summary>
+        internal ulong Home { get; init; }
+
+        /// <summary>The directories that decide on access to such a file. Empty unless access was checked.</summary>
+        internal ImmutableArray<ulong> AccessPath { get; init; } = [];
+
         /// <summary>Whether a mount must open the file before it serves cached data.</summary>
         internal bool NeedsOpen { get; init; }
 

@@ -36,6 +36,8 @@ internal static class ListingWire
             w.Flag(44, v.IsDelegated);
             w.Flag(45, v.IsModeInherited);
             w.Flag(46, v.IsOfTeam);
+            w.UInt(47, v.Home);
+            w.UInts(48, v.AccessPath);
         },
         r => new Entry(
             r.Text(1),
@@ -61,6 +63,8 @@ internal static class ListingWire
             IsDelegated = r.Flag(44),
             IsModeInherited = r.Flag(45),
             IsOfTeam = r.Flag(46),
+            Home = r.UInt(47),
+            AccessPath = r.UInts(48),
         }
     );
 }

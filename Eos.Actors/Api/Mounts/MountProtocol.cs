@@ -58,9 +58,16 @@ internal static class MountProtocol
     public sealed record ReadLocks(Head Head, string Path, ulong Mount) : ILook, IPathRequest
     {
         string IRequest.Command => "GetLock";
+
+        /// <summary>The file's inode if the mount only asks whether it has the lock delegation, otherwise 0.</summary>
+        public ulong DelegatedInode { get; init; }
     }
 
-    public sealed record Locks(OpId Op, ImmutableArray<RangeLock> Held) : IFinal;
+    public sealed record Locks(OpId Op, ImmutableArray<RangeLock> Held) : IFinal
+    {
+        /// <summary>The directory whose lease ends when the mount's delegation is recalled; 0 if it has none.</summary>
+        public ulong DelegatedIn { get; init; }
+    }
 
     /// <summary>Requests the caller's remaining quota in a directory. The response is <see cref="Room"/>.</summary>
     public sealed record AskRoom(Head Head, string Path) : ILook, IPathRequest
@@ -157,8 +164,9 @@ internal static class MountProtocol
                 {
                     w.Text(2, m.Path);
                     w.UInt(3, m.Mount);
+                    w.UInt(4, m.DelegatedInode);
                 },
-                r => new ReadLocks(GatewayWire.HeadOf(r), r.Text(2), r.UInt(3))
+                r => new ReadLocks(GatewayWire.HeadOf(r), r.Text(2), r.UInt(3)) { DelegatedInode = r.UInt(4) }
             ),
             Manifest.Create<Locks>(
                 "gw.locks",
@@ -166,8 +174,9 @@ internal static class MountProtocol
                 {
                     w.Value(1, KernelShapes.Op, m.Op);
                     w.Parts(2, RangeLock.Codec, m.Held);
+                    w.UInt(3, m.DelegatedIn);
                 },
-                r => new Locks(r.Part(1, KernelShapes.Op), r.Parts(2, RangeLock.Codec))
+                r => new Locks(r.Part(1, KernelShapes.Op), r.Parts(2, RangeLock.Codec)) { DelegatedIn = r.UInt(3) }
             ),
         ];
 

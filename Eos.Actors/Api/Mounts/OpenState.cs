@@ -82,5 +82,9 @@ internal sealed record OpenState
     /// <summary>Checks whether the holder has not answered a recall. It is fenced only if the file changes.</summary>
     public bool IsOverdue(Instant now) => IsRecalled && Delegation?.Until <= now;
 
+    /// <summary>Checks whether another client has the file open, or has just recalled its delegation.</summary>
+    public bool IsShared(ulong mount, Instant now) =>
+        SharedUntil > now || Holders.Any(holder => holder.Mount != mount && holder.Until > now);
+
     public bool IsDelegatedTo(ulong mount) => Delegation?.Mount == mount && !IsRecalled;
 }

@@ -17,6 +17,9 @@ internal static class PrefetchProtocol
     public sealed record Prefetch(Head Head, string Path, ImmutableArray<string> Names) : ILook, IPathRequest
     {
         string IRequest.Command => "Prefetch";
+
+        /// <summary>Whether hard links are followed, because the mount leases the homes of their files.</summary>
+        public bool IncludesHardLinks { get; init; }
     }
 
     /// <param name="Files">The files with their entries, and with their data if it is on the gateway's node.</param>
@@ -30,12 +33,16 @@ internal static class PrefetchProtocol
                 {
                     w.Text(2, m.Path);
                     w.Text(3, string.Join('/', m.Names));
+                    w.Flag(4, m.IncludesHardLinks);
                 },
                 r => new Prefetch(
                     GatewayWire.HeadOf(r),
                     r.Text(2),
                     [.. r.Text(3).Split('/', StringSplitOptions.RemoveEmptyEntries)]
                 )
+                {
+                    IncludesHardLinks = r.Flag(4),
+                }
             ),
             GatewayWire.Reply<Prefetched>(
                 "gw.prefetched",

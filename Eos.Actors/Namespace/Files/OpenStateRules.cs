@@ -288,9 +288,7 @@ internal static class OpenStateRules
     }
 
     private static bool MayDelegate(OpenState state, ulong mount, Instant now) =>
-        state.Delegation is null
-        && state.SharedUntil <= now
-        && state.Holders.All(holder => holder.Mount == mount || holder.Until <= now);
+        state.Delegation is null && !state.IsShared(mount, now);
 
     private static OpenState Delegate(OpenState state, ulong mount, Instant now) =>
         state with

@@ -9,9 +9,13 @@ namespace Eos.Namespace;
 /// renames and node failures. The locks are advisory. An expired lock is lost only to a lock that conflicts with it,
 /// and not during the grace period after an outage.
 /// </summary>
+/// <remarks>
+/// A delegation is stored as locks that cover whatever its mount may hold. A request that conflicts with it recalls it
+/// and waits, until the mount has replaced it with its actual locks or it has expired.
+/// </remarks>
 internal static class RangeLockRules
 {
-    /// <summary>The attribute that holds the locks, as comma-separated <c>MOUNT:KIND:FIRST:LAST:UNTIL</c>.</summary>
+    /// <summary>The attribute with the locks, as comma-separated <c>MOUNT:KIND:FIRST:LAST:UNTIL[:STATE]</c>.</summary>
     public const string Key = "sys.eos.locks";
 
     private const int MaxLocks = 500;
@@ -21,6 +25,13 @@ internal static class RangeLockRules
     private const string SharedMemorySuffix = "-shm";
 
     private const int MaxSwept = 64;
+
+    private enum LockState
+    {
+        Held,
+        Delegated,
+        Recalled,
+    }
 
     /// <param name="fence">Returns the events that fence the mounts that lose their locks on the file.</param>
     public static Decision Set(
@@ -38,7 +49,7 @@ internal static class RangeLockRules
         var needsRoom = others.Count + c.Claim.Locks.Length > MaxLocks;
         var losers = others
             .Where(held => held.Until <= facts.Now.Seconds && facts.Uptime >= LockClaim.Lifetime)
-            .Where(held => needsRoom || Conflicts(c, held))
+            .Where(held => needsRoom || Conflicts(c.Name, c.Claim.Locks, held))
             .Select(held => held.Mount)
             .ToHashSet();
         others.RemoveAll(held => losers.Contains(held.Mount));
@@ -46,16 +57,52 @@ internal static class RangeLockRules
             return c.Refuse(refusal);
 
         var until = (facts.Now + LockClaim.Lifetime).Seconds;
-        var text = string.Join(
-            ',',
-            others.Concat(c.Claim.Locks.Select(own => new MountRangeLock(c.Claim.Mount, own, until)))
-        );
+        var own = MayDelegate(c, file, all, facts)
+            ? c.Claim.Delegation.Select(range => new MountRangeLock(c.Claim.Mount, range, until, LockState.Delegated))
+            : c.Claim.Locks.Select(range => new MountRangeLock(c.Claim.Mount, range, until, LockState.Held));
+        var text = string.Join(',', others.Concat(own));
         var set = new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, text);
         return new Decision([.. fence(file, losers), set], c.Done(), []);
     }
 
-    private static bool Conflicts(PosixProtocol.SetLocks c, MountRangeLock held) =>
-        SeenByOthers(c.Name, held.Lock).Any(seen => c.Claim.Locks.Any(seen.ConflictsWith));
+    /// <summary>Marks the delegations of other mounts. The change ends their leases, which notifies them.</summary>
+    public static Decision Recall(DirectoryState s, PosixProtocol.SetLocks c, Facts facts)
+    {
+        var before = s.Entries.Find(c.Name) is FileEntry { File: var file } && file.Id == c.File ? Read(file) : [];
+        var after = before.ConvertAll(held =>
+            held.State == LockState.Delegated && held.Mount != c.Claim.Mount
+                ? held with
+                {
+                    State = LockState.Recalled,
+                }
+                : held
+        );
+        return after.SequenceEqual(before)
+            ? Decision.Answer(c.Done())
+            : Decision.Accept(new PosixProtocol.LocksSet(c.StampAt(facts), c.Name, string.Join(',', after)), c.Done());
+    }
+
+    /// <summary>Checks whether the mount has a delegation that was not recalled.</summary>
+    public static bool IsDelegatedTo(FileRecord file, ulong mount) =>
+        Read(file).Exists(held => held.Mount == mount && held.State == LockState.Delegated);
+
+    /// <summary>Checks whether the actual locks of another mount are unknown because of its delegation.</summary>
+    public static bool IsDelegatedToOther(FileRecord file, ulong mount, Instant now) =>
+        Read(file).Exists(held => held.Mount != mount && held.State != LockState.Held && held.Until > now.Seconds);
+
+    /// <summary>A delegation displaces no lock, not even an expired one.</summary>
+    private static bool MayDelegate(PosixProtocol.SetLocks c, FileRecord file, List<MountRangeLock> all, Facts facts) =>
+        c.Claim is { Mount: var mount, Delegation: { IsEmpty: false } wanted }
+        && facts.Format >= Levels.LockDelegationsFormat
+        && file.Opened?.IsShared(mount, facts.Now) != true
+        && all.Count + wanted.Length <= MaxLocks
+        && c.Claim.Locks.All(own => wanted.Any(range => range.Covers(own)))
+        && !all.Exists(held =>
+            held.Mount == mount ? held.State == LockState.Recalled : Conflicts(c.Name, wanted, held)
+        );
+
+    private static bool Conflicts(string name, IEnumerable<RangeLock> wanted, MountRangeLock held) =>
+        SeenByOthers(name, held.Lock).Any(seen => wanted.Any(seen.ConflictsWith));
 
     /// <summary>Returns a lock as it affects other mounts. Any lock on a shared memory file excludes them.</summary>
     private static RangeLock[] SeenByOthers(string name, RangeLock held) =>
@@ -79,13 +126,19 @@ internal static class RangeLockRules
             return denied;
         if (isRenewal && !holds)
             return new Refusal(Errno.TimedOut, "the locks were lost because they were not renewed in time");
-        if (locks.Any(own => own.First < 0 || own.Last < own.First || !Enum.IsDefined(own.Kind)))
+        if (
+            locks
+                .Concat(c.Claim.Delegation)
+                .Any(own => own.First < 0 || own.Last < own.First || !Enum.IsDefined(own.Kind))
+        )
             return new Refusal(Errno.Invalid, "invalid lock range or type");
         if (others.Count + locks.Length > MaxLocks)
             return new Refusal(Errno.NoLocks, $"a file can have at most {MaxLocks} locks");
-        return others.Exists(held => Conflicts(c, held))
-            ? new Refusal(Errno.TryAgain, "the file is locked on another mount")
-            : null;
+
+        var conflicts = others.FindAll(held => Conflicts(c.Name, locks, held));
+        if (conflicts.Exists(held => held.State == LockState.Held))
+            return new Refusal(Errno.TryAgain, "the file is locked on another mount");
+        return conflicts.Count > 0 ? new Refusal(Errno.Busy, "the file's locks are delegated to another mount") : null;
     }
 
     /// <summary>Returns the unexpired locks of all mounts except the given one.</summary>
@@ -122,19 +175,38 @@ internal static class RangeLockRules
         [.. file.Attributes.GetValueOrDefault(Key, "").Split(',').Select(Parse).OfType<MountRangeLock>()];
 
     private static MountRangeLock? Parse(string text) =>
-        text.Split(':') is [var mount, [var kind], var first, var last, var until]
+        text.Split(':') is [var mount, [var kind], var first, var last, var until, .. var rest]
+        && ParseState(rest) is { } state
         && ulong.TryParse(mount, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var holder)
         && Kinds.Contains(kind)
         && (ParseNumber(first), ParseNumber(last), ParseNumber(until)) is ({ } from, { } to, { } seconds)
-            ? new MountRangeLock(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds)
+            ? new MountRangeLock(holder, new RangeLock((LockKind)Kinds.IndexOf(kind), from, to), seconds, state)
             : null;
+
+    private static LockState? ParseState(string[] fields) =>
+        fields switch
+        {
+            [] => LockState.Held,
+            ["d"] => LockState.Delegated,
+            ["r"] => LockState.Recalled,
+            _ => null,
+        };
 
     private static long? ParseNumber(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     /// <param name="Until">The expiry, in Unix seconds.</param>
-    private sealed record MountRangeLock(ulong Mount, RangeLock Lock, long Until)
+    private sealed record MountRangeLock(ulong Mount, RangeLock Lock, long Until, LockState State)
     {
-        public override string ToString() => $"{Mount:x}:{Kinds[(int)Lock.Kind]}:{Lock.First}:{Lock.Last}:{Until}";
+        private string Suffix =>
+            State switch
+            {
+                LockState.Delegated => ":d",
+                LockState.Recalled => ":r",
+                _ => "",
+            };
+
+        public override string ToString() =>
+            $"{Mount:x}:{Kinds[(int)Lock.Kind]}:{Lock.First}:{Lock.Last}:{Until}{Suffix}";
     }
 }

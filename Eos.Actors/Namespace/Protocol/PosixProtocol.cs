@@ -22,12 +22,17 @@ internal static class PosixProtocol
     public sealed record SetLocks(DirectoryId Directory, Call Call, string Name, FileId File, LockClaim Claim)
         : IFileCommand
     {
+        /// <summary>Whether the command only recalls the lock delegations of other mounts.</summary>
+        public bool IsRecall { get; init; }
+
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
 
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
-            RangeLockRules.Set(directory, this, facts, (file, mounts) =>
-                OpenStateRules.FenceWriters(directory, this, file, mounts, facts)
-            );
+            IsRecall
+                ? RangeLockRules.Recall(directory, this, facts)
+                : RangeLockRules.Set(directory, this, facts, (file, mounts) =>
+                    OpenStateRules.FenceWriters(directory, this, file, mounts, facts)
+                );
     }
 
     public sealed record Exchange(DirectoryId Directory, Call Call, string One, string Other) : ICommand
@@ -99,8 +104,12 @@ internal static class PosixProtocol
                     w.Text(3, m.Name);
                     w.UInt(4, m.File.Value);
                     w.Part(5, LockClaim.Codec, m.Claim);
+                    w.Flag(6, m.IsRecall);
                 },
                 r => new SetLocks(To(r), CallOf(r), r.Text(3), new FileId(r.UInt(4)), r.Part(5, LockClaim.Codec))
+                {
+                    IsRecall = r.Flag(6),
+                }
             ),
             Command<Exchange>(
                 "dir.exchange",

@@ -129,6 +129,9 @@ public class DirectoryClient
     protected bool HasIndexes => _session.HasIndexes;
     protected (DirectoryId Keeper, FileEntry File)? Detached => _parser.Detached;
     private protected SharedFiles Shared => SharedFiles.Of(_session);
+
+    /// <inheritdoc cref="DirectorySession.Walked"/>
+    private protected IReadOnlyCollection<DirectoryId> Walked => _session.Walked;
     private protected QuotaRequests Quota => new(_session);
 
     /// <summary>Whether the operation accepts a removed file that still has a record; others get ENOENT.</summary>

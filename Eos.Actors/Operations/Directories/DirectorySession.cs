@@ -50,6 +50,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     public OperationFacts Facts => facts;
 
+    /// <summary>The directories on all paths that this session has resolved.</summary>
+    public IReadOnlyCollection<DirectoryId> Walked => _seeds.Keys;
+
     /// <summary>Creates a root session for steps that Eos performs on its own behalf.</summary>
     public static DirectorySession OfRoot(OperationFacts facts, IOperationContext context) =>
         new(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts) { Context = context };

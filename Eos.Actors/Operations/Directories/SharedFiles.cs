@@ -46,17 +46,24 @@ internal sealed class SharedFiles(DirectorySession session)
     }
 
     /// <summary>Returns an entry as users see it, with a hard link resolved, or null if the name was removed.</summary>
-    public async Task<DirectoryEntry?> ResolveAsync(DirectoryId directory, DirectoryEntry listed)
+    public async Task<DirectoryEntry?> ResolveAsync(DirectoryId directory, DirectoryEntry listed) =>
+        (await ResolveWithHomeAsync(directory, listed)).Entry;
+
+    /// <summary>Like <see cref="ResolveAsync"/>, but also returns the directory that stores the entry.</summary>
+    public async Task<(DirectoryEntry? Entry, DirectoryId Home)> ResolveWithHomeAsync(
+        DirectoryId directory,
+        DirectoryEntry listed
+    )
     {
         var entry = listed;
         for (var tries = 0; tries < MaxTries && entry is FileEntry { File: { IsHardLink: true } named }; tries++)
         {
             if (await FindAsync(directory, named.Link) is { } home)
-                return home.File with { Name = listed.Name };
+                return (home.File with { Name = listed.Name }, home.Directory);
             entry = (await session.AskAsync(session.Lookup(directory, listed.Name)) as DirectoryProtocol.Found)?.Entry;
         }
 
-        return entry;
+        return (entry, directory);
     }
 
     /// <summary>Returns the path of a hard link's target, or null if the link must be looked up again.</summary>

@@ -29,6 +29,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// <summary>Whether this is a speculative open, which is rejected if it would have any side effect.</summary>
     internal bool IsPrefetch { get; init; }
 
+    /// <inheritdoc cref="PrefetchProtocol.Prefetch.IncludesHardLinks"/>
+    internal bool PrefetchesHardLinks { get; init; }
+
     /// <summary>The result of a lookup that the caller has just made, or null to look the path up.</summary>
     internal (EosPath Real, DirectoryProtocol.Found Found)? Known { get; init; }
 
@@ -47,6 +50,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var ((real, found), end) = Known is { } known
             ? await RecheckAsync(known)
             : await LookAtAsync(path, follow: !IsPrefetch);
+        if (end is null && PrefetchesHardLinks && found.Entry is FileEntry { File.IsHardLink: true })
+            ((real, found), end) = await LookAtAsync(path, follow: true);
         if (end is not null)
             return end;
         return await CheckReadAsync(EntryAction.Read, real, found) is { } denied
@@ -91,7 +96,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
                 ? Refuse(Errno.NotSupported, $"{path}: cannot be prefetched, because its close must be reported")
                 : redirect with
                 {
-                    Entry = EntryListing.ToEntry(path.Name, file.File),
+                    Entry = EntryListing.ToEntry(path.Name, file.File).WithHome(found.Directory, Walked),
                 };
         if (Held is null && EventsOf(Who, options) is { } events)
             if (await events.FireAsync(WorkflowNames.Open, real, found.Self, file.File) is { } failure)
@@ -107,7 +112,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             : redirect with
             {
                 Bytes = source is { } fs ? await ReadInlineAsync(fs, redirect.Capability) : default,
-                Entry = EntryListing.ToEntry(path.Name, file.File) with
+                Entry = EntryListing.ToEntry(path.Name, file.File).WithHome(found.Directory, Walked) with
                 {
                     NeedsOpen = await HasOpenEventAsync(found.Self),
                 },

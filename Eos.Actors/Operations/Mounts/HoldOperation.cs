@@ -38,12 +38,13 @@ internal sealed class HoldOperation(HoldFile request, VirtualIdentity who, Opera
         var earlier = OpenTicket.Verify(request.Head.Open?.Ticket, Who.Uid, Facts.SigningKeys(), Facts.Now);
         var rights = await FindLastingRightsAsync(request.Head, file.Path, directory, file.Entry, request.Needs);
         rights |= earlier?.Inode == file.Record.Inode ? earlier.Rights : Rights.None;
-        return await new FileHolder(request.Head, Who, Facts, Context).HoldAsync(
+        var answer = await new FileHolder(request.Head, Who, Facts, Context).HoldAsync(
             request,
             file.Parent,
             file.Path,
             file.Record,
             rights
         );
+        return answer is FileHeld held ? held with { Entry = held.Entry.WithHome(file.Parent, Walked) } : answer;
     }
 }

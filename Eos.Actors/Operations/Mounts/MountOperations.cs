@@ -113,15 +113,19 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
             },
             _ => EntryListing.ToEntry(found.Path.Name, ((FoundFile)found).Record),
         };
+        if (found is FoundFile file)
+            entry = entry.WithHome(file.Parent, request.Needs == Rights.None ? [] : Walked);
         return new Status(Op, found.Path.ToString(), entry);
     }
 
     /// <summary>Resolves a hard link. Its attributes are visible without access to the target's directory.</summary>
     protected override async Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
-        request.Needs == Rights.None && await Shared.ResolveAsync(link.Parent, link.Entry) is FileEntry file
+        request.Needs == Rights.None
+        && await Shared.ResolveWithHomeAsync(link.Parent, link.Entry) is (FileEntry file, var home)
             ? link with
             {
                 Entry = file,
+                Parent = home,
             }
             : await base.FindFileOfAsync(path, link);
 }
@@ -219,38 +223,4 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
     /// <summary>Checks whether an earlier attempt of this request created the link.</summary>
     private async Task<bool> WasMadeAsync(EosPath to) =>
         await LookAtAsync(to, Op) is ((_, { Entry: FileEntry { File: var link } }), null) && link.Open.Op == Op;
-}
-
-/// <summary>Implements <c>fcntl</c> and <c>flock</c> locks.</summary>
-internal sealed class HoldLocksOperation(HoldLocks request, VirtualIdentity who, OperationFacts facts)
-    : MountOperation(request, who, facts)
-{
-    protected override async Task<IFinal> RunAsync(FoundEntry found)
-    {
-        if (found is not FoundFile file || file.Record.Inode != request.Inode)
-            return Refuse(Errno.Stale, $"{found.Path}: the path now refers to a different file");
-
-        if (
-            request.Claim is { IsRenewal: false, Locks.IsEmpty: false }
-            && Authorize(EntryAction.Write, file.Path) is not null
-            && Authorize(EntryAction.Read, file.Path) is { } denied
-        )
-            return Refuse(denied, file.Path);
-        var command = new PosixProtocol.SetLocks(file.Parent, Call, file.Entry.Name, file.Record.Id, request.Claim);
-        return OutcomeOf(await AskAsync(command), found.Path);
-    }
-}
-
-internal sealed class ReadLocksOperation(ReadLocks request, VirtualIdentity who, OperationFacts facts)
-    : MountOperation(request, who, facts)
-{
-    protected override Task<IFinal> RunAsync(FoundEntry found) =>
-        Task.FromResult<IFinal>(
-            new Locks(
-                Op,
-                found is FoundFile file
-                    ? [.. RangeLockRules.LocksOfOtherMounts(file.Entry, request.Mount, Facts.Now)]
-                    : []
-            )
-        );
 }

@@ -26,7 +26,11 @@ internal sealed class PrefetchOperation(Prefetch request, VirtualIdentity who, O
         foreach (var name in request.Names)
         {
             var open = new OpenRead(request.Head, $"{request.Path.TrimEnd('/')}/{name}");
-            var answer = await new OpenReadOperation(open, Who, Facts) { IsPrefetch = true }.RunAsync(Context);
+            var answer = await new OpenReadOperation(open, Who, Facts)
+            {
+                IsPrefetch = true,
+                PrefetchesHardLinks = request.IncludesHardLinks,
+            }.RunAsync(Context);
             if (answer is not Redirect redirect || redirect.Size > room)
                 continue;
 

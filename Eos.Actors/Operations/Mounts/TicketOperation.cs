@@ -72,6 +72,7 @@ internal sealed class TicketOperation(
                 return answer is FileHeld file
                     ? file with
                     {
+                        Entry = file.Entry.WithHome(found.Answer.Directory, Walked),
                         HasMoved = found.HasMoved,
                         IsRemoved = found.IsRemoved,
                     }

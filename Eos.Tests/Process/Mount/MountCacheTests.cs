@@ -57,6 +57,35 @@ public sealed class MountCacheTests(MountedInstance eos) : IClassFixture<Mounted
         );
 
     [FuseFact]
+    public Task Leases_cover_hard_links_until_the_file_or_the_path_to_its_home_changes() =>
+        eos.RunAsync(
+            """
+            requests() { eos ns stat -m | grep -oP 'cmd=(Stat|OpenRead|HoldFile|Prefetch) total=\K\d+' | paste -sd+; }
+            home=$B/cache/packages/one; mkdir -p $home $B/envs/a $B/other m
+            (cd $home; seq 40 | split -l 1; head -c 100000 /dev/zero > large); ln $home/* $B/envs/a; ln $home/xab $B/other
+            eos mount m --path $E/envs --allow-other; d=m/a; user() { as 4080 "$@"; }
+            use() { user sh -c "cat $d/* && stat $d/* && test -r $d/xaa" > /dev/null || exit 1; }
+            costs() { local before=$(($(requests))); use; [ $(($(requests) - before)) -le $1 ]; }
+            warm() { use; sleep 0.3; use; costs 0; }
+            batched() { touch $home $B/envs/a; costs 30; }
+            soon batched
+
+            soon warm; echo home > $home/xaa; is home "$(user cat $d/xaa)"
+            soon warm; echo link | eos cp - $E/other/xab; is link "$(user cat $d/xab)"
+            soon warm; exec 3>> $B/other/xab; echo more >&3; is "link more" "$(user cat $d/xab | xargs)"; exec 3>&-
+            soon warm; chmod 604 $home/xab; rm $B/other/xab; uncache; is "604 2" "$(user stat -c '%a %h' $d/xab)"
+            for directory in cache/packages/one cache; do
+                soon warm; eos chmod 700 $E/$directory
+                fails denied user cat $d/xaa; fails denied user cat $d/large; user test ! -r $d/xaa
+                eos chmod 755 $E/$directory
+            done
+            soon warm; ln $home/xac $B/other; rm $home/xac
+            soon warm; echo moved > $B/other/xac; is moved "$(user cat $d/xac)"
+            eos umount m
+            """
+        );
+
+    [FuseFact]
     public Task Cached_pages_do_not_bypass_a_workflow_that_rejects_reads() =>
         eos.RunAsync(
             """

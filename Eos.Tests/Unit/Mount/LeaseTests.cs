@@ -187,10 +187,25 @@ public sealed class LeaseTests : IClock
     }
 
     [Fact]
-    public void No_lease_covers_a_file_with_hard_links_in_other_directories()
+    public void No_lease_covers_a_hard_link_whose_home_an_older_node_does_not_report()
     {
         var file = CacheLeasedFile();
         file.Stored = file.Stored with { IsSpread = true };
+        Assert.Null(RemainingTtl(file));
+    }
+
+    [Fact]
+    public void A_cached_hard_link_is_valid_until_its_home_changes()
+    {
+        var asked = _leases.Stamp(_caller);
+        var entry = EntryOf(EntryKind.File, 1) with { IsSpread = true, Home = Directory + 1 };
+        var file = _nodes.Add(_nodes.Root, "f", entry, asked.Tick);
+        _leases.RecordLookup(file, asked);
+        Renew();
+        Assert.Equal(Cache, RemainingTtl(file));
+
+        _book.NoteChange(entry.Home, Now);
+        Renew();
         Assert.Null(RemainingTtl(file));
     }
 
@@ -212,6 +227,7 @@ public sealed class LeaseTests : IClock
             Origin = default,
             OtherLinks = 0,
             IsSpread = false,
+            Home = 0,
         };
 
     private TimeSpan? RemainingTtl(Node node) => _leases.TtlOf(node, _caller);
