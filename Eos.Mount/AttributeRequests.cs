@@ -140,7 +140,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     {
         var directory =
             node.IsDirectory ? node
-            : node is { FullPath: null, Stored.IsSpread: false, Names: [var named] } ? named.Parent
+            : node is { FullPath: null, Names: [var named] } ? named.Parent
             : null;
         var known =
             directory is not null
@@ -155,9 +155,10 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
         if (
             directory is not null
             && !node.Stored.NeedsOpen
-            && mount.Leases.AcquirePath(directory, asked, isUrgent: true)
+            && asked.ForAccessTo(node.Stored) is { } stamp
+            && mount.Leases.AcquirePath(directory, stamp, isUrgent: true)
         )
-            node.AllowedAccess = (known?.Asked ?? asked, needs | (known?.Rights ?? default));
+            node.AllowedAccess = (known?.Asked ?? stamp, needs | (known?.Rights ?? default));
     }
 
     /// <summary>Returns the caller's quota, or null if the directory is missing or inaccessible.</summary>
