@@ -135,7 +135,8 @@ internal sealed class OpenFiles(MountContext mount)
         file.Readers.Remove(handle.Reader);
         await RunAndLogErrorsAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
 
-        using var turn = await file.Mutex.AcquireAsync();
+        // A reader that leaves the file to others changes nothing, and must not wait for their reads.
+        using var turn = handle.Writes || file.Users == 1 ? await file.Mutex.AcquireAsync() : null;
         handle.Reader.Dispose();
         if (handle.Writes || file.Users == 1)
             await RunAndLogErrorsAsync(file, file.CommitAsync);
