@@ -16,6 +16,12 @@ internal sealed class HostNodes : IAsyncDisposable
 
     private HostNodes(int[] remoting) => _remoting = remoting;
 
+    /// <summary>The path of the <c>eos</c> executable, which only a published build has.</summary>
+    public static string EosCommand =>
+        Environment.GetEnvironmentVariable("EOS_NODE") is { } node
+            ? Path.Combine(Path.GetDirectoryName(node)!, "eos")
+            : throw new InvalidOperationException("EOS_NODE is not set; run this benchmark with ./eos bench");
+
     public IReadOnlyList<ServerProcess> All => _nodes;
 
     public string Keytab { get; private set; } = "";

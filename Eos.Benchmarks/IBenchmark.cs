@@ -16,7 +16,25 @@ public static class Report
 {
     public const int Rounds = 5;
 
-    public static double MedianOf(IEnumerable<double> rounds) => rounds.Order().ElementAt(Rounds / 2);
+    public static double MedianOf(IEnumerable<double> rounds)
+    {
+        var sorted = rounds.Order().ToList();
+        return sorted[sorted.Count / 2];
+    }
+
+    /// <summary>Begins a Markdown table.</summary>
+    public static void TableHeader(params string[] titles)
+    {
+        Console.WriteLine();
+        TableRow(titles);
+        Console.WriteLine($"|{string.Concat(titles.Select(_ => "---|"))}");
+    }
+
+    public static void TableRow(string[] cells) => Console.WriteLine($"| {string.Join(" | ", cells)} |");
+
+    /// <summary>Formats two times in seconds and their ratio, which is above 1 if Eos is faster.</summary>
+    public static string[] CompareTimes(double eos, double rival) =>
+        [$"{eos:f2} s", $"{rival:f2} s", $"{rival / eos:f2}"];
 
     /// <summary>Runs once to warm up and then <see cref="Rounds"/> times, and prints the median, min and max.</summary>
     public static async Task<double> Median(string line, string unit, Func<Task<double>> run)

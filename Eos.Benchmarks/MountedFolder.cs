@@ -12,8 +12,13 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
 
     public string MountPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "mount")).FullName;
 
-    /// <summary>A second mount point over a 20 ms link, used only for network file systems.</summary>
+    /// <summary>A second mount point over a slow link, used only for network file systems.</summary>
     public string SlowMountPoint { get; } = Directory.CreateDirectory(Path.Combine(folder, name, "far")).FullName;
+
+    public TimeSpan SlowRoundTrip { get; init; } = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The address at which SeaweedFS accepts uploads, or null for other file systems.</summary>
+    public string? FilerUrl { get; private set; }
 
     public bool HasSlowMount => IsMounted(SlowMountPoint);
 
@@ -31,29 +36,36 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
             await client.PutAsync("/eos/dev/first", new MemoryStream([1]));
         var socket = Path.Combine(Data, "node1", "socket");
         await MountNodeAsync(socket);
+        await MountNodeAsync(SlowSocketOf(socket, [dataPort]), SlowMountPoint);
+    }
 
-        var farSocket = Path.Combine(Data, "far");
-        var (near, far) = (new UnixDomainSocketEndPoint(farSocket), new UnixDomainSocketEndPoint(socket));
-        _processes.Push(new SlowLink(near, far, (PortInRedirect(dataPort), PortInRedirect(SlowPortOf(dataPort)))));
-        await MountNodeAsync(farSocket, SlowMountPoint);
-
-        // Returns the encoded port field of a redirect, followed by the tag of the next field.
-        static byte[] PortInRedirect(int port)
-        {
-            var fields = new Wire.FieldWriter();
-            fields.UInt(3, (ulong)port);
-            return [.. fields.ToArray(), 0x22];
-        }
+    /// <summary>
+    /// Mounts the user's home with her login. The slow mount uses a node's socket instead, because the link cannot
+    /// rewrite redirects inside TLS.
+    /// </summary>
+    public async Task MountHomeAsync(FirstDayNodes nodes)
+    {
+        var mount = nodes.User.EnvArguments("mount", MountPoint, "--path", FirstDayNodes.Home, "--foreground");
+        await MountAsync(MountPoint, "env", mount);
+        var socket = SlowSocketOf(nodes.Socket, nodes.DataPorts);
+        await MountNodeAsync(socket, SlowMountPoint, FirstDayNodes.Home);
     }
 
     /// <summary>Mounts a running node through its Unix socket, by default on <see cref="MountPoint"/>.</summary>
-    public Task MountNodeAsync(string socket, string? point = null)
+    public Task MountNodeAsync(string socket, string? point = null, string path = "/eos/dev")
     {
-        var node = Environment.GetEnvironmentVariable("EOS_NODE")
-            ?? throw new InvalidOperationException("EOS_NODE is not set; run this benchmark with ./eos bench");
-        var program = Path.Combine(Path.GetDirectoryName(node)!, "eos");
         point ??= MountPoint;
-        return MountAsync(point, program, "mount", point, "--socket", socket, "--path", "/eos/dev", "--foreground");
+        return MountAsync(
+            point,
+            HostNodes.EosCommand,
+            "mount",
+            point,
+            "--socket",
+            socket,
+            "--path",
+            path,
+            "--foreground"
+        );
     }
 
     public Task MountBindfsAsync() => MountAsync(MountPoint, "bindfs", "-f", "--no-allow-other", Data, MountPoint);
@@ -68,7 +80,8 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
         string[] args = ["server", "-filer", "-ip=127.0.0.1", "-master.telemetry=false", $"-dir={Data}", .. roles];
         _processes.Push(ServerProcess.Start("weed", Data, "server.log", args));
         await WaitForResponseAsync("fid", $"http://127.0.0.1:{ports[0]}/dir/assign");
-        await WaitForResponseAsync("size", "-F", "f=1;filename=first", $"http://127.0.0.1:{ports[4]}/");
+        FilerUrl = $"http://127.0.0.1:{ports[4]}/";
+        await WaitForResponseAsync("size", "-F", "f=1;filename=first", FilerUrl);
         await MountWeedAsync(MountPoint, ports[4], ports[5], "direct");
         await MountWeedAsync(SlowMountPoint, SlowPortOf(ports[4]), SlowPortOf(ports[5]), "filerProxy");
 
@@ -113,9 +126,27 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
     private static bool IsMounted(string point) =>
         File.ReadAllText("/proc/self/mounts").Contains($" {point} ", StringComparison.Ordinal);
 
+    /// <summary>Returns a slow socket to a node, whose redirects lead over slow links to the data ports.</summary>
+    private string SlowSocketOf(string socket, IEnumerable<int> dataPorts)
+    {
+        var swaps = dataPorts.Select(port => (PortInRedirect(port), PortInRedirect(SlowPortOf(port)))).ToArray();
+        var slowSocket = Path.Combine(Data, "far");
+        var (near, far) = (new UnixDomainSocketEndPoint(slowSocket), new UnixDomainSocketEndPoint(socket));
+        _processes.Push(new SlowLink(near, far, SlowRoundTrip, swaps));
+        return slowSocket;
+
+        // Returns the encoded port field of a redirect, followed by the tag of the next field.
+        static byte[] PortInRedirect(int port)
+        {
+            var fields = new Wire.FieldWriter();
+            fields.UInt(3, (ulong)port);
+            return [.. fields.ToArray(), 0x22];
+        }
+    }
+
     private int SlowPortOf(int port)
     {
-        var link = SlowLink.To(port);
+        var link = SlowLink.To(port, SlowRoundTrip);
         _processes.Push(link);
         return link.Port;
     }

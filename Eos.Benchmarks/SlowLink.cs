@@ -5,20 +5,20 @@ using System.Threading.Channels;
 
 namespace Eos.Benchmarks;
 
-/// <summary>A relay that delays all bytes by 10 ms in each direction. Connection setup is not delayed.</summary>
+/// <summary>A relay that delays all bytes equally in both directions. Connection setup is not delayed.</summary>
 internal sealed class SlowLink : IAsyncDisposable
 {
-    private static readonly TimeSpan OneWayDelay = TimeSpan.FromMilliseconds(10);
-
+    private readonly TimeSpan _oneWayDelay;
     private readonly Socket _listener;
     private readonly CancellationTokenSource _shutdown = new();
     private readonly Task _accepting;
-    private readonly (byte[] Old, byte[] New)? _swap;
+    private readonly (byte[] Old, byte[] New)[] _swaps;
 
-    /// <param name="swap">A byte sequence and its replacement, used to point redirects at another relay.</param>
-    public SlowLink(EndPoint near, EndPoint far, (byte[] Old, byte[] New)? swap = null)
+    /// <param name="swaps">Byte sequences and their replacements, used to point redirects at other relays.</param>
+    public SlowLink(EndPoint near, EndPoint far, TimeSpan roundTrip, params (byte[] Old, byte[] New)[] swaps)
     {
-        _swap = swap;
+        _oneWayDelay = roundTrip / 2;
+        _swaps = swaps;
         _listener = new Socket(near.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
         _listener.Bind(near);
         _listener.Listen();
@@ -27,8 +27,8 @@ internal sealed class SlowLink : IAsyncDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
-    public static SlowLink To(int port) =>
-        new(new IPEndPoint(IPAddress.Loopback, 0), new IPEndPoint(IPAddress.Loopback, port));
+    public static SlowLink To(int port, TimeSpan roundTrip) =>
+        new(new IPEndPoint(IPAddress.Loopback, 0), new IPEndPoint(IPAddress.Loopback, port), roundTrip);
 
     public async ValueTask DisposeAsync()
     {
@@ -61,7 +61,9 @@ internal sealed class SlowLink : IAsyncDisposable
             try
             {
                 while (await from.ReceiveAsync(buffer) is > 0 and var length)
-                    await onTheWay.Writer.WriteAsync((Stopwatch.GetTimestamp(), Swap(buffer[..length])));
+                    await onTheWay.Writer.WriteAsync(
+                        (Stopwatch.GetTimestamp(), _swaps.Aggregate(buffer[..length], Swap))
+                    );
             }
             finally
             {
@@ -73,19 +75,20 @@ internal sealed class SlowLink : IAsyncDisposable
         {
             await foreach (var (left, bytes) in onTheWay.Reader.ReadAllAsync())
             {
-                if (OneWayDelay - Stopwatch.GetElapsedTime(left) is { Ticks: > 0 } rest)
+                if (_oneWayDelay - Stopwatch.GetElapsedTime(left) is { Ticks: > 0 } rest)
                     await Task.Delay(rest);
                 await to.SendAsync(bytes);
             }
         }
     }
 
-    private byte[] Swap(byte[] bytes)
+    private static byte[] Swap(byte[] bytes, (byte[] Old, byte[] New) swap)
     {
-        if (_swap is not var (old, wanted) || bytes.AsSpan().IndexOf(old) is not (>= 0 and var at))
+        var (old, wanted) = swap;
+        if (bytes.AsSpan().IndexOf(old) is not (>= 0 and var at))
             return bytes;
         return old.Length == wanted.Length
-            ? [.. bytes[..at], .. wanted, .. Swap(bytes[(at + old.Length)..])]
+            ? [.. bytes[..at], .. wanted, .. Swap(bytes[(at + old.Length)..], swap)]
             : throw new InvalidOperationException(
                 "the replacement bytes must have the same length as the original bytes"
             );

@@ -1,0 +1,95 @@
+using System.Text.RegularExpressions;
+
+namespace Eos.Benchmarks;
+
+/// <summary>
+/// The instance of docs/guides/first-day.md, set up by the same commands: three nodes with TLS, POSIX permissions,
+/// scheduled snapshots, and a user with a quota.
+/// </summary>
+internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
+{
+    public const string Home = "/eos/dev/home/ann";
+
+    private const int Count = 3;
+
+    private static readonly string[] PortSettings =
+    [
+        "akka.remote.dot-netty.tcp.port",
+        "eos.http.mgm-port",
+        "eos.http.fst-port",
+        "eos.http.ssl.port",
+        "eos.dav.port",
+        "eos.dav.ssl-port",
+        "eos.s3.port",
+        "eos.s3.ssl-port",
+        "eos.root.port",
+        "eos.root.fst-port",
+        "eos.resp.port",
+    ];
+
+    private readonly List<Dictionary<string, int>> _ports = [];
+    private readonly List<ServerProcess> _nodes = [];
+
+    /// <summary>The <c>eos</c> command with the user's login.</summary>
+    public ExternalCommand User => new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/user");
+
+    public string Socket => $"{folder}/node1/socket";
+
+    public IEnumerable<int> DataPorts => _ports.Select(ports => ports["eos.http.fst-port"]);
+
+    private ExternalCommand Admin =>
+        new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/admin", $"EOS_DATA={folder}/node1");
+
+    public async Task StartAsync()
+    {
+        await AddNodeAsync("--tls", "--posix");
+        while (_nodes.Count < Count)
+        {
+            var token = await Admin.RunAsync(["node", "token"]);
+            await AddNodeAsync("--join", Regex.Match(token, @"eosjoin:\S+").Value);
+        }
+
+        await Admin.RetryAsync("vid", "anonymous", "off");
+        var invitation = await Admin.RunAsync(["user", "add", "ann"]);
+        await Admin.RetryAsync("snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30");
+        await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Guid.NewGuid()}\n");
+    }
+
+    public async Task<TlsBucket> CreateBucketAsync()
+    {
+        var key = await User.RunAsync(["s3", "key", "add"]);
+        return await TlsBucket.CreateAsync(
+            _ports[0]["eos.s3.ssl-port"],
+            $"{folder}/user/eos/ca.pem",
+            key.Trim().Split('\n'),
+            _nodes
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
+    }
+
+    private Task AddNodeAsync(params string[] options)
+    {
+        _ports.Add(PortSettings.Zip(ServerProcess.FreePorts(PortSettings.Length)).ToDictionary());
+        var name = $"node{_nodes.Count + 1}";
+        string[] server = ["server", "--data", $"{folder}/{name}", "--name", name, "--host", "127.0.0.1"];
+        var settings = _ports[^1].SelectMany(port => (string[])["--set", $"{port.Key}={port.Value}"]);
+        _nodes.Add(
+            ServerProcess.Start("env", folder, $"{name}.log", Admin.EnvArguments([.. server, .. settings, .. options]))
+        );
+        return ServerProcess.UntilAsync(AreAllOnlineAsync, name);
+    }
+
+    private async Task<bool> AreAllOnlineAsync()
+    {
+        // Without the socket, the command would look for another instance.
+        if (!File.Exists(Socket))
+            return false;
+        var listing = await Admin.TryAsync(["fs", "ls"]);
+        return Regex.Count(listing.Output, "booted.*online") == _nodes.Count;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Benchmarks;
+
+/// <summary>A first-day instance and its rivals in a temporary folder. Each part starts on first use.</summary>
+internal sealed class Testbed : IAsyncDisposable
+{
+    private static readonly TimeSpan SlowRoundTrip = TimeSpan.FromMilliseconds(50);
+
+    private readonly Stack<IAsyncDisposable> _started = new();
+    private FirstDayNodes? _nodes;
+    private TlsBucket[]? _buckets;
+    private (MountedFolder, MountedFolder)? _mounts;
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("eos-bench-").FullName;
+
+    public static int ParseRounds(string text) =>
+        int.TryParse(text, CultureInfo.InvariantCulture, out var rounds) && rounds > 0
+            ? rounds
+            : throw new EosException(Errno.Invalid, $"the number of rounds must be at least 1, but is '{text}'");
+
+    public async Task<FirstDayNodes> GetNodesAsync()
+    {
+        if (_nodes is null)
+        {
+            _nodes = Own(new FirstDayNodes(Path.Combine(Folder, "nodes")));
+            await _nodes.StartAsync();
+        }
+        return _nodes;
+    }
+
+    /// <summary>Returns a bucket of Eos and one of MinIO, in that order.</summary>
+    public async Task<TlsBucket[]> GetBucketsAsync() => _buckets ??= await CreateBucketsAsync();
+
+    public async Task<(MountedFolder Eos, MountedFolder Seaweed)> GetMountsAsync() => _mounts ??= await MountAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var part in _started)
+            await part.DisposeAsync();
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    private async Task<TlsBucket[]> CreateBucketsAsync()
+    {
+        ExternalCommand.Require("minio", "conda-forge package minio-server");
+        var folder = Path.Combine(Folder, "minio");
+        var certificate = MinioNodes.CreateCertificate(folder);
+        var minio = Own(MinioNodes.Start(folder, nodes: 3, drives: 3, scheme: "https")!);
+        string[] key = [$"AWS_ACCESS_KEY_ID={S3Client.KeyId}", $"AWS_SECRET_ACCESS_KEY={S3Client.Secret}"];
+
+        var nodes = await GetNodesAsync();
+        return
+        [
+            await nodes.CreateBucketAsync(),
+            await TlsBucket.CreateAsync(minio.Port, certificate, key, minio.Processes),
+        ];
+    }
+
+    private async Task<(MountedFolder, MountedFolder)> MountAsync()
+    {
+        ExternalCommand.Require("weed", "conda-forge package seaweedfs");
+        var nodes = await GetNodesAsync();
+        var eos = Own(new MountedFolder("eos", Folder) { SlowRoundTrip = SlowRoundTrip });
+        var seaweed = Own(new MountedFolder("seaweedfs", Folder) { SlowRoundTrip = SlowRoundTrip });
+        await Task.WhenAll(eos.MountHomeAsync(nodes), seaweed.MountSeaweedAsync());
+        return (eos, seaweed);
+    }
+
+    private T Own<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _started.Push(part);
+        return part;
+    }
+}
