@@ -7,6 +7,7 @@ namespace Eos.Tests.Support;
 internal static class Guide
 {
     public const string Folder = "docs/guides/";
+    public const string AnalyzeData = Folder + "analyze-data.md";
     public const string Backup = Folder + "backup.md";
     public const string ConnectClients = Folder + "connect-clients.md";
     public const string FirstDay = Folder + "first-day.md";
