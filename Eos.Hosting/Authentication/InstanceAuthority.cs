@@ -92,7 +92,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = RequestFor(new("CN=Eos node"), key);
         var alternatives = new SubjectAlternativeNameBuilder();
-        foreach (var name in names.Distinct().Where(Permits))
+        foreach (var name in names.Distinct().Where(name => Permits(name) && !IsRejectedWildcard(name)))
         {
             if (IPAddress.TryParse(name, out var address))
                 alternatives.AddIpAddress(address);
@@ -116,6 +116,13 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         );
         return signed.CopyWithPrivateKey(key);
     }
+
+    /// <summary>
+    /// Checks for a wildcard above a single label, such as <c>*.localhost</c>. rustls considers it malformed, and
+    /// rejects the whole certificate when it compares the names with the constraints.
+    /// </summary>
+    private bool IsRejectedWildcard(string name) =>
+        _constraints is not null && name.TrimEnd('.').Split('.') is ["*", _];
 
     /// <summary>Returns the key in a file that has no certificate yet, or a new key if there is no file.</summary>
     private static ECDsa ReadOrCreateKey(string path)

@@ -52,6 +52,20 @@ public sealed class AuthorityTests : IDisposable
     }
 
     [Fact]
+    public void A_certificate_has_no_wildcard_above_a_single_label()
+    {
+        string[] names = ["localhost", "*.localhost", "host1", "*.host1", "*.host1.", "*.s3.host1", "*.example.org"];
+        InstanceAuthority.Create(AuthorityFile, "dev", names);
+
+        using var issued = InstanceAuthority.Read(AuthorityFile).Issue(names, DateTimeOffset.UtcNow);
+
+        Assert.Equal(
+            ["localhost", "host1", "*.s3.host1", "*.example.org"],
+            issued.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single().EnumerateDnsNames()
+        );
+    }
+
+    [Fact]
     public void A_widened_authority_covers_a_new_node_and_the_earlier_one_still_covers_the_others()
     {
         InstanceAuthority.Create(AuthorityFile, "dev", ["example.org"]);
