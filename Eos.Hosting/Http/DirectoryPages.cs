@@ -32,8 +32,8 @@ internal static class DirectoryPages
 
     private static readonly ListingFormat Html = new(
         "text/html; charset=utf-8",
-        HtmlHeaderOf,
-        (entry, _) => RowOf(entry),
+        path => HtmlHeaderOf(path) + "<tr><td><a href=\"../\">../</a>\n",
+        (entry, _) => RowOf(entry, $"./{Uri.EscapeDataString(entry.Name)}"),
         "</table>\n"
     );
 
@@ -43,9 +43,12 @@ internal static class DirectoryPages
     public static bool TryRedirect(NamespaceCall call)
     {
         var url = call.Http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0];
-        if (url.EndsWith('/') || FormatOf(call) != Html)
+        if (url.EndsWith('/') || TypeOf(call) != Html.Type)
             return false;
-        call.Response.Redirect($".{url[url.LastIndexOf('/')..]}/{call.Request.QueryString}");
+
+        // fsspec's HTTP library loses the escapes of the parent directories when it resolves a relative location.
+        var target = NamespaceCall.IsWithin(url, NamespaceCall.BrowsePrefix) ? url : $".{url[url.LastIndexOf('/')..]}";
+        call.Response.Redirect($"{target}/{call.Request.QueryString}");
         return true;
     }
 
@@ -58,7 +61,7 @@ internal static class DirectoryPages
             .GetAsyncEnumerator(call.Cancel);
         var more = await entries.MoveNextAsync(); // Errors arrive with the first page, before anything is sent.
         call.Response.ContentType = form.Type;
-        if (form == Html)
+        if (form.Type == Html.Type)
             call.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
 
         var body = call.Response.BodyWriter;
@@ -79,6 +82,14 @@ internal static class DirectoryPages
     /// <summary>Chooses the format. rclone can parse only HTML, but does not request it.</summary>
     private static ListingFormat FormatOf(NamespaceCall call)
     {
+        // Without a link to the parent, a recursive download stays below the directory where it began.
+        if (call.IsBrowsing)
+            return Html with
+            {
+                Begin = HtmlHeaderOf,
+                Row = (entry, _) => RowOf(entry, BrowseLinkOf(call.Name, entry.Name)),
+            };
+
         var accept = call.Request.Headers.Accept.ToString();
         if (accept.Contains("json", StringComparison.OrdinalIgnoreCase))
             return Json;
@@ -88,6 +99,25 @@ internal static class DirectoryPages
 
     public static string Line(Entry entry) =>
         PlainText.Name(entry.Name) + (entry.Kind == EntryKind.Directory ? "/\n" : "\n");
+
+    /// <summary>
+    /// Returns an entry's link below <c>/browse</c>. fsspec appends a link to the directory's URL as it is, and matches
+    /// patterns against the result, so the link is the plain name wherever possible.
+    /// </summary>
+    public static string BrowseLinkOf(string directory, string name)
+    {
+        var link = Escape(name);
+        if (!link.StartsWith("http", StringComparison.Ordinal))
+            return link;
+
+        // fsspec takes such a link for another site's URL. It accepts a full path only in the spelling of its user.
+        var hasOneSpelling = directory.Split('/').All(part => Escape(part) == part);
+        return hasOneSpelling ? $"{NamespaceCall.BrowsePrefix}{directory}/{link}" : $"%68{link[1..]}";
+
+        // Partitioned data sets have names such as year=2026.
+        static string Escape(string text) =>
+            Uri.EscapeDataString(text).Replace("%3D", "=").Replace("%2B", "+").Replace("%2C", ",").Replace("%40", "@");
+    }
 
     private static string JsonOf(Entry entry) =>
         $"{{\"name\":\"{JsonEncodedText.Encode(entry.Name)}\",\"type\":\"{(entry.Kind == EntryKind.Directory ? "directory" : "file")}\",\"id\":{entry.Id},"
@@ -111,14 +141,13 @@ internal static class DirectoryPages
             <h1>{{WebUtility.HtmlEncode(path)}}</h1>
             <table>
             <tr><th>Name<th>Bytes<th>Modified
-            <tr><td><a href="../">../</a>
 
             """;
 
-    private static string RowOf(Entry entry)
+    private static string RowOf(Entry entry, string link)
     {
         var slash = entry.Kind == EntryKind.Directory ? "/" : "";
-        return $"<tr><td><a href=\"./{Uri.EscapeDataString(entry.Name)}{slash}\">{WebUtility.HtmlEncode(entry.Name)}{slash}</a>"
+        return $"<tr><td><a href=\"{link}{slash}\">{WebUtility.HtmlEncode(entry.Name)}{slash}</a>"
             + $"<td>{entry.Size}<td>{FileHeaders.Date(entry.Attributes.Times.Modified)}\n";
     }
 

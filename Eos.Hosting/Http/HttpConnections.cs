@@ -52,11 +52,7 @@ internal static class HttpConnections
     {
         if (http.Features.GetRequiredFeature<ConnectionBudget.Lease>().Rejection is not { } refusal)
             return next(http);
-        http.Response.OnStarting(() =>
-        {
-            http.Response.Headers.Connection = "close";
-            return Task.CompletedTask;
-        });
+        HttpFailure.AddHeader(http, "Connection", "close");
         return HttpFailure.WriteErrorAsync(http, Errno.TryAgain, refusal);
     }
 

@@ -226,7 +226,7 @@ public sealed class HttpDoors : IAsyncDisposable
                 SocketFrames.HttpPath => users.RunAsync(http),
                 ResourceReportEndpoint.Path when report is not null => report.RunAsync(http),
                 var path when TapeEndpoint.Serves(path) => tape.RunAsync(http, path),
-                var path when NamespaceCall.IsWithin(path, "/eos") => ServeAsync(http, path),
+                var path when NamespaceEndpoint.Serves(path) => ServeAsync(http, path),
                 "/" when console is not null && StartPage.IsOpenedByBrowser(http.Request) =>
                     StartPage.RedirectToConsoleAsync(http),
                 "/" when ports.IsDav(http) || http.Request.Method is "OPTIONS" or "PROPFIND" => ServeAsync(http, "/"),

@@ -4,6 +4,7 @@ using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Primitives;
 
 namespace Eos.Host.Http;
 
@@ -35,6 +36,18 @@ internal static class HttpFailure
             Errno.NotSupported or Errno.NotImplemented => StatusCodes.Status501NotImplemented,
             _ => StatusCodes.Status500InternalServerError,
         };
+
+    /// <summary>Sets a header of the coming error response, which clears those that are set directly.</summary>
+    public static void AddHeader(HttpContext http, string name, StringValues value)
+    {
+        if (http.Response.HasStarted)
+            return;
+        http.Response.OnStarting(() =>
+        {
+            http.Response.Headers[name] = value;
+            return Task.CompletedTask;
+        });
+    }
 
     /// <summary>Responds with the bare message, for the data port, whose bodies EosClient displays.</summary>
     /// <param name="failed">The filesystem that failed, if it is not the one addressed.</param>

@@ -12,8 +12,14 @@ namespace Eos.Host.Http;
 /// <param name="IsDav">Whether the request arrived at a port that transfers file contents itself.</param>
 internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string Path, bool IsDav)
 {
+    /// <summary>The start of the URLs at which the namespace is read-only, and all listings have links.</summary>
+    public const string BrowsePrefix = "/browse";
+
+    /// <summary>Whether the URL has <see cref="BrowsePrefix"/> before <see cref="Path"/>.</summary>
+    public bool IsBrowsing { get; init; }
+
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
-    public bool IsRelayed => IsDav || HttpCaller.IsRelayed(Http);
+    public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http);
 
     public HttpRequest Request => Http.Request;
 

@@ -25,6 +25,8 @@ internal sealed class NamespaceEndpoint(
     /// <summary>The EOS query parameter that overrides the path of the URL.</summary>
     private const string LogicalName = "eos.lfn";
 
+    public static bool Serves(string path) => NamespaceCall.IsWithin(path, "/eos") || IsBrowsing(path);
+
     /// <param name="path">The path as decoded by <see cref="RequestPath"/>.</param>
     /// <param name="isDav">Whether the port transfers file contents itself instead of redirecting.</param>
     public async Task RunAsync(HttpContext http, string path, bool isDav)
@@ -57,8 +59,29 @@ internal sealed class NamespaceEndpoint(
         }
     }
 
+    private static bool IsBrowsing(string path) => NamespaceCall.IsWithin(path, $"{NamespaceCall.BrowsePrefix}/eos");
+
+    private static void RequireReading(HttpContext http)
+    {
+        if (http.Request.Method is "GET" or "HEAD")
+            return;
+        HttpFailure.AddHeader(http, "Allow", "GET, HEAD");
+        throw new HttpStatusException(
+            StatusCodes.Status405MethodNotAllowed,
+            Errno.ReadOnly,
+            $"{NamespaceCall.BrowsePrefix} serves only GET and HEAD; use the path without it"
+        );
+    }
+
     private async Task<NamespaceCall> ReadCallAsync(HttpContext http, string path, bool isDav)
     {
+        var isBrowsing = IsBrowsing(path);
+        if (isBrowsing)
+        {
+            RequireReading(http);
+            path = path[NamespaceCall.BrowsePrefix.Length..];
+        }
+
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
         var credentials = await logins.ReadAsync(http) with { LockIds = conditions.LockIds };
@@ -69,7 +92,7 @@ internal sealed class NamespaceEndpoint(
             meant.Length > 0 ? meant : path,
             isDav
         );
-        call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path) };
+        call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path), IsBrowsing = isBrowsing };
         await DavLocks.CheckAsync(call, conditions);
         return call;
     }
@@ -114,12 +137,7 @@ internal sealed class NamespaceEndpoint(
 
     private Task ChallengeAsync(HttpContext http, Errno why, string text, string[] challenges)
     {
-        if (!http.Response.HasStarted)
-            http.Response.OnStarting(() =>
-            {
-                http.Response.Headers.WWWAuthenticate = challenges;
-                return Task.CompletedTask;
-            });
+        HttpFailure.AddHeader(http, "WWW-Authenticate", challenges);
         return WriteErrorAsync(http, why, text, StatusCodes.Status401Unauthorized);
     }
 
