@@ -27,6 +27,7 @@ internal sealed class HttpPort(IPEndPoint endPoint, Action<ListenOptions>? prepa
             _listening = listen;
             first(listen);
             prepare?.Invoke(listen);
+            listen.Use(next => connection => ConnectionInput.RunAsync(connection, next));
         });
 }
 

@@ -3,7 +3,6 @@ using System.Globalization;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -35,7 +34,7 @@ internal static class InlinePut
                     return bytes;
             }
         }
-        catch (Exception failure) when (failure is BadHttpRequestException or ConnectionResetException)
+        catch (BadHttpRequestException failure)
         {
             var error = DataEndpoint.ToTransferError(failure, http)!;
             throw new EosException(error.Why, error.Text);
