@@ -19,6 +19,29 @@ internal static class S3Profile
                 $"{url}: specify --endpoint or AWS_ENDPOINT_URL, such as https://s3.example.org"
             );
 
+        try
+        {
+            return CreateClient(endpoint);
+        }
+        catch (AmazonClientException invalid)
+        {
+            throw new EosException(
+                Errno.Invalid,
+                $"{url}: check the AWS profile and variables, whose values take no quotes: {invalid.Message}"
+            );
+        }
+        catch (InvalidDataException)
+        {
+            // The SDK's message quotes the line, which may have a secret.
+            throw new EosException(
+                Errno.Invalid,
+                $"{url}: a line of the AWS config or credentials file is neither [SECTION] nor NAME = VALUE"
+            );
+        }
+    }
+
+    private static ExactKeyS3Client CreateClient(string endpoint)
+    {
         var name = Variable("AWS_PROFILE");
         var file = new SharedCredentialsFile(Variable("AWS_SHARED_CREDENTIALS_FILE"));
         var profile = file.TryGetProfile(name ?? "default", out var found) ? found : null;
@@ -27,7 +50,7 @@ internal static class S3Profile
             ServiceURL = endpoint,
             AuthenticationRegion = Variable("AWS_REGION")
                 ?? Variable("AWS_DEFAULT_REGION")
-                ?? profile?.Region?.SystemName
+                ?? NullIfEmpty(profile?.Region?.SystemName)
                 ?? "us-east-1",
             ForcePathStyle = true,
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
@@ -37,8 +60,9 @@ internal static class S3Profile
         return new ExactKeyS3Client(FindCredentials(name, profile?.Options), config);
     }
 
-    private static string? Variable(string name) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
+    private static string? Variable(string name) => NullIfEmpty(Environment.GetEnvironmentVariable(name));
+
+    private static string? NullIfEmpty(string? text) => string.IsNullOrWhiteSpace(text) ? null : text;
 
     private static AWSCredentials FindCredentials(string? name, CredentialProfileOptions? profile)
     {

@@ -188,6 +188,10 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
         (await RunWithAsync($"region = eu-north-1\ncredential_process = cat {home.Of("key")}")).MustBe(Errno.None, "");
         Assert.Matches("Credential=FROMPROCESS/[0-9]+/eu-north-1/", authorization);
         (await RunWithAsync("credential_process = false")).MustBe(Errno.AccessDenied, "credential_process returned no");
+        (await RunWithAsync($"region =\ncredential_process = cat {home.Of("key")}")).MustBe(Errno.None, "");
+        Assert.Matches("Credential=FROMPROCESS/[0-9]+/us-east-1/", authorization);
+        (await RunWithAsync("region = \"eu-north-1\"")).MustBe(Errno.Invalid, "take no quotes");
+        (await RunWithAsync("region")).MustBe(Errno.Invalid, "NAME = VALUE");
 
         async Task<Outcome> RunWithAsync(string profile)
         {
