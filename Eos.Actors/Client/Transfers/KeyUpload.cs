@@ -50,6 +50,11 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         {
             return await StoreAsync(options, PutAsync, cancel);
         }
+        catch when (Folder is null)
+        {
+            await DiscardAsync(NewHiddenName());
+            throw;
+        }
 
         async Task<StoredObject> PutAsync(string path, PutOptions how) =>
             new(await Client.PutAsync(path, new MemoryStream(bytes), how, cancel: cancel), attributes);
@@ -63,10 +68,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     )
     {
         await CheckAsync(cancel);
-        var change = new KeyChange(KeyAction.Publish, Versioning)
-        {
-            Source = $"{ObjectNames.Unpublished}{Guid.NewGuid():n}",
-        };
+        var change = new KeyChange(KeyAction.Publish, Versioning) { Source = NewHiddenName() };
         try
         {
             var stored = await InFolderAsync(
@@ -89,12 +91,21 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         }
         catch
         {
-            // Report the original error. If this cleanup fails, the tracker removes the leftovers.
-            await (
-                (Task)Client.ChangeKeyAsync(At, change with { Action = KeyAction.Discard }, CancellationToken.None)
-            ).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await DiscardAsync(change.Source);
             throw;
         }
+    }
+
+    private static string NewHiddenName() => $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
+
+    /// <summary>Removes a failed upload's hidden file, if it has one, and the directories created for it.</summary>
+    private async Task DiscardAsync(string hiddenName)
+    {
+        var change = new KeyChange(KeyAction.Discard, Versioning) { Source = hiddenName };
+        Task discard = Client.ChangeKeyAsync(At, change, CancellationToken.None);
+
+        // The caller reports the original error. If this cleanup fails, the tracker removes the file.
+        await discard.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Checks the precondition. Returns the version the key must still have, or null for any.</summary>

@@ -267,6 +267,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         for (var path = Folder; path.Names.Length > Bucket.Names.Length; path = path.Parent)
         {
             var (reply, _) = await AskFolderAsync(path, at => Lookup(at, ""));
+            if (reply is null && Change.Action == KeyAction.Discard)
+                continue; // The failed upload may have created only the upper directories.
             if (reply is not DirectoryProtocol.Found { Counts: { Files: 0, Directories: 0 }, Self: var folder })
                 return;
             if (
