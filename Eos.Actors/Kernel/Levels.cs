@@ -72,6 +72,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with snapshots of trees, and with a tree that is the whole instance.</summary>
     public const int SnapshotsFormat = 6;
 
+    /// <summary>The first format with public access blocks of buckets.</summary>
+    public const int PublicAccessBlockFormat = 7;
+
     /// <summary>Each range includes the highest level of the previous release.</summary>
     public static Levels Current { get; } = Parse("messages 1..3, formats 3..7")!;
 
@@ -89,8 +92,11 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
             : null;
 
     /// <summary>Returns an error if the format is older than <see cref="AccountsFormat"/>, or else null.</summary>
-    public static Refusal? RequireAccounts(int format, string feature) =>
-        format >= AccountsFormat ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
+    public static Refusal? RequireAccounts(int format, string feature) => Require(AccountsFormat, format, feature);
+
+    /// <summary>Returns an error if the format is older than the one that a feature needs, or else null.</summary>
+    public static Refusal? Require(int needed, int format, string feature) =>
+        format >= needed ? null : new(Errno.NotSupported, $"{feature} needs 'eos upgrade finish' first");
 
     /// <summary>Returns an error if this build does not support the format, or else null.</summary>
     /// <param name="what">The name of the data, used as the subject of the message.</param>

@@ -115,15 +115,18 @@ public sealed class EarlierFolderTests
 
         await HasSnapshotsAndSharesAsync(line, owner);
         Assert.Equal("6\n", await File.ReadAllTextAsync(Path.Combine(node.Data, "format")));
+        await S3User.RefusedAsync("NotImplemented", owner.BlockAsync("site", new() { BlockPublicAcls = true }));
 
         await FinishUpgradeAsync(node, line);
+        await owner.BlockAsync("site", new() { BlockPublicAcls = true });
         await HasSnapshotsAndSharesAsync(line, owner);
         await StoresSmallFilesAsync(node, line, "new", hasPacks: true);
     }
 
     private static async Task HasSnapshotsAndSharesAsync(CommandLineInProcess line, S3User owner)
     {
-        Task<Outcome> ReadAsAsync(string uid, string path) => line.RunAsync(["-r", uid, uid, "cat", $"/eos/dev/{path}"]);
+        Task<Outcome> ReadAsAsync(string uid, string path) =>
+            line.RunAsync(["-r", uid, uid, "cat", $"/eos/dev/{path}"]);
 
         foreach (var path in new[] { "home/user1/note", "home/user1/gone/b", "lab/rs/f", "lab/link", "teams/team1/f" })
             Assert.Equal(Numbers, (await ReadAsAsync("0", $".snap/monday/{path}")).Output);

@@ -62,13 +62,15 @@ internal sealed record BucketPolicy(ImmutableArray<PolicyStatement> Statements)
         );
 
     /// <summary>Returns the policy of a bucket, or null if there is none or the stored text is invalid.</summary>
-    public static BucketPolicy? Of(DirectoryRecord bucket)
+    public static BucketPolicy? Of(DirectoryRecord bucket) =>
+        bucket.Attributes.TryGetValue(Key, out var text) ? ParseStored(text) : null;
+
+    /// <summary>Parses the attribute. Returns null if it is invalid.</summary>
+    public static BucketPolicy? ParseStored(string text)
     {
         try
         {
-            return bucket.Attributes.TryGetValue(Key, out var text)
-                ? Parsed.GetValue(text, json => PolicyParser.Parse(json, null))
-                : null;
+            return Parsed.GetValue(text, json => PolicyParser.Parse(json, null));
         }
         catch (EosException)
         {

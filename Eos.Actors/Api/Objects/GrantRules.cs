@@ -52,10 +52,14 @@ internal static class GrantRules
                     ? bucket.Attributes.GetValueOrDefault(BucketKey, "")
                     : file.Attributes.GetValueOrDefault(ObjectAttributes.Grants, "")
             )
+            .Where(one => IsUid(one.Grantee) || !bucket.Has(PublicAccessBlock.IgnorePublicAcls))
             .Any(one =>
                 (one.Right == right || one.Right == S3Right.FULL_CONTROL)
                 && (one.Grantee == Everybody || (uid is not null && (one.Grantee == Users || one.Grantee == $"{uid}")))
             );
+
+    /// <summary>Checks whether stored grants give a right to everybody or to all users.</summary>
+    public static bool ArePublic(string text) => Parse(text).Any(one => !IsUid(one.Grantee));
 
     public static bool IsUid(string text) =>
         uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var uid) && text == $"{uid}";

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using Eos.Kernel;
 
 namespace Eos.Api;
@@ -54,7 +55,8 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
                 || (IsNegated && (IsOfDeny || !Name.StartsWith("ForAnyValue:", StringComparison.Ordinal)));
 
     /// <summary>Whether the condition limits a statement to specific users or networks.</summary>
-    public bool RestrictsCallers => !IsNegated && !IsMetWithoutKey && Key is SourceIp or "aws:userid" or "aws:username";
+    public bool RestrictsCallers =>
+        !IsNegated && !IsMetWithoutKey && Key is SourceIp or "aws:userid" or "aws:username" && Values.All(IsSpecific);
 
     /// <summary>Returns the context values that every request has.</summary>
     public static ImmutableSortedDictionary<string, string> ContextOf(string host, Instant now) =>
@@ -129,6 +131,26 @@ internal sealed record PolicyCondition(string Operator, string Key, ImmutableArr
         NetworkText.Parse(wanted) is { } network
             ? IPAddress.TryParse(actual, out var address) && network.Contains(address)
             : null;
+
+    /// <summary>Checks whether a value names one user or one site's network, unlike <c>*</c> or 0.0.0.0/0.</summary>
+    private bool IsSpecific(string value) =>
+        Operator switch
+        {
+            "IpAddress" => NetworkText.Parse(value) is { } network
+                && network.PrefixLength >= MinPrefixOf(network.BaseAddress),
+            "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "NumericEquals" => !value
+                .AsSpan()
+                .ContainsAny("*?{"),
+            _ => false,
+        };
+
+    private static int MinPrefixOf(IPAddress network) =>
+        network switch
+        {
+            { AddressFamily: AddressFamily.InterNetwork } => 8,
+            { IsIPv6UniqueLocal: true } => 7,
+            _ => 32,
+        };
 
     /// <summary>Applies the operator. Returns null if it is unknown or the policy value has the wrong type.</summary>
     private bool? Compare(string wanted, string actual) =>

@@ -47,6 +47,9 @@ internal static class S3Schema
 
         ["/VersioningConfiguration"] = "Status MfaDelete",
 
+        ["/PublicAccessBlockConfiguration"] =
+            "BlockPublicAcls IgnorePublicAcls BlockPublicPolicy RestrictPublicBuckets",
+
         ["/ObjectLockConfiguration"] = "ObjectLockEnabled Rule",
         ["ObjectLockConfiguration/Rule"] = "DefaultRetention",
         ["Rule/DefaultRetention"] = "Mode Days Years",

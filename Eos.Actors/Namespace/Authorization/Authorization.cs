@@ -45,6 +45,11 @@ internal static class Authorization
         KeyProtocol.KeyFound? found
     ) => BucketAccessRules.FindGrant(caller, query, bucket, found);
 
+    /// <summary>Applies a bucket's public access block to a new attribute of the bucket or an object.</summary>
+    /// <returns>Null if the value may be set.</returns>
+    public static Kernel.Refusal? CheckPublicAccess(DirectoryRecord bucket, string key, string value) =>
+        BucketAccessRules.CheckPublicAccess(bucket, key, value);
+
     /// <summary>
     /// Decides on one action. The first denial wins; if there is none, the verdict names the rule that gave the
     /// permission. A directory does not know its path, so the first three rules apply only at the gateway.

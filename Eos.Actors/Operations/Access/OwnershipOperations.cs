@@ -42,6 +42,8 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (Authorize(file is null ? EntryAction.ChangeDirectory : EntryAction.Touch, found.Path) is { } denied)
             return Refuse(denied, path);
         var directory = (found as FoundDirectory)?.Record;
+        if (directory is not null && CheckPublicAccess(directory) is { } blocked)
+            return Refuse(blocked, path);
         if (request.Recursive)
         {
             var tree = new OwnershipTree(request, command, Context, Facts, () => Caller)
@@ -77,6 +79,16 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         )
             await ChangeWithOwnIdAsync(call => command(found.Directory, call, link.Name));
     }
+
+    /// <summary>Runs here and not in the directory, because a mirror must copy whatever its source has.</summary>
+    private Refusal? CheckPublicAccess(DirectoryRecord bucket) =>
+        ((request as ChangeAttributes)?.Set ?? NoOptions)
+            .Select(one =>
+                one.Key == PublicAccess.Key
+                    ? Levels.Require(Levels.PublicAccessBlockFormat, Facts.Format, "a public access block")
+                    : Authorization.CheckPublicAccess(bucket, one.Key, one.Value)
+            )
+            .FirstOrDefault(error => error is not null);
 
     private string? FindBucketSetting() =>
         request is ChangeAttributes change

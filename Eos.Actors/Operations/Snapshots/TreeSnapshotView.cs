@@ -86,7 +86,7 @@ internal sealed class TreeSnapshotView(
             return ToVirtual(directory.Record, snapshot.Slot, _item);
 
         var attributes = RestoredProperties.Merge(directory.Record.Attributes, today.Attributes, key =>
-            key == BucketPolicy.Key
+            key is BucketPolicy.Key or PublicAccess.Key
         );
         return ToVirtual(
             directory.Record with

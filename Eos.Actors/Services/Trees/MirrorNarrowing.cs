@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Namespace;
 
@@ -41,9 +42,19 @@ internal static class MirrorNarrowing
             Owner = !hasMoved && old.Owner?.Uid == next.Owner?.Uid ? next.Owner : default(Owner),
             Mode = (next.Mode & ~AllRights) | rights,
             Modified = old.Modified,
-            Attributes = hasSameRules ? next.Attributes : next.Attributes.RemoveRange(GrantKeys),
+            Attributes = hasSameRules ? next.Attributes : WithBothBlocks(old, next).RemoveRange(GrantKeys),
         };
         return wanted with { Properties = narrowed };
+    }
+
+    /// <summary>Returns the new attributes, with every flag of the old and the new public access block.</summary>
+    private static ImmutableSortedDictionary<string, string> WithBothBlocks(FileImport old, FileImport next)
+    {
+        if (!old.Attributes.TryGetValue(PublicAccess.Key, out var earlier))
+            return next.Attributes;
+        var both =
+            PublicAccess.Parse(earlier) | PublicAccess.Parse(next.Attributes.GetValueOrDefault(PublicAccess.Key));
+        return next.Attributes.SetItem(PublicAccess.Key, $"{both}");
     }
 
     private static IEnumerable<KeyValuePair<string, string>> RulesOf(FileImport directory) =>

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Xml.Linq;
 using Eos.Host.XRootD;
 using Eos.Kernel;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -52,9 +51,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             S3Error error => error,
             EosException refusal => S3Error.From(refusal),
             BadHttpRequestException { StatusCode: 408 } => new(400, "RequestTimeout", "the client sends too slowly"),
-            BadHttpRequestException or ConnectionResetException => S3Error.Incomplete(
-                "the request is malformed or ended early"
-            ),
+            BadHttpRequestException => S3Error.Incomplete("the request is malformed or ended early"),
             _ => null,
         };
 
@@ -66,6 +63,12 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             http.Request.Headers.Select(header => (header.Key, header.Value.ToString())),
             dependencies.Settings.Domains
         );
+        if (IsForOtherService(request))
+        {
+            await RejectOtherServiceAsync(http);
+            return;
+        }
+
         // Probes are unsigned, and must not depend on a bucket that any user can create.
         var isProbe = IsHealthCheck(request) && request.Header("authorization") is null && !HasSignedUrl(request);
         if (!isProbe && _buckets.GetCached(request, http.Request.ContentLength) is { } guess)
@@ -111,6 +114,42 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
                 Bucket: "minio",
                 Key: "health/live" or "health/ready" or "health/cluster" or "health/cluster/read"
             };
+
+    /// <summary>Checks for a request to STS or IAM, which have the action in the query or in a form.</summary>
+    private static bool IsForOtherService(S3Request request) =>
+        request is { Bucket: "", Method: "GET" or "POST" }
+        && (
+            request.Has("Action")
+            || (
+                request.Method == "POST"
+                && request.Header("content-type")?.Split(';')[0] == "application/x-www-form-urlencoded"
+            )
+        );
+
+    /// <summary>Responds in the error format of STS and IAM, whose clients cannot read that of S3.</summary>
+    private static Task RejectOtherServiceAsync(HttpContext http)
+    {
+        var error = new S3Error(
+            501,
+            "NotImplemented",
+            "Eos does not support STS or IAM; use an access key, and in OpenTofu or Terraform set "
+                + "skip_credentials_validation and skip_requesting_account_id"
+        );
+        SetErrorHeaders(http, error);
+        return S3Xml.AnswerAsync(
+            http.Response,
+            new XElement(
+                "ErrorResponse",
+                new XElement(
+                    "Error",
+                    new XElement("Type", "Sender"),
+                    new XElement("Code", error.Code),
+                    new XElement("Message", error.Message)
+                ),
+                new XElement("RequestId", http.Response.Headers[RequestId].ToString())
+            )
+        );
+    }
 
     private static bool HasSignedUrl(S3Request request) => request.Has("X-Amz-Signature") || request.Has("Signature");
 
@@ -162,6 +201,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
                 "Error",
                 new XElement("Code", error.Code),
                 new XElement("Message", DavXml.Printable(error.Message)),
+                S3Xml.Optional("Condition", error.Condition),
                 new XElement("Resource", http.Request.Path.ToUriComponent()),
                 new XElement("RequestId", response.Headers[RequestId].ToString())
             )

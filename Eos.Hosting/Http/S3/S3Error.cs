@@ -14,6 +14,9 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
     /// <summary>Additional response headers.</summary>
     public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
 
+    /// <summary>The header whose precondition has failed, or null for other errors.</summary>
+    public string? Condition { get; private init; }
+
     public static S3Error Denied(string text) => new(403, "AccessDenied", text);
 
     public static S3Error Argument(string text) => new(400, "InvalidArgument", text);
@@ -30,7 +33,9 @@ internal sealed class S3Error(int status, string code, string text) : Exception(
 
     public static S3Error NoSuchUpload() => new(404, "NoSuchUpload", "there is no such upload");
 
-    public static S3Error Precondition() => new(412, "PreconditionFailed", "a precondition of the request failed");
+    /// <remarks>s3fs recognizes a replaced object by the spelling "pre-conditions" in the message.</remarks>
+    public static S3Error Precondition(string header) =>
+        new(412, "PreconditionFailed", $"one of the request's pre-conditions failed: {header}") { Condition = header };
 
     public static S3Error Mismatch() =>
         new(403, "SignatureDoesNotMatch", "the signature does not match the request and access key");

@@ -71,7 +71,7 @@ internal static class S3Xml
         if (!response.HasStarted)
             bytes.Write(Declaration);
         using (var writer = XmlWriter.Create(bytes, Writing))
-            Write(writer, root, root.Name.LocalName is "Error" or "PostResponse" ? "" : Namespace);
+            Write(writer, root, root.Name.LocalName is "Error" or "ErrorResponse" or "PostResponse" ? "" : Namespace);
         if (!response.HasStarted)
             (response.ContentType, response.ContentLength) = ("application/xml", bytes.Length);
         await response.Body.WriteAsync(

@@ -51,6 +51,9 @@ internal sealed class S3User(string place, AWSCredentials key)
         return PutObjectAsync(request);
     }
 
+    public Task BlockAsync(string bucket, PublicAccessBlockConfiguration flags) =>
+        PutPublicAccessBlockAsync(new() { BucketName = bucket, PublicAccessBlockConfiguration = flags });
+
     public async Task<string> ReadAsync(string bucket, string name, string? version = null) =>
         System.Text.Encoding.UTF8.GetString(await ReadBytesAsync(bucket, name, version));
 

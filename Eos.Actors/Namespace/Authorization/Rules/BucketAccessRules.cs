@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Kernel;
 
 namespace Eos.Namespace;
 
@@ -54,6 +55,25 @@ internal static class BucketAccessRules
         (Verdict, S3Grant?) Lend(AccessRule rule, bool isReadOnly) =>
             (new(rule), new(caller.Uid ?? VirtualIdentity.NobodyId, isReadOnly));
     }
+
+    /// <inheritdoc cref="Authorization.CheckPublicAccess"/>
+    public static Refusal? CheckPublicAccess(DirectoryRecord bucket, string key, string value) =>
+        key switch
+        {
+            GrantRules.BucketKey
+            or ObjectAttributes.Grants
+                when bucket.Has(PublicAccessBlock.BlockPublicAcls) && GrantRules.ArePublic(value) => new(
+                Errno.AccessDenied,
+                "the ACL is public, and the bucket has BlockPublicAcls"
+            ),
+            BucketPolicy.Key
+                when bucket.Has(PublicAccessBlock.BlockPublicPolicy)
+                    && BucketPolicy.ParseStored(value) is { IsPublic: true } => new(
+                Errno.AccessDenied,
+                "the policy is public, and the bucket has BlockPublicPolicy"
+            ),
+            _ => null,
+        };
 
     /// <summary>Checks whether an S3 action changes nothing.</summary>
     public static bool IsReading(string action) =>
@@ -112,16 +132,18 @@ internal static class BucketAccessRules
     }
 
     /// <summary>Evaluates the bucket policy. Root is exempt, and the owner may always manage the policy.</summary>
-    private static PolicyEffect Evaluate(PolicyCaller caller, DirectoryRecord bucket, PolicyRequest? request) =>
-        request is null
-        || caller.Uid == 0
-        || (
-            (caller.Uid ?? VirtualIdentity.NobodyId) == bucket.Owner.Uid
-            && request.Actions[0].EndsWith("BucketPolicy", StringComparison.Ordinal)
-        )
-            ? PolicyEffect.None
-        : BucketPolicy.Of(bucket) is { } policy ? Evaluate(policy, caller, request)
-        : PolicyEffect.None;
+    private static PolicyEffect Evaluate(PolicyCaller caller, DirectoryRecord bucket, PolicyRequest? request)
+    {
+        if (request is null || caller.Uid == 0 || BucketPolicy.Of(bucket) is not { } policy)
+            return PolicyEffect.None;
+        var isOwner = (caller.Uid ?? VirtualIdentity.NobodyId) == bucket.Owner.Uid;
+        if (isOwner && request.Actions[0].EndsWith("BucketPolicy", StringComparison.Ordinal))
+            return PolicyEffect.None;
+
+        var effect = Evaluate(policy, caller, request);
+        var isRestricted = bucket.Has(PublicAccessBlock.RestrictPublicBuckets) && policy.IsPublic;
+        return effect == PolicyEffect.Allow && isRestricted ? PolicyEffect.None : effect;
+    }
 
     /// <summary>Evaluates a policy. A Deny for a key also applies to that key in snapshots.</summary>
     private static PolicyEffect Evaluate(BucketPolicy policy, PolicyCaller caller, PolicyRequest request)

@@ -94,7 +94,9 @@ internal static class ScopeRules
                 || (scope.Prefix.Length == 0 && action != "DeleteBucket");
 
         static bool IsSharing(string name) =>
-            name.EndsWith("Acl", StringComparison.Ordinal) || name.EndsWith("Policy", StringComparison.Ordinal);
+            name.EndsWith("Acl", StringComparison.Ordinal)
+            || name.EndsWith("Policy", StringComparison.Ordinal)
+            || name == "PutBucketPublicAccessBlock";
     }
 
     /// <summary>

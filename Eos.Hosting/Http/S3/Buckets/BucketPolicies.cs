@@ -59,8 +59,9 @@ internal static class BucketPolicies
     }
 
     public static bool IsPublic(DirectoryRecord bucket) =>
-        BucketPolicy.Of(bucket) is { IsPublic: true }
-        || GrantRules
-            .Parse(bucket.Attributes.GetValueOrDefault(GrantRules.BucketKey, ""))
-            .Any(grant => !GrantRules.IsUid(grant.Grantee));
+        (BucketPolicy.Of(bucket) is { IsPublic: true } && !bucket.Has(PublicAccessBlock.RestrictPublicBuckets))
+        || (
+            GrantRules.ArePublic(bucket.Attributes.GetValueOrDefault(GrantRules.BucketKey, ""))
+            && !bucket.Has(PublicAccessBlock.IgnorePublicAcls)
+        );
 }

@@ -21,25 +21,25 @@ internal static class BucketSettings
     )
     {
         /// <summary>Converts the attribute to the root element's content; null if it is stored as XML.</summary>
-        public Func<string, object>? ToXml { get; init; }
+        public Func<S3Call, string, object>? ToXml { get; init; }
 
         public bool IsRemovable { get; init; }
     }
 
     private static readonly Dictionary<string, Setting> All = new()
     {
-        ["location"] = new(RegionKey, "LocationConstraint", null, null) { ToXml = region => region },
+        ["location"] = new(RegionKey, "LocationConstraint", null, null) { ToXml = (_, region) => region },
         ["versioning"] = new(ObjectAttributes.Versioning, "VersioningConfiguration", null, (call, body) =>
             Task.FromResult(Versioning(call.Bucket, body))
         )
         {
-            ToXml = status => new XElement("Status", status),
+            ToXml = (_, status) => new XElement("Status", status),
         },
         ["tagging"] = new(ObjectAttributes.Tags, "Tagging", "NoSuchTagSet", (_, body) =>
             Task.FromResult(TagList.Of(body.Element("TagSet"), TagList.MaxPerBucket))
         )
         {
-            ToXml = TagList.Xml,
+            ToXml = (_, text) => TagList.Xml(text),
             IsRemovable = true,
         },
         ["cors"] = new(Cors.Key, Cors.Root, "NoSuchCORSConfiguration", (_, body) => Task.FromResult(Cors.Check(body)))
@@ -48,6 +48,17 @@ internal static class BucketSettings
         },
         ["lifecycle"] = new(ObjectAttributes.Lifecycle, ExpiryRule.Root, "NoSuchLifecycleConfiguration", LifecycleAsync)
         {
+            ToXml = TransitionSize.Extract,
+            IsRemovable = true,
+        },
+        ["publicAccessBlock"] = new(
+            PublicAccess.Key,
+            PublicAccess.Root,
+            "NoSuchPublicAccessBlockConfiguration",
+            (_, body) => Task.FromResult($"{PublicAccess.FromXml(body)}")
+        )
+        {
+            ToXml = (_, text) => PublicAccess.ToXml(PublicAccess.Parse(text)),
             IsRemovable = true,
         },
         ["notification"] = new(
@@ -60,7 +71,7 @@ internal static class BucketSettings
             Task.FromResult(ObjectLock.Check(call.Bucket, body))
         )
         {
-            ToXml = ObjectLock.Xml,
+            ToXml = (_, text) => ObjectLock.Xml(text),
         },
     };
 
@@ -71,7 +82,6 @@ internal static class BucketSettings
         ["website"] = "NoSuchWebsiteConfiguration",
         ["replication"] = "ReplicationConfigurationNotFoundError",
         ["ownershipControls"] = "OwnershipControlsNotFoundError",
-        ["publicAccessBlock"] = "NoSuchPublicAccessBlockConfiguration",
     };
 
     /// <summary>Returns the handler for a method and subresource, or null if there is none.</summary>
@@ -115,7 +125,7 @@ internal static class BucketSettings
         else
             await call.AnswerAsync(
                 setting.Root,
-                setting.ToXml?.Invoke(text) ?? S3Xml.Parse(text, setting.Root).Elements()
+                setting.ToXml?.Invoke(call, text) ?? S3Xml.Parse(text, setting.Root).Elements()
             );
     }
 
@@ -176,6 +186,7 @@ internal static class BucketSettings
     /// <summary>Validates lifecycle rules, and rejects them if no service would apply them.</summary>
     private static async Task<string> LifecycleAsync(S3Call call, XElement body)
     {
+        await TransitionSize.AddAsync(call, body);
         foreach (var rule in body.Elements("Rule").Where(rule => rule.Element("ID") is null))
             rule.AddFirst(new XElement("ID", Guid.NewGuid().ToString("n")));
         var text = TextOf(body);

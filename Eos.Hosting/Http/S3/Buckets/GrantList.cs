@@ -80,6 +80,15 @@ internal sealed record GrantList(ImmutableArray<(string Grantee, S3Right Right)>
     /// <summary>Returns the attribute value to store, or an empty string for the owner's default ACL.</summary>
     public string TextFor(uint owner) => Text == Private(owner).Text ? "" : Text;
 
+    /// <summary>Returns <see cref="TextFor"/> for an object, unless the public access block rejects it.</summary>
+    public string TextForObject(Bucket bucket, uint owner)
+    {
+        var text = TextFor(owner);
+        if (Namespace.Authorization.CheckPublicAccess(bucket.Record, ObjectAttributes.Grants, text) is { } blocked)
+            throw bucket.IsCached ? new StaleBucketException() : S3Error.Denied(blocked.Text);
+        return text;
+    }
+
     public Task AnswerAsync(S3Call call, uint owner) =>
         call.AnswerAsync(
             "AccessControlPolicy",

@@ -16,10 +16,13 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
 
     public bool IsEmpty => this is { Match: null, NoneMatch: null, Modified: null, Size: null };
 
+    private string HeaderPrefix { get; init; } = "";
+
     /// <param name="prefix">The prefix of the header names.</param>
     public static ObjectConditions Of(S3Request request, string prefix = "") =>
         new(request.Header($"{prefix}if-match"), request.Header($"{prefix}if-none-match"))
         {
+            HeaderPrefix = prefix,
             ModifiedSince = TimeOf(request.Header($"{prefix}if-modified-since")),
             UnmodifiedSince = TimeOf(request.Header($"{prefix}if-unmodified-since")),
             Modified = TimeOf(request.Header("x-amz-if-match-last-modified-time")),
@@ -43,12 +46,12 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
     {
         var seconds = file.Times.Modified.Seconds;
         var isOther = Match is null ? seconds > UnmodifiedSince?.ToUnixTimeSeconds() : !MatchesETag(Match, file);
-        if (
-            isOther
-            || (Modified is { } time && time.ToUnixTimeSeconds() != seconds)
-            || (Size is { } size && size != (long)file.Content.Size)
-        )
-            throw S3Error.Precondition();
+        if (isOther)
+            throw S3Error.Precondition(HeaderPrefix + (Match is null ? "If-Unmodified-Since" : "If-Match"));
+        if (Modified is { } time && time.ToUnixTimeSeconds() != seconds)
+            throw S3Error.Precondition("x-amz-if-match-last-modified-time");
+        if (Size is { } size && size != (long)file.Content.Size)
+            throw S3Error.Precondition("x-amz-if-match-size");
         return NoneMatch is null ? seconds <= ModifiedSince?.ToUnixTimeSeconds() : MatchesETag(NoneMatch, file);
     }
 
@@ -58,7 +61,7 @@ internal sealed record ObjectConditions(string? Match, string? NoneMatch)
         if (file is null && Match is not null)
             throw S3Error.NoSuchKey();
         if (file is not null && IsNotModified(file))
-            throw S3Error.Precondition();
+            throw S3Error.Precondition(HeaderPrefix + (NoneMatch is null ? "If-Modified-Since" : "If-None-Match"));
     }
 
     private static bool MatchesETag(string tags, FileRecord file) =>

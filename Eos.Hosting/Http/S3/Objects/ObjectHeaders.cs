@@ -176,7 +176,8 @@ internal static partial class ObjectHeaders
         var bucketOwner = call.Bucket.Owner.Uid;
         var writer = call.Uid ?? bucketOwner;
         var owner = call.IsGranted(call.Bucket, S3Right.WRITE) || call.IsAllowedByPolicy ? bucketOwner : writer;
-        return (GrantList.FromHeaders(headers, writer, bucketOwner) ?? GrantList.Private(writer)).TextFor(owner);
+        var grants = GrantList.FromHeaders(headers, writer, bucketOwner) ?? GrantList.Private(writer);
+        return grants.TextForObject(call.Bucket, owner);
     }
 
     [GeneratedRegex("[^ -~]+")]

@@ -20,7 +20,8 @@ internal static class ObjectSettings
     {
         var found = await FindAsync(call, S3Right.WRITE_ACP);
         var owner = found.File.Owner.Uid;
-        await SetAsync(call, found, ObjectAttributes.Grants, (await GrantList.ReadAsync(call, owner)).TextFor(owner));
+        var grants = await GrantList.ReadAsync(call, owner);
+        await SetAsync(call, found, ObjectAttributes.Grants, grants.TextForObject(call.Bucket, owner));
     }
 
     public static async Task GetTagsAsync(S3Call call)

@@ -94,8 +94,7 @@ internal static class ObjectWrites
                 : await Bucket.FindAsync(call.Dependencies, name, call.Cancel) ?? throw Bucket.Missing();
         var reading = (call with { RequestedBucket = bucket }).For(S3Action.OnObject("Get", key, version));
         var source = await FoundObject.FindAsync(reading, bucket, key, version, S3Right.READ);
-        if (ObjectConditions.Of(call.Request, "x-amz-copy-source-").IsNotModified(source.File))
-            throw S3Error.Precondition();
+        ObjectConditions.Of(call.Request, "x-amz-copy-source-").CheckForChange(source.File);
         call.SetHeader("x-amz-copy-source-version-id", ObjectHeaders.VersionOf(bucket, source.File));
         return (source, bucket == call.Bucket && key == call.Request.Key && version.Length == 0);
     }
