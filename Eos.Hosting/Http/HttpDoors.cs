@@ -308,7 +308,8 @@ public sealed class HttpDoors : IAsyncDisposable
             listen => tls?.AddTo(listen)
         );
         var server = new KestrelServers(settings, _stalledReaders, _blocks, log).Build([port]);
-        var parts = data.With(_peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring }, server.Logger);
+        _peers = new PeerPort(settings.PeerTimeout) { Ring = data.Ring, Local = (data.Find, settings.Transfers) };
+        var parts = data.With(_peers, server.Logger);
         var files = new DataServer(parts, settings.Transfers);
         var handleParts = data.ForHandles(parts, settings.Transfers);
         var handles = _handles = new HandleMaintainer(
