@@ -99,6 +99,14 @@ def recalled() -> None:
         other = elsewhere(f"d/{name}")
         assert not try_lock(other, 5) and try_lock(other, 6), name
 
+    Path(A, "read").write_bytes(b"0")
+    readers = [os.open(f"{A}/read", os.O_RDWR), elsewhere("read")]
+    for byte in 0, 1:
+        for reader in readers:
+            fcntl.lockf(reader, fcntl.LOCK_SH, 1, byte)
+    with ThreadPoolExecutor() as pool:
+        assert all(pool.map(try_lock, readers, [5, 6]))
+
     def count(file: int) -> None:
         for _ in range(20):
             fcntl.lockf(file, fcntl.LOCK_EX)

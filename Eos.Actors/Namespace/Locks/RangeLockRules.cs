@@ -90,11 +90,15 @@ internal static class RangeLockRules
     public static bool IsDelegatedToOther(FileRecord file, ulong mount, Instant now) =>
         Read(file).Exists(held => held.Mount != mount && held.State != LockState.Held && held.Until > now.Seconds);
 
-    /// <summary>A delegation displaces no lock, not even an expired one.</summary>
+    /// <summary>
+    /// A delegation displaces no lock, not even an expired one. Only one mount gets it, even for reading, because a
+    /// mount answers no recall while its own claim waits: two that want to write would wait for each other.
+    /// </summary>
     private static bool MayDelegate(PosixProtocol.SetLocks c, FileRecord file, List<MountRangeLock> all, Facts facts) =>
         c.Claim is { Mount: var mount, Delegation: { IsEmpty: false } wanted }
         && facts.Format >= Levels.LockDelegationsFormat
         && file.Opened?.IsShared(mount, facts.Now) != true
+        && !IsDelegatedToOther(file, mount, facts.Now)
         && all.Count + wanted.Length <= MaxLocks
         && c.Claim.Locks.All(own => wanted.Any(range => range.Covers(own)))
         && !all.Exists(held =>

@@ -67,6 +67,17 @@ public sealed class LockDelegationTests
     }
 
     [Fact]
+    public void Two_readers_that_want_to_write_do_not_wait_for_each_other()
+    {
+        var read = Low with { Kind = LockKind.Read };
+        Assert.True(TryDelegate(A, read));
+        Assert.False(TryDelegate(B, read));
+
+        Assert.IsType<Unknown>(_eos.Do(Claim(B, read, High)));
+        Assert.IsType<Done>(_eos.Do(Claim(A, read, High)));
+    }
+
+    [Fact]
     public void A_silent_mount_loses_its_delegation_when_it_has_expired_but_not_just_after_an_outage()
     {
         Assert.True(TryDelegate(A, Low));
@@ -154,6 +165,7 @@ public sealed class LockDelegationTests
             var response = _eos.Do(request);
             if (response is Unknown)
             {
+                Assert.False(delegated.ContainsKey(mount), "a mount that waits cannot answer a recall");
                 foreach (var recalled in delegated.Keys.Where(other => !IsDelegated(other)).ToList())
                 {
                     delegated.Remove(recalled);
