@@ -8,10 +8,15 @@ namespace Eos.Mount;
 /// <summary>Prepares new file handles: validates the file, and decides what to fetch in advance.</summary>
 internal sealed class FileOpener(MountContext mount, OpenFiles files)
 {
-    private const int MaxWholeFileReaders = 1024;
+    private const int MaxRemembered = 1024;
 
     /// <summary>The threads that have read all of their last file, as copies and archivers do.</summary>
     private readonly HashSet<uint> _wholeFileReaders = [];
+
+    /// <summary>The data locations of closed files, by the check that their lease keeps valid for later opens.</summary>
+    private readonly Dictionary<CheckedOpen, GatewayProtocol.Redirect> _locations = new(
+        ReferenceEqualityComparer.Instance
+    );
 
     /// <summary>Checks an open with the server or a lease, and truncates the file if requested.</summary>
     /// <inheritdoc cref="RevalidateAsync"/>
@@ -27,6 +32,8 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
         using var turn = await (handle.Writes ? mutex.AcquireAsync() : mutex.AcquireSharedAsync());
         handle.Reader.ExpectsWholeFile = _wholeFileReaders.Contains(request.Pid);
         var isLeased = made is null && !node.IsRemoved && await mount.LeasedOpens.TryOpenAsync(handle);
+        if (isLeased && _locations.TryGetValue(node.LastOpen!, out var location))
+            handle.Reader.Adopt(location);
         var (asked, path) = (mount.Leases.Stamp(handle.Client), isLeased ? null : NodeTable.PathOf(node));
         var keepsCache = isLeased ? await RefreshAsync(handle) : made is null && await RevalidateAsync(handle, request);
         if (made is HoldProtocol.FileHeld held)
@@ -41,10 +48,19 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
         return keepsCache;
     }
 
-    /// <summary>Records how a thread has read a file, which predicts how it will read the next one.</summary>
+    /// <summary>Records where a file is stored and how a thread has read it, which saves later requests.</summary>
     public void OnClose(Handle handle, uint thread)
     {
-        if (_wholeFileReaders.Count >= MaxWholeFileReaders)
+        if (_locations.Count >= MaxRemembered)
+            _locations.Clear();
+        if (
+            handle.File.Node.LastOpen is { } open
+            && open.Stamp.Caller == handle.Client
+            && handle.Reader.Location is { } location
+        )
+            _locations[open] = location;
+
+        if (_wholeFileReaders.Count >= MaxRemembered)
             _wholeFileReaders.Clear();
         if (handle.Reader.HasReadWholeFile == true)
             _wholeFileReaders.Add(thread);

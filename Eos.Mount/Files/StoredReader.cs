@@ -33,6 +33,9 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     /// <summary>Whether the program has read the whole file in order, or null if its reads do not tell.</summary>
     public bool? HasReadWholeFile { get; private set; }
 
+    /// <summary>The redirect to a data port, for <see cref="Adopt"/>, or null if the reader has none.</summary>
+    public Redirect? Location => _redirect is { Bytes.IsEmpty: true } known ? known with { Entry = _version } : null;
+
     /// <summary>Opens the file by its path. The response may include the data of a small file.</summary>
     /// <returns>The current entry, or null if the path is unreadable or refers to another file.</returns>
     public async Task<Entry?> TryOpenAsync()
@@ -52,7 +55,7 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         }
     }
 
-    /// <summary>Uses the result of a prefetched open.</summary>
+    /// <summary>Uses the result of a prefetched or earlier open.</summary>
     public void Adopt(Redirect open) => (_version, _redirect) = (open.Entry, open);
 
     /// <summary>Makes one attempt to open the file at the gateway.</summary>
@@ -101,7 +104,10 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
                     return;
                 }
 
-                var wanted = offset == 0 && ExpectsWholeFile ? (long)stream.Version.Size : offset + into.Length;
+                var wanted =
+                    offset == 0 && (ExpectsWholeFile || source.ReportsClose)
+                        ? (long)stream.Version.Size
+                        : offset + into.Length;
                 stream.Download = await RequestAsync(source, offset, stream.RequestEndFor(wanted));
             }
 
@@ -207,5 +213,9 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
     }
 
     /// <param name="IsCached">Whether the redirect is from an earlier request, and may be outdated.</param>
-    private readonly record struct Source(Redirect Redirect, bool IsCached);
+    private readonly record struct Source(Redirect Redirect, bool IsCached)
+    {
+        /// <summary>Whether each download fires a workflow, which should happen once for a sequential read.</summary>
+        public bool ReportsClose => Fst.SignedCapability.Peek(Redirect.Capability)?.Client?.ReportsClose == true;
+    }
 }
