@@ -13,7 +13,7 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
     /// <summary>The threads that have read all of their last file, as copies and archivers do.</summary>
     private readonly HashSet<uint> _wholeFileReaders = [];
 
-    /// <summary>The data locations of closed files, by the check that their lease keeps valid for later opens.</summary>
+    /// <summary>The data locations of closed files, by the check that later opens reuse under a lease.</summary>
     private readonly Dictionary<CheckedOpen, GatewayProtocol.Redirect> _locations = new(
         ReferenceEqualityComparer.Instance
     );
@@ -68,7 +68,7 @@ internal sealed class FileOpener(MountContext mount, OpenFiles files)
             _wholeFileReaders.Remove(thread);
     }
 
-    /// <summary>Makes the server hold a file open. A small file is fetched instead, unless it will be written.</summary>
+    /// <summary>Makes the server hold a file open. A small file that is only read is fetched instead.</summary>
     private static Task HoldAsync(Handle handle) =>
         handle.File.Node is { IsRemoved: false } node && (handle.Writes || node.Stored.Size > Fst.Capability.SmallBytes)
             ? handle.File.Hold.OpenAsync(handle.Client, handle.Rights)

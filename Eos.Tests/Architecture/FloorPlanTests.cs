@@ -101,7 +101,7 @@ public class FloorPlanTests
         ["Eos.Client.EosClient"] = 900,
         ["Eos.Gateway.GatewayActor"] = 600,
         ["Eos.Gateway.RequestWorker"] = 600,
-        ["Eos.Host.XRootD.DataRequests"] = 650,
+        ["Eos.Host.XRootD.DataRequests"] = 550,
         ["Eos.Host.XRootD.NameRequests"] = 650,
         ["Eos.Journal.KvClientActor"] = 450,
         ["Eos.Kv.KvEngine"] = 700,

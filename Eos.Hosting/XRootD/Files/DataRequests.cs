@@ -23,20 +23,22 @@ internal sealed partial class DataRequests(
     int firstHandle
 ) : IRootRequests
 {
-    private const int ChunkLength = BlockTable.UsualBlockSize; // One block per read or write fits in the CPU cache.
+    public const int ChunkLength = BlockTable.UsualBlockSize; // One block per read or write fits in the CPU cache.
 
     private readonly ConcurrentDictionary<uint, OpenFile> _files = new();
     private int _lastHandle = unchecked(firstHandle - 1);
 
     public bool HasOpenFiles => !_files.IsEmpty;
 
+    private ReadRequests Reads => field ??= new ReadRequests(session, Find);
+
     public async Task<Reply?> HandleAsync(Request request, CancellationToken cancel) =>
         request.Code switch
         {
             RequestCode.Open => await OpenAsync(request, cancel),
-            RequestCode.Read => await ReadAsync(request, withSums: false, cancel),
-            RequestCode.PageRead => await ReadAsync(request, withSums: true, cancel),
-            RequestCode.ReadVector => await ReadVectorAsync(request, cancel),
+            RequestCode.Read => await Reads.ReadAsync(request, withSums: false, cancel),
+            RequestCode.PageRead => await Reads.ReadAsync(request, withSums: true, cancel),
+            RequestCode.ReadVector => await Reads.ReadVectorAsync(request, cancel),
             RequestCode.Close => await CloseAsync(request),
             RequestCode.Stat when request.Payload.IsEmpty => Stat(
                 Find(BinaryPrimitives.ReadUInt32BigEndian(request.Header.Span[16..]))

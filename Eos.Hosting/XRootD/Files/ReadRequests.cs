@@ -4,7 +4,9 @@ using Eos.Transfers;
 
 namespace Eos.Host.XRootD;
 
-internal sealed partial class DataRequests
+/// <summary>Serves <c>read</c>, <c>pgread</c> and <c>readv</c> at the data port.</summary>
+/// <param name="find">Returns the open file of a handle.</param>
+internal sealed class ReadRequests(RootSession session, Func<uint, ServedFile> find)
 {
     private const int VectorBuffer = FileRange.MaxBytes + FileRange.HeaderLength; // The largest readv range must fit.
 
@@ -14,9 +16,9 @@ internal sealed partial class DataRequests
     /// <summary>The max bytes of a batch from other servers, which needs enough ranges to keep all busy.</summary>
     private const int RemoteBatchSize = 1 << 20;
 
-    private async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
+    public async Task<Reply?> ReadAsync(Request request, bool withSums, CancellationToken cancel)
     {
-        var file = Find(request.Handle);
+        var file = find(request.Handle);
         var at = request.Int64(8);
         var left = request.Int32(16);
         if (at < 0 || left < 0)
@@ -50,13 +52,13 @@ internal sealed partial class DataRequests
     {
         var (at, left) = range;
         var to = session.Stream(request.Payload.IsEmpty ? (byte)0 : request.Payload.Span[0]);
-        using var buffer = MemoryPool<byte>.Shared.Rent((int)Math.Min(left, ChunkLength));
+        using var buffer = MemoryPool<byte>.Shared.Rent((int)Math.Min(left, DataRequests.ChunkLength));
         while (true)
         {
-            var max = (int)Math.Min(left, ChunkLength - (at % Pages.Size));
+            var max = (int)Math.Min(left, DataRequests.ChunkLength - (at % Pages.Size));
             var read = await fill(new ReadTarget(at, buffer.Memory[..max]));
             if (read.Refusal is { } refusal)
-                return ToErrorReply(refusal);
+                return Reply.Error(refusal.Why, refusal.Text);
             left -= read.Value;
             var isLast = left == 0 || read.Value < max;
             var bytes = buffer.Memory[..read.Value];
@@ -74,21 +76,21 @@ internal sealed partial class DataRequests
     }
 
     /// <summary>Handles <c>readv</c>, which may span files. Each range follows its 16-byte request header.</summary>
-    private async Task<Reply?> ReadVectorAsync(Request request, CancellationToken cancel)
+    public async Task<Reply?> ReadVectorAsync(Request request, CancellationToken cancel)
     {
         var ranges = FileRange.ParseAll(request.Payload.Span)
             ?? throw new EosException(Errno.Invalid, FileRange.InvalidListMessage);
         if (Array.Exists(ranges, range => range.Length > FileRange.MaxBytes))
             throw new EosException(Errno.Invalid, $"a range may have at most {FileRange.MaxBytes} bytes");
         foreach (var ofFile in ranges.GroupBy(range => range.Handle, range => range.Length))
-            Find(ofFile.Key).Account?.RecordVectorRead([.. ofFile]);
+            find(ofFile.Key).Account?.RecordVectorRead([.. ofFile]);
         var to = session.Stream(request.Byte(19));
         using var buffer = MemoryPool<byte>.Shared.Rent(VectorBuffer);
         var waiting = new Queue<FileRange>(ranges);
         var filled = 0;
         while (waiting.TryPeek(out var next))
         {
-            var file = Find(next.Handle);
+            var file = find(next.Handle);
             (var batch, filled) = TakeBatch(waiting, file.IsRemote ? RemoteBatchSize : LocalBatchSize, buffer.Memory);
             if (await file.UseAsync(() => ReadBatchAsync(file, batch, cancel), cancel) is { } error)
                 return error;
@@ -122,10 +124,10 @@ internal sealed partial class DataRequests
         return (batch, filled);
     }
 
-    private async Task<Reply?> ReadBatchAsync(ServedFile file, List<ReadTarget> batch, CancellationToken cancel)
+    private static async Task<Reply?> ReadBatchAsync(ServedFile file, List<ReadTarget> batch, CancellationToken cancel)
     {
         foreach (var outside in batch.Where(range => range.At > file.Length - range.Into.Length))
             return Reply.Error(RootError.Filesystem, $"file ends before byte {outside.End}");
-        return await file.ReadVectorAsync(batch, cancel) is { } error ? ToErrorReply(error) : null;
+        return await file.ReadVectorAsync(batch, cancel) is { } error ? Reply.Error(error.Why, error.Text) : null;
     }
 }
