@@ -176,14 +176,12 @@ internal sealed class StoredReader(Node node, EosClient client) : IDisposable
         {
             _redirect = null;
             if (fault.Why == Errno.Invalid || (source.IsCached && fault.Why != Errno.TimedOut))
-                throw NodeTable.StaleError(); // The file has shrunk, or the capability has expired.
+                throw NodeTable.StaleError(); // The file has changed, or the capability has expired.
             throw;
         }
 
-        // After an update of the live file, a server sends the new data, and a snapshot's data is in a copy.
-        var hasMoved = TreeSnapshotIds.IsVirtual(redirect.File.Value) && !Transfer.HasVersion(response, redirect);
         var range = response.StatusCode == HttpStatusCode.PartialContent ? response.Content.Headers.ContentRange : null;
-        if (hasMoved || range?.From != start || range.To != end - 1)
+        if (range?.From != start || range.To != end - 1)
         {
             _redirect = null;
             response.Dispose();

@@ -227,9 +227,14 @@ def snapshot_reader() -> None:
     run("eos", "snapshot", "create", E, "one")
     file = os.open(f"{A}/.snap/one/f", os.O_RDONLY)
     assert os.pread(file, 5, MIB) == DATA[MIB : MIB + 5]
+    curl = ("curl", "-s", "--noproxy", "*", "-o", os.devnull, "-w")
+    location = run(*curl, "%{redirect_url}", f"http://{NODES[0]['http']}{E}/.snap/one/f").decode()
+    assert run(*curl, "%{http_code}", location) == b"200"
     with open(f"{B}/f", "r+b") as live:
         os.pwrite(live.fileno(), b"newer", 3 * MIB)
     assert os.pread(file, 5, 3 * MIB) == DATA[3 * MIB : 3 * MIB + 5]
+    late = run("curl", "-s", "--noproxy", "*", "-r", f"{3 * MIB}-{3 * MIB + 4}", location)
+    assert late == DATA[3 * MIB : 3 * MIB + 5] or b"was changed" in late, late
     os.unlink(f"{B}/f")
     assert os.pread(file, len(DATA), 0) == DATA[: 4 * MIB]
 

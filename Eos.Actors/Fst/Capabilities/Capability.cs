@@ -59,6 +59,9 @@ public sealed record Capability(
     /// <summary>For a conversion, the open that wrote the data being replaced.</summary>
     internal OpenId? Converts { get; init; }
 
+    /// <summary>Whether a read fails with ESTALE after an update, instead of returning the new data.</summary>
+    internal bool IsExactVersion { get; init; }
+
     /// <summary>Whether the bearer may write the file but not read it.</summary>
     internal bool IsWriteOnly { get; init; }
 
@@ -131,6 +134,7 @@ public sealed record Capability(
         && IsConversion == other.IsConversion
         && Converts == other.Converts
         && IsWriteOnly == other.IsWriteOnly
+        && IsExactVersion == other.IsExactVersion
         && IsJoin == other.IsJoin
         && IsPull == other.IsPull
         && Rebuilt == other.Rebuilt

@@ -144,6 +144,7 @@ internal static class CapabilityWire
             w.Flag(33, c.IsSmall);
             w.Flag(40, c.IsPull);
             w.Part(41, Rebuilt, c.Rebuilt);
+            w.Flag(42, c.IsExactVersion);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -172,6 +173,7 @@ internal static class CapabilityWire
             IsSmall = r.Flag(33),
             IsPull = r.Flag(40),
             Rebuilt = r.OptionalPart(41, Rebuilt),
+            IsExactVersion = r.Flag(42),
         }
     );
 }

@@ -23,6 +23,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
 {
     private const string ImplicitRequest = "eos:implicit-prepare";
 
+    /// <summary>Whether the file is a snapshot's, whose data may still be that of the live file.</summary>
+    private bool _isInSnapshot;
+
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
@@ -144,6 +147,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             Self = found.Self with { Id = data.Directory },
             Entry = new FileEntry(real.Name, file),
         };
+        _isInSnapshot = true;
         var answer = await OpenAsync(path, real, holder, options);
         return answer is Redirect redirect
             ? redirect with
@@ -328,6 +332,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
+            IsExactVersion = _isInSnapshot,
             Modified = file.Content.Size == 0 ? file.Times.Modified : null,
             Client = client,
             Pace = Pace(

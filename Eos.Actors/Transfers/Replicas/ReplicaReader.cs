@@ -86,7 +86,8 @@ internal sealed class ReplicaReader : IFileBytes
             ?? disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
         if (_local.Head.Generation > capability.Generation)
         {
-            if (alone) // The caller may already have data from another location.
+            // A caller that reads this location alone may already have data from another one.
+            if (alone || capability.IsExactVersion)
             {
                 _local.Dispose();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");
