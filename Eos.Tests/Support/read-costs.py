@@ -38,7 +38,7 @@ NODES: list[Node] = [
 
 
 def bytes_read() -> int:
-    return sum(int(Path(f"/proc/{node['pid']}/io").read_text().split()[1]) for node in NODES)
+    return int.from_bytes(Path(os.environ["READ_COUNTER"]).read_bytes(), sys.byteorder)
 
 
 def cost_of(read: Read, at: int, count: int) -> int:
@@ -106,7 +106,7 @@ def table() -> None:
         for layout, size, node in itertools.product(layouts, sizes, NODES):
             limit = sizes[size] * (layouts[layout] if is_degraded else 1)
             for protocol, read in protocols(node, f"{layout}/{size}", key).items():
-                # The median ignores what the nodes read for other reasons.
+                # The median ignores the reads of scans and repairs.
                 offsets = [chance.randrange(size // 2, size * 3 // 4, 4 * KIB) for _ in range(5)]
                 cost = statistics.median(cost_of(read, at, 4 * KIB) for at in offsets)
                 row = f"{protocol} {layout} {size} {is_degraded=}: {cost / (4 * KIB):.1f} bytes per byte"
@@ -116,7 +116,7 @@ def table() -> None:
         for layout in layouts:
             ratio = vector_cost(f"{layout}/{len(DATA)}")
             print(f"vector {layout} {is_degraded=}: {ratio:.1f} bytes per byte")
-            assert ratio < 20, f"a vector read of {layout} costs {ratio:.0f} times its bytes"
+            assert 1 <= ratio < 20, f"a vector read of {layout} costs {ratio:.0f} times its bytes"
     assert not failures, "\n".join(failures)
 
 
@@ -124,9 +124,9 @@ def footers() -> None:
     size = 5 * MIB + 100_000
     costs = []
     for number in range(10):
-        Path(f"{B}/{number}").write_bytes(DATA[:size])
-        costs.append(cost_of(by_mount(f"{A}/{number}"), size - 64 * KIB, 64 * KIB))
-    assert 10 * statistics.median(costs) < 3 * MIB, costs
+        Path(f"mounted/{number}").write_bytes(DATA[:size])
+        costs.append(cost_of(by_mount(f"mounted/{number}"), size - 64 * KIB, 64 * KIB))
+    assert 640 * KIB <= 10 * statistics.median(costs) < 3 * MIB, costs
 
 
 def start_relay(address: str, on_request: Callable[[], object]) -> str:

@@ -2,27 +2,27 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests reads of pieces of files. The tests count all disk reads, so they have their own instance.</summary>
+/// <summary>Tests reads of pieces of files.</summary>
 public sealed class MountReadTests(MountedInstance eos, Xunit.Abstractions.ITestOutputHelper output)
     : IClassFixture<MountedInstance>
 {
     private const string Reads = "/usr/bin/python3 $REPOSITORY/Eos.Tests/Support/read-costs.py";
 
-    [FuseFact("curl", "xrootd")]
+    [FuseFact("curl", "gcc", "xrootd")]
     public async Task A_small_read_costs_its_checksum_blocks_by_every_protocol_layout_size_and_location() =>
         output.WriteLine(
             await eos.RunForOutputAsync(
                 $"""
                 export EOS_DATA=$L/data EOS_ANY_PORTS=1; trap 'fusermount3 -uz mounted; eos down' EXIT
-                eos up --nodes 3 --fs 2; eos mkdir -p /eos/dev/s3/costs; eos chmod 755 /eos/dev/s3/costs
+                gcc -shared -fPIC -o count.so $REPOSITORY/Eos.Tests/Support/count-reads.c
+                export READ_COUNTER=$L/counter; truncate -s 8 $READ_COUNTER
+                LD_PRELOAD=$L/count.so eos up --nodes 3 --fs 2
+                eos mkdir -p /eos/dev/s3/costs; eos chmod 755 /eos/dev/s3/costs
                 mkdir mounted; eos mount mounted --path /eos/dev/s3/costs
-                {Reads} table
+                {Reads} footers; {Reads} table
                 """
             )
         );
-
-    [FuseFact("xrootd")]
-    public Task Reading_a_footer_does_not_download_the_file() => eos.RunAsync($"{Reads} footers");
 
     [FuseFact("xrootd")]
     public Task Readers_of_one_file_open_read_and_close_it_concurrently() =>
