@@ -41,6 +41,12 @@ def bytes_read() -> int:
     return int.from_bytes(Path(os.environ["READ_COUNTER"]).read_bytes(), sys.byteorder)
 
 
+def disable_scans() -> None:
+    """The first scan of a new disk would add to the counted reads."""
+    for key in "scaninterval", "scan_rain_interval", "scan_ns_interval":
+        run("eos", "space", "config", "default", f"fs.{key}=0")
+
+
 def cost_of(read: Read, at: int, count: int) -> int:
     before = bytes_read()
     assert read(at, count) == DATA[at : at + count], f"wrong bytes at {at}"
@@ -87,6 +93,7 @@ def vector_cost(name: str) -> float:
 
 def table() -> None:
     """Reads 4 KiB at every node, so from local and remote copies, and again after the loss of a node."""
+    disable_scans()
     # The size of a file, and the max bytes read per stripe: the packed file, a block, or a page and its checksums.
     sizes = {40 * KIB: 64 * KIB, MIB: BLOCK + 16 * KIB, 15 * MIB: 32 * KIB, 24 * MIB: 32 * KIB}
     # A layout, and the number of stripes from which a missing one is computed.
@@ -106,7 +113,7 @@ def table() -> None:
         for layout, size, node in itertools.product(layouts, sizes, NODES):
             limit = sizes[size] * (layouts[layout] if is_degraded else 1)
             for protocol, read in protocols(node, f"{layout}/{size}", key).items():
-                # The median ignores the reads of scans and repairs.
+                # The median ignores a first read, which may have to find its stripe.
                 offsets = [chance.randrange(size // 2, size * 3 // 4, 4 * KIB) for _ in range(5)]
                 cost = statistics.median(cost_of(read, at, 4 * KIB) for at in offsets)
                 row = f"{protocol} {layout} {size} {is_degraded=}: {cost / (4 * KIB):.1f} bytes per byte"
@@ -121,6 +128,7 @@ def table() -> None:
 
 
 def footers() -> None:
+    disable_scans()
     size = 5 * MIB + 100_000
     costs = []
     for number in range(10):
