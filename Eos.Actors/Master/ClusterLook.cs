@@ -58,14 +58,13 @@ public sealed class ClusterLook(KvClient client)
             (sessions, role) = ReadLeases(within);
         }
 
-        return await sessions.ConfigureAwait(false) is Leases a && await role.ConfigureAwait(false) is Leases b
-            ? new ClusterPicture(
-                _last.Version,
-                _last.Values!,
-                a.Rows,
-                MasterRules.RoleOf(b.Rows, DowningRules.Holding(a.Rows))
-            )
-            : null;
+        if (await sessions.ConfigureAwait(false) is not Leases members)
+            return null;
+        if (await role.ConfigureAwait(false) is not Leases masters)
+            return null;
+
+        var master = MasterRules.RoleOf(masters.Rows, DowningRules.Holding(members.Rows));
+        return new ClusterPicture(_last.Version, _last.Values!, members.Rows, master);
     }
 
     private (Task<IAnswer> Sessions, Task<IAnswer> Role) ReadLeases(TimeSpan timeout) =>

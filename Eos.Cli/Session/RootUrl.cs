@@ -68,10 +68,9 @@ internal static class RootUrl
             var isSamePort = known.Port == (named.Port < 0 ? DefaultPort : named.Port);
             if (!isSamePort && named.Port >= 0)
                 continue;
-            if (
-                await IsSameHostAsync(named, known, cancel)
-                && (isSamePort || await HasNoDefaultPortAsync(named, cancel))
-            )
+            if (!await IsSameHostAsync(named, known, cancel))
+                continue;
+            if (isSamePort || await HasNoDefaultPortAsync(named, cancel))
                 return true;
         }
 

@@ -67,8 +67,11 @@ internal sealed class FileSync(SyncOptions options, SyncReport report)
             return false;
         try
         {
-            return old.IsOnlyOnTape
-                || (await pair.Target!.IsReadableAsync(old, cancel) && await MatchesAsync(pair.Target, old));
+            if (old.IsOnlyOnTape)
+                return true;
+            if (!await pair.Target!.IsReadableAsync(old, cancel))
+                return false;
+            return await MatchesAsync(pair.Target, old);
         }
         catch (Exception unreadable) when (unreadable is IOException or EosException { Why: not Errno.NoNetwork })
         {

@@ -45,22 +45,24 @@ internal static class Overlap
     private static async Task<List<string>> FindAsync(EosClient client, S3Directory source, CancellationToken cancel)
     {
         var buckets = EosTree.BucketsOf(await client.VersionAsync(cancel));
-        return
-            await FindDirectoryAsync(client, $"{buckets}/{source.PathInBuckets.Split('/')[0]}", cancel) is { } bucket
-            && await source.ReadFingerprintAsync(cancel) == ObjectNames.FingerprintOf(bucket)
-            ? [$"{buckets}/{source.PathInBuckets}"]
-            : [];
+        var name = source.PathInBuckets.Split('/')[0];
+        if (await FindDirectoryAsync(client, $"{buckets}/{name}", cancel) is not { } bucket)
+            return [];
+        var fingerprint = await source.ReadFingerprintAsync(cancel);
+        return fingerprint == ObjectNames.FingerprintOf(bucket) ? [$"{buckets}/{source.PathInBuckets}"] : [];
     }
 
     private static async Task<List<string>> FindAsync(
         EosClient client,
         XRootDDirectory source,
         CancellationToken cancel
-    ) =>
-        await FindDirectoryAsync(client, source.Path, cancel) is { } directory
-        && await source.IdentifyAsync(cancel) == (directory.Id.Value, directory.Times.Modified.Seconds)
-            ? [source.Path]
-            : [];
+    )
+    {
+        if (await FindDirectoryAsync(client, source.Path, cancel) is not { } directory)
+            return [];
+        var identity = await source.IdentifyAsync(cancel);
+        return identity == (directory.Id.Value, directory.Times.Modified.Seconds) ? [source.Path] : [];
+    }
 
     /// <summary>
     /// Returns the paths of this instance that a local tree shows through mounts at, above or below it.

@@ -45,10 +45,9 @@ internal sealed class FileEndpoint(ServedDirectory directory, ILogger log)
     /// <summary>Returns false, and sends nothing, if there is no such file.</summary>
     private async Task<bool> SendAsync(HttpContext http, string subpath)
     {
-        if (
-            await directory.FindAsync(subpath, http.RequestAborted) is not { Entry.Kind: EntryKind.File } file
-            || await directory.OpenAsync(file, http.RequestAborted) is not { } version
-        )
+        if (await directory.FindAsync(subpath, http.RequestAborted) is not { Entry.Kind: EntryKind.File } file)
+            return false;
+        if (await directory.OpenAsync(file, http.RequestAborted) is not { } version)
             return false;
 
         var type = ContentTypes.StoredOrGuessed(subpath, version.Opened.ContentType);

@@ -32,9 +32,8 @@ internal sealed class EmbeddedStore
     /// <exception cref="EosException">ENODEV: the store is empty, but the disks are not.</exception>
     public static async Task<EmbeddedStore> CheckAsync(ActorSystem system, DataFolder folder, CancellationToken cancel)
     {
-        var isEmpty =
-            !await HasEventsAsync(system, IdAllocator.Name, cancel)
-            && !await HasEventsAsync(system, ConfigurationActor.Name, cancel);
+        var hasIds = await HasEventsAsync(system, IdAllocator.Name, cancel);
+        var isEmpty = !hasIds && !await HasEventsAsync(system, ConfigurationActor.Name, cancel);
         if (isEmpty && StoreCheck.Labelled(DisksOf(folder)).Count > 0)
             throw StoreMismatchError(folder, "the metadata store is empty");
         return new EmbeddedStore(system, folder, isEmpty);

@@ -67,9 +67,9 @@ internal sealed class DirectoryWalker(NodeTable nodes, NodeLocator finder, Kerne
     public async Task ConfirmNameAsync(Node node, FuseRequest request, Rights needs = Rights.None)
     {
         var caller = request.Caller;
-        var isAtName =
-            await finder.IsAtItsNameAsync(node, caller, needs)
-            || (await HasParentMovedAsync(node, request) && await finder.IsAtItsNameAsync(node, caller, needs));
+        var isAtName = await finder.IsAtItsNameAsync(node, caller, needs);
+        if (!isAtName && await HasParentMovedAsync(node, request))
+            isAtName = await finder.IsAtItsNameAsync(node, caller, needs);
         if (!isAtName)
             nodes.ForgetNames(node);
         names.ThrowIfStale(node, request);

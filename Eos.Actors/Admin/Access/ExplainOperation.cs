@@ -170,11 +170,10 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
                 return hidden;
             foreach (var above in Enumerable.Range(0, real.Names.Length).Select(real.Above))
             {
-                if (
-                    await KnowAsync(above) is ({ } place, null)
-                    && await FindNextAsync(place, real) is var next
-                    && Decide(EntryAction.Enter, above, place.Record, next) is { Denial: { } denial } closed
-                )
+                if (await KnowAsync(above) is not ({ } place, null))
+                    continue;
+                var next = await FindNextAsync(place, real);
+                if (Decide(EntryAction.Enter, above, place.Record, next) is { Denial: { } denial } closed)
                     return closed with { Denial = denial.At(above) };
             }
 

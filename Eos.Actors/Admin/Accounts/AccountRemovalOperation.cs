@@ -115,13 +115,16 @@ internal sealed class AccountRemovalOperation(
         select account.Path;
 
     /// <summary>Returns the home or team directory, or null if it is gone or its path has been reused.</summary>
-    private async Task<Tree?> FindTopAsync(EosPath path) =>
-        !OtherDirectories().Contains(former.Directory)
-        && await LookAtAsync(path) is ((_, { Entry: ChildEntry entry } found), null)
-        && await ReadTreeAsync(path, found.Self, entry) is { Self.Owner: var owner } top
-        && (former.Owns(owner) || owner.Uid == successor?.Uid)
-            ? top
-            : null;
+    private async Task<Tree?> FindTopAsync(EosPath path)
+    {
+        if (OtherDirectories().Contains(former.Directory))
+            return null;
+        if (await LookAtAsync(path) is not ((_, { Entry: ChildEntry entry } found), null))
+            return null;
+
+        var top = await ReadTreeAsync(path, found.Self, entry);
+        return top is { Self.Owner: var owner } && (former.Owns(owner) || owner.Uid == successor?.Uid) ? top : null;
+    }
 
     private async Task<List<Tree>> FindBucketsAsync(EosPath home)
     {

@@ -143,8 +143,10 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
         var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
         if (IsDryRun)
             return record;
-        if ((await ReserveAsync(file.Owner.Uid) ?? await MakeFolderAsync()) is { } refusal)
-            return record.Add("error", refusal);
+        if (await ReserveAsync(file.Owner.Uid) is { } reserveError)
+            return record.Add("error", reserveError);
+        if (await MakeFolderAsync() is { } folderError)
+            return record.Add("error", folderError);
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Adopt(
             _lostAndFound!.Value,
             call,

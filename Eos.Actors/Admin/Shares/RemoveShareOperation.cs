@@ -39,15 +39,19 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
     private async Task<Result<Func<Share, bool>>> ChooseByIdAsync()
     {
         var id = Admin.Word(0);
-        var mayShare =
-            Who.IsSudoer
-            || (
-                CurrentShares.FirstOrDefault(share => share.Id == id) is { } known
-                && await FindStateAsync(known) is { Path: { } path }
-                && await FindAsync(path) is ({ } found, null)
-                && Decide(EntryAction.AddShare, found).IsAllowed
-            );
+        var mayShare = Who.IsSudoer || await MayShareEntryOfAsync(id);
         return new(share => share.Id == id && (mayShare || share.Owner == Who.Uid), null);
+    }
+
+    private async Task<bool> MayShareEntryOfAsync(string id)
+    {
+        if (CurrentShares.FirstOrDefault(share => share.Id == id) is not { } known)
+            return false;
+        if (await FindStateAsync(known) is not { Path: { } path })
+            return false;
+
+        var (found, end) = await FindAsync(path);
+        return end is null && Decide(EntryAction.AddShare, found).IsAllowed;
     }
 
     private async Task<Result<Func<Share, bool>>> ChooseByPathAsync()

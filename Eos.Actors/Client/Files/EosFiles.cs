@@ -220,9 +220,10 @@ internal sealed class EosFiles(EosClient client) : IEosFiles
         }
         catch (EosException error)
         {
-            var lacksDirectory =
-                error.Why == Errno.NoEntry && !(await HasParentAsync(from, cancel) && await HasParentAsync(to, cancel));
-            throw lacksDirectory ? FileErrors.ToDirectoryNotFound(error) : FileErrors.ToException(error, from);
+            foreach (var path in (string[])[from, to])
+                if (error.Why == Errno.NoEntry && !await HasParentAsync(path, cancel))
+                    throw FileErrors.ToDirectoryNotFound(error);
+            throw FileErrors.ToException(error, from);
         }
     }
 

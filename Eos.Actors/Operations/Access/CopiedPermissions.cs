@@ -28,13 +28,14 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             target.IsPosix() && OwnershipRules.Octal(options.GetValueOrDefault(CopyOptions.SourceMode, "")) is { } local
         )
             plan = plan with { Mode = plan.Mode ?? ((local & OthersRead) == 0 ? local & OwnerBits : null) };
-        if (
-            !options.TryGetValue(CopyOptions.Source, out var text)
-            || await ParseAsync(text) is not ({ } path, null)
-            || await FindAsync(path, follow: true) is not (FoundFile { Above: { } above, Record: var source }, null)
-            || !PosixRules.IsPrivate(above, source)
-        )
+        if (!options.TryGetValue(CopyOptions.Source, out var text))
             return plan;
+        if (await ParseAsync(text) is not ({ } path, null))
+            return plan;
+        var (found, _) = await FindAsync(path, follow: true);
+        if (found is not FoundFile { Above: { } above, Record: var source } || !PosixRules.IsPrivate(above, source))
+            return plan;
+
         var isInherited =
             Facts.Format >= Levels.SharesFormat && !PrivateEntries.IsPrivate(source.Mode, source.Attributes);
         if (isInherited && TeamDirectory.Is(target))

@@ -22,7 +22,8 @@ internal sealed class CycleCheck(IOperationContext context, TreeReport report)
 
         // Rows that were read before and after a move may look like a cycle.
         _parents.Clear();
-        if (await FindCycleAsync(directory, await ReadParentAsync(directory)) is { } again && again.SetEquals(cycle))
+        var currentParent = await ReadParentAsync(directory);
+        if (await FindCycleAsync(directory, currentParent) is { } again && again.SetEquals(cycle))
             report.Fail("/", Errno.BadMessage, $"cxid:{directory}: is its own ancestor, so no path leads to it");
     }
 

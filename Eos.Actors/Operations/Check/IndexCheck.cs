@@ -63,7 +63,11 @@ internal sealed class IndexCheck(
             );
             foreach (var (row, entry) in suspects)
             {
-                if (await HasEntryAsync(row, entry) && !await IsStoredAsync(row) && await HasEntryAsync(row, entry))
+                if (!await HasEntryAsync(row, entry))
+                    continue;
+                if (await IsStoredAsync(row))
+                    continue;
+                if (await HasEntryAsync(row, entry)) // The entry may have been removed together with its row.
                     report.Fail("/", Errno.BadMessage, $"{row}: has no row in the index");
             }
         }
@@ -137,8 +141,10 @@ internal sealed class IndexCheck(
             return;
         if (row.IsOfFile && !await AwaitRenameAsync(row))
             return;
-        if (await FindOrphansAsync([row]) is [] || !await IsStoredAsync(row))
+        if (await FindOrphansAsync([row]) is [])
             return;
+        if (!await IsStoredAsync(row))
+            return; // The row was removed together with its entry.
 
         report.Fail("/", Errno.BadMessage, $"{row}: has a row in the index but no entry");
         if (!row.IsOfFile)

@@ -13,22 +13,22 @@ internal sealed class ParentCheck(IOperationContext context, CheckFindings findi
     public async Task CompareMisplacedAsync(TreeNode directory, Parentage said)
     {
         var holder = directory.Parent!.Id;
-        if (
-            await AskAsync(holder, directory.Id) is { Report: not null }
-            && await AskAsync(said.Parent, directory.Id) is { IsLeaving: false }
-            && await ReadAsync(directory.Id) == said
-        )
+        if (await AskAsync(holder, directory.Id) is not { Report: not null })
+            return;
+        if (await AskAsync(said.Parent, directory.Id) is not { IsLeaving: false })
+            return;
+        if (await ReadAsync(directory.Id) == said)
             findings.AddMismatch(directory, $"records {said.Parent} as its parent, but is in {holder}");
     }
 
     /// <summary>Checks a directory for which the index has no entry.</summary>
     public async Task CompareNamelessAsync(DirectoryId directory)
     {
-        if (
-            await ReadAsync(directory) is { IsSealed: false } said
-            && await AskAsync(said.Parent, directory) is { Report: null, IsLeaving: false }
-            && await ReadAsync(directory) == said
-        )
+        if (await ReadAsync(directory) is not { IsSealed: false } said)
+            return;
+        if (await AskAsync(said.Parent, directory) is not { Report: null, IsLeaving: false })
+            return;
+        if (await ReadAsync(directory) == said)
             findings.AddMismatch(CheckFindings.NodeById(directory), $"has no name in its parent {said.Parent}");
     }
 

@@ -166,12 +166,14 @@ internal sealed class PathWalker(DirectorySession session)
             InvalidateCachedPath(file, file.Names.Length - 1); // A stale cached path may have caused this retry.
         session.Paths.FollowHardLink(link, file);
         var isElsewhere = !file.Parent.Names.AsSpan().SequenceEqual(place.Path.Names.AsSpan());
-        return isElsewhere && !await MayReachAsync(file) && !await TryGrantLinkAccessAsync(place, name, file)
-            ? session.Refuse(
-                Errno.AccessDenied,
-                $"{link}: no permission in the directory that holds the target of this hard link"
-            )
-            : file;
+        if (!isElsewhere || await MayReachAsync(file))
+            return file;
+        if (await TryGrantLinkAccessAsync(place, name, file))
+            return file;
+        return session.Refuse(
+            Errno.AccessDenied,
+            $"{link}: no permission in the directory that holds the target of this hard link"
+        );
     }
 
     /// <summary>
@@ -365,18 +367,18 @@ internal sealed class PathWalker(DirectorySession session)
     /// <summary>With POSIX permissions, lets a link made by the file's owner bypass the target's directory.</summary>
     private async Task<bool> TryGrantLinkAccessAsync(Place place, string name, EosPath file)
     {
-        if (
-            session.Authorize(EntryAction.Stat, file) is not null
-            || session.Caller.Token is not null
-            || session.LinkedHome is not null
-            || await session.AskAsync(session.Lookup(place.Directory, name))
-                is not DirectoryProtocol.Found { Entry: FileEntry link } found
-            || !found.Self.IsPosix()
-            || session.Authorize(EntryAction.Enter, place.Path, found.Self) is not null
-            || await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home
-            || HardLinkRules.CreatorOf(link.File)?.Uid is not { } maker
-            || (maker != 0 && maker != home.File.File.Owner.Uid)
-        )
+        var isRestricted = session.Caller.Token is not null || session.LinkedHome is not null;
+        if (isRestricted || session.Authorize(EntryAction.Stat, file) is not null)
+            return false;
+        var reply = await session.AskAsync(session.Lookup(place.Directory, name));
+        if (reply is not DirectoryProtocol.Found { Entry: FileEntry link } found)
+            return false;
+        if (!found.Self.IsPosix() || session.Authorize(EntryAction.Enter, place.Path, found.Self) is not null)
+            return false;
+        if (await SharedFiles.Of(session).FindAsync(place.Directory, file.Name) is not { } home)
+            return false;
+        var creator = HardLinkRules.CreatorOf(link.File)?.Uid;
+        if (creator != 0 && creator != home.File.File.Owner.Uid)
             return false;
         session.LearnLinkedFile(file.Parent, new(home.Directory, home.File.File.Id));
         return true;

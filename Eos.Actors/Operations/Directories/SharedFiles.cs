@@ -89,7 +89,8 @@ internal sealed class SharedFiles(DirectorySession session)
         var home = await FindAsync(directory, hidden);
         for (var tries = 0; tries < MaxTries && home is { IsStranded: true }; tries++)
         {
-            if (await FindBestNameAsync(home) is { } name && await MoveAsync(home, name))
+            var best = await FindBestNameAsync(home);
+            if (best is { } name && await MoveAsync(home, name))
                 return true;
             home = await FindAsync(directory, hidden);
         }
@@ -99,12 +100,15 @@ internal sealed class SharedFiles(DirectorySession session)
 
     /// <summary>Moves a hard link's target into the link's directory.</summary>
     /// <returns>False if the name is not a hard link or the target was already there.</returns>
-    public async Task<bool> MoveHomeAsync(DirectoryId directory, string name) =>
-        await session.AskAsync(session.Lookup(directory, name))
-            is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
-        && await FindAsync(directory, link.Link) is { } home
-        && home.Directory != directory
-        && await MoveAsync(home, new(directory, name));
+    public async Task<bool> MoveHomeAsync(DirectoryId directory, string name)
+    {
+        var reply = await session.AskAsync(session.Lookup(directory, name));
+        if (reply is not DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } })
+            return false;
+        if (await FindAsync(directory, link.Link) is not { } home || home.Directory == directory)
+            return false;
+        return await MoveAsync(home, new(directory, name));
+    }
 
     /// <summary>Empties a directory that holds only targets of hard links in other directories.</summary>
     /// <returns>False if it holds anything else.</returns>
@@ -153,11 +157,12 @@ internal sealed class SharedFiles(DirectorySession session)
             if (await session.AscendAsync(home.Directory, new([name])) is { } path)
                 yield return path;
         foreach (var id in names.Remote.Remove(link.File.Id))
-            if (
-                await session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(id)) is { Name.Length: > 0 } spot
-                && await session.AscendAsync(spot.Directory, new([spot.Name])) is { } path
-            )
+        {
+            if (await session.ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(id)) is not { } spot)
+                continue;
+            if (spot.Name.Length > 0 && await session.AscendAsync(spot.Directory, new([spot.Name])) is { } path)
                 yield return path;
+        }
     }
 
     private async Task<NamespaceIndex.Spot?> FindBestNameAsync(Home home)

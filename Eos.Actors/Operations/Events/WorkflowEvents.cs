@@ -224,9 +224,12 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
     /// <summary>
     /// Checks whether a file that is not on tape has moved into a tape-backed directory from another kind.
     /// </summary>
-    public async Task<bool> IsNewToTapeAsync(FileRecord file, DirectoryRecord from, DirectoryRecord to) =>
-        from.Id != to.Id
-        && !file.IsOnTape()
-        && await HasTapeAsync(WorkflowNames.CloseWrite, to)
-        && !await HasTapeAsync(WorkflowNames.CloseWrite, from);
+    public async Task<bool> IsNewToTapeAsync(FileRecord file, DirectoryRecord from, DirectoryRecord to)
+    {
+        if (from.Id == to.Id || file.IsOnTape())
+            return false;
+        if (!await HasTapeAsync(WorkflowNames.CloseWrite, to))
+            return false;
+        return !await HasTapeAsync(WorkflowNames.CloseWrite, from);
+    }
 }

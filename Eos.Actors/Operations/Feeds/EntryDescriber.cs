@@ -27,14 +27,9 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     /// <summary>Lists the page after a name. A removed directory yields one description with ENOENT.</summary>
     public async Task<Described> ListAsync(OpId op, TreeName after)
     {
-        if (
-            await ReadAsync(
-                after.Directory,
-                new DirectoryProtocol.ReadPage(after.Directory, Facts.NewOp(), after.Name, MaxNames)
-            )
-                is not DirectoryProtocol.Page page
-            || !await IsInTreeAsync(page.Self)
-        )
+        var query = new DirectoryProtocol.ReadPage(after.Directory, Facts.NewOp(), after.Name, MaxNames);
+        var reply = await ReadAsync(after.Directory, query);
+        if (reply is not DirectoryProtocol.Page page || !await IsInTreeAsync(page.Self))
             return new(op, [Gone], "");
         var entries = page.Entries.RemoveAll(entry => !IsDescribed(page.Self, entry.Name));
         var described = await DescribeUpToLimitAsync(entries, entry => DescribeAsync(page.Directory, entry));
@@ -68,11 +63,12 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
     private async Task<DirectoryProtocol.IReply?> ReadAsync(DirectoryId directory, IForDirectory query)
     {
         var reply = await AskAsync(query);
+        if (reply is not DirectoryProtocol.Unborn)
+            return reply;
+        if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)
+            return reply;
         if (
-            reply is not DirectoryProtocol.Unborn
-            || await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot
-            || await AskAsync(Lookup(spot.Directory, spot.Name))
-                is not DirectoryProtocol.Found { Entry: ChildEntry child }
+            await AskAsync(Lookup(spot.Directory, spot.Name)) is not DirectoryProtocol.Found { Entry: ChildEntry child }
         )
             return reply;
         Learn(spot.Directory, child);
@@ -81,10 +77,8 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
 
     private async Task<Description> DescribeAsync(TreeName name)
     {
-        if (
-            await ReadAsync(name.Directory, Lookup(name.Directory, name.Name)) is not DirectoryProtocol.Found found
-            || !await IsInTreeAsync(found.Self)
-        )
+        var reply = await ReadAsync(name.Directory, Lookup(name.Directory, name.Name));
+        if (reply is not DirectoryProtocol.Found found || !await IsInTreeAsync(found.Self))
             return Gone;
         if (name.Name.Length == 0)
             return new(Describe("", found.Self).Entry! with { Settings = $"{await ReadSettingsAsync(found.Self)}" });

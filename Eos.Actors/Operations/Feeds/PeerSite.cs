@@ -100,13 +100,13 @@ internal sealed record AppliedChanges(string Cursor, ImmutableArray<AppliedChang
     /// <summary>Returns null if the tree was never a mirror, or lacked entries that it cannot name.</summary>
     public static async Task<AppliedChanges?> ReadAsync(IOperationContext context, DirectoryId top)
     {
-        if (
-            await TreeRows.ReadAsync<MirrorStatus>(context, top, TreeRows.Mirror)
-                is not { NeedsWalk: false, Cursor.Length: > 0 } status
-            || await context.ReadRowsAsync(TreeRows.Index, TreeRows.Key(top, TreeRows.Failures), default, MaxMissing)
-                is not { More: false } failures
-        )
+        var status = await TreeRows.ReadAsync<MirrorStatus>(context, top, TreeRows.Mirror);
+        if (status is not { NeedsWalk: false, Cursor.Length: > 0 })
             return null;
+        var prefix = TreeRows.Key(top, TreeRows.Failures);
+        if (await context.ReadRowsAsync(TreeRows.Index, prefix, default, MaxMissing) is not { More: false } failures)
+            return null;
+
         var names = failures.Rows.Select(row => TreeRows.NameOf(row.Key.Span)).ToList();
         return names.Exists(name => name.Name == Listing)
             ? null

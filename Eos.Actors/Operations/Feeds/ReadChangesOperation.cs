@@ -155,17 +155,14 @@ internal sealed class ReadChangesOperation(ReadChanges request, VirtualIdentity 
     {
         if (!_paths.TryAdd(directory, null) || directory == tree)
             return _paths[directory];
-        if (
-            await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
-            && await PathOfAsync(tree, new TreeName(spot.Directory, spot.Name)) is { } path
-        )
+        var current = await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory));
+        if (current is { } spot && await PathOfAsync(tree, new TreeName(spot.Directory, spot.Name)) is { } path)
             return _paths[directory] = path;
-        return _paths[directory] =
-            await Context.ReadRowsAsync(Feeds.Index, Feeds.LastLocationKey(tree, directory), default, 1)
-                is { Rows: [var place] }
-            && !await IsInTreeAsync(tree, directory)
-                ? await PathOfAsync(tree, TreeName.Codec.Decode(place.Value))
-                : null;
+
+        var last = await Context.ReadRowsAsync(Feeds.Index, Feeds.LastLocationKey(tree, directory), default, 1);
+        if (last is not { Rows: [var place] } || await IsInTreeAsync(tree, directory))
+            return null;
+        return _paths[directory] = await PathOfAsync(tree, TreeName.Codec.Decode(place.Value));
     }
 
     /// <summary>Checks whether a directory is still in the tree; its old path must then not be shown.</summary>

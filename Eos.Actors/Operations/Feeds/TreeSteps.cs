@@ -81,22 +81,26 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     }
 
     /// <summary>Checks whether a mount may have a file open.</summary>
-    public async Task<bool> IsOpenAsync(FileId file) =>
-        await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { } spot
-        && await AskAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file])) is FilesFound { Files: [var entry] }
-        && entry.File.Opened is { } state
-        && (state.OpenUntil > Facts.Now || state.Delegation?.Until > Facts.Now);
+    public async Task<bool> IsOpenAsync(FileId file)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is not { } spot)
+            return false;
+        var reply = await AskAsync(new LookupFiles(spot.Directory, Facts.NewOp(), [file]));
+        return reply is FilesFound { Files: [{ File.Opened: { } state }] }
+            && (state.OpenUntil > Facts.Now || state.Delegation?.Until > Facts.Now);
+    }
 
     public async Task<string> PathOfAsync(TreeName name) =>
         $"{await AscendAsync(name.Directory, []) ?? EosPath.Root}/{name.Name}".TrimEnd('/');
 
     /// <summary>Returns the tree that a directory should belong to, according to its parent.</summary>
-    public async Task<DirectoryId> ExpectedTreeAsync(DirectoryId directory) =>
-        await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
-        && await FindAsync(spot.Directory) is { } parent
-        && TreeRules.IsMember(parent, spot.Name)
-            ? parent.Tree
-            : default;
+    public async Task<DirectoryId> ExpectedTreeAsync(DirectoryId directory)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)
+            return default;
+        var parent = await FindAsync(spot.Directory);
+        return parent is not null && TreeRules.IsMember(parent, spot.Name) ? parent.Tree : default;
+    }
 
     public async Task<DirectoryId?> TreeOfHiddenFileAsync(DirectoryId near, string hidden) =>
         await Shared.FindAsync(near, hidden) is { } home ? (await FindAsync(home.Directory))?.Tree : null;
@@ -161,9 +165,9 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <inheritdoc cref="TreeProtocol.CopyEntry"/>
     public async Task<bool> CopyAsync(DirectoryId directory, TreeEntry original)
     {
+        var existing = await AskAsync(Lookup(directory, original.Name));
         if (
-            await AskAsync(Lookup(directory, original.Name))
-                is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
+            existing is DirectoryProtocol.Found { Entry: FileEntry { File: { IsHardLink: true } link } }
             && await Shared.FindAsync(directory, link.Link) is { } home
         )
             (directory, original) = (home.Directory, original with { Name = link.Link });
@@ -197,9 +201,12 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     }
 
     /// <returns>False if the directory does not exist or has a different key.</returns>
-    public async Task<bool> MoveDirectoryAsync(DirectoryId directory, string key, TreeName to) =>
-        await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is { } spot
-        && await TryMoveAsync(new(spot.Directory, spot.Name), key, to) is not null;
+    public async Task<bool> MoveDirectoryAsync(DirectoryId directory, string key, TreeName to)
+    {
+        if (await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(directory)) is not { } spot)
+            return false;
+        return await TryMoveAsync(new(spot.Directory, spot.Name), key, to) is not null;
+    }
 
     /// <inheritdoc cref="SharedFiles.MoveHomeAsync"/>
     public Task<bool> MoveHomeAsync(TreeName link) => Shared.MoveHomeAsync(link.Directory, link.Name);
@@ -275,13 +282,15 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     public async Task<bool> RestoreVersionsAsync(DirectoryId[] asides, string key, TreeName file)
     {
         var to = file with { Name = HiddenNames.VersionsOf(file.Name) };
+        if (EosPath.CheckName(to.Name) is not null)
+            return false;
         foreach (var aside in asides)
-            if (
-                await FindAsideAsync(aside, VersionsKey(key)) is { } versions
-                && EosPath.CheckName(to.Name) is null
-                && await AskAsync(Lookup(to.Directory, to.Name)) is DirectoryProtocol.Found { Entry: null }
-            )
+        {
+            if (await FindAsideAsync(aside, VersionsKey(key)) is not { } versions)
+                continue;
+            if (await AskAsync(Lookup(to.Directory, to.Name)) is DirectoryProtocol.Found { Entry: null })
                 return await MoveAsync(new(aside, versions.Name), to);
+        }
         return false;
     }
 
@@ -359,15 +368,13 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
             as DirectoryProtocol.Page
         )?.Entries.LastOrDefault(one => one.Name.StartsWith(key, StringComparison.Ordinal));
 
-    private async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to) =>
-        (await Describer.DescribeAsync(Op, [from])).Entries[0].Entry is { IsLost: false } entry
-        && entry.Key == key
-        && await MoveAsync(from, to)
-            ? entry with
-            {
-                Name = to.Name,
-            }
-            : null;
+    private async Task<TreeEntry?> TryMoveAsync(TreeName from, string key, TreeName to)
+    {
+        var described = await Describer.DescribeAsync(Op, [from]);
+        if (described.Entries[0].Entry is not { IsLost: false } entry || entry.Key != key)
+            return null;
+        return await MoveAsync(from, to) ? entry with { Name = to.Name } : null;
+    }
 
     private async Task ChangeAsync(Func<DirectoryProtocol.Call, DirectoryProtocol.ICommand> command)
     {

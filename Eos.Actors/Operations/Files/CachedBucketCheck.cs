@@ -12,11 +12,10 @@ internal sealed class CachedBucketCheck(Head head, OperationFacts facts, IOperat
     /// <param name="isInline">Whether the commit checks the digest, if the directory is the bucket itself.</param>
     public async Task<bool> IsCurrentAsync(CachedBucket bucket, KnownPlace directory, bool isInline)
     {
-        if (
-            await ParseAsync(bucket.Path) is not ({ } path, null)
-            || await ResolveAsync(path) is not ({ } top, null)
-            || (top.Directory, top.Links) != (bucket.Id, directory.Links)
-        )
+        if (await ParseAsync(bucket.Path) is not ({ } path, null))
+            return false;
+        var (top, end) = await ResolveAsync(path);
+        if (end is not null || top.Directory != bucket.Id || top.Links != directory.Links)
             return false;
         if (directory.Directory == bucket.Id)
             return isInline || Matches(await AskAsync(Lookup(bucket.Id, "")));

@@ -164,9 +164,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             || Pace(choice.Space, record.Attributes, options, writes: true) != CapabilityPace.None
             // The directory decides. This only keeps callers without write access off the disks.
             || (Held is null && Authorize(EntryAction.Create.WithoutLocks, real, record) is not null)
-            || (await ClientOfAsync(Who, options, real, record, writes: true)).ReportsClose
-            || (EventsOf(Who, options) is { } events && await events.HasAsync(WorkflowNames.Create, record))
         )
+            return null;
+        if (await ClientOfAsync(Who, options, real, record, writes: true) is { ReportsClose: true })
+            return null;
+        if (EventsOf(Who, options) is { } events && await events.HasAsync(WorkflowNames.Create, record))
             return null;
 
         var replica = new ReplicaRecord(
@@ -265,16 +267,21 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     }
 
     /// <summary>Returns the usage of the caller's upload parts, which are removed when the file is stored.</summary>
-    private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout) =>
-        request.Parts.Length > 0
-        && await FindAsync(EosPath.ParseUnchecked(request.Parts))
-            is (FoundDirectory { Record: var parts, Counts: var counts }, null)
-        && parts.HoldsParts()
-        && parts.Owner == OwnershipRules.OwnerOfNew(Caller, directory.Record)
-        && (await KnowAsync(EosPath.ParseUnchecked(request.Parts))).Value?.DeepestQuotaNode
-            == directory.DeepestQuotaNode
+    private async Task<Usage> MeasurePartsAsync(KnownPlace directory, LayoutId layout)
+    {
+        if (request.Parts.Length == 0)
+            return default;
+        var path = EosPath.ParseUnchecked(request.Parts);
+        if (await FindAsync(path) is not (FoundDirectory { Record: var parts, Counts: var counts }, null))
+            return default;
+        if (!parts.HoldsParts() || parts.Owner != OwnershipRules.OwnerOfNew(Caller, directory.Record))
+            return default;
+
+        var (place, _) = await KnowAsync(path);
+        return place?.DeepestQuotaNode == directory.DeepestQuotaNode
             ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
             : default;
+    }
 
     /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
     private bool IsSmall(RequestOptions options) =>

@@ -202,12 +202,12 @@ internal sealed class WatermarkJob(WalkedDirectory node, (double Low, double Hig
     {
         foreach (var name in SharedNames.Of(file).Local)
         {
-            if (
-                await AskAsync(Lookup(directory, name))
-                    is DirectoryProtocol.Found { Entry: FileEntry { File: var named } }
-                && (named.Open == file.Open || named.Link == HiddenNames.SharedOf(file))
-                && await RemoveAsync(parent.Child(name), directory, named) is { } failure
-            )
+            var reply = await AskAsync(Lookup(directory, name));
+            if (reply is not DirectoryProtocol.Found { Entry: FileEntry { File: var named } })
+                continue;
+            if (named.Open != file.Open && named.Link != HiddenNames.SharedOf(file))
+                continue;
+            if (await RemoveAsync(parent.Child(name), directory, named) is { } failure)
                 return failure;
         }
 

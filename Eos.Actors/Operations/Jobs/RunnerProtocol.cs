@@ -38,13 +38,15 @@ internal static class RunnerProtocol
         string service,
         StoredJob job,
         TimeSpan timeout
-    ) =>
-        await context.ReadRowsAsync(ServiceRows.Jobs, ServiceRows.Key(service, job.File, job.Slot), default, 1)
-            is { } there
-        && (
-            there.Rows.Any(row => StoredJob.Codec.Decode(row.Value).Slot == job.Slot)
-            || await SendAsync(context, new ChangeJobs(service, [job], []), timeout)
-        );
+    )
+    {
+        var key = ServiceRows.Key(service, job.File, job.Slot);
+        if (await context.ReadRowsAsync(ServiceRows.Jobs, key, default, 1) is not { } queued)
+            return false;
+        if (queued.Rows.Any(row => StoredJob.Codec.Decode(row.Value).Slot == job.Slot))
+            return true;
+        return await SendAsync(context, new ChangeJobs(service, [job], []), timeout);
+    }
 }
 
 /// <summary>Serialization of the <see cref="RunnerProtocol"/> messages.</summary>

@@ -52,8 +52,12 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             Stray = new Stray(Item.File, fs, tag),
         };
 
-    private async Task<bool> IsIndexedAsync() =>
-        await HasRowAsync(NamespaceIndex.Replicas) || await HasRowAsync(NamespaceIndex.Unlinked);
+    private async Task<bool> IsIndexedAsync()
+    {
+        if (await HasRowAsync(NamespaceIndex.Replicas))
+            return true;
+        return await HasRowAsync(NamespaceIndex.Unlinked);
+    }
 
     private async Task<bool> HasRowAsync(string index) =>
         await Context.ReadRowsAsync(index, NamespaceIndex.Key(fs, Item.File), default, 1) is not { Rows: [] };

@@ -52,7 +52,9 @@ internal sealed class TicketOperation(
 
     protected override async Task<IFinal> RunAsync()
     {
-        if ((await FindAtPathAsync() ?? await FindByIdAsync()) is not { } found)
+        var found = await FindAtPathAsync();
+        found ??= await FindByIdAsync();
+        if (found is null)
             return await IsBeingPreservedAsync()
                 ? new Unknown(Op, $"{request.Path}: the removed file is being preserved for snapshots")
                 : Refuse(Errno.Stale, $"{request.Path}: the file was removed or replaced");
@@ -123,13 +125,16 @@ internal sealed class TicketOperation(
         && await ReadSpotAsync(NamespaceIndex.Files, NamespaceIndex.Key(file)) is { } spot
         && (spot.Name.Length == 0 || PreservedName.Parse(spot.Name)?.File == file);
 
-    private async Task<OpenedFile?> FindAtPathAsync() =>
-        !request.Path.StartsWith("fid:", StringComparison.Ordinal)
-        && await ParseAsync(request.Path) is ({ IsRoot: false } path, null)
-        && await LookAtAsync(path, follow: true) is ((var real, { Entry: FileEntry entry } answer), null)
-        && entry.File.Inode == ticket.Inode
-            ? new(path, real, answer)
-            : null;
+    private async Task<OpenedFile?> FindAtPathAsync()
+    {
+        if (request.Path.StartsWith("fid:", StringComparison.Ordinal))
+            return null;
+        if (await ParseAsync(request.Path) is not ({ IsRoot: false } path, null))
+            return null;
+        if (await LookAtAsync(path, follow: true) is not ((var real, { Entry: FileEntry entry } answer), null))
+            return null;
+        return entry.File.Inode == ticket.Inode ? new(path, real, answer) : null;
+    }
 
     private async Task<OpenedFile?> FindByIdAsync()
     {

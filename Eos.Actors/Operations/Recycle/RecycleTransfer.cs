@@ -46,7 +46,8 @@ internal sealed class RecycleTransfer(
     private async Task<IFinal?> MoveAsync(RecycleItem item, AccountBin bin)
     {
         var path = item.Folder.Way.Skip(1).Aggregate(Bin.Child($"{bin}"), (above, name) => above.Child(name));
-        if ((await KnowAsync(path)).End is not null && await MakeAsync(path) is { } failed)
+        var (_, missing) = await KnowAsync(path);
+        if (missing is not null && await MakeAsync(path) is { } failed)
             return failed;
         var (folder, end) = await KnowAsync(path);
         if (end is not null)

@@ -297,9 +297,12 @@ internal sealed class RecyclePurge(
         return false;
     }
 
-    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width) =>
-        await EmptyAsync(above, tree, path, width)
-        && await WithOwnIdAsync(call => RemoveEmptyAsync(above, tree, path, call));
+    private async Task<bool> RemoveTreeAsync(DirectoryRecord above, ChildEntry tree, string path, int width)
+    {
+        if (!await EmptyAsync(above, tree, path, width))
+            return false;
+        return await WithOwnIdAsync(call => RemoveEmptyAsync(above, tree, path, call));
+    }
 
     private async Task<bool> RemoveEmptyAsync(
         DirectoryRecord above,

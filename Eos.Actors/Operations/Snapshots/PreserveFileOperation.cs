@@ -47,8 +47,9 @@ internal sealed class PreserveFileOperation(
             return false;
 
         var entry = UndoKeys.Entry(_mark, found.Directory, found.Entry!.Name);
-        return (found.Self.Snapshots == _mark && !await HasRowAsync(entry, UndoKeys.At(entry, Epoch - 1)))
-            || await HasRowAsync(UndoKeys.Contents(_mark, _name), default);
+        if (found.Self.Snapshots == _mark && !await HasRowAsync(entry, UndoKeys.At(entry, Epoch - 1)))
+            return true;
+        return await HasRowAsync(UndoKeys.Contents(_mark, _name), default);
     }
 
     private async Task<bool> HasRowAsync(byte[] prefix, ReadOnlyMemory<byte> after) =>

@@ -123,13 +123,13 @@ internal sealed class TreeSnapshotMarker(DirectoryId mark, OperationFacts facts,
 
         // The target of a hard link may be in a directory that went to the recycle bin before the tree was marked.
         foreach (var (directory, link) in _links.Where(_ => !_hasMarked))
-            if (
-                await Shared.FindAsync(directory, link.File.Link) is { } home
-                && home.Directory != directory
-                && await AskAsync(Lookup(home.Directory, "")) is DirectoryProtocol.Found found
-                && found.Self.Snapshots != mark
-            )
+        {
+            if (await Shared.FindAsync(directory, link.File.Link) is not { } home || home.Directory == directory)
+                continue;
+            var reply = await AskAsync(Lookup(home.Directory, ""));
+            if (reply is DirectoryProtocol.Found found && found.Self.Snapshots != mark)
                 await Shared.MoveHomeAsync(directory, link.Name);
+        }
         _links.Clear();
     }
 

@@ -48,11 +48,12 @@ internal sealed class TreeSnapshotReader(
             return reply;
 
         var session = DirectorySession.OfRoot(facts, context);
-        if (
-            await session.ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(query.Directory)) is { } spot
-            && await session.AskAsync(session.Lookup(spot.Directory, spot.Name)) is Found { Entry: ChildEntry child }
-        )
-            session.LearnSeed(child);
+        if (await session.ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(query.Directory)) is { } spot)
+        {
+            var parent = await session.AskAsync(session.Lookup(spot.Directory, spot.Name));
+            if (parent is Found { Entry: ChildEntry child })
+                session.LearnSeed(child);
+        }
         return await session.AskAsync(query);
     }
 
@@ -198,12 +199,9 @@ internal sealed class TreeSnapshotReader(
     )
     {
         var live = await LookupLiveAsync(at.Directory, at.Name);
-        return
-            await ReadEntryAsync(live, at.Name) is { } entry
-            && isWanted(entry)
-            && await ReadDirectoryAsync(live) is { } directory
-            ? (directory, entry)
-            : null;
+        if (await ReadEntryAsync(live, at.Name) is not { } entry || !isWanted(entry))
+            return null;
+        return await ReadDirectoryAsync(live) is { } directory ? (directory, entry) : null;
     }
 
     /// <summary>

@@ -221,7 +221,11 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         return FailureOf(await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(id, call, child.Seed)), name);
     }
 
-    private async Task<bool> RemoveAsync(DirectoryId parent, string name) =>
-        await AskAsync(Lookup(parent, name)) is not DirectoryProtocol.Found { Entry: ChildEntry child } found
-        || await WithOwnIdAsync(call => RemoveDirectoryAsync(name, found.Self, child, call)) is null;
+    private async Task<bool> RemoveAsync(DirectoryId parent, string name)
+    {
+        if (await AskAsync(Lookup(parent, name)) is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
+            return true;
+        var error = await WithOwnIdAsync(call => RemoveDirectoryAsync(name, found.Self, child, call));
+        return error is null;
+    }
 }

@@ -43,12 +43,14 @@ internal sealed class TreeSnapshotView(
     /// Returns the entry <c>.snap/NAME</c> of a directory, or null if the snapshot does not include it.
     /// </summary>
     /// <param name="live">The directory's reply to a lookup.</param>
-    public async Task<ChildEntry?> DescribeTopAsync(IReply live) =>
-        await _reader.ReadDirectoryAsync(live) is { } directory
-        && await _reader.ReadAncestorsAsync(live.Directory) is { } ancestors
-        && !_reader.IsRemoved
-            ? new(snapshot.Name, Show(directory) with { InSnapshot = _item with { Ancestors = ancestors } })
-            : null;
+    public async Task<ChildEntry?> DescribeTopAsync(IReply live)
+    {
+        if (await _reader.ReadDirectoryAsync(live) is not { } directory)
+            return null;
+        if (await _reader.ReadAncestorsAsync(live.Directory) is not { } ancestors || _reader.IsRemoved)
+            return null;
+        return new(snapshot.Name, Show(directory) with { InSnapshot = _item with { Ancestors = ancestors } });
+    }
 
     /// <param name="live">The live directory's reply to the corresponding query.</param>
     /// <returns>Null if the snapshot does not include the directory.</returns>
@@ -151,10 +153,9 @@ internal sealed class TreeSnapshotView(
         var item = _item;
         if (file.IsHardLink)
         {
-            if (
-                await _reader.FindTargetAsync(directory.Record.Id, file.Link) is not (var home, FileEntry target)
-                || await _reader.ReadAncestorsAsync(home.Record.Id) is not { } ancestors
-            )
+            if (await _reader.FindTargetAsync(directory.Record.Id, file.Link) is not (var home, FileEntry target))
+                return null;
+            if (await _reader.ReadAncestorsAsync(home.Record.Id) is not { } ancestors)
                 return null;
             (file, item) = (target.File, item with { Directories = home.Records, Ancestors = ancestors });
         }

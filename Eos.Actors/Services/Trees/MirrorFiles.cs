@@ -298,19 +298,14 @@ internal sealed record MirrorFiles(
     private async Task<TreeEntry?> TryLinkAsync(MirrorJob job, bool isWalk, CancellationToken cancel)
     {
         var key = job.Wanted!.Key;
-        if (
-            await Progress.FindLinkAsync(key) is not { } other
-            || !EntryRoles.OfName(job.At.Name).IsListed()
-            || !EntryRoles.OfName(other.Name).IsListed()
-            || (await Dependencies.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel))
-                .Entries[0]
-                .Entry
-                is not { } file
-            || file.Key != key
-            || file.IsLost
-            || file.Id == job.Existing?.Id
-        )
+        if (await Progress.FindLinkAsync(key) is not { } other)
             return null;
+        if (!EntryRoles.OfName(job.At.Name).IsListed() || !EntryRoles.OfName(other.Name).IsListed())
+            return null;
+        var described = await Dependencies.RunAsync(steps => steps.Describer.DescribeAsync(default, [other]), cancel);
+        if (described.Entries[0].Entry is not { IsLost: false } file || file.Key != key || file.Id == job.Existing?.Id)
+            return null;
+
         if (job.Existing is not null)
             await SetAsideAsync(job, job.At, isWalk, cancel);
         await Dependencies.Client.AskAsync<Done>(

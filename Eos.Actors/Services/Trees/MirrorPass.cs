@@ -61,11 +61,12 @@ internal sealed class MirrorPass(MirrorFiles files, DirectoryId top, bool isWalk
             await WalkAsync(name.Directory, known[name.Directory], isKnown: true);
 
         var directories = new List<MirrorJob>();
-        foreach (
-            var job in await FindJobsAsync([.. known.Keys.Select(directory => new TreeName(directory, ""))], known)
-        )
-            if ((!hasMore && !await HasMovedAsync(job)) || !await NarrowAsync(job))
+        foreach (var job in await FindJobsAsync([.. known.Keys.Select(id => new TreeName(id, ""))], known))
+        {
+            var isSettled = !hasMore && !await HasMovedAsync(job);
+            if (isSettled || !await NarrowAsync(job))
                 directories.Add(job);
+        }
         await ApplyAsync(directories, isInKnown: true);
     }
 
