@@ -97,11 +97,11 @@ internal sealed class ExtendedRequests(MountContext mount)
     {
         var name = NameBytes.ToKey(request.ReadName());
         var key = AclAttributes.KeyOf(name) ?? name;
-        if (
-            mount.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true
-            || (key == PosixAcl.DefaultKey && mount.Nodes[request.Node].CopiedToTeamBy == request.Pid)
-            || (key != name && await FindAclAsync(request, key) is null)
-        )
+        if (mount.Nodes[request.Node].Unnamed?.Attributes.Remove(key) == true)
+            return;
+        if (key == PosixAcl.DefaultKey && mount.Nodes[request.Node].CopiedToTeamBy == request.Pid)
+            return;
+        if (key != name && await FindAclAsync(request, key) is null)
             return;
         var path = await PathToChangeAsync(request, key);
         var change = mount.PendingRequests.SendOnceAsync(request, head => new ChangeAttributes(

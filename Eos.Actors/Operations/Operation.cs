@@ -36,6 +36,13 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
     /// </summary>
     internal virtual string? RealNameOf(string text) => PathsOfIds.GetValueOrDefault(text);
 
+    private protected EntryFate PlanRemoval(Removal removal) =>
+        RemovalPlan.For(removal, Facts.Instance(), Facts.Settings.Instance);
+
+    /// <summary>Allocates an id for the version directory, which is used if the file has none yet.</summary>
+    private protected async Task<DirectoryProtocol.VersionPlan> PrepareVersionAsync(EntryFate.Version version) =>
+        new(new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory)), version.MaxVersions);
+
     /// <summary>
     /// Returns the bucket rules to store with an open or rename. Returns null outside a versioned bucket, and for a
     /// mirror, whose copies keep the version ids and locks of their originals.
@@ -120,17 +127,17 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
         bool isForBin = false
     )
     {
-        if (
-            entry is not FileEntry { File.IsHardLink: true } link
-            || (!isForBin && BucketRulesOf(directory) is null)
-            || !EntryRoles.OfName(link.Name).HasKey()
-            || Facts.Authorize(Caller, EntryAction.Touch, directory.Record) is not null
-            || await LookAtAsync(directory.Path.Child(link.Name), follow: true)
-                is not
-                ((var real, { Entry: FileEntry { File.IsLink: false } file } home), null)
-            || Authorize(EntryAction.Inspect, real, home.Self, file) is not null
-            || (isForBin && file.File.IsOffline())
-        )
+        if (entry is not FileEntry { File.IsHardLink: true } link || !EntryRoles.OfName(link.Name).HasKey())
+            return false;
+        if (!isForBin && BucketRulesOf(directory) is null)
+            return false;
+        if (Facts.Authorize(Caller, EntryAction.Touch, directory.Record) is not null)
+            return false;
+
+        var ((real, home), missing) = await LookAtAsync(directory.Path.Child(link.Name), follow: true);
+        if (missing is not null || home.Entry is not FileEntry { File.IsLink: false } file)
+            return false;
+        if (Authorize(EntryAction.Inspect, real, home.Self, file) is not null || (isForBin && file.File.IsOffline()))
             return false;
 
         var (copy, end) = await CopyVersionOperation.CopyAsync(

@@ -47,13 +47,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(Errno.NoEntry, $"{from}: no such file or directory");
         if (moved is FileEntry && from.MustBeDirectory)
             return Refuse(Errno.NotADirectory, $"{from}: is not a directory");
-        if (
-            (
-                Authorize(EntryAction.MoveOutOf(moved), source, found.Self, moved)
-                ?? EntryMover.CheckTreeTop(Facts, moved)
-            ) is
-            { } denied
-        )
+        var denied = Authorize(EntryAction.MoveOutOf(moved), source, found.Self, moved)
+            ?? EntryMover.CheckTreeTop(Facts, moved);
+        if (denied is not null)
             return Refuse(denied, from);
 
         var (target, end) = OnlyChangesName(from, to, moved)
@@ -62,79 +58,90 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (end is not null)
             return end;
         await LearnLinkAsync(target.Directory);
-        var moveIn = moved is ChildEntry ? EntryAction.MoveTreeIn : EntryAction.MoveIn;
-        if (
-            (
-                Authorize(moveIn with { From = source }, target.Path, target.Directory)?.At(to)
-                ?? ReservedNames.CheckRename(source, target.Path, moved)
-                ?? CheckShareBoundary(source, found, target.Directory)
-                ?? (
-                    target.Path.Parent.Role.IsUnfinished()
-                        ? null
-                        : CheckTreeBoundary(source, found.Self, target.Directory)
-                )
-            ) is
-            { } limit
-        )
-            return Refuse(limit);
-        if (
-            moved is ChildEntry
-            && found.Self.IsPosix()
-            && target.Directory.Id != found.Directory
-            && await CheckReparentPermissionAsync(source) is { } foreign
-        )
-            return Refuse(foreign, from);
-        if (moved is ChildEntry && await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
-            return Refuse(locked);
-        // An existing target directory is removed first, so check now that the move will not be rejected.
-        if (moved is ChildEntry && (request.IsTrial || target.Existing is ChildEntry))
-        {
-            if ((await KnowAsync(source)).Value is { Record.IsQuotaNode: true })
-                return Refuse(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed");
-            if (!request.IsTrial && target.Path.Parent.Names.AsSpan().StartsWith(source.Names.AsSpan()))
-                return Refuse(Errno.Invalid, $"{from}: can't be moved into itself");
-        }
+        if (CheckTarget(source, found, to, target) is { } invalid)
+            return Refuse(invalid);
+        if (moved is ChildEntry && await CheckTreeMoveAsync(from, source, found.Self, target) is { } immovable)
+            return Refuse(immovable);
         if (request.IsTrial)
             return new Done(Op);
 
-        var order = new MoveOrder(
-            from,
-            found.Directory,
-            from.Name,
-            target.Directory.Id,
-            target.Path.Name,
-            request.Overwrite
-        )
+        return await MoveAsync(from, source, found, target);
+    }
+
+    private Refusal? CheckTarget(EosPath source, DirectoryProtocol.Found found, EosPath to, Target target)
+    {
+        var moveIn = found.Entry is ChildEntry ? EntryAction.MoveTreeIn : EntryAction.MoveIn;
+        var isIntoUpload = target.Path.Parent.Role.IsUnfinished();
+        return Authorize(moveIn with { From = source }, target.Path, target.Directory)?.At(to)
+            ?? ReservedNames.CheckRename(source, target.Path, found.Entry!)
+            ?? CheckShareBoundary(source, found, target.Directory)
+            ?? (isIntoUpload ? null : CheckTreeBoundary(source, found.Self, target.Directory));
+    }
+
+    private async Task<Refusal?> CheckTreeMoveAsync(EosPath from, EosPath source, DirectoryRecord parent, Target target)
+    {
+        var isPosixReparent = parent.IsPosix() && target.Directory.Id != parent.Id;
+        if (isPosixReparent && await CheckReparentPermissionAsync(source) is { } denied)
+            return denied.At(from);
+        if (await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
+            return locked;
+        if (!request.IsTrial && target.Existing is not ChildEntry)
+            return null;
+
+        // The move checks the rest too, but a trial makes no move, and an existing target is removed before it.
+        var (tree, _) = await KnowAsync(source);
+        if (tree is { Record.IsQuotaNode: true })
+            return new(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed");
+        if (!request.IsTrial && target.Path.Parent.Names.AsSpan().StartsWith(source.Names.AsSpan()))
+            return new(Errno.Invalid, $"{from}: can't be moved into itself");
+        return null;
+    }
+
+    private async Task<IFinal> MoveAsync(EosPath from, EosPath source, DirectoryProtocol.Found found, Target target)
+    {
+        var name = target.Path.Name;
+        var order = new MoveOrder(from, found.Directory, from.Name, target.Directory.Id, name, request.Overwrite)
         {
             Seen = found,
         };
-        var done = moved is ChildEntry tree
+        var answer = found.Entry is ChildEntry tree
             ? await MoveTreeAsync(order, tree, found.Self, target)
-            : await MoveFileAsync(order, source, (FileEntry)moved, target);
-        return done is Done made ? await GiveToTeamAsync(made, target.Path, found.Self, target.Directory) : done;
+            : await MoveFileAsync(order, source, (FileEntry)found.Entry!, target);
+        return answer is Done done ? await GiveToTeamAsync(done, target.Path, found.Self, target.Directory) : answer;
     }
 
     /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>
     private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, DirectoryRecord source)
     {
-        var isForTeam =
-            Facts.Users().Accounts.Teams.Any(team => team.Directory == $"{to}")
-            || (!to.IsRoot && await KnowAsync(to.Parent) is ({ } parent, null) && TeamDirectory.Is(parent.Record));
-        if (!isForTeam)
-            return new Done(Op);
-        var inside = request is { Overwrite: true, IsExact: false } ? await LookAtAsync(to.Child(from.Name)) : default;
-        var (path, found) =
-            inside.Value.Found?.Entry is null && !to.IsRoot ? (await LookAtAsync(to)).Value : inside.Value;
-        return found?.Entry is null ? new Done(Op) : await GiveToTeamAsync(new Done(Op), path, source, found.Self);
+        var done = new Done(Op);
+        if (!await IsForTeamAsync(to))
+            return done;
+
+        EosPath[] candidates = request is { Overwrite: true, IsExact: false } ? [to.Child(from.Name), to] : [to];
+        foreach (var candidate in candidates.Where(one => !one.IsRoot))
+        {
+            var ((path, found), end) = await LookAtAsync(candidate);
+            if (end is null && found.Entry is not null)
+                return await GiveToTeamAsync(done, path, source, found.Self);
+        }
+        return done;
     }
 
-    private async Task<Done> GiveToTeamAsync(Done done, EosPath path, DirectoryRecord from, DirectoryRecord to) =>
-        await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(path, from, to) is { } warning
-            ? done with
-            {
-                Warning = warning,
-            }
-            : done;
+    private async Task<bool> IsForTeamAsync(EosPath to)
+    {
+        if (Facts.Users().Accounts.Teams.Any(team => team.Directory == $"{to}"))
+            return true;
+        if (to.IsRoot)
+            return false;
+        var (parent, end) = await KnowAsync(to.Parent);
+        return end is null && TeamDirectory.Is(parent.Record);
+    }
+
+    private async Task<Done> GiveToTeamAsync(Done done, EosPath path, DirectoryRecord from, DirectoryRecord to)
+    {
+        var warning = await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(path, from, to);
+        return warning is null ? done : done with { Warning = warning };
+    }
 
     /// <summary>
     /// Returns EXDEV if a recipient would move an entry out of a share. Programs then copy and delete it, so that the
@@ -199,16 +206,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
         var isUpload = source.Role.IsUnfinished() && !target.Path.Role.IsUnfinished() && !file.File.IsLink;
         var events = file.File.IsLink ? null : WorkflowEvents.For(request.Head, Who, null, Facts, Context);
-        if (isUpload && SizeRules.Against(to.Record.Attributes, file.File.Content.Size) is { } wrongSize)
-            return Refuse(wrongSize, target.Path);
-        if (
-            isUpload
-            && events is not null
-            && await events.FireAsync(WorkflowNames.Create, target.Path, to.Record, file.File.Id, null) is { } failure
-        )
+        if (isUpload && await AdmitUploadAsync(file.File, target.Path, to, events) is { } rejected)
+            return rejected;
+        if (await KeepSourceVersionAsync(from, file, to, target) is { } failure)
             return failure;
-        if (await PreserveAsync(from, file, to, target) is { } unpreserved)
-            return unpreserved;
 
         var done = await MoveEntryAsync(order with { Displaces = displacement }, Call);
         if (done is not Done)
@@ -218,26 +219,31 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             await MarkDeletedAsync(order.Source, order.Name);
         await new VersionMover(Facts, Context).MoveAsync(order.Source, order.Name, order.Target, target.Path);
 
-        var isClosed =
-            events is not null && (isUpload || await events.IsNewToTapeAsync(file.File, from.Record, to.Record));
-        var unheard = isClosed
-            ? await events!.FireAsync(WorkflowNames.CloseWrite, target.Path, to.Record, file.File)
-            : null;
-        return new Done(Op) { Warning = unheard?.Text ?? "" };
+        if (events is null)
+            return new Done(Op);
+        var isNew = isUpload || await events.IsNewToTapeAsync(file.File, from.Record, to.Record);
+        var error = isNew ? await events.FireAsync(WorkflowNames.CloseWrite, target.Path, to.Record, file.File) : null;
+        return new Done(Op) { Warning = error?.Text ?? "" };
+    }
+
+    /// <summary>Applies the size rules and the create workflow to a staged upload. Returns the error, if any.</summary>
+    private async Task<Refused?> AdmitUploadAsync(FileRecord file, EosPath path, KnownPlace to, WorkflowEvents? events)
+    {
+        if (SizeRules.Against(to.Record.Attributes, file.Content.Size) is { } wrongSize)
+            return Refuse(wrongSize, path);
+        return events is null ? null : await events.FireAsync(WorkflowNames.Create, path, to.Record, file.Id, null);
     }
 
     /// <summary>
     /// Leaves a copy of the file behind as an S3 version of its old key. No copy is made for a file written under a
     /// temporary name: one that S3 did not store, has no other versions, and stays in its bucket.
     /// </summary>
-    private async Task<IFinal?> PreserveAsync(KnownPlace from, FileEntry file, KnownPlace to, Target target)
+    /// <returns>The failure, if any.</returns>
+    private async Task<IFinal?> KeepSourceVersionAsync(KnownPlace from, FileEntry file, KnownPlace to, Target target)
     {
-        if (
-            BucketRulesOf(from) is not { } bucket
-            || !KeyHistory.IsKept(file, bucket)
-            || file.File.IsLink
-            || RewriteRules.IsPlaceholder(file.File)
-        )
+        if (BucketRulesOf(from) is not { } bucket || !KeyHistory.IsKept(file, bucket))
+            return null;
+        if (file.File.IsLink || RewriteRules.IsPlaceholder(file.File))
             return null;
 
         var key = EntryRoles.VisibleName(file.Name);
@@ -318,37 +324,27 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
     /// <returns>The plan, or null if the file is simply removed.</returns>
     private async Task<Result<DirectoryProtocol.Displacement?>> PlanDisplacementAsync(Target target)
     {
-        var attributes = await EffectiveAsync(target.Directory);
-        if (VersionRules.Wanted(attributes) is var keep and > 0)
+        var directory = target.Directory with { Attributes = await EffectiveAsync(target.Directory) };
+        return PlanRemoval(new Removal.ByRename(target.Path, directory, request.Overwrite)) switch
         {
-            var folder = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
-            return new DirectoryProtocol.Displacement(new DirectoryProtocol.VersionPlan(folder, keep), null);
-        }
-        if (!request.Overwrite)
-            return new(null, null);
+            EntryFate.Rejected rejected => Refuse(rejected.Error, target.Path),
+            EntryFate.Version version => new DirectoryProtocol.Displacement(await PrepareVersionAsync(version), null),
+            EntryFate.Recycle => await PrepareRecyclingAsync(target),
+            _ => new(Value: null, End: null),
+        };
+    }
 
-        var path = target.Path;
-        var directory = target.Directory with { Attributes = attributes };
-        var (takes, wrong) = RecycleBin.Takes(Policy, Bin, path, directory);
-        if (wrong is not null)
-            return Refuse(wrong, path);
-        if (!takes)
-            return new(null, null);
+    private async Task<Result<DirectoryProtocol.Displacement?>> PrepareRecyclingAsync(Target target)
+    {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         if (target.Existing is not FileEntry { File: var file } existing)
             return new DirectoryProtocol.Displacement(null, new DirectoryProtocol.BinPlan(default, null, none));
         if (FileHolder.Recall(Op, target.Directory.Id, existing, Facts, Context) is { } recalled)
             return new(recalled); // The commit may change the id that the plan relies on.
 
-        var (bin, end) = await FindRoomAsync(
-            path,
-            await Locator.ChooseAsync(path, target.Directory, file.Owner),
-            BinLoad.Measure(file)
-        );
+        var (destination, end) = await FindBinDestinationAsync(target.Path, target.Directory, file);
         if (end is not null)
             return new(end);
-        var name = RecycleNames.Entry(path, new RecycleKey(file.Id.Value, IsTree: false));
-        var place = new DirectoryProtocol.Destination(bin, name, null);
-        return new DirectoryProtocol.Displacement(null, new DirectoryProtocol.BinPlan(file.Id, place, Marks(path)));
+        return new DirectoryProtocol.Displacement(null, new(file.Id, destination, Marks(target.Path)));
     }
 }

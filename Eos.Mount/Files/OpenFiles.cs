@@ -18,6 +18,12 @@ internal sealed record Handle(ulong Id, OpenFile File, StoredReader Reader, bool
 
     public bool ReadsAndAppends => Appends && Rights.HasFlag(Rights.Read);
 
+    /// <summary>Whether nothing else uses the file. Other opens and closes can change this at any await.</summary>
+    public bool IsLastUser => File.Users == 1;
+
+    /// <summary>A reader that leaves the file to others changes nothing, and must not wait for their reads.</summary>
+    public bool CommitsOnClose => Writes || IsLastUser;
+
     /// <summary>Whether the handle is recorded in the journal.</summary>
     public bool IsJournaled { get; set; }
 }
@@ -53,14 +59,9 @@ internal sealed class OpenFiles(MountContext mount)
     public Handle Open(Node node, EosClient client, OpenFlags flags)
     {
         var rights = RightsOf(flags);
-        return Add(
-            ++_lastId,
-            node,
-            client,
-            rights.HasFlag(Rights.Read),
-            rights.HasFlag(Rights.Write),
-            rights.HasFlag(Rights.Write) && flags.HasFlag(OpenFlags.Append)
-        );
+        var writes = rights.HasFlag(Rights.Write);
+        var appends = writes && flags.HasFlag(OpenFlags.Append);
+        return Add(++_lastId, node, client, rights.HasFlag(Rights.Read), writes, appends);
     }
 
     /// <summary>Journals a handle that is about to be returned to the kernel.</summary>
@@ -107,12 +108,10 @@ internal sealed class OpenFiles(MountContext mount)
     public void RequireEquivalentOpen(OpenFile file, EosClient caller, bool reads, bool writes, Handle? asking = null)
     {
         var others = _handles.Values.Where(one => one.File == file && one != asking).ToList();
-        var isAllowed =
-            others.TrueForAll(one => one.Client == caller)
-            || others.Exists(one =>
-                one.Client == caller && (one.Writes || !writes) && (!reads || file.Readers.Contains(one.Reader))
-            );
-        if (!isAllowed)
+        var own = others.FindAll(one => one.Client == caller);
+        var needed = (reads ? Rights.Read : default) | (writes ? Rights.Write : default);
+        var isOnlyUser = own.Count == others.Count;
+        if (!isOnlyUser && !own.Exists(one => one.Rights.HasFlag(needed)))
             throw new EosException(Errno.AccessDenied, "the file was removed, and another user has it open");
     }
 
@@ -130,42 +129,54 @@ internal sealed class OpenFiles(MountContext mount)
     public async Task CloseAsync(Handle handle)
     {
         var file = handle.File;
-        _handles.Remove(handle.Id);
-        file.Position.Descriptors -= handle.ReadsAndAppends ? 1 : 0;
-        file.Readers.Remove(handle.Reader);
+        Unregister(handle);
         await RunAndLogErrorsAsync(file, () => file.Locks.ReleaseAsync(held => held.Handle == handle.Id));
 
-        // A reader that leaves the file to others changes nothing, and must not wait for their reads.
-        using var turn = handle.Writes || file.Users == 1 ? await file.Mutex.AcquireAsync() : null;
+        using var turn = handle.CommitsOnClose ? await file.Mutex.AcquireAsync() : null;
         handle.Reader.Dispose();
-        if (handle.Writes || file.Users == 1)
+        if (handle.CommitsOnClose)
             await RunAndLogErrorsAsync(file, file.CommitAsync);
 
         // An open that is already waiting must not find the rejected writes or lost locks of earlier descriptors.
-        if (
-            file.Users == 1
-            || (
-                handle.Writes
-                && file is { Node.IsRemoved: false } and ({ Changes: not null } or { Locks.AreLost: true })
-                && !HasDescriptors(file)
-            )
-        )
+        if (handle.IsLastUser || LeavesFailureBehind(handle))
         {
             file.AbandonChanges();
             file.Locks.ForgetLoss();
         }
 
-        if (file.Users == 1)
+        if (handle.IsLastUser)
             await RunAndLogErrorsAsync(file, file.Locks.ReturnDelegationAsync);
-        if (file.Users == 1)
+        if (handle.IsLastUser)
             await RunAndLogErrorsAsync(file, file.Hold.CloseAsync);
         if (handle.IsJournaled)
             mount.Journal.Remove(Table.Handles, handle.Id);
-        if (--file.Users > 0)
-            return;
 
+        file.Users--;
+        if (file.Users == 0)
+            Discard(file);
+    }
+
+    private void Unregister(Handle handle)
+    {
+        _handles.Remove(handle.Id);
+        if (handle.ReadsAndAppends)
+            handle.File.Position.Descriptors--;
+        handle.File.Readers.Remove(handle.Reader);
+    }
+
+    /// <summary>Checks whether a writer was the last descriptor of a file with rejected writes or lost locks.</summary>
+    private bool LeavesFailureBehind(Handle closed)
+    {
+        var file = closed.File;
+        var hasFailure = file.Changes is not null || file.Locks.AreLost;
+        return closed.Writes && hasFailure && !file.Node.IsRemoved && !HasDescriptors(file);
+    }
+
+    private void Discard(OpenFile file)
+    {
         _files.Remove(file);
-        (file.Node.Open, file.Node.OpenedBy) = (null, null);
+        file.Node.Open = null;
+        file.Node.OpenedBy = null;
         file.Locks.RemoveFromJournal();
         file.Dispose();
     }
@@ -190,7 +201,8 @@ internal sealed class OpenFiles(MountContext mount)
     {
         if (file.Changes?.Written.All.Count >= MaxRanges)
             await file.CommitAsync();
-        if ((_writtenSinceCount += bytes) < MaxSpooled / 64)
+        _writtenSinceCount += bytes;
+        if (_writtenSinceCount < MaxSpooled / 64)
             return;
 
         _writtenSinceCount = 0;
@@ -211,19 +223,16 @@ internal sealed class OpenFiles(MountContext mount)
     {
         foreach (var file in _files)
             file.Tick();
-        return
-        [
-            .. _files
-                .Where(file => file.Locks.NeedRenewal)
-                .ToList()
-                .Select(file => RunAndLogErrorsAsync(file, file.Locks.RenewAsync)),
-            .. _files.Where(IsOverdue).ToList().Select(CommitAsync),
-            .. _files
-                .Where(file => file.Hold.NeedsCheck)
-                .ToList()
-                .Select(file => RunAndLogErrorsAsync(file, file.Hold.CheckDelegationAsync)),
-            .. RenewHolds(file => file.Hold.NeedsRenewal),
-        ];
+
+        var started = new List<Task>();
+        foreach (var file in _files.Where(one => one.Locks.NeedRenewal).ToList())
+            started.Add(RunAndLogErrorsAsync(file, file.Locks.RenewAsync));
+        foreach (var file in _files.Where(IsOverdue).ToList())
+            started.Add(CommitAsync(file));
+        foreach (var file in _files.Where(one => one.Hold.NeedsCheck).ToList())
+            started.Add(RunAndLogErrorsAsync(file, file.Hold.CheckDelegationAsync));
+        started.AddRange(RenewHolds(file => file.Hold.NeedsRenewal));
+        return started;
     }
 
     /// <summary>Reports open files to the gateway before the directory leases that covered them expire.</summary>

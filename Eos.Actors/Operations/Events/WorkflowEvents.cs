@@ -103,13 +103,12 @@ internal sealed class WorkflowEvents(Head head, WorkflowCaller caller, Operation
             name == WorkflowNames.Delete
             && record?.TapeVersion() is not null
             && Facts.Format >= Levels.VerifiedMetadata;
-        if (
-            ActionOf(atOnce) is { } action
-            && !(hasNotice && WorkflowAction.IsTape(action))
-            && SwitchesOf(Facts).RunsActions
-            && await RunAsync(atOnce, action, stored) is { } failure
-        )
-            return failure;
+        if (ActionOf(atOnce) is { } action && SwitchesOf(Facts).RunsActions)
+        {
+            var isLeftToNotice = hasNotice && WorkflowAction.IsTape(action);
+            if (!isLeftToNotice && await RunAsync(atOnce, action, stored) is { } failure)
+                return failure;
+        }
         return ActionOf(what) is { } queued && !(hasNotice && WorkflowAction.IsTape(queued))
             ? await QueueAsync(what, queued)
             : null;

@@ -215,13 +215,12 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
     /// <returns>False if the name has no such version.</returns>
     public async Task<bool> KeepVersionAsync(TreeName at)
     {
-        if (
-            !EntryRoles.OfName(at.Name).HasKey()
-            || await AskAsync(Lookup(at.Directory, at.Name))
-                is not DirectoryProtocol.Found { Entry: FileEntry { File: { IsLink: false } file } }
-            || file.IsNullVersion()
-            || !MirrorKeys.IsOriginal(file)
-        )
+        if (!EntryRoles.OfName(at.Name).HasKey())
+            return false;
+        var current = await AskAsync(Lookup(at.Directory, at.Name));
+        if (current is not DirectoryProtocol.Found { Entry: FileEntry { File: { IsLink: false } file } })
+            return false;
+        if (file.IsNullVersion() || !MirrorKeys.IsOriginal(file))
             return false;
 
         var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));

@@ -35,6 +35,15 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
     private protected IEnumerable<FsId> Restarting =>
         ViewRules.Drained(Facts.View()).Where(fs => Facts.Places.PresenceOf(fs) == Presence.Away);
 
+    /// <summary>Checks whether suitable filesystems may only be unknown to this node or briefly offline.</summary>
+    private protected bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
+        refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
+        && (
+            (choice.Stripes > 1 && Facts.IsLearning)
+            || JustLost.Any()
+            || (refusal.Why != Errno.NoSpace && Restarting.Any())
+        );
+
     /// <summary>
     /// Ends the open of an upload whose capability the caller holds, even an expired one. The directory receives this
     /// before the operation's own requests. It does nothing if the upload has been committed.

@@ -221,7 +221,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return (null, CachedBucket.StaleError);
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
-        var versions = options.Versions ?? VersionRules.Wanted(directory.Record.Attributes);
+        var fate = PlanRemoval(new Removal.ByUpload(directory.Record, options.Versions));
+        var keepsVersion = fate is EntryFate.Version;
         var isStaged = request.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
         var bucket = BucketRulesOf(directory);
         var (exceeded, left) = await Quota.AskQuotaAsync(
@@ -229,18 +230,18 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             choice.Space,
             choice.Layout.PhysicalOf(booking),
             isStaged ? request.Supersedes : name,
-            replaces: Overwrites && versions <= 0 && bucket is not { IsEnabled: true },
+            replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
             await MeasurePartsAsync(directory, choice.Layout)
         );
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;
-        var unchanged = Math.Max(Granted, stored) - (versions > 0 || bucket is { IsEnabled: true } ? stored : 0);
+        var unchanged = Math.Max(Granted, stored) - (keepsVersion || bucket is { IsEnabled: true } ? stored : 0);
         if (exceeded is not null && (Held is null || request.Size > unchanged))
             return (null, exceeded);
-        left = await GetOwnerQuotaLeftAsync(directory, choice.Space, name, versions > 0) ?? left;
+        left = await GetOwnerQuotaLeftAsync(directory, choice.Space, name, keepsVersion) ?? left;
 
         var file = inline?.Record.File ?? await AllocateIdAsync(directory, options);
-        var plan = await CreatePlanAsync(file, choice, chosen, options, versions) with
+        var plan = await CreatePlanAsync(file, choice, chosen, options, fate) with
         {
             Booking = booking,
             Bucket = bucket,
@@ -290,15 +291,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         && Facts.Format >= Levels.PacksFormat
         && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
 
-    /// <summary>Checks whether suitable filesystems may only be unknown to this node or briefly offline.</summary>
-    private bool MayBePlacedSoon(Refusal refusal, LayoutChoice choice) =>
-        refusal.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
-        && (
-            (choice.Stripes > 1 && Facts.IsLearning)
-            || JustLost.Any()
-            || (refusal.Why != Errno.NoSpace && Restarting.Any())
-        );
-
     /// <summary>Fires the create event, and abandons the open if its action fails.</summary>
     private async Task<IFinal?> FireCreateEventAsync(
         EosPath real,
@@ -346,14 +338,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         LayoutChoice choice,
         ImmutableArray<FsId> chosen,
         RequestOptions options,
-        int versions
-    )
-    {
-        var folder =
-            versions > 0 ? new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory)) : default;
-        return new DirectoryProtocol.OpenPlan(file, choice.Layout, chosen, request.Size ?? options.TargetSize)
+        EntryFate fate
+    ) =>
+        new(file, choice.Layout, chosen, request.Size ?? options.TargetSize)
         {
-            Versions = versions > 0 ? new DirectoryProtocol.VersionPlan(folder, versions) : null,
+            Versions = fate is EntryFate.Version version ? await PrepareVersionAsync(version) : null,
             Replaces = request.Replaces,
             Mode = request.Mode,
             Continues = request is { Continues: true, Replaces: not null },
@@ -365,7 +354,6 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Headers =
                 Facts.Format >= Levels.VerifiedMetadata ? ObjectAttributes.SharedHeadersIn(request.Options) : null,
         };
-    }
 
     /// <summary>Returns the owner's remaining quota for a file another user continues, in physical bytes.</summary>
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)

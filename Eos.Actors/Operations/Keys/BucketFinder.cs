@@ -47,11 +47,11 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         var movesAll = Scopes.IsWithin($"{buckets.Path}", $"{above}");
         await foreach (var entry in ReadAsync(buckets.Directory))
         {
-            if (
-                (movesAll || entry is FileEntry { File.IsLink: true })
-                && await KnowAsync(buckets.Path.Child(entry.Name)) is ({ } bucket, null)
-                && (movesAll || Scopes.IsWithin($"{bucket.Path}", $"{above}"))
-            )
+            if (!movesAll && entry is not FileEntry { File.IsLink: true })
+                continue;
+            if (await KnowAsync(buckets.Path.Child(entry.Name)) is not ({ } bucket, null))
+                continue;
+            if (movesAll || Scopes.IsWithin($"{bucket.Path}", $"{above}"))
                 found.Add(bucket);
         }
         return found;

@@ -14,7 +14,13 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 {
     private const int MaxTries = 8;
 
-    private int _removals;
+    private enum Outcome
+    {
+        Applied,
+        NoDirectory,
+    }
+
+    private sealed record HardLink(string Name, SharedFiles.Home Target);
 
     private KeyChange Change { get; set; } = request.Change;
 
@@ -34,54 +40,70 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             Change = Change with { BypassesGovernance = Authorize(EntryAction.Own, Bucket, bucket.Record) is null };
         }
 
-        if (
-            (Change.Expects is not null || Change.Action == KeyAction.Describe || RetainsCurrentVersion)
-            && await FollowHardLinkAsync() is { } followed
-        )
-            return followed;
+        var (link, failure) = await AdaptToHardLinkAsync();
+        if (failure is not null)
+            return failure;
 
-        var answer = Change switch
+        var answer = Change.Action switch
         {
-            { Action: KeyAction.Publish } => await PublishAsync(),
-            { Action: KeyAction.ReplaceMetadata } => await ReplaceMetadataAsync(),
-            { Action: KeyAction.Remove, Version: "", Versioning: not BucketVersioning.Off } =>
-                await AddDeleteMarkerAsync(),
-            { Action: KeyAction.Remove } => await RemoveAsync(),
-            _ => await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory"),
+            KeyAction.Publish => await PublishAsync(),
+            KeyAction.ReplaceMetadata => await ReplaceMetadataAsync(),
+            KeyAction.Remove when Change.Versioning == BucketVersioning.Off => await RemoveFileAsync(),
+            KeyAction.Remove => await RemoveVersionedAsync(),
+            KeyAction.Describe when link is not null => await DescribeTargetAsync(link),
+            _ => await ApplyAsync(),
         };
         if (Change.Action is KeyAction.Remove or KeyAction.Discard && request.At.Upload.Length == 0)
             await PruneAsync();
         return answer;
     }
 
-    /// <summary>Adapts a change to a hard link, whose target the client sees. Returns null to proceed.</summary>
-    private async Task<IFinal?> FollowHardLinkAsync()
+    private KeyFound Success(FileRecord? file = null) => new(Op, "", file);
+
+    /// <summary>
+    /// Checks the client's condition on a hard link's target, which is what the client sees. A link that is about to be
+    /// retained is replaced by a copy.
+    /// </summary>
+    /// <returns>The link that the change must still take into account, if any.</returns>
+    private async Task<Result<HardLink?>> AdaptToHardLinkAsync()
     {
-        if (
-            await LookUpAsync(Change.Version) is not ({ Entry: FileEntry { File.IsHardLink: true } link } found, null)
-            || await Shared.FindAsync(found.Directory, link.File.Link) is not { } home
-        )
-            return null;
-        if (Change.Expects is { } expected && expected != home.File.File.Open)
+        var noLink = default(HardLink);
+        if (Change.Expects is null && Change.Action != KeyAction.Describe && !RetainsCurrentVersion)
+            return noLink;
+
+        var (found, _) = await LookUpAsync(Change.Version);
+        if (found?.Entry is not FileEntry { File.IsHardLink: true } link)
+            return noLink;
+        if (await Shared.FindAsync(found.Directory, link.File.Link) is not { } target)
+            return noLink;
+        if (Change.Expects is { } expected && expected != target.File.File.Open)
             return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
-        var (isUnshared, failed) =
-            RetainsCurrentVersion && await KnowEffectiveAsync(Folder) is ({ } folder, null)
-                ? await UnshareAsync(folder, link)
-                : default;
-        Change = Change with { Expects = isUnshared || Change.Expects is null ? null : link.File.Open };
-        if (isUnshared || failed is not null || Change.Action != KeyAction.Describe)
-            return failed;
+        var isCopied = false;
+        if (RetainsCurrentVersion && await KnowEffectiveAsync(Folder) is ({ } folder, null))
+        {
+            (isCopied, var end) = await UnshareAsync(folder, link);
+            if (end is not null)
+                return new(end);
+        }
+
+        Change = Change with { Expects = isCopied || Change.Expects is null ? null : link.File.Open };
+        return isCopied ? noLink : new HardLink(link.Name, target);
+    }
+
+    private async Task<IFinal> DescribeTargetAsync(HardLink link)
+    {
         if (Change.Attributes.Keys.Any(key => key is ObjectAttributes.Retention or ObjectAttributes.LegalHold))
             return Refuse(Errno.NotPermitted, $"'{Name}' is a hard link, which can't be locked");
 
         var path = Folder.Child(link.Name);
-        if ((await LookAtAsync(path, follow: true)).End is { } closed)
-            return closed;
-        var reply = await AskAsync(
-            new KeyCommands.AlterKey(home.Directory, Call, Name, Change with { Source = home.File.Name }, default)
-        );
-        return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, path);
+        var (_, unreachable) = await LookAtAsync(path, follow: true);
+        if (unreachable is not null)
+            return unreachable;
+
+        var change = Change with { Source = link.Target.File.Name };
+        var reply = await AskAsync(new KeyCommands.AlterKey(link.Target.Directory, Call, Name, change, default));
+        return reply is DirectoryProtocol.Done ? Success() : Refuse(reply, path);
     }
 
     /// <summary>Publishes a staged upload. Without S3 versioning, EOS versioning may still apply.</summary>
@@ -90,40 +112,44 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (folder, end) = await KnowEffectiveAsync(Folder);
         if (end is not null)
             return end;
-        DirectoryProtocol.Displacement? displaces = null;
-        if (request.At.Upload.Length == 0 && VersionRules.Wanted(folder.Record.Attributes) is var keep and > 0)
-        {
-            var versions = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
-            displaces = new(new DirectoryProtocol.VersionPlan(versions, keep), null);
-        }
-
         if (Change.Versioning == BucketVersioning.Enabled)
             await ApplyBucketRulesAsync();
+        if (request.At.Upload.Length > 0)
+            return await ApplyAsync(); // A part has neither versions nor workflows.
 
-        // No workflow events were fired for the staged file. Fire the upload events now, with the final name.
-        var events = request.At.Upload.Length == 0 ? WorkflowEvents.For(request.Head, Who, null, Facts, Context) : null;
-        var staged =
-            events is not null
-            && await AskAsync(Lookup(folder.Directory, Change.Source))
-                is DirectoryProtocol.Found { Entry: FileEntry upload }
-                ? upload.File.Id
-                : default(FileId?);
+        DirectoryProtocol.Displacement? displaces = null;
+        if (PlanRemoval(new Removal.ByUpload(folder.Record)) is EntryFate.Version version)
+            displaces = new(await PrepareVersionAsync(version), null);
+
+        return WorkflowEvents.For(request.Head, Who, null, Facts, Context) is { } events
+            ? await PublishWithEventsAsync(folder, displaces, events)
+            : await ApplyAsync(displaces);
+    }
+
+    /// <summary>Fires the upload's events with its final name, because none were fired for the staged file.</summary>
+    private async Task<IFinal> PublishWithEventsAsync(
+        KnownPlace folder,
+        DirectoryProtocol.Displacement? displaces,
+        WorkflowEvents events
+    )
+    {
+        var source = await AskAsync(Lookup(folder.Directory, Change.Source));
+        if (source is not DirectoryProtocol.Found { Entry: FileEntry { File.Id: var staged } })
+            return await ApplyAsync(displaces);
+
         var path = Folder.Child(ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name);
-        if (
-            staged is { } id
-            && await events!.FireAsync(WorkflowNames.Create, path, folder.Record, id, null) is { } refused
-        )
+        if (await events.FireAsync(WorkflowNames.Create, path, folder.Record, staged, null) is { } refused)
             return refused;
 
-        var answer = await AlterAsync(default, displaces) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
-        return
-            answer is KeyFound
-            && staged is not null
-            && await LookUpAsync("") is ({ Entry: FileEntry stored }, null)
-            && stored.File.Id == staged
-            ? await events!.FireAsync(WorkflowNames.CloseWrite, Folder.Child(stored.Name), folder.Record, stored.File)
-                ?? answer
-            : answer;
+        var answer = await ApplyAsync(displaces);
+        if (answer is not KeyFound)
+            return answer;
+
+        var stored = await FindVersionAsync("");
+        if (stored is null || stored.File.Id != staged)
+            return answer;
+        path = Folder.Child(stored.Name);
+        return await events.FireAsync(WorkflowNames.CloseWrite, path, folder.Record, stored.File) ?? answer;
     }
 
     private async Task<IFinal> ReplaceMetadataAsync()
@@ -131,16 +157,16 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (folder, end) = await KnowEffectiveAsync(Folder);
         if (end is not null)
             return end;
-        if (Facts.Format < Levels.ServerCopiesFormat || VersionRules.Wanted(folder.Record.Attributes) > 0)
+        var fate = PlanRemoval(new Removal.ByUpload(folder.Record));
+        if (Facts.Format < Levels.ServerCopiesFormat || fate is EntryFate.Version)
             return Refuse(Errno.NotSupported, $"copying '{Name}' onto itself requires a new file");
 
-        var answer = await AlterAsync(default, null) ?? Refuse(Errno.NoEntry, $"{Folder}: no such directory");
-        return
-            answer is KeyFound
-            && await LookUpAsync("") is ({ Entry: FileEntry { File: var file } }, null)
-            && file.Open == Change.Expects
-            ? new KeyFound(Op, "", file)
-            : answer;
+        var answer = await ApplyAsync();
+        if (answer is not KeyFound)
+            return answer;
+
+        var stored = await FindVersionAsync("");
+        return stored is not null && stored.File.Open == Change.Expects ? Success(stored.File) : answer;
     }
 
     /// <summary>Gives a version without a retention period the bucket's default, starting now.</summary>
@@ -148,117 +174,147 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     {
         if (Facts.Format < Levels.EntryRolesFormat)
             Change = Change with { Attributes = Change.Attributes.Remove(ObjectAttributes.Versioned) };
-        if (
-            !Change.Attributes.ContainsKey(ObjectAttributes.Retention)
-            && await AskAsync(Lookup(request.At.BucketId, "")) is DirectoryProtocol.Found { Self: var bucket }
-            && BucketRules.Of(bucket, Facts.Now) is { Retention: { Length: > 0 } retention }
-        )
+        if (Change.Attributes.ContainsKey(ObjectAttributes.Retention))
+            return;
+        if (await AskAsync(Lookup(request.At.BucketId, "")) is not DirectoryProtocol.Found bucket)
+            return;
+
+        var retention = BucketRules.Of(bucket.Self, Facts.Now).Retention;
+        if (retention.Length > 0)
             Change = Change with { Attributes = Change.Attributes.Add(ObjectAttributes.Retention, retention) };
     }
 
-    /// <summary>Recycles the null version that a delete marker would destroy. Returns null to proceed.</summary>
-    private async Task<IFinal?> RecycleNullVersionAsync()
+    private async Task<IFinal> RemoveVersionedAsync()
     {
-        if (
-            await LookUpAsync("") is not ({ Entry: FileEntry entry } found, null)
-            || !entry.File.IsNullVersion()
-            || entry.File.IsDeleteMarker()
-            || (Change.Expects ?? entry.File.Open) != entry.File.Open
-            || !RecycleBin
-                .Takes(
-                    RecycleBin.PolicyOf(Facts.Instance()),
-                    RecycleBin.Root(Facts.Settings.Instance),
-                    Folder.Child(entry.Name),
-                    found.Self
-                )
-                .Takes
-            || await AskAsync(Lookup(found.Directory, "", Op)) is not DirectoryProtocol.Found { Earlier: null }
-        )
-            return null;
+        DirectoryProtocol.Found? latest = null;
+        if (Change is { Versioning: BucketVersioning.Suspended, Version: "" })
+            (latest, _) = await LookUpAsync("");
 
-        var removed = await WithOwnIdAsync(call =>
-            new RemoveFileOperation(
-                new RemoveFile(HeadOf(call), $"{Folder.Child(entry.Name)}") { Only = entry.File.Id },
-                Who,
-                Facts
-            )
-            {
-                LeavesNoMarker = true,
-            }.RunAsync(Context)
-        );
+        return PlanRemoval(new Removal.OfKey(Folder, Change, latest)) switch
+        {
+            EntryFate.Unlink => await RemoveVersionAsync(),
+            EntryFate.Recycle => await RecycleAndMarkAsync(latest!.Directory, (FileEntry)latest.Entry!),
+            _ => await AddDeleteMarkerAsync(),
+        };
+    }
+
+    /// <summary>Recycles the null version, which the delete marker would destroy, and then adds the marker.</summary>
+    private async Task<IFinal> RecycleAndMarkAsync(DirectoryId directory, FileEntry entry)
+    {
+        var isFirstAttempt = await AskAsync(Lookup(directory, "", Op)) is DirectoryProtocol.Found { Earlier: null };
+        if (!isFirstAttempt)
+            return await AddDeleteMarkerAsync();
+
+        var removed = await WithOwnIdAsync(call => RunRemovalAsync(HeadOf(call), entry, leavesNoMarker: true));
+        if (removed is Refused { Why: not (Errno.NoEntry or Errno.Stale) } refused)
+            return refused with { Op = Op };
         if (removed is Done)
             Change = Change with { Expects = null };
-        return removed is Refused { Why: not (Errno.NoEntry or Errno.Stale) } refused ? refused with { Op = Op } : null;
+        return await AddDeleteMarkerAsync();
     }
 
     private async Task<IFinal> AddDeleteMarkerAsync()
     {
-        if (Change.Versioning == BucketVersioning.Suspended && await RecycleNullVersionAsync() is { } failed)
-            return failed;
-
         var marker = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        var answer = await AlterAsync(marker, null);
-        for (var left = MaxTries; answer is null; left--)
+        for (var retries = 0; ; retries++)
         {
-            if (
-                (
-                    left == 0
-                        ? Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently")
-                        : await MakeFoldersAsync()
-                ) is
-                { } end
-            )
+            var (outcome, end) = await SendChangeAsync(marker);
+            if (end is not null)
                 return end;
-            answer = await AlterAsync(marker, null);
+            if (outcome == Outcome.Applied)
+                break;
+            if (retries == MaxTries)
+                return Refuse(Errno.TryAgain, $"{Folder}: the directory keeps being removed concurrently");
+            if (await MakeFoldersAsync() is { } failure)
+                return failure;
         }
 
-        if (answer is not KeyFound)
-            return answer;
-        var version = Change.Versioning == BucketVersioning.Enabled ? ObjectAttributes.IdOf(marker) : "";
         // Look the marker up, because an earlier attempt may have created it with a different id.
-        var made = (await LookUpAsync(version)).Value?.Entry ?? (await LookUpAsync("")).Value?.Entry;
-        return new KeyFound(Op, "", made is FileEntry { File: var file } && file.IsDeleteMarker() ? file : null);
+        var version = Change.Versioning == BucketVersioning.Enabled ? ObjectAttributes.IdOf(marker) : "";
+        var made = await FindVersionAsync(version);
+        made ??= await FindVersionAsync("");
+        return made is not null && made.File.IsDeleteMarker() ? Success(made.File) : Success();
     }
 
-    private async Task<IFinal> RemoveAsync()
+    private async Task<IFinal> RemoveVersionAsync()
+    {
+        var (entry, end) = await FindRemovableAsync();
+        if (entry is null)
+            return end ?? Success();
+
+        (_, end) = await SendChangeAsync(); // If the directory is gone, so is the version.
+        return end ?? Success(entry.File);
+    }
+
+    /// <summary>Removes the key's file like <c>rm</c>, and starts again if the file is replaced meanwhile.</summary>
+    private async Task<IFinal> RemoveFileAsync()
+    {
+        FileRecord? first = null;
+        for (var tries = 1; ; tries++)
+        {
+            var (entry, end) = await FindRemovableAsync();
+            if (entry is null)
+                return end ?? Success(first);
+            if (Change.Expects is { } expected && expected != entry.File.Open)
+                return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
+
+            first ??= entry.File;
+            var answer = await RunRemovalAsync(request.Head, entry, leavesNoMarker: false);
+            if (answer is Done or Refused { Why: Errno.NoEntry })
+                return Success(first);
+
+            var wasReplaced = answer is Refused { Why: Errno.Stale or Errno.IsADirectory };
+            if (!wasReplaced || Change.Expects is not null || tries == MaxTries)
+                return answer;
+        }
+    }
+
+    private Task<IFinal> RunRemovalAsync(Head head, FileEntry entry, bool leavesNoMarker)
+    {
+        var removal = new RemoveFile(head, $"{Folder.Child(entry.Name)}") { Only = entry.File.Id };
+        return new RemoveFileOperation(removal, Who, Facts) { LeavesNoMarker = leavesNoMarker }.RunAsync(Context);
+    }
+
+    /// <summary>Returns the version to remove, if it exists. The caller needs write access even if not.</summary>
+    private async Task<Result<FileEntry?>> FindRemovableAsync()
     {
         var (found, end) = await LookUpAsync(Change.Version);
         if (end is not null)
-            return end;
+            return new(end);
         if (found is not null && Facts.Authorize(Caller, EntryAction.Create, found.Self) is { } denied)
             return Refuse(denied, Folder);
-        if (found?.Entry is not FileEntry entry)
-            return new KeyFound(Op, "", null);
-        var answer =
-            Change.Versioning == BucketVersioning.Off ? await RemoveFileAsync(entry) : await AlterAsync(default, null);
-        return answer is null or KeyFound ? new KeyFound(Op, "", entry.File) : answer;
+        return found?.Entry as FileEntry;
     }
 
-    /// <summary>Removes a file like <c>rm</c>, with recycling and events. Returns null on success.</summary>
-    private async Task<IFinal?> RemoveFileAsync(FileEntry entry)
+    private async Task<FileEntry?> FindVersionAsync(string version) =>
+        (await LookUpAsync(version)).Value?.Entry as FileEntry;
+
+    /// <summary>Applies the change in a directory that must exist.</summary>
+    private async Task<IFinal> ApplyAsync(DirectoryProtocol.Displacement? displaces = null)
     {
-        if (Change.Expects is { } expected && expected != entry.File.Open)
-            return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
-        var removal = new RemoveFile(request.Head, $"{Folder.Child(entry.Name)}") { Only = entry.File.Id };
-        return await new RemoveFileOperation(removal, Who, Facts).RunAsync(Context) switch
-        {
-            Done or Refused { Why: Errno.NoEntry } => null,
-            Refused { Why: Errno.Stale or Errno.IsADirectory } when Change.Expects is null && ++_removals < MaxTries =>
-                await RemoveAsync(),
-            var other => other,
-        };
+        var (outcome, end) = await SendChangeAsync(displaces: displaces);
+        if (end is not null)
+            return end;
+        return outcome == Outcome.Applied ? Success() : Refuse(Errno.NoEntry, $"{Folder}: no such directory");
     }
 
-    /// <returns>The response, or null if the directory does not exist.</returns>
-    private async Task<IFinal?> AlterAsync(FileId marker, DirectoryProtocol.Displacement? displaces)
+    private async Task<Result<Outcome>> SendChangeAsync(
+        FileId marker = default,
+        DirectoryProtocol.Displacement? displaces = null
+    )
     {
         var (reply, end) = await AskFolderAsync(Folder, at => new KeyCommands.AlterKey(at, Call, Name, Change, marker)
         {
             Displaces = displaces,
         });
-        if (reply is null)
-            return end;
-        return reply is DirectoryProtocol.Done ? new KeyFound(Op, "", null) : Refuse(reply, Folder.Child(Name));
+        if (end is not null)
+            return new(end);
+        return reply switch
+        {
+            null => Outcome.NoDirectory,
+            DirectoryProtocol.Done => Outcome.Applied,
+            _ => Refuse(reply, Folder.Child(Name)),
+        };
     }
 
     /// <summary>Removes empty parent directories that S3 created, unless their attributes were changed since.</summary>
@@ -271,13 +327,15 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
                 continue; // The failed upload may have created only the upper directories.
             if (reply is not DirectoryProtocol.Found { Counts: { Files: 0, Directories: 0 }, Self: var folder })
                 return;
-            if (
-                await AskAsync(Lookup(folder.Parent, path.Name))
-                    is not DirectoryProtocol.Found { Entry: ChildEntry child } parent
-                || child.Id != folder.Id
-                || !IsUnmodifiedS3Directory(folder, parent.Self, child)
-                || await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent.Self, child, call)) is not null
-            )
+
+            var above = await AskAsync(Lookup(folder.Parent, path.Name));
+            if (above is not DirectoryProtocol.Found { Entry: ChildEntry child, Self: var parent })
+                return;
+            if (child.Id != folder.Id || !IsUnmodifiedS3Directory(folder, parent, child))
+                return;
+
+            var error = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{path}", parent, child, call));
+            if (error is not null)
                 return;
         }
     }

@@ -133,14 +133,11 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
 
         if (found.Entry is FileEntry file && (file.File.IsLink || !ObjectNames.IsPlain(path.Name)))
             return Refuse(Errno.Exists, $"{path}: a file exists where a directory is needed");
-        if (
-            (
-                Authorize(EntryAction.CreateDirectory, path)?.At(path)
-                ?? (request.At.UploadOf.Length > 0 ? ReservedNames.CheckMakeDirectory(path) : null)
-            ) is
-            { } limit
-        )
-            return Refuse(limit);
+        if (Authorize(EntryAction.CreateDirectory, path) is { } denied)
+            return Refuse(denied, path);
+        if (request.At.UploadOf.Length > 0 && ReservedNames.CheckMakeDirectory(path) is { } reserved)
+            return Refuse(reserved);
+
         var child = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
         var note = request.At.Upload.Length > 0 ? Uri.EscapeDataString(request.At.Key) : "";
         reply = await ChangeWithOwnIdAsync(call => new KeyCommands.MakeFolder(

@@ -169,25 +169,18 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         if (missing is not null)
             return missing;
         var link = directory.Path.Child(to.Name);
-        if (
-            (
-                Authorize(EntryAction.Link, file.Path)?.At(request.Path)
-                ?? Authorize(EntryAction.Create, link)?.At(to)
-                ?? ReservedNames.CheckTarget(link)
-                ?? CheckTreeBoundary(file.Path, file.Above ?? directory.Record, directory.Record)
-            ) is
-            { } limit
-        )
+        var limit = Authorize(EntryAction.Link, file.Path)?.At(request.Path)
+            ?? Authorize(EntryAction.Create, link)?.At(to)
+            ?? ReservedNames.CheckTarget(link)
+            ?? CheckTreeBoundary(file.Path, file.Above ?? directory.Record, directory.Record);
+        if (limit is not null)
             return Refuse(limit);
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
             return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads cannot have hard links");
-        if (
-            (
-                BucketRulesOf(directory)
-                ?? (await KnowAsync(file.Path.Parent) is ({ } source, null) ? BucketRulesOf(source) : null)
-            )
-            is not null
-        )
+        var bucket = BucketRulesOf(directory);
+        if (bucket is null && await KnowAsync(file.Path.Parent) is ({ } source, null))
+            bucket = BucketRulesOf(source);
+        if (bucket is not null)
             return Refuse(Errno.NotPermitted, $"{to}: a file in a versioned bucket cannot have hard links");
 
         var space = SpaceAttributes.SpaceOf(directory.Record.Attributes) is { Length: > 0 } named

@@ -57,22 +57,27 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         bool keepsHistory
     )
     {
-        if (
-            Authorize(entry is ChildEntry ? EntryAction.RecycleTree : EntryAction.Delete, real, above, entry) is
-            { } denied
-        )
+        var action = entry is ChildEntry ? EntryAction.RecycleTree : EntryAction.Delete;
+        if (Authorize(action, real, above, entry) is { } denied)
             return denied.At(real);
         if (entry is not ChildEntry tree)
             return null;
-        if (await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true) is { } why)
-            return why;
-        return
-            keepsHistory
-            && await FindAsync(real) is (FoundDirectory { Counts: var counts }, null)
-            && counts != default
-            && (await KnowAsync(real)).Value?.Bucket is not null
-            ? new Refusal(Errno.NotEmpty, $"{real}: the directory cannot be removed because its S3 versions are kept")
-            : null;
+        if (await CheckContentsAsync($"{real}", real, tree.Id, checksRoot: true) is { } inside)
+            return inside;
+        if (keepsHistory && await HasObjectHistoryAsync(real))
+            return new(Errno.NotEmpty, $"{real}: the directory cannot be removed because its S3 versions are kept");
+        return null;
+    }
+
+    /// <summary>Checks for a non-empty directory in a versioned bucket.</summary>
+    private async Task<bool> HasObjectHistoryAsync(EosPath path)
+    {
+        var (found, _) = await FindAsync(path);
+        if (found is not FoundDirectory directory || directory.Counts == default)
+            return false;
+
+        var (place, _) = await KnowAsync(path);
+        return place?.Bucket is not null;
     }
 
     /// <summary>Moves a whole tree to the bin as one entry.</summary>
@@ -86,29 +91,25 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         DirectoryProtocol.Call call
     )
     {
-        if (
-            (
-                Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree) ?? Facts.Snapshots.CheckRemoval(tree.Id)
-            ) is
-            { } denied
-        )
+        var denied = Authorize(EntryAction.DeleteDirectory, path, parent.Self, tree)
+            ?? Facts.Snapshots.CheckRemoval(tree.Id);
+        if (denied is not null)
             return Refuse(denied, path);
+
         var bin = await Locator.ChooseAsync(path, self.Self, owner);
         var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(self.Tree));
         if (end is not null)
             return new(end);
+
         await AsKeeperAsync(own =>
             AskAsync(new DirectoryProtocol.SetAttributes(tree.Id, own, "", Marks(path), [], OnlyNew: false))
         );
+
         var key = new RecycleKey(tree.Id.Value, IsTree: true);
         var name = RecycleNames.Entry(path, key);
-        var moved = await MoveEntryAsync(
-            new MoveOrder(path, parent.Directory, tree.Name, folder, name, Overwrite: false),
-            call with
-            {
-                Caller = Caller.Root with { LockIds = Caller.LockIds },
-            }
-        );
+        var order = new MoveOrder(path, parent.Directory, tree.Name, folder, name, Overwrite: false);
+        var root = Caller.Root with { LockIds = Caller.LockIds };
+        var moved = await MoveEntryAsync(order, call with { Caller = root });
         if (moved is not Done)
             return new(moved);
         return key;
@@ -126,25 +127,32 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     {
         if (Authorize(EntryAction.Delete, path, parent.Self, file) is { } denied)
             return Refuse(denied, path);
-        var bin = await Locator.ChooseAsync(path, parent.Self, file.File.Owner);
-        var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(file.File));
+        var (to, end) = await FindBinDestinationAsync(path, parent.Self, file.File);
         if (end is not null)
             return end;
-        var key = new RecycleKey(file.File.Id.Value, IsTree: false);
-        var reply = await AskAsync(
-            new DirectoryProtocol.HandOverFile(
-                parent.Directory,
-                call,
-                file.Name,
-                file.File.Id,
-                new DirectoryProtocol.Destination(folder, RecycleNames.Entry(path, key), null),
-                versions is { } link ? Marks(path).Add(RecycleNames.VersionKey, link.ToString()) : Marks(path)
-            )
-            {
-                Unwritten = Unwritten,
-            }
-        );
-        return OutcomeOf(reply, path);
+
+        var marks = versions is { } key ? Marks(path).Add(RecycleNames.VersionKey, $"{key}") : Marks(path);
+        var command = new DirectoryProtocol.HandOverFile(parent.Directory, call, file.Name, file.File.Id, to, marks)
+        {
+            Unwritten = Unwritten,
+        };
+        return OutcomeOf(await AskAsync(command), path);
+    }
+
+    /// <summary>Returns the directory and the name that a file gets in the bin.</summary>
+    private protected async Task<Result<DirectoryProtocol.Destination>> FindBinDestinationAsync(
+        EosPath path,
+        DirectoryRecord directory,
+        FileRecord file
+    )
+    {
+        var bin = await Locator.ChooseAsync(path, directory, file.Owner);
+        var (folder, end) = await FindRoomAsync(path, bin, BinLoad.Measure(file));
+        if (end is not null)
+            return new(end);
+
+        var name = RecycleNames.Entry(path, new RecycleKey(file.Id.Value, IsTree: false));
+        return new DirectoryProtocol.Destination(folder, name, null);
     }
 
     /// <summary>Returns a directory in the bin that can accept the given load.</summary>

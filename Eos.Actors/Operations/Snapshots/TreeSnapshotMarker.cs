@@ -32,17 +32,15 @@ internal sealed class TreeSnapshotMarker(DirectoryId mark, OperationFacts facts,
     {
         var trees = session.Facts.Snapshots;
         var own = entry is FileEntry file ? PreservationRules.MarkOf(source, file.File) : source.Snapshots;
-        if (
-            trees.Trees.IsEmpty
-            || source.Id == to.Directory
-            || (entry is FileEntry && trees[own] is null)
-            || await session.AskAsync(session.Lookup(to.Directory, ""))
-                is not DirectoryProtocol.Found { Self: var target }
-            || trees[target.Snapshots] is not { } tree
-            || TreeSnapshotIds.IsStore(target.Snapshots, target.Id)
-            || !TreeRules.IsMember(target, to.Name)
-            || (own == target.Snapshots && (entry is FileEntry || tree.State == TreeSnapshotState.Ready))
-        )
+        if (trees.Trees.IsEmpty || source.Id == to.Directory || (entry is FileEntry && trees[own] is null))
+            return null;
+
+        var destination = await session.AskAsync(session.Lookup(to.Directory, ""));
+        if (destination is not DirectoryProtocol.Found { Self: var target } || trees[target.Snapshots] is not { } tree)
+            return null;
+        if (TreeSnapshotIds.IsStore(target.Snapshots, target.Id) || !TreeRules.IsMember(target, to.Name))
+            return null;
+        if (own == target.Snapshots && (entry is FileEntry || tree.State == TreeSnapshotState.Ready))
             return null;
 
         return entry is ChildEntry child

@@ -65,9 +65,25 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
             return missing;
+        if (request.IsForced && !Who.IsRoot)
+            return Refuse(Errno.NotPermitted, $"{real}: only root may bypass the recycle bin");
         _keepsHistory = above.Bucket is not null && !request.IsForced;
-        return (_keepsHistory ? null : await RecycleAsync(real, found, child))
-            ?? await RemoveTreeAsync(path, real, found.Self, child);
+        return await RemoveTopAsync(path, real, found, child);
+    }
+
+    private async Task<IFinal> RemoveTopAsync(EosPath path, EosPath real, DirectoryProtocol.Found above, ChildEntry top)
+    {
+        Learn(above.Directory, top);
+        if (await AskAsync(Lookup(top.Id, "")) is not DirectoryProtocol.Found self)
+            return await RemoveTreeAsync(path, real, above.Self, top);
+
+        var removal = new Removal.OfTree(real, self.Self, request.IsForced, _keepsHistory) { Parent = above.Self };
+        return PlanRemoval(removal) switch
+        {
+            EntryFate.Rejected rejected => Refuse(rejected.Error, real),
+            EntryFate.Recycle => await RecycleAsync(real, above, top, self),
+            _ => await RemoveTreeAsync(path, real, above.Self, top),
+        };
     }
 
     private async Task<IFinal> RemoveFileAsync(EosPath path)
@@ -132,23 +148,13 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     private async Task<Refusal?> CheckTreeAsync(string path, EosPath real, DirectoryId directory) =>
         Authorize(EntryAction.RecycleTree, real)?.At(path) ?? await CheckContentsAsync(path, real, directory);
 
-    /// <returns>The response, or null if the bin applies to neither the directory nor its parent.</returns>
-    private async Task<IFinal?> RecycleAsync(EosPath path, DirectoryProtocol.Found parent, ChildEntry child)
+    private async Task<IFinal> RecycleAsync(
+        EosPath path,
+        DirectoryProtocol.Found parent,
+        ChildEntry child,
+        DirectoryProtocol.Found self
+    )
     {
-        if (request.IsForced)
-            return Who.IsRoot ? null : Refuse(Errno.NotPermitted, $"{path}: only root may bypass the recycle bin");
-        if (!Policy.Enabled || RecycleBin.IsInside(path, Bin))
-            return null;
-        Learn(parent.Directory, child);
-        if (await AskAsync(Lookup(child.Id, "")) is not DirectoryProtocol.Found self)
-            return null;
-        var (takes, wrong) = RecycleBin.Takes(Policy, Bin, path, self.Self);
-        if (!takes && wrong is null)
-            (takes, wrong) = RecycleBin.Takes(Policy, Bin, path, parent.Self);
-        if (wrong is not null)
-            return Refuse(wrong, path);
-        if (!takes)
-            return null;
         if (await CheckTreeAsync(path.ToString(), path, child.Id) is { } denied)
             return Refuse(denied);
         var (key, end) = await RecycleTreeAsync(path, parent, child, self, self.Self.Owner, Call);
@@ -180,16 +186,17 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (directory.Parent is not { } parent)
             return;
         parent.Pending++;
-        if (request.IsForced || KeepsHistory(directory))
-            return;
-        var (takes, wrong) = RecycleBin.Takes(Policy, Bin, RealPathOf(directory), directory.Self!);
-        directory.IsClosed = takes || wrong is not null;
-        if (takes)
+
+        var real = RealPathOf(directory);
+        var fate = PlanRemoval(new Removal.OfTree(real, directory.Self!, request.IsForced, KeepsHistory(directory)));
+        directory.IsClosed = fate is not EntryFate.Unlink;
+        if (fate is EntryFate.Recycle)
             _toRecycle.Enqueue(directory);
-        if (wrong is null)
-            return;
-        Fail(directory, wrong with { Text = $"{directory.Path}: {wrong.Text}" });
-        FinishIn(parent, hasFailed: true);
+        if (fate is EntryFate.Rejected rejected)
+        {
+            Fail(directory, rejected.Error.At(directory.Path));
+            FinishIn(parent, hasFailed: true);
+        }
     }
 
     void ITreeVisitor.File(TreeNode directory, FileEntry file)
@@ -368,13 +375,10 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (left is null)
             _report.Directories++;
         else if (left.Why == Errno.NotEmpty && KeepsHistory(directory))
-            Fail(
-                directory,
-                left with
-                {
-                    Text = $"{left.Text}; S3 versions remain until they are removed by their ids",
-                }
-            );
+        {
+            var text = $"{left.Text}; S3 versions remain until they are removed by their ids";
+            Fail(directory, left with { Text = text });
+        }
         else if (left.Why != Errno.NoEntry)
             Fail(directory, left);
         if (directory.Parent is { } parent)

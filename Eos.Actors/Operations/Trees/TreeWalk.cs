@@ -185,15 +185,15 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
         if (isFirst && !node.WasReported)
             visitor.Enter(node);
         if (plan == TreeStep.Look || node.IsClosed)
+        {
             node.SetEmptyPage();
-        else if (
-            (
-                Limit(node)
-                ?? CheckSnapshotEntry(node)
-                ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!)
-            ) is
-            { } denied
-        )
+            return;
+        }
+
+        var denied = Limit(node)
+            ?? CheckSnapshotEntry(node)
+            ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!);
+        if (denied is not null)
         {
             node.SetEmptyPage();
             visitor.Fail(node, denied);

@@ -28,26 +28,44 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
 
     public async Task<TimeSpan> RunRoundAsync(CancellationToken cancel)
     {
-        _status ??=
-            await dependencies.ReadAsync<KeeperStatus>(_key) is { } stored && stored.Number == settings.Number
-                ? stored
-                : null;
         if (_status is null)
-            await SaveAsync(new(settings.Number, await dependencies.ReadHeadAsync(top)));
-        if (settings.IsEnding || !settings.IsReady)
+            await LoadStatusAsync();
+        if (settings.IsEnding)
         {
-            await (settings.IsEnding ? EndAsync(cancel) : BeginAsync(cancel));
+            await EndAsync(cancel);
+            return Interval;
+        }
+        if (!settings.IsReady)
+        {
+            await BeginAsync(cancel);
             return Interval;
         }
 
         if (dependencies.Now - _followedAt >= Interval || dependencies.Now < _followedAt)
             await FollowMovesAsync(cancel);
         if (dependencies.Now - _trimmedAt >= TrimInterval)
+        {
             await TrimAsync(cancel);
+            await EndIfTopIsRemovedAsync(cancel);
+        }
         return _mirror is null ? Interval : await _mirror.RunRoundAsync(cancel);
     }
 
     public ValueTask DisposeAsync() => _mirror?.DisposeAsync() ?? default;
+
+    /// <summary>Resumes from the stored status, unless an earlier tree at this directory left it.</summary>
+    private async Task LoadStatusAsync()
+    {
+        var stored = await dependencies.ReadAsync<KeeperStatus>(_key);
+        if (stored is not null && stored.Number == settings.Number)
+        {
+            _status = stored;
+            return;
+        }
+
+        var head = await dependencies.ReadHeadAsync(top);
+        await SaveAsync(new(settings.Number, head));
+    }
 
     private async Task SaveAsync(KeeperStatus status)
     {
@@ -61,34 +79,35 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
             return;
         var marker = new TreeMarker(dependencies, top, isArrival: false);
         await marker.MarkAsync(top, cancel);
-        var (wrong, why) =
-            settings.IsOpen ? default
-            : marker.OtherTree != default ? (marker.OtherTree, "is already a tree or a bucket with notifications")
-            : (await marker.FindCrossingLinkAsync(cancel), "has a hard link to a file outside the tree");
-        if (wrong is { } directory)
-            await SaveAsync(
-                Status with
-                {
-                    Error =
-                        $"{await dependencies.RunAsync(steps => steps.PathOfAsync(new(directory, "")), cancel)} {why}",
-                }
-            );
-        else
-            await dependencies.ChangeAsync(top, settings.Number, tree => tree with { IsReady = true }, cancel);
+        if (await FindConflictAsync(marker, cancel) is { } conflict)
+        {
+            var path = await dependencies.RunAsync(steps => steps.PathOfAsync(new(conflict.Directory, "")), cancel);
+            await SaveAsync(Status with { Error = $"{path} {conflict.Reason}" });
+            return;
+        }
+
+        await dependencies.ChangeAsync(top, settings.Number, tree => tree with { IsReady = true }, cancel);
+    }
+
+    private async Task<Conflict?> FindConflictAsync(TreeMarker marker, CancellationToken cancel)
+    {
+        if (settings.IsOpen)
+            return null;
+        if (marker.OtherTree != default)
+            return new(marker.OtherTree, "is already a tree or a bucket with notifications");
+        if (await marker.FindCrossingLinkAsync(cancel) is { } directory)
+            return new(directory, "has a hard link to a file outside the tree");
+        return null;
     }
 
     private async Task EndAsync(CancellationToken cancel)
     {
-        await new TreeMarker(
-            dependencies,
-            await dependencies.RunAsync(steps => steps.ExpectedTreeAsync(top), cancel),
-            isArrival: true
-        ).MarkAsync(top, cancel);
+        var outerTree = await dependencies.RunAsync(steps => steps.ExpectedTreeAsync(top), cancel);
+        await new TreeMarker(dependencies, outerTree, isArrival: true).MarkAsync(top, cancel);
+
         await dependencies.DeleteAllAsync(Feeds.Index, Feeds.Key(top));
-        foreach (
-            var kind in (char[])
-                [TreeRows.Directories, TreeRows.Links, TreeRows.Failures, TreeRows.Mirror, TreeRows.Keeper]
-        )
+        char[] kinds = [TreeRows.Directories, TreeRows.Links, TreeRows.Failures, TreeRows.Mirror, TreeRows.Keeper];
+        foreach (var kind in kinds)
             await dependencies.DeleteAllAsync(TreeRows.Index, TreeRows.Key(top, kind));
         await dependencies.ChangeAsync(top, settings.Number, _ => null, cancel);
     }
@@ -120,11 +139,11 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
             async steps => (await steps.FindAsync(directory), await steps.ExpectedTreeAsync(directory)),
             cancel
         );
-        if (
-            Status.Marking != directory.Value
-            && (record is null || record.Tree == tree || dependencies.TreeOf(directory) is not null)
-        )
+        var wasInterrupted = Status.Marking == directory.Value;
+        var hasWrongMark = record is not null && record.Tree != tree && dependencies.TreeOf(directory) is null;
+        if (!wasInterrupted && !hasWrongMark)
             return;
+
         await SaveAsync(Status with { Marking = directory.Value });
         await new TreeMarker(dependencies, tree, isArrival: true).MarkAsync(directory, cancel);
         await SaveAsync(Status with { Marking = 0 });
@@ -135,7 +154,8 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
         var oldest = dependencies.Pause.ExpiryTime(dependencies.Now) - dependencies.Feed.Keep;
         for (var limit = 1; ; limit = FeedProtocol.MaxNames)
         {
-            var old = (await dependencies.ScanAsync(Feeds.Index, Feeds.Changes(top), limit: limit))
+            var page = await dependencies.ScanAsync(Feeds.Index, Feeds.Changes(top), limit: limit);
+            var old = page
                 .Rows.Select(row => (row.Key, Number: Feeds.NumberOf(row), Row: FeedRow.Codec.Decode(row.Value)))
                 .TakeWhile(one =>
                     one.Number <= Status.Cursor
@@ -144,19 +164,29 @@ internal sealed class TreeMaintainer(TreeDependencies dependencies, DirectoryId 
                 .ToList();
             if (old.Count == 0)
                 break;
+
             var keys = old.ConvertAll(one => one.Key);
-            foreach (var (_, _, row) in old.Where(one => TreeRules.HasLeft(one.Row)))
-                if (
-                    (await dependencies.ScanAsync(Feeds.Index, Feeds.LastLocationKey(top, new(row.Id)))).Rows
-                        is [var place]
-                    && TreeName.Codec.Decode(place.Value) == (row.From ?? row.At)
-                )
-                    keys.Add(place.Key);
+            foreach (var row in old.Select(one => one.Row).Where(TreeRules.HasLeft))
+            {
+                var last = await dependencies.ScanAsync(Feeds.Index, Feeds.LastLocationKey(top, new(row.Id)));
+                if (last.Rows is [var location] && TreeName.Codec.Decode(location.Value) == (row.From ?? row.At))
+                    keys.Add(location.Key);
+            }
             await dependencies.WriteAsync(keys.Select(key => TreeDependencies.Delete(Feeds.Index, key)));
         }
 
         _trimmedAt = dependencies.Now;
-        if (_mirror is null && await dependencies.RunAsync(steps => steps.FindAsync(top), cancel) is null)
+    }
+
+    private async Task EndIfTopIsRemovedAsync(CancellationToken cancel)
+    {
+        if (_mirror is not null)
+            return;
+        var record = await dependencies.RunAsync(steps => steps.FindAsync(top), cancel);
+        if (record is null)
             await dependencies.ChangeAsync(top, settings.Number, tree => tree with { IsEnding = true }, cancel);
     }
+
+    /// <summary>A directory that prevents a closed tree from being set up.</summary>
+    private sealed record Conflict(DirectoryId Directory, string Reason);
 }

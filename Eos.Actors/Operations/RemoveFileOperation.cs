@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -24,6 +25,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
     protected override bool TakesDetached => true;
 
+    /// <param name="Parent">The directory's record, which is fresh if the file was looked up.</param>
+    private readonly record struct Inspection(Removal.OfFile Removal, DirectoryRecord Parent);
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseFileAsync(request.Path);
@@ -36,95 +40,113 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return missing;
         if (request.IsForced && !Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{path}: only root may bypass the recycle bin");
+
         var real = home.Path.Child(path.Name);
         if (Who.IsRoot && TreeSnapshotIds.IsStore(home.Record.Snapshots, home.Directory))
-            return OutcomeOf(
-                await new TreeSnapshotStore(home.Record.Snapshots, Facts, Context).RemoveLostAsync(
-                    home.Directory,
-                    real.Name
-                ),
-                path
-            );
-        if (!request.IsForced && (await KeepObjectAsync(home, real) ?? await KeepBackupAsync(home, real)) is { } kept)
-            return kept;
-        var (takes, wrong) =
-            request.IsForced || await IsTemporaryAsync(real)
-                ? default
-                : RecycleBin.Takes(Policy, Bin, real, home.Record);
-        if (wrong is not null)
-            return Refuse(wrong, path);
-        var answer = await FireEventAsync(takes ? WorkflowNames.Recycle : WorkflowNames.Delete, real, home.Record)
-            ?? (takes ? await RecycleAsync(home, path, real) : await RemoveAsync(path));
-        if (answer is Done && BucketRulesOf(home) is { IsEnabled: false } && real.Role.HasKey() && !LeavesNoMarker)
-            await MarkDeletedAsync(home.Directory, real.Name);
-        return answer;
+        {
+            var store = new TreeSnapshotStore(home.Record.Snapshots, Facts, Context);
+            return OutcomeOf(await store.RemoveLostAsync(home.Directory, real.Name), path);
+        }
+
+        var ((removal, parent), end) = await InspectAsync(home, real);
+        if (end is not null)
+            return end;
+
+        return PlanRemoval(removal) switch
+        {
+            EntryFate.Rejected rejected => Refuse(rejected.Error, path),
+            EntryFate.DeleteMarker => await AddDeleteMarkerAsync(home, real, parent, removal.Entry!),
+            EntryFate.Version version => await KeepAsVersionAsync(removal, parent.Id, version),
+            EntryFate.Recycle => await RemoveNameAsync(home, real, WorkflowNames.Recycle, () =>
+                RecycleAsync(home, path, real)
+            ),
+            EntryFate.Unlink => await RemoveNameAsync(home, real, WorkflowNames.Delete, () => UnlinkAsync(path)),
+            _ => throw new UnreachableException(),
+        };
     }
 
-    private async Task<bool> IsTemporaryAsync(EosPath real) =>
-        request.IsTemporary
-        && await LookAtAsync(real) is ((_, { Entry: FileEntry { File: var file } }), null)
-        && file.Owner.Uid == Who.Uid
-        && TemporaryNames.Matches(real.Name, file.Content.Size == 0);
+    /// <summary>Gathers the input of the plan. The file is looked up only if its fate can depend on it.</summary>
+    private async Task<Result<Inspection>> InspectAsync(KnownPlace home, EosPath real)
+    {
+        var removal = new Removal.OfFile(real, home.Record)
+        {
+            IsForced = request.IsForced,
+            Bucket = home.Bucket is { } bucket ? BucketRules.Of(bucket, Facts.Now) : null,
+            MaxVersions = VersionRules.Wanted(await EffectiveAsync(home.Record)),
+        };
+        var isInBucket = removal.Bucket is not null;
+        var dependsOnFile = isInBucket || removal.MaxVersions > 0 || request.IsTemporary;
+        if (request.IsForced || !dependsOnFile)
+            return new Inspection(removal, home.Record);
+
+        var ((_, found), end) = await LookAtAsync(real, isInBucket ? Op : null);
+        if (isInBucket && (end is not null || found.Earlier is DirectoryProtocol.Done))
+            return new(end ?? new Done(Op));
+        if (end is not null || found.Entry is not FileEntry { File: var file } entry)
+            return new Inspection(removal, home.Record); // The removal itself reports the error.
+        if (isInBucket && EntryRoles.OfName(entry.Name).IsObjectHistory())
+            return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it through S3 with its version id");
+
+        var hasTemporaryName = TemporaryNames.Matches(real.Name, file.Content.Size == 0);
+        removal = removal with
+        {
+            Entry = entry,
+            BackupOf = removal.MaxVersions > 0 ? await FindOriginalAsync(real, found, file) : null,
+            IsTemporary = request.IsTemporary && hasTemporaryName && file.Owner.Uid == Who.Uid,
+        };
+        return new Inspection(removal, found.Self);
+    }
 
     /// <summary>
-    /// Turns an editor's backup file into a version of its <see cref="FormerName"/>. Returns null for other files.
+    /// Finds the file that an editor has saved under the <see cref="FormerName"/> of its backup. Returns null unless
+    /// the caller may turn the backup into a version of it.
     /// </summary>
-    private async Task<IFinal?> KeepBackupAsync(KnownPlace home, EosPath real)
+    private async Task<EosPath?> FindOriginalAsync(EosPath real, DirectoryProtocol.Found found, FileRecord backup)
     {
-        if (
-            VersionRules.Wanted(await EffectiveAsync(home.Record)) is not (> 0 and var keep)
-            || await LookAtAsync(real) is not ((_, { Entry: FileEntry { File: var file } } found), null)
-            || FormerName.Find(file, Facts.Now) is not { } name
-            || await AskAsync(Lookup(found.Directory, name))
-                is not DirectoryProtocol.Found { Entry: FileEntry { File.IsLink: false } successor }
-            || successor.File.Id == file.Id
-            || (request.Only ?? file.Id) != file.Id
-            || Unwritten is not null
-            || Authorize(EntryAction.Delete, real, found.Self, found.Entry) is not null
-            || Authorize(EntryAction.Replace, real.Parent.Child(name), found.Self, successor) is not null
-        )
+        if (Unwritten is not null || (request.Only ?? backup.Id) != backup.Id)
+            return null;
+        if (FormerName.Find(backup, Facts.Now) is not { } name)
             return null;
 
-        await new VersionMover(Facts, Context).MoveAsync(
-            found.Directory,
-            real.Name,
-            found.Directory,
-            real.Parent.Child(name)
-        );
-        var plan = new DirectoryProtocol.VersionPlan(
-            new(await Context.NextNumberAsync(IdProtocol.Counter.Directory)),
-            keep
-        );
+        var reply = await AskAsync(Lookup(found.Directory, name));
+        if (reply is not DirectoryProtocol.Found { Entry: FileEntry successor })
+            return null;
+        if (successor.File.IsLink || successor.File.Id == backup.Id)
+            return null;
+
+        var original = real.Parent.Child(name);
+        var denied = Authorize(EntryAction.Delete, real, found.Self, found.Entry)
+            ?? Authorize(EntryAction.Replace, original, found.Self, successor);
+        return denied is null ? original : null;
+    }
+
+    /// <summary>Turns an editor's backup, and the versions that followed it, into versions of the original.</summary>
+    private async Task<IFinal> KeepAsVersionAsync(Removal.OfFile backup, DirectoryId parent, EntryFate.Version version)
+    {
+        var real = backup.Path;
+        await new VersionMover(Facts, Context).MoveAsync(parent, real.Name, parent, backup.BackupOf!);
+        var plan = await PrepareVersionAsync(version);
         return await ChangeAtAsync(real.Parent, real, at => new DirectoryProtocol.RemoveFile(at, Call, real.Name)
         {
-            Only = file.Id,
+            Only = backup.Entry!.File.Id,
             IsAlone = true,
             AsVersion = plan,
         });
     }
 
-    /// <summary>
-    /// Adds a delete marker instead of removing an S3 version, which needs its id. Returns null for other files.
-    /// </summary>
-    private async Task<IFinal?> KeepObjectAsync(KnownPlace home, EosPath real)
+    /// <summary>Adds a delete marker above an S3 version, which only a request with its id may remove.</summary>
+    private async Task<IFinal> AddDeleteMarkerAsync(
+        KnownPlace home,
+        EosPath real,
+        DirectoryRecord parent,
+        FileEntry entry
+    )
     {
-        if (home.Bucket is not { } bucket)
-            return null;
-
-        var ((_, found), end) = await LookAtAsync(real, Op);
-        if (end is not null || found.Earlier is DirectoryProtocol.Done)
-            return end ?? new Done(Op);
-        if (found.Entry is not FileEntry entry)
-            return null;
-        if (EntryRoles.OfName(entry.Name).IsObjectHistory())
-            return Refuse(Errno.NotPermitted, $"{real}: is an S3 version; remove it through S3 with its version id");
-        if (!KeyHistory.IsKept(entry, BucketRules.Of(bucket, Facts.Now)))
-            return null;
         if ((request.Only ?? entry.File.Id) != entry.File.Id)
             return Refuse(Errno.Stale, $"{real}: the path now refers to a different file");
-        if (Authorize(EntryAction.Delete, real, found.Self, entry) is { } denied)
+        if (Authorize(EntryAction.Delete, real, parent, entry) is { } denied)
             return Refuse(denied, real);
-        if (FileHolder.Recall(Op, found.Directory, entry, Facts, Context) is { } recalled)
+        if (FileHolder.Recall(Op, parent.Id, entry, Facts, Context) is { } recalled)
             return recalled;
 
         var (unshared, failed) = await UnshareAsync(home, entry);
@@ -140,7 +162,24 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return await ChangeAtAsync(real.Parent, real, at => new KeyCommands.AlterKey(at, Call, key, change, marker));
     }
 
-    /// <summary>Fires a workflow event if the file exists and may be removed. Returns null to proceed.</summary>
+    /// <summary>Runs a removal after its workflow event, and keeps earlier S3 versions from reappearing.</summary>
+    private async Task<IFinal> RemoveNameAsync(
+        KnownPlace home,
+        EosPath real,
+        string eventName,
+        Func<Task<IFinal>> remove
+    )
+    {
+        if (await FireEventAsync(eventName, real, home.Record) is { } failure)
+            return failure;
+
+        var answer = await remove();
+        if (answer is Done && BucketRulesOf(home) is { IsEnabled: false } && real.Role.HasKey() && !LeavesNoMarker)
+            await MarkDeletedAsync(home.Directory, real.Name);
+        return answer;
+    }
+
+    /// <summary>Fires a workflow event if the file exists and may be removed. Returns the failure, if any.</summary>
     private async Task<IFinal?> FireEventAsync(string name, EosPath real, DirectoryRecord directory)
     {
         var events = WorkflowEvents.For(
@@ -169,7 +208,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     }
 
     /// <summary>Removes a file. This takes one message unless the file has versions.</summary>
-    private async Task<IFinal> RemoveAsync(EosPath path)
+    private async Task<IFinal> UnlinkAsync(EosPath path)
     {
         var removed = await ChangeAtAsync(path.Parent, path, CommandTo);
         if (removed is not Refused { Why: Errno.NotEmpty })
@@ -235,11 +274,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
     /// </summary>
     private async Task<bool> IsLastNameInTeamAsync(EosPath path, DirectoryId directory, FileEntry link)
     {
-        if (
-            !link.File.IsHardLink
-            || Facts.Format < Levels.TakeoverFormat
-            || await Locator.FindBinAsync(path) is not { IsOfTeam: true } bin
-        )
+        if (!link.File.IsHardLink || Facts.Format < Levels.TakeoverFormat)
+            return false;
+        if (await Locator.FindBinAsync(path) is not { IsOfTeam: true } bin)
             return false;
 
         await foreach (var other in Shared.FindOtherNamesAsync(directory, link))
@@ -279,61 +316,4 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return new(new RecycleKey(child.Id.Value, IsTree: true), null); // A resent copy of this request moved them.
         return new(end is null ? key : null, end);
     }
-}
-
-/// <summary>Implements <c>rmdir</c>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIdentity who, OperationFacts facts)
-    : Operation(request.Head, who, facts)
-{
-    protected override async Task<IFinal> RunAsync()
-    {
-        var (path, refused) = await ParseAsync(request.Path);
-        if (refused is not null)
-            return refused;
-        if (path.IsRoot)
-            return Refuse(Errno.Busy, "/: the root directory can't be removed");
-        var ((real, found), end) = await LookAtAsync(path, Op);
-        if (end is not null)
-            return end;
-        if (Authorize(EntryAction.DeleteDirectory, real) is { } denied)
-            return Refuse(denied, path);
-        if (found.Earlier is DirectoryProtocol.Done)
-            return new Done(Op);
-        if (found.Entry is FileEntry)
-            return Refuse(Errno.NotADirectory, $"{path}: is not a directory");
-        if (found.Entry is not ChildEntry child)
-            return Refuse(Errno.NoEntry, $"{path}: no such file or directory");
-        Learn(found.Directory, child);
-        var keeper =
-            request.IsRecycled && Facts.Format >= Levels.EntryRolesFormat ? new RecycleBinClient(Facts, Context) : null;
-        var recycled =
-            keeper is not null
-            && RecycleBin
-                .Takes(
-                    RecycleBin.PolicyOf(Facts.Instance()),
-                    RecycleBin.Root(Facts.Settings.Instance),
-                    real,
-                    found.Self
-                )
-                .Takes
-                ? await AskAsync(Lookup(child.Id, "")) as DirectoryProtocol.Found
-                : null;
-        var left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
-        if (left is { Why: Errno.NotEmpty } && await RemoveFolderMarkerAsync(child.Id))
-            left = await RemoveDirectoryAsync(path.ToString(), found.Self, child, Call);
-        if (left is null && recycled is not null)
-            await keeper!.RecordRemovedDirectoryAsync(real, recycled.Self, Who);
-        return left is null ? new Done(Op) : Refuse(left);
-    }
-
-    /// <summary>Removes the S3 folder marker that represents a directory, unless it is a retained version.</summary>
-    /// <returns>True if the marker was the only entry and was removed.</returns>
-    private async Task<bool> RemoveFolderMarkerAsync(DirectoryId directory) =>
-        await AskAsync(new DirectoryProtocol.ReadPage(directory, Facts.NewOp(), "", 2))
-            is DirectoryProtocol.Page { Entries: [FileEntry only] }
-        && EntryRoles.OfName(only.Name) == EntryRole.FolderMarker
-        && only.File.IsNullVersion()
-        && await ChangeWithOwnIdAsync(call => new DirectoryProtocol.RemoveFile(directory, call, only.Name))
-            is DirectoryProtocol.Done;
 }

@@ -1,0 +1,30 @@
+using System.Reflection;
+using Eos.Operations;
+
+namespace Eos.Tests.Architecture;
+
+public sealed class OperationStructureTests
+{
+    private static readonly CallGraph Graph = new([
+        .. "Eos.Actors Eos.Hosting Eos.Host Eos.Mount eos-cli eos".Split(' ').Select(Assembly.Load),
+    ]);
+
+    [Fact]
+    public void Only_the_removal_plan_asks_whether_the_bin_applies() =>
+        Assert.Equal(["RemovalPlan.For"], CallersOf(typeof(RecycleBin), nameof(RecycleBin.Takes)));
+
+    [Theory]
+    [InlineData("ResolveAsync", "ResolveDirectoryIdAsync")]
+    [InlineData("KnowAsync", "GetCachedDirectoryAsync")]
+    [InlineData("KnowEffectiveAsync", "GetEffectiveDirectoryAsync")]
+    [InlineData("LookAtAsync", "LookUpInParentAsync")]
+    [InlineData("FindAsync", "StatEntryAsync")]
+    public void A_released_lookup_only_forwards_to_its_current_name(string released, string current)
+    {
+        Assert.Equal([new(typeof(DirectoryClient), current)], Graph.CalleesOf(new(typeof(DirectoryClient), released)));
+        Assert.Empty(CallersOf(typeof(DirectoryClient), released));
+    }
+
+    private static IEnumerable<string> CallersOf(Type type, string method) =>
+        Graph.CallersOf(new(type, method)).Select(caller => $"{caller}");
+}
