@@ -20,8 +20,6 @@ namespace Eos;
 /// <summary>Creates and connects the actors of one filesystem.</summary>
 internal static class FilesystemStart
 {
-    private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<ulong, Throttle>> Throttles = [];
-
     /// <summary>The running filesystems of each data port.</summary>
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<(string, int), Gates>> Ports = [];
 
@@ -34,8 +32,9 @@ internal static class FilesystemStart
         IClock? clock
     )
     {
-        var meter = new FilesystemMeter { Throttle = ThrottleOf(system, disk) };
         var config = system.Settings.Config;
+        var scheduling = DiskSchedulerSettings.From(new Settings(config, "eos.fst.scheduler"));
+        var meter = new FilesystemMeter { Scheduler = new DiskScheduler(scheduling) };
         var endpoints = new Settings(config, "eos.http");
         var isEncrypted = endpoints.Flag("encrypt-contents") || endpoints.Flag("ssl.automatic");
         identity = identity with { IsEncrypted = isEncrypted };
@@ -152,21 +151,6 @@ internal static class FilesystemStart
         system.RegisterOnTermination(disk.Dispose);
         await filesystem.WatchAsync().ConfigureAwait(false);
         disk.Dispose();
-    }
-
-    /// <summary>Returns the disk's throttle, which a node's filesystems on the same device share.</summary>
-    private static Throttle ThrottleOf(ActorSystem system, IDisk disk)
-    {
-        try
-        {
-            return disk is FolderDisk folder && folder.Volume.GetFreeSpace(folder.Root).Device is not 0 and var device
-                ? Throttles.GetOrCreateValue(system).GetOrAdd(device, _ => new Throttle())
-                : new Throttle();
-        }
-        catch (Exception away) when (away is DiskFault or IOException)
-        {
-            return new Throttle();
-        }
     }
 
     /// <summary>

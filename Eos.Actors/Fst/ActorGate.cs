@@ -29,13 +29,16 @@ public sealed class ActorGate(
 
     TrafficMeter? IFilesystemGate.Traffic => Traffic;
 
-    public async Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel) =>
-        await AskAsync(new Begin(capability), answerTimeout, cancel) switch
+    public async Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel)
+    {
+        meter.Scheduler.For(capability).ThrowIfFull(id);
+        return await AskAsync(new Begin(capability), answerTimeout, cancel) switch
         {
             Begun begun => begun.Transfer,
             NotBegun refused => throw new EosException(refused.Refusal.Why, refused.Refusal.Text),
             var other => throw new InvalidOperationException($"unexpected response {other.GetType().Name}"),
         };
+    }
 
     public async Task CommitAsync(Finish upload)
     {

@@ -217,11 +217,6 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         var health = _state.Health;
         var step = FilesystemRules.Next(_state, input, RuleContext);
         _state = step.State;
-        if (
-            input is Begin or InlineProtocol.StoreReplica or RetryTick
-            && _state.Transfers.Values.Any(open => !open.Capability.IsBackground)
-        )
-            _dependencies.Meter.Throttle.RecordUserActivity();
         _dependencies.Disk.Headroom = RuleContext.HeadroomOf(_state);
         if (_state.Health != health)
             PublishHealth(_state.Health);
@@ -251,6 +246,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         var (disk, isBooted) = (_dependencies.Disk, _state.Booted);
         new DiskJobQueue()
             .Run(
+                _dependencies.Meter.Scheduler.For(IoClass.Background),
                 () =>
                 {
                     if (isBooted)
@@ -321,15 +317,20 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 break;
             case FilesystemEffect.Sweep:
                 var session = _sweeps++ == 0 ? _session : _dependencies.Sessions(); // A new session id for each sweep.
-                var sweep = SweepActor.Props(
-                    disk,
-                    _dependencies.Directories,
-                    _dependencies.Identity.Id,
-                    session,
-                    _dependencies.Clock,
-                    _settings.Sweep,
-                    _dependencies.Find,
-                    _dependencies.List
+                var sweep = ActorFactory.Props(() =>
+                    new SweepActor(
+                        disk,
+                        _dependencies.Directories,
+                        _dependencies.Identity.Id,
+                        session,
+                        _dependencies.Clock,
+                        _settings.Sweep,
+                        _dependencies.Find,
+                        _dependencies.List
+                    )
+                    {
+                        Lane = _dependencies.Meter.Scheduler.For(IoClass.Background),
+                    }
                 );
                 Context.ActorOf(sweep, $"sweep-{_sweeps}");
                 break;
@@ -360,12 +361,15 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 var job = DiskJob.For(effect, disk, RuleContext, _dependencies.System);
                 var done =
                     effect is FilesystemEffect.Attach attach && _dependencies.Admission is { } admission
-                        ? admission.AttachAsync(Identity, attach, () => _diskQueue.Run(job.Run, job.Failed))
-                        : _diskQueue.Run(job.Run, job.Failed);
+                        ? admission.AttachAsync(Identity, attach, () => Run(job))
+                        : Run(job);
                 done.PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
     }
+
+    private Task<object> Run(DiskJob job) =>
+        _diskQueue.Run(_dependencies.Meter.Scheduler.For(IoClass.Client), job.Run, job.Failed);
 
     private void GatherDeletion(FilesystemEffect.Delete deletion)
     {
@@ -382,7 +386,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             return;
         var job = DiskJob.For(_deletions, _dependencies.Disk);
         _deletions = null;
-        _diskQueue.Run(job.Run, job.Failed).PipeTo(Self);
+        Run(job).PipeTo(Self);
     }
 
     private sealed record DeleteTick;

@@ -86,6 +86,10 @@ public sealed class FilesystemMeter
 
     internal PinnedStripes Pins { get; } = new();
 
+    internal DiskScheduler Scheduler { get; init; } = new(new DiskSchedulerSettings());
+
+    internal ScanProgress Scan { get; set; } = ScanProgress.None;
+
     internal StripeIndexCache StripeIndexes { get; } = new();
 
     /// <summary>The filesystem's state as text: <c>booted</c>, or the reason why it is not serving.</summary>

@@ -155,7 +155,7 @@ public static class FilesystemRules
                 s.Booted ? new FilesystemEffect.Measure() : new FilesystemEffect.Attach(s.Memory.Uuid.Length > 0)
             ),
             GetScanConditions => FilesystemStep.To(s, new FilesystemEffect.Reply(ScanConditions.Of(s))),
-            ScanProgress x => FilesystemStep.To(s with { Scan = x }, new FilesystemEffect.Report()),
+            FilesystemProtocol.ScanProgress x => FilesystemStep.To(s with { Scan = x }, new FilesystemEffect.Report()),
             ScanFound x => DamageRules.OnScanFound(s, x),
             AskIsRemoved => FilesystemStep.To(s, new FilesystemEffect.Reply(MountRules.IsRemoved(s, facts))),
             RetryTick => Retry(s, facts),

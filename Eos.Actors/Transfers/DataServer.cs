@@ -107,6 +107,8 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
     /// <summary>Counts a client's traffic. Null between servers, or without accounting.</summary>
     internal TransferAccount? Account { get; init; }
 
+    internal DiskLane Lane => Gate.Meter.Scheduler.For(Grant.Capability);
+
     internal Admission WithPin(Guid pin) => this with { Grant = Grant with { Pin = pin } };
 
     /// <summary>Returns a copy that counts traffic, if a client opened the file and counting is on.</summary>

@@ -297,7 +297,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             _commit.Lost = _stripes.Lost;
             return record;
         }
-        await _upload!.CompleteAsync(record);
+        await _admission.Lane.CompleteAsync(_upload!, record);
         await VerifyReplicasAsync(record, answers, cancel);
         return record;
     }

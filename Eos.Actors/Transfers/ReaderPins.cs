@@ -1,4 +1,5 @@
 using Eos.Fst;
+using Eos.Kernel;
 using Eos.Layouts;
 
 namespace Eos.Transfers;

@@ -38,7 +38,7 @@ internal sealed class ClientConnectionHandler(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         if (tooMany is not null)
             end.CancelAfter(ConnectionBudget.RejectionLinger);
-        var answers = system.ActorOf(Props.CreateBy(new Producer(() => new ResponseWriter(frames.Writer))));
+        var answers = system.ActorOf(ActorFactory.Props(() => new ResponseWriter(frames.Writer)));
         var writing = WriteAsync(frames.Reader, stream, end);
         var renewing = RenewAsync(caller, frames.Writer, end.Token);
         var max = caller.Identity.Credentials == Proof.None ? MaxAnonymousRequestBytes : SocketFrames.Most;
@@ -120,15 +120,5 @@ internal sealed class ClientConnectionHandler(
                 if (!frames.TryWrite(SocketFrames.Encode(reply)))
                     frames.TryComplete();
             });
-    }
-
-    /// <summary>Creates the per-connection actor without the cost of expression-based <c>Props</c>.</summary>
-    private sealed class Producer(Func<ActorBase> make) : IIndirectActorProducer
-    {
-        public Type ActorType => typeof(ResponseWriter);
-
-        public ActorBase Produce() => make();
-
-        public void Release(ActorBase actor) { }
     }
 }

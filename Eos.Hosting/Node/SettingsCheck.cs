@@ -94,6 +94,7 @@ internal static class SettingsCheck
             ("eos.client", s => s.Text("system")),
             ("eos.fst", FilesystemSettings.From),
             ("eos.fst.restore", RestoreSettings.From),
+            ("eos.fst.scheduler", DiskSchedulerSettings.From),
             ("eos.http", HttpSettings.From),
             ("eos.root", RootSettings.From),
             ("eos.grid", GridSettings.From),

@@ -18,12 +18,14 @@ internal sealed class BlockSumActor : ReceiveActor
     private readonly CancellationTokenSource _stopped = new();
     private readonly IDisk _disk;
     private readonly FilesystemMeter _meter;
+    private readonly DiskLane _lane;
     private readonly Pacer _pacer;
 
     public BlockSumActor(IDisk disk, FilesystemMeter meter, ulong rate)
     {
         _disk = disk;
         _meter = meter;
+        _lane = meter.Scheduler.For(IoClass.Background);
         _pacer = new Pacer(rate, Burst);
         Receive<FilesystemProtocol.BlocksSummed>(done => Context.Parent.Tell(done));
         Receive<ReplicaFailed>(x => Context.GetLogger().Warning("{0}: file {1}: {2}", disk.Root, x.File, x.Why));
@@ -50,9 +52,10 @@ internal sealed class BlockSumActor : ReceiveActor
     {
         await Task.Yield(); // Keep disk I/O off the actor's thread.
         ulong all = 0;
-        foreach (var folder in _disk.Survey())
+        using var folders = await _lane.RunAsync(() => _disk.Survey().GetEnumerator());
+        while (await _lane.RunAsync(folders.MoveNext, _stopped.Token))
         {
-            foreach (var record in folder.Kept.Where(record => record.Blocks is null))
+            foreach (var record in folders.Current.Kept.Where(record => record.Blocks is null))
             {
                 if (await SumAsync(record) is { } wrong)
                 {
@@ -71,14 +74,14 @@ internal sealed class BlockSumActor : ReceiveActor
     {
         try
         {
-            using var stored = _disk.Open(record.File, record.Open);
-            var (sum, blocks) = await BlockSums.ReadAsync(stored, _meter, _pacer, _stopped.Token);
+            using var stored = await _lane.RunAsync(() => _disk.Open(record.File, record.Open));
+            var (sum, blocks) = await BlockSums.ReadAsync(stored, _lane, _meter, _pacer, _stopped.Token);
             if (sum != record.Checksum || (ulong)stored.Length != record.Size)
                 return new ReplicaFailed(
                     record.File,
                     "the data does not match the recorded size or checksum; see `eos file verify`"
                 );
-            _disk.Rewrite(stored.Record with { Blocks = blocks });
+            await _lane.RunAsync(() => _disk.Rewrite(stored.Record with { Blocks = blocks }));
             return null;
         }
         catch (DiskFault gone) when (gone.Why == Errno.NoEntry)

@@ -9,6 +9,7 @@ internal static class BlockSums
     /// <summary>Checksums all data on disk, whatever size its record states. Holes are not read.</summary>
     public static async Task<(Checksum Whole, BlockTable Blocks)> ReadAsync(
         IStoredBytes stored,
+        DiskLane lane,
         FilesystemMeter meter,
         Pacer pacer,
         CancellationToken cancel
@@ -16,13 +17,12 @@ internal static class BlockSums
     {
         using var summer = new BlockSummer(stored.Head.Checksum.Type);
         var holes = stored.Head.Blocks?.Holes ?? BlockHoles.None;
-        var buffer = ArrayPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);
+        var buffer = ArrayPool<byte>.Shared.Rent(DiskLane.TurnBytes);
+        var at = 0L;
         try
         {
-            for (long at = 0; ReadBehindHoles(ref at) is var read and > 0; at += read)
+            for (; await lane.RunAsync(SumNext, cancel) is var read and > 0; at += read)
             {
-                cancel.ThrowIfCancellationRequested();
-                summer.Append(buffer.AsSpan(0, read));
                 meter.Read(read);
                 await pacer.WentAsync(read, cancel);
             }
@@ -33,7 +33,7 @@ internal static class BlockSums
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        int ReadBehindHoles(ref long at)
+        int SumNext()
         {
             const int size = BlockTable.UsualBlockSize;
             if (
@@ -44,7 +44,10 @@ internal static class BlockSums
                 summer.AppendHoles(count);
                 at += count * size;
             }
-            return stored.ReadUnchecked(buffer.AsSpan(0, size - (int)(at % size)), at);
+            var step = holes.Runs.IsEmpty ? DiskLane.TurnBytes : size;
+            var read = stored.ReadUnchecked(buffer.AsSpan(0, step - (int)(at % size)), at);
+            summer.Append(buffer.AsSpan(0, read));
+            return read;
         }
     }
 }

@@ -77,6 +77,9 @@ public sealed record Capability(
     /// <summary>Whether this is a background transfer, which yields to user transfers.</summary>
     internal bool IsBackground { get; init; }
 
+    /// <summary>The class in which the disks schedule this transfer.</summary>
+    internal IoClass IoClass => IsBackground ? IoClass.Repair : IoClass.Client;
+
     /// <summary>The max file size that the owner's quota allows, in bytes, or null if unlimited.</summary>
     internal ulong? Allowed { get; init; }
 

@@ -144,12 +144,8 @@ public interface IUpload : IDisposable
     /// <param name="record">The record without block checksums, which this method adds.</param>
     void Complete(ReplicaRecord record);
 
-    /// <summary>Completes the upload without blocking a thread, so that small uploads can share a sync.</summary>
-    internal Task CompleteAsync(ReplicaRecord record)
-    {
-        Complete(record);
-        return Task.CompletedTask;
-    }
+    /// <summary>Completes the upload in the disk's turn. Small uploads share a turn and a sync.</summary>
+    internal Task CompleteAsync(ReplicaRecord record, DiskLane lane) => lane.RunAsync(() => Complete(record)).AsTask();
 }
 
 /// <summary>An upload that can survive a server restart, for clients that do not resend their data.</summary>

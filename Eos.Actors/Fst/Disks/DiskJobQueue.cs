@@ -15,56 +15,35 @@ internal sealed class DiskJobQueue
     /// Queues a job. Returns its result, or the message that <paramref name="failed"/> creates for a disk error. Any
     /// other exception faults the task.
     /// </summary>
-    public Task<object> Run(Func<object> job, Func<Refusal, object> failed)
+    public Task<object> Run(DiskLane lane, Func<object> job, Func<Refusal, object> failed)
     {
         using var alone = _appending.EnterScope();
-        var next = _last.ContinueWith(
-            _ =>
-            {
-                using var absence = WorkQueue.EnterBlockingSection();
-                return Guarded(job, failed);
-            },
-            CancellationToken.None,
-            TaskContinuationOptions.HideScheduler,
-            SameThreadScheduler.Instance
-        );
+        var next = RunAfterAsync(_last, lane, job, failed);
         _last = next;
         return next;
     }
 
-    public static object Guarded(Func<object> job, Func<Refusal, object> failed)
+    public static Refusal ToRefusal(Exception failure)
     {
+        var fault = DiskFault.From(failure);
+        return new Refusal(fault.Why, fault.Message);
+    }
+
+    private static async Task<object> RunAfterAsync(
+        Task previous,
+        DiskLane lane,
+        Func<object> job,
+        Func<Refusal, object> failed
+    )
+    {
+        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {
-            return job();
+            return await lane.Start(job).ConfigureAwait(false);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
-            var fault = DiskFault.From(failure);
-            return failed(new Refusal(fault.Why, fault.Message));
-        }
-    }
-
-    /// <summary>Runs a job on the actor's thread after its handler when idle, or else on the pool.</summary>
-    private sealed class SameThreadScheduler : TaskScheduler
-    {
-        public static SameThreadScheduler Instance { get; } = new();
-
-        protected override void QueueTask(Task task)
-        {
-            if (WorkQueue.Shared.CanRunInline(owner: null))
-                WorkQueue.Shared.Add(new Job(task));
-            else
-                ThreadPool.UnsafeQueueUserWorkItem(new Job(task), preferLocal: false);
-        }
-
-        protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
-
-        protected override IEnumerable<Task> GetScheduledTasks() => throw new NotSupportedException();
-
-        private sealed class Job(Task task) : IThreadPoolWorkItem
-        {
-            public void Execute() => Instance.TryExecuteTask(task);
+            return failed(ToRefusal(failure));
         }
     }
 }

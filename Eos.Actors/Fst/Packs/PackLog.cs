@@ -140,19 +140,21 @@ internal sealed class PackLog
     public void Carry(PackFrame mark) => _marks.Add(mark with { IsCarried = true });
 
     /// <summary>Appends an item. Completes when the item is durable and indexed as unsettled.</summary>
-    public Task AppendAsync(PackFrame item, OpenId open)
+    public async Task AppendAsync(PackFrame item, OpenId open, DiskLane lane)
     {
         var waiting = new PendingItem(item, open);
-        var (leads, isCrowded) = Use(index =>
+        var (leads, isCrowded) = await lane.RunAsync(() => DiskFault.Guard(() => Use(Enqueue)));
+        if (leads)
+            _ = DrainAsync(lane.Scheduler.For(IoClass.Client), isCrowded); // Clients may join any batch.
+        await waiting.Done.Task;
+
+        (bool, bool) Enqueue(PackIndex index)
         {
             _items.Enqueue(waiting);
             var isFirst = !_isDraining;
             _isDraining = true;
             return (isFirst, index.HasUnsettled);
-        });
-        if (leads)
-            _ = DrainAsync(isCrowded);
-        return waiting.Done.Task;
+        }
     }
 
     /// <summary>Appends items on the caller's thread, and returns their locations.</summary>
@@ -278,17 +280,24 @@ internal sealed class PackLog
     /// Writes batches until the queue is empty. A single upload is written on its own thread. Under load, the loop
     /// yields first, so that ready work can add its items to the batch. It never waits for more.
     /// </summary>
-    private async Task DrainAsync(bool isCrowded)
+    private async Task DrainAsync(DiskLane lane, bool isCrowded)
     {
-        for (; ; isCrowded = true)
+        for (var hasMore = true; hasMore; isCrowded = true)
         {
             if (isCrowded)
                 await Task.Yield();
-            WriteBatch();
-            lock (_stateLock)
-                if (!(_isDraining = _items.Count > 0))
-                    return;
+            hasMore = false;
+            await lane.RunAsync(() => Drain(out hasMore)).AsTask().WhenEndedAsync();
         }
+    }
+
+    private void Drain(out bool hasMore)
+    {
+        var failure = WriteBatch();
+        lock (_stateLock)
+            hasMore = _isDraining = _items.Count > 0;
+        if (failure is not null)
+            throw failure; // The items have their error. This one counts against the disk.
     }
 
     /// <summary>Writes all markers and the next items. Returns the error if the markers are unwritten.</summary>

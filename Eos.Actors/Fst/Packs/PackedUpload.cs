@@ -71,10 +71,10 @@ internal sealed class PackedUpload(
             DiskFault.Guard(() => log.Append([ItemOf(record)], record.Open));
     }
 
-    Task IUpload.CompleteAsync(ReplicaRecord record) =>
+    Task IUpload.CompleteAsync(ReplicaRecord record, DiskLane lane) =>
         _file is not null || _failure is not null
-            ? AsFile().CompleteAsync(record)
-            : DiskFault.Guard(() => log.AppendAsync(ItemOf(record), record.Open));
+            ? lane.RunAsync(() => Complete(record)).AsTask()
+            : log.AppendAsync(ItemOf(record), record.Open, lane);
 
     public void Dispose()
     {

@@ -8,24 +8,35 @@ internal sealed record InlineWrite(TransferId Transfer, InlineProtocol.StoreRepl
     public async Task<Written> RunAsync(IDisk disk, FilesystemMeter meter)
     {
         var record = Order.Record;
+        var lane = new DiskLane(meter.Scheduler, DiskCaller.ForUser(record.Uid));
+        IUpload? upload = null;
         try
         {
-            // After a metadata restore, the disk may hold another file's data under this id.
-            if (disk.FindRecord(record.File) is not null)
+            if (lane.IsFull || !await lane.RunAsync(TryWrite))
                 return new(Transfer, IsSuccess: false);
 
-            using var upload = disk.Begin(record.File, record.Open, record.Size, record.Checksum.Type);
-            upload.Write(Order.Bytes.Span, 0);
-            meter.Wrote(Order.Bytes.Length);
-            if (upload.Sum() != record.Checksum)
-                return new(Transfer, IsSuccess: false);
-
-            await upload.CompleteAsync(record);
+            await lane.CompleteAsync(upload!, record);
             return new(Transfer, IsSuccess: true);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
         {
             return new(Transfer, IsSuccess: false);
+        }
+        finally
+        {
+            await lane.CloseAsync(upload);
+        }
+
+        bool TryWrite()
+        {
+            // After a metadata restore, the disk may hold another file's data under this id.
+            if (disk.FindRecord(record.File) is not null)
+                return false;
+
+            upload = disk.Begin(record.File, record.Open, record.Size, record.Checksum.Type);
+            upload.Write(Order.Bytes.Span, 0);
+            meter.Wrote(Order.Bytes.Length);
+            return upload.Sum() == record.Checksum;
         }
     }
 }

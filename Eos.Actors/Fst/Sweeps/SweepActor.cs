@@ -20,7 +20,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
 {
     private static readonly FrozenSet<FileId> NoFiles = FrozenSet<FileId>.Empty;
 
-    private readonly DiskJobQueue _lane = new();
+    private readonly DiskJobQueue _queue = new();
     private readonly IDisk _disk;
     private readonly ICanTell _directories;
     private readonly IEnumerator<FoundFolder> _folders;
@@ -130,6 +130,8 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    internal DiskLane Lane { get; init; } = new FilesystemMeter().Scheduler.For(IoClass.Background);
+
     public static Props Props(
         IDisk disk,
         ICanTell directories,
@@ -158,8 +160,9 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         switch (effect)
         {
             case SweepEffect.ReadFolder:
-                _lane
+                _queue
                     .Run(
+                        Lane,
                         () => new FolderRead(_folders.MoveNext() ? _folders.Current : null, null),
                         refusal => new FolderRead(null, refusal)
                     )
@@ -181,8 +184,8 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                 Context.GetLogger().Info("sweep done: {0}", x.Message.Counts);
                 var state = _state;
                 _jobs++;
-                _lane
-                    .Run(() => new Unclaimed(SweepJob.DescribeUnclaimed(state, _disk)), refusal => refusal)
+                _queue
+                    .Run(Lane, () => new Unclaimed(SweepJob.DescribeUnclaimed(state, _disk)), refusal => refusal)
                     .PipeTo(Self);
                 Context.Parent.Tell(x.Message);
                 break;
@@ -192,7 +195,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
                 break;
             default:
                 _jobs++;
-                _lane.Run(() => SweepJob.Run(effect, _disk), refusal => refusal).PipeTo(Self);
+                _queue.Run(Lane, () => SweepJob.Run(effect, _disk), refusal => refusal).PipeTo(Self);
                 break;
         }
     }

@@ -50,7 +50,7 @@ internal static class Copier
         var record = finish((ulong)at, upload.Sum());
         if (job.Gather is { } gather)
             await gather();
-        await upload.CompleteAsync(record);
+        await gate.Meter.Scheduler.For(capability).CompleteAsync(upload, record);
         return record;
     }
 

@@ -134,7 +134,13 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         ReplicaRecord record;
         using (var stored = gate.Disk.Open(job.File, capability.Open))
         {
-            var (sum, blocks) = await BlockSums.ReadAsync(stored, gate.Meter, new Pacer(job.Rate, Burst), default);
+            var (sum, blocks) = await BlockSums.ReadAsync(
+                stored,
+                gate.Meter.Scheduler.For(IoClass.Background),
+                gate.Meter,
+                new Pacer(job.Rate, Burst),
+                default
+            );
             record = stored.Record with { Size = (ulong)stored.Length, Checksum = sum, Blocks = blocks };
         }
         gate.Disk.Rewrite(record);
@@ -348,7 +354,13 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     /// <summary>Verifies the file checksum and the block checksums, which exist even without a file checksum.</summary>
     private async Task<CopyFault> FaultOfBytesAsync(IStoredBytes stored, ulong rate, CancellationToken cancel)
     {
-        var (sum, blocks) = await BlockSums.ReadAsync(stored, gate.Meter, new Pacer(rate, Burst), cancel);
+        var (sum, blocks) = await BlockSums.ReadAsync(
+            stored,
+            gate.Meter.Scheduler.For(IoClass.Background),
+            gate.Meter,
+            new Pacer(rate, Burst),
+            cancel
+        );
         if (sum != stored.Record.Checksum)
             return CopyFault.DiskChecksum;
         return stored.Record.Blocks is { } known && known != blocks ? CopyFault.BlockChecksum : CopyFault.None;

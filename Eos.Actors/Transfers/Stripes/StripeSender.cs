@@ -20,6 +20,7 @@ internal sealed class StripeSender : IAsyncDisposable
 {
     private readonly IPeers _peers;
     private readonly IFilesystemGate _gate;
+    private readonly DiskLane _lane;
     private readonly Instant _modified;
     private readonly TransferSettings _settings;
     private readonly ChainGrant _head;
@@ -46,6 +47,7 @@ internal sealed class StripeSender : IAsyncDisposable
         _modified = modified;
         _settings = settings;
         _gate = gate;
+        _lane = gate.Meter.Scheduler.For(head.Capability);
         _head = head;
         var layout = head.Capability.Content.Layout;
         _code = ErasureCode.Create(layout.Needed, layout.Parities);
@@ -123,11 +125,12 @@ internal sealed class StripeSender : IAsyncDisposable
             await SendGroupAsync(cancel);
         var answers = _head.Others.Select(place => FinishPlaceAsync(place, cancel));
         var all = Task.WhenAll(answers.ToArray()); // The other servers sync in parallel with this one.
-        await _own!.CompleteAsync(
+        await _lane.CompleteAsync(
+            _own!,
             file with
             {
                 Size = (ulong)_length,
-                Checksum = _own.Sum(),
+                Checksum = _own!.Sum(),
                 Stripe = _head.Stripe,
                 OfFile = (file.Size, file.Checksum),
             }

@@ -87,7 +87,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             );
         if (record.Blocks is not null)
             return record;
-        var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Gate.Meter, new Pacer(0, default), cancel);
+        var (sum, blocks) = await BlockSums.ReadAsync(stored, to.Lane, to.Gate.Meter, new Pacer(0, default), cancel);
         if (sum != record.Checksum)
             throw new DiskFault(
                 Errno.InputOutput,

@@ -46,7 +46,7 @@ internal sealed class SimFilesystem : IFilesystemGate
 
     public IDisk Disk { get; }
 
-    public FilesystemMeter Meter { get; } = new();
+    public FilesystemMeter Meter { get; } = new() { Scheduler = SimScheduler.Create() };
 
     public bool IsDead => _volume.IsDead;
 
@@ -236,9 +236,21 @@ internal sealed class SimLane(SimLoop loop)
 
     public void Run(Func<object> job, Func<Refusal, object> failed, Action<object> done)
     {
-        _jobs.Enqueue(() => done(DiskJobQueue.Guarded(job, failed)));
+        _jobs.Enqueue(() => done(Guarded(job, failed)));
         if (_jobs.Count == 1)
             loop.Start(WorkAsync);
+    }
+
+    private static object Guarded(Func<object> job, Func<Refusal, object> failed)
+    {
+        try
+        {
+            return job();
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            return failed(DiskJobQueue.ToRefusal(failure));
+        }
     }
 
     private async Task WorkAsync()

@@ -143,7 +143,13 @@ public sealed class FolderUpdateTests : IDisposable
             Assert.Equal(2, stored.Read(bytes.AsSpan(1), Size / 2));
             Assert.Equal("\0x\0"u8.ToArray(), bytes);
             var meter = new FilesystemMeter();
-            var found = await BlockSums.ReadAsync(stored, meter, new Pacer(0, default), default);
+            var found = await BlockSums.ReadAsync(
+                stored,
+                meter.Scheduler.For(IoClass.Client),
+                meter,
+                new Pacer(0, default),
+                default
+            );
             Assert.Equal((stored.Record.Checksum, stored.Record.Blocks!), found);
             Assert.Equal(2 * Block, meter.BytesRead);
         }

@@ -43,7 +43,9 @@ public sealed class LeftoverCopyTests : IDisposable
     {
         using var upload = disk.Begin(file, open, 0, ChecksumType.Adler32);
         upload.Write(new byte[size], 0);
-        await upload.CompleteAsync(new(file, default, open, (ulong)size, upload.Sum(), default, default, 0));
+        await new FilesystemMeter()
+            .Scheduler.For(IoClass.Client)
+            .CompleteAsync(upload, new(file, default, open, (ulong)size, upload.Sum(), default, default, 0));
     }
 
     private PackedDisk Start()

@@ -375,9 +375,12 @@ public sealed class PackedDiskTests : IDisposable
         {
             upload.Write(bytes.AsSpan(0, bytes.Length / 2), 0);
             upload.Write(bytes.AsSpan(bytes.Length / 2), bytes.Length / 2);
-            await upload.CompleteAsync(
-                new(file, default, open, (ulong)bytes.Length, upload.Sum(), default, default, 0)
-            );
+            await new FilesystemMeter()
+                .Scheduler.For(IoClass.Client)
+                .CompleteAsync(
+                    upload,
+                    new(file, default, open, (ulong)bytes.Length, upload.Sum(), default, default, 0)
+                );
         }
         if (keeps)
             Disk.Keep(file, open);

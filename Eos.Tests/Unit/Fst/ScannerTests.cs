@@ -149,7 +149,9 @@ public sealed class ScannerTests : IScanNames, IDisposable
         var content = new Content((ulong)size, sum, Layout, [Fs]);
         var attributes = ImmutableSortedDictionary<string, string>.Empty;
         _files[file.Value] = new FileRecord(file, open, default!, 0, default!, content, attributes);
-        await upload.CompleteAsync(new(file, Parent, open, (ulong)size, sum, Layout, default, 0));
+        await new FilesystemMeter()
+            .Scheduler.For(IoClass.Client)
+            .CompleteAsync(upload, new(file, Parent, open, (ulong)size, sum, Layout, default, 0));
         _disk.Keep(file, open);
     }
 }

@@ -1,4 +1,4 @@
-namespace Eos.Transfers;
+namespace Eos.Kernel;
 
 internal static class TaskEnd
 {

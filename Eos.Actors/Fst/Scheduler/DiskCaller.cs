@@ -1,0 +1,12 @@
+using Eos.Identity;
+
+namespace Eos.Fst;
+
+/// <summary>Identifies on whose behalf a disk call runs. The callers of one class take turns.</summary>
+/// <param name="Uid">The user, or null for the node's own work.</param>
+/// <param name="Host">The client's host if the user is anonymous; otherwise null.</param>
+internal readonly record struct DiskCaller(IoClass Class, uint? Uid = null, string? Host = null)
+{
+    public static DiskCaller ForUser(uint uid, string? host = null) =>
+        new(IoClass.Client, uid, uid == VirtualIdentity.NobodyId ? host : null);
+}
