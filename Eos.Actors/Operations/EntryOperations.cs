@@ -18,7 +18,7 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
         var (path, refused) = await ParseFileAsync(request.Path, Errno.Exists);
         if (refused is not null)
             return refused;
-        var (parent, missing) = await KnowAsync(path.Parent);
+        var (parent, missing) = await GetCachedDirectoryAsync(path.Parent);
         if (missing is not null)
             return missing;
         if (ReservedNames.CheckTarget(parent.Path.Child(path.Name)) is { } reserved)
@@ -63,7 +63,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     /// <param name="mustExist">Whether the last link followed was a hard link.</param>
     private async Task<IFinal> TouchAsync(EosPath path, FileId file, int links = 0, bool mustExist = false)
     {
-        var (directory, missing) = await KnowAsync(path.Parent, links);
+        var (directory, missing) = await GetCachedDirectoryAsync(path.Parent, links);
         if (missing is not null)
             return missing;
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)

@@ -82,7 +82,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
     /// <summary>Lists a single file as a page with one entry.</summary>
     private async Task<IFinal> ListFileAsync(EosPath path)
     {
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         if (end is not null || found is not FoundFile file)
             return end ?? new Unknown(Op, $"{path}: changed concurrently");
         var shown = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
@@ -126,13 +126,13 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path, follow: true);
+        var (found, end) = await StatEntryAsync(path, follow: true);
         if (found is FoundFile { Record.Opened.Delegation: not null } delegated)
         {
             var writes = new BufferedWrites(Op, Facts, Context);
             writes.Add(delegated.Parent, delegated.Entry.Name, delegated.Record);
             if (await writes.FlushAsync())
-                (found, end) = await FindAsync(path, follow: true);
+                (found, end) = await StatEntryAsync(path, follow: true);
         }
         if (found is FoundFile { Writer: { } fs } open && !request.IsOfStored)
         {
@@ -141,7 +141,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
                 var longer = open.Record with { Content = open.Record.Content with { Size = answered } };
                 return new Status(Op, path.ToString(), EntryListing.ToEntry(open.Entry.Name, longer));
             }
-            (found, end) = await FindAsync(path, follow: true); // The writer may have committed since.
+            (found, end) = await StatEntryAsync(path, follow: true); // The writer may have committed since.
         }
         if (end is not null)
             return end;
@@ -166,7 +166,7 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
             return new FileInformation(Op, removed.Name, default, removed.File, []) { Unlinked = removed.Unlinked };
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         return found switch
         {
             FoundFile file => await InformationOfAsync(path, file),

@@ -35,7 +35,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
     /// <summary>Creates a directory for <c>-p</c>, where an existing directory counts as success.</summary>
     private async Task<IFinal> MakeMissingAsync(EosPath path, bool isLast)
     {
-        var (_, end) = await ResolveAsync(path);
+        var (_, end) = await ResolveDirectoryIdAsync(path);
         if (end is null)
             return new Done(Op);
         if (end is not Refused { Why: Errno.NoEntry })
@@ -46,7 +46,7 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
 
     private async Task<IFinal> MakeAsync(EosPath path, bool isLast)
     {
-        var (above, missing) = await ResolveAsync(path.Parent);
+        var (above, missing) = await ResolveDirectoryIdAsync(path.Parent);
         if (missing is not null)
             return missing;
         if (ReservedNames.CheckMakeDirectory(above.Path.Child(path.Name)) is { } reserved)

@@ -131,10 +131,10 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             return false;
         if (!isForBin && BucketRulesOf(directory) is null)
             return false;
-        if (Facts.Authorize(Caller, EntryAction.Touch, directory.Record) is not null)
+        if (Facts.AuthorizeWithoutPath(Caller, EntryAction.Touch, directory.Record) is not null)
             return false;
 
-        var ((real, home), missing) = await LookAtAsync(directory.Path.Child(link.Name), follow: true);
+        var ((real, home), missing) = await LookUpInParentAsync(directory.Path.Child(link.Name), follow: true);
         if (missing is not null || home.Entry is not FileEntry { File.IsLink: false } file)
             return false;
         if (Authorize(EntryAction.Inspect, real, home.Self, file) is not null || (isForBin && file.File.IsOffline()))
@@ -242,7 +242,7 @@ public abstract class Operation(Head head, VirtualIdentity who, OperationFacts f
             if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child } found)
                 break;
             await LearnLinkAsync(found.Self);
-            if (Facts.Authorize(node.CallerIn(Caller), EntryAction.List, found.Self) is not null)
+            if (Facts.AuthorizeWithoutPath(node.CallerIn(Caller), EntryAction.List, found.Self) is not null)
                 break;
             node = new TreeNode(node.PathOf(name), node.Depth + 1, child.Id, node, child)
             {

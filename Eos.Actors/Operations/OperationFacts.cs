@@ -127,8 +127,11 @@ public sealed record OperationFacts(
     /// <summary>Returns the keys that authenticate a location's data port, or none if it is unencrypted.</summary>
     internal KeyPins KeysOf(Fst.ReplicaPlace place) => place.IsEncrypted ? ServerKeys() : new KeyPins("");
 
-    /// <summary>Decides on an entry whose path was checked as part of a whole. Returns null if it is allowed.</summary>
-    internal Refusal? Authorize(
+    /// <summary>
+    /// Checks permissions and locks, but not credential scopes, the public access level or a bucket's deny statements.
+    /// The caller must have checked those for the path. Returns null if the action is allowed.
+    /// </summary>
+    internal Refusal? AuthorizeWithoutPath(
         Caller caller,
         EntryAction action,
         DirectoryRecord directory,

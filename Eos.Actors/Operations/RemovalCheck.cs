@@ -25,7 +25,10 @@ internal sealed class RemovalCheck(Func<Caller> caller, OperationFacts facts) : 
             return;
         if (directory is { Parent: { } parent, Entry: { } entry })
             CheckEntry(parent, entry);
-        Deny(facts.Authorize(directory.CallerIn(caller()), EntryAction.List, directory.Self!), directory.Path);
+        Deny(
+            facts.AuthorizeWithoutPath(directory.CallerIn(caller()), EntryAction.List, directory.Self!),
+            directory.Path
+        );
     }
 
     public void File(TreeNode directory, FileEntry file)
@@ -46,9 +49,12 @@ internal sealed class RemovalCheck(Func<Caller> caller, OperationFacts facts) : 
     private void CheckEntry(TreeNode directory, DirectoryEntry entry)
     {
         if (RoleOf(directory) == EntryRole.VersionDirectory)
-            Deny(facts.Authorize(directory.CallerIn(caller()), EntryAction.List, directory.Self!), directory.Path);
+            Deny(
+                facts.AuthorizeWithoutPath(directory.CallerIn(caller()), EntryAction.List, directory.Self!),
+                directory.Path
+            );
         Deny(
-            facts.Authorize(directory.CallerIn(caller()), EntryAction.Delete, directory.Self!, entry),
+            facts.AuthorizeWithoutPath(directory.CallerIn(caller()), EntryAction.Delete, directory.Self!, entry),
             directory.PathOf(entry.Name)
         );
     }

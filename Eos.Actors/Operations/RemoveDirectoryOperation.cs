@@ -19,7 +19,7 @@ public sealed class RemoveDirectoryOperation(RemoveDirectory request, VirtualIde
             return refused;
         if (path.IsRoot)
             return Refuse(Errno.Busy, "/: the root directory can't be removed");
-        var ((real, found), end) = await LookAtAsync(path, Op);
+        var ((real, found), end) = await LookUpInParentAsync(path, Op);
         if (end is not null)
             return end;
         if (Authorize(EntryAction.DeleteDirectory, real) is { } denied)

@@ -35,7 +35,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             return await DropAsync(removed.Keeper, removed.File.File.Id);
         if (refused is not null)
             return refused;
-        var (home, missing) = await KnowAsync(path.Parent);
+        var (home, missing) = await GetCachedDirectoryAsync(path.Parent);
         if (missing is not null)
             return missing;
         if (request.IsForced && !Who.IsRoot)
@@ -79,7 +79,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         if (request.IsForced || !dependsOnFile)
             return new Inspection(removal, home.Record);
 
-        var ((_, found), end) = await LookAtAsync(real, isInBucket ? Op : null);
+        var ((_, found), end) = await LookUpInParentAsync(real, isInBucket ? Op : null);
         if (isInBucket && (end is not null || found.Earlier is DirectoryProtocol.Done))
             return new(end ?? new Done(Op));
         if (end is not null || found.Entry is not FileEntry { File: var file } entry)
@@ -191,7 +191,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         );
         if (events is null || !await events.HasAsync(name, directory))
             return null;
-        var ((_, found), end) = await LookAtAsync(real);
+        var ((_, found), end) = await LookUpInParentAsync(real);
         if (end is not null || found.Entry is not FileEntry file)
             return end;
         var denied = Authorize(EntryAction.Delete, real, found.Self, file);
@@ -233,11 +233,11 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
     private async Task<IFinal> RecycleAsync(KnownPlace home, EosPath path, EosPath real)
     {
-        var ((at, found), end) = await LookAtAsync(path, Op);
+        var ((at, found), end) = await LookUpInParentAsync(path, Op);
         if (end is null && found.Entry is FileEntry { File: { IsHardLink: true } link })
         {
             await Shared.RelocateStrandedAsync(found.Directory, link.Link); // The last link takes the file to the bin.
-            ((at, found), end) = await LookAtAsync(path, Op);
+            ((at, found), end) = await LookUpInParentAsync(path, Op);
         }
         if (end is not null)
             return end;
@@ -258,7 +258,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             var (isCopied, failed) = await UnshareAsync(home, file, isForBin: true);
             if (failed is not null)
                 return failed;
-            if (isCopied && await LookAtAsync(path, Op) is ((_, { Entry: FileEntry copy }), null))
+            if (isCopied && await LookUpInParentAsync(path, Op) is ((_, { Entry: FileEntry copy }), null))
                 file = copy;
         }
 

@@ -38,7 +38,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (from.IsRoot || (to.IsRoot && (!request.Overwrite || request.IsExact)))
             return Refuse(Errno.Busy, "/: the root directory can't be renamed");
 
-        var ((source, found), missing) = await LookAtAsync(from, Op);
+        var ((source, found), missing) = await LookUpInParentAsync(from, Op);
         if (missing is not null)
             return missing;
         if (found.Earlier is DirectoryProtocol.Done)
@@ -89,7 +89,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return null;
 
         // The move checks the rest too, but a trial makes no move, and an existing target is removed before it.
-        var (tree, _) = await KnowAsync(source);
+        var (tree, _) = await GetCachedDirectoryAsync(source);
         if (tree is { Record.IsQuotaNode: true })
             return new(Errno.AccessDenied, $"{from}: is a quota node and can't be renamed");
         if (!request.IsTrial && target.Path.Parent.Names.AsSpan().StartsWith(source.Names.AsSpan()))
@@ -120,7 +120,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         EosPath[] candidates = request is { Overwrite: true, IsExact: false } ? [to.Child(from.Name), to] : [to];
         foreach (var candidate in candidates.Where(one => !one.IsRoot))
         {
-            var ((path, found), end) = await LookAtAsync(candidate);
+            var ((path, found), end) = await LookUpInParentAsync(candidate);
             if (end is null && found.Entry is not null)
                 return await GiveToTeamAsync(done, path, source, found.Self);
         }
@@ -133,7 +133,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return true;
         if (to.IsRoot)
             return false;
-        var (parent, end) = await KnowAsync(to.Parent);
+        var (parent, end) = await GetCachedDirectoryAsync(to.Parent);
         return end is null && TeamDirectory.Is(parent.Record);
     }
 
@@ -152,14 +152,15 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         && !scope.Overlaps(Caller.ShareIn(target.Id))
         && (
             scope.IsExclusive
-            || Facts.Authorize(Caller with { Shares = [] }, EntryAction.MoveOut, found.Self, found.Entry) is not null
+            || Facts.AuthorizeWithoutPath(Caller with { Shares = [] }, EntryAction.MoveOut, found.Self, found.Entry)
+                is not null
         )
             ? new(Errno.CrossDevice, $"{source}: cannot be moved out of a share; copy it instead")
             : null;
 
     /// <summary>Checks the POSIX rule that reparenting a directory needs ownership or write permission.</summary>
     private async Task<Refusal?> CheckReparentPermissionAsync(EosPath directory) =>
-        (await KnowAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
+        (await GetCachedDirectoryAsync(directory)).Value is { Record: var record } && record.Owner.Uid != Caller.Uid
             ? Authorize(EntryAction.MoveTreeIn, directory, record)
             : null;
 
@@ -185,10 +186,10 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         if (order.Source == order.Target && order.Name == order.NewName)
             return await MoveEntryAsync(order, Call);
 
-        var (from, end) = await KnowAsync(source.Parent);
+        var (from, end) = await GetCachedDirectoryAsync(source.Parent);
         if (end is not null)
             return end;
-        (var to, end) = await KnowEffectiveAsync(target.Path.Parent);
+        (var to, end) = await GetEffectiveDirectoryAsync(target.Path.Parent);
         if (end is not null)
             return end;
         var (displacement, refused) = await PlanDisplacementAsync(target);
@@ -286,7 +287,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var named = default(Target);
         if (!to.IsRoot)
         {
-            var ((path, found), end) = await LookAtAsync(to, Op);
+            var ((path, found), end) = await LookUpInParentAsync(to, Op);
             if (end is not null)
                 return new(end);
             named = new Target(path, found.Self, found.Entry);
@@ -306,7 +307,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
 
         // The target is a directory, or a link that may point to one.
         var inside = to.Child(from.Name);
-        var ((at, there), missing) = await LookAtAsync(inside, Op);
+        var ((at, there), missing) = await LookUpInParentAsync(inside, Op);
         if (missing is Refused { Why: not Errno.AccessDenied } && named is { Existing: FileEntry })
             return named; // The link itself is replaced.
         if (missing is not null)

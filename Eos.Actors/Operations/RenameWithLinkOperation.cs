@@ -19,10 +19,10 @@ public sealed class RenameWithLinkOperation(RenameWithLink request, VirtualIdent
         (var directory, refused) = await ParseAsync(request.Target);
         if (refused is not null)
             return refused;
-        var ((real, found), missing) = await LookAtAsync(path, Op);
+        var ((real, found), missing) = await LookUpInParentAsync(path, Op);
         if (missing is not null)
             return missing;
-        var (target, end) = await ResolveAsync(directory);
+        var (target, end) = await ResolveDirectoryIdAsync(directory);
         if (end is not null)
             return end;
         if (found is { Entry: null, Earlier: null })

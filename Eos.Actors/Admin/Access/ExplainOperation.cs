@@ -53,10 +53,10 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
     protected override async Task<IFinal> RunAsync()
     {
         var (path, end) = await ParseAsync(admin.Word(0));
-        (var found, end) = end is null ? await FindAsync(path) : new(end);
+        (var found, end) = end is null ? await StatEntryAsync(path) : new(end);
         var real = found?.Path ?? path;
         if (found is FoundFile { Record.IsHardLink: true })
-            (found, end) = await FindAsync(path, follow: true);
+            (found, end) = await StatEntryAsync(path, follow: true);
         if (end is not null)
             return end;
         var file = found as FoundFile;
@@ -170,7 +170,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
                 return hidden;
             foreach (var above in Enumerable.Range(0, real.Names.Length).Select(real.Above))
             {
-                if (await KnowAsync(above) is not ({ } place, null))
+                if (await GetCachedDirectoryAsync(above) is not ({ } place, null))
                     continue;
                 var next = await FindNextAsync(place, real);
                 if (Decide(EntryAction.Enter, above, place.Record, next) is { Denial: { } denial } closed)
@@ -178,10 +178,10 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
             }
 
             if (row.IsOnName)
-                return await LookAtAsync(real) is ((_, { } parent), null)
+                return await LookUpInParentAsync(real) is ((_, { } parent), null)
                     ? Decide(row.Action, real, parent.Self, parent.Entry)
                     : Verdict.AccessDenied(AccessRule.None, "the entry was changed concurrently");
-            return await FindAsync(real, follow: true) switch
+            return await StatEntryAsync(real, follow: true) switch
             {
                 (FoundFile file, _) => Decide(row, file.Path, file.Above, file.Entry),
                 (FoundDirectory directory, _) => Decide(
@@ -198,7 +198,7 @@ internal sealed class ExplainOperation(AdminFacts admin, OperationFacts facts)
         private async Task<DirectoryEntry?> FindNextAsync(Place place, EosPath real) =>
             place.Shares is null
                 ? null
-                : (await LookAtAsync(place.Path.Child(real.Names[place.Path.Names.Length]))).Value.Found?.Entry;
+                : (await LookUpInParentAsync(place.Path.Child(real.Names[place.Path.Names.Length]))).Value.Found?.Entry;
 
         /// <summary>A user who may not share an entry as its owner can still do so by changing its ACL.</summary>
         private Verdict Decide(Row row, EosPath real, DirectoryRecord? directory, DirectoryEntry? entry) =>

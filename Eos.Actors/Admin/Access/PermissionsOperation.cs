@@ -29,7 +29,7 @@ internal sealed class PermissionsOperation(AdminFacts admin, OperationFacts fact
         var (path, end) = await ParseAsync(admin.Word(0));
         if (end is not null)
             return end;
-        (var top, end) = await KnowAsync(path);
+        (var top, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return end;
         if (admin.Request.Verb == "posix")

@@ -86,7 +86,9 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
             return null;
         var user = Mapping.WithGroups(owner.Uid, owner.Gid, Facts.Users());
         var caller = Caller.As(user);
-        return traced.Directories.All(directory => Facts.Authorize(caller, EntryAction.Enter, directory) is null)
+        return traced.Directories.All(directory =>
+            Facts.AuthorizeWithoutPath(caller, EntryAction.Enter, directory) is null
+        )
             ? owner
             : null;
     }
@@ -152,7 +154,7 @@ public sealed class TokenOperation(Administer request, VirtualIdentity who, Oper
         if (refused is not null)
             return refused;
         var directory = text.EndsWith('/') || path.IsRoot ? path : path.Parent;
-        var (place, end) = await KnowAsync(directory);
+        var (place, end) = await GetCachedDirectoryAsync(directory);
         if (end is not null)
             return end;
         if (!TokenRules.MayIssue(Caller, place.Record))

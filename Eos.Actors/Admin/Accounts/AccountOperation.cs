@@ -52,7 +52,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         var (path, end) = await ParseAsync(Directory);
         if (end is not null)
             return end;
-        (var found, end) = await FindAsync(path);
+        (var found, end) = await StatEntryAsync(path);
         if (end is not (null or Refused { Why: Errno.NoEntry }))
             return end;
         if (end is null && ValidateExisting(found) is { } taken)
@@ -94,7 +94,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
     }
 
     private async Task<bool> IsInReadOnlyTreeAsync(EosPath path) =>
-        await FindAsync(path.Parent, follow: true) is (FoundDirectory { Record.Tree: var tree }, null)
+        await StatEntryAsync(path.Parent, follow: true) is (FoundDirectory { Record.Tree: var tree }, null)
         && admin.Instance[TreeSettings.Section, TreeSettings.KeyOf(tree)] is { } settings
         && TreeSettings.Parse(settings).State != TreeState.Writable;
 
@@ -162,7 +162,7 @@ internal sealed class AccountOperation(AdminFacts admin, OperationFacts facts)
         );
         if (made is not Done)
             return made;
-        var (parent, end) = await KnowAsync(path.Parent);
+        var (parent, end) = await GetCachedDirectoryAsync(path.Parent);
         if (end is not null)
             return end;
 

@@ -41,12 +41,12 @@ internal sealed class AccountRemovalOperation(
     {
         var (target, end) = successor is null
             ? await MakeArchiveAsync()
-            : await KnowAsync(EosPath.ParseUnchecked(successor.Home));
+            : await GetCachedDirectoryAsync(EosPath.ParseUnchecked(successor.Home));
         if (end is not null)
             return end;
 
         var stored = EosPath.ParseUnchecked(former.Directory);
-        var source = (await ResolveAsync(stored.Parent)).Value?.Path.Child(stored.Name) ?? stored;
+        var source = (await ResolveDirectoryIdAsync(stored.Parent)).Value?.Path.Child(stored.Name) ?? stored;
         _moves.Add((source, target.Path.Child(successor is null ? "files" : $"from-{former.Name}")));
         var top = await FindTopAsync(source);
         var buckets = await FindBucketsAsync(source);
@@ -97,9 +97,9 @@ internal sealed class AccountRemovalOperation(
             return Refuse(refused.Refusal);
 
         foreach (var directory in new[] { archive, path })
-            if (await KnowAsync(directory) is ({ Record.Owner.Uid: not 0 and var uid }, null))
+            if (await GetCachedDirectoryAsync(directory) is ({ Record.Owner.Uid: not 0 and var uid }, null))
                 return Refuse(Errno.Exists, $"{directory}: belongs to uid {uid} instead of root; rename it first");
-        return await KnowAsync(path);
+        return await GetCachedDirectoryAsync(path);
     }
 
     /// <summary>Returns the directories of all other users and teams.</summary>
@@ -119,7 +119,7 @@ internal sealed class AccountRemovalOperation(
     {
         if (OtherDirectories().Contains(former.Directory))
             return null;
-        if (await LookAtAsync(path) is not ((_, { Entry: ChildEntry entry } found), null))
+        if (await LookUpInParentAsync(path) is not ((_, { Entry: ChildEntry entry } found), null))
             return null;
 
         var top = await ReadTreeAsync(path, found.Self, entry);
@@ -129,7 +129,7 @@ internal sealed class AccountRemovalOperation(
     private async Task<List<Tree>> FindBucketsAsync(EosPath home)
     {
         var found = new List<Tree>();
-        if (former.IsTeam || await KnowAsync(Buckets) is not ({ } parent, null))
+        if (former.IsTeam || await GetCachedDirectoryAsync(Buckets) is not ({ } parent, null))
             return found;
 
         await foreach (var entry in new BucketFinder(Facts, Context).ReadAsync(parent.Directory))
@@ -168,7 +168,7 @@ internal sealed class AccountRemovalOperation(
     private async Task<Refusal?> CheckMoveAsync(Tree tree, KnownPlace target)
     {
         var path = TargetOf(tree);
-        if (await LookAtAsync(path) is ((_, { Entry: not null }), null))
+        if (await LookUpInParentAsync(path) is ((_, { Entry: not null }), null))
             return new(Errno.Exists, $"{path}: already exists; rename it first");
         if (OtherDirectories().FirstOrDefault(other => Scopes.IsWithin(other, $"{tree.Path}")) is { } inner)
             return new(Errno.Busy, $"{tree.Path}: contains {inner}, whose user or team must be removed first");
@@ -248,7 +248,7 @@ internal sealed class AccountRemovalOperation(
     /// <summary>Updates the links that expose directories of the account as buckets.</summary>
     private async Task<Refusal?> RelinkBucketsAsync()
     {
-        if (await KnowAsync(Buckets) is not ({ Directory: var parent }, null))
+        if (await GetCachedDirectoryAsync(Buckets) is not ({ Directory: var parent }, null))
             return null;
 
         await foreach (var entry in new BucketFinder(Facts, Context).ReadAsync(parent))

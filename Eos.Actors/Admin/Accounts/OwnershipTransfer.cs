@@ -83,7 +83,13 @@ internal sealed class OwnershipTransfer(
         if (!former.IsTeam)
             return former.Owns(file?.File.Owner ?? directory.Owner);
         var member = Caller.As(new(successor.Uid, successor.Gid, [former.Bin.Id], [former.Name]));
-        return Facts.Authorize(member, file is null ? EntryAction.List : EntryAction.Inspect, directory, file) is null;
+        return Facts.AuthorizeWithoutPath(
+            member,
+            file is null ? EntryAction.List : EntryAction.Inspect,
+            directory,
+            file
+        )
+            is null;
     }
 
     /// <summary>Replaces the group only with a private one, because the members of another would gain access.</summary>

@@ -48,7 +48,7 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
         var (path, refused) = await ParseAsync(text);
         if (refused is not null)
             return refused;
-        var (place, end) = await KnowEffectiveAsync(path);
+        var (place, end) = await GetEffectiveDirectoryAsync(path);
         if (end is not null)
             return end;
         if (Authorize(EntryAction.Enter, place.Path, place.Record) is { } denied)

@@ -46,7 +46,7 @@ internal sealed class QuotaListOperation(AdminFacts admin, bool isPersonal, Oper
         var (path, refused) = await ParseAsync(text);
         if (refused is not null)
             return new(refused);
-        var (place, end) = await KnowAsync(path);
+        var (place, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return new(end);
         if (Authorize(EntryAction.Stat, place.Path) is { } denied)

@@ -24,7 +24,7 @@ public sealed class QuotaChangeOperation(
         if (refused is not null)
             return refused;
         var done = await ChangeAtAsync(path, path, directory => command(directory, Call));
-        if (await ResolveAsync(path) is ({ } place, null))
+        if (await ResolveDirectoryIdAsync(path) is ({ } place, null))
             Facts.Cache.Forget(place.Directory);
         return done is Done ? new Report(Op, [], [.. lines(PathMap.Ended(path.ToString()))]) : done;
     }
@@ -46,7 +46,7 @@ public sealed class RecountOperation(
         var (path, refused) = await ParseAsync(text);
         if (refused is not null)
             return refused;
-        var (top, end) = await KnowAsync(path);
+        var (top, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return end;
         var levels = new List<List<DirectoryId>> { new() { top.Directory } };

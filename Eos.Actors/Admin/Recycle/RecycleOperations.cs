@@ -77,7 +77,7 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
         if (bin.StartsWith("rid:", StringComparison.Ordinal) && !Who.IsRoot && !Caller.IsAdmin)
         {
             var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
-            _isOwnOnly = project is null || Facts.Authorize(Caller, action, project.Self) is not null;
+            _isOwnOnly = project is null || Facts.AuthorizeWithoutPath(Caller, action, project.Self) is not null;
         }
         return new Predicate<string>(name => selection.All || name == bin);
     }
@@ -90,7 +90,7 @@ internal abstract class RecycleBinsOperation(AdminFacts admin, RecycleSelection 
         var (path, refused) = await ParseAsync(selection.Project);
         if (refused is not null)
             return new(refused);
-        var (place, end) = await KnowAsync(path);
+        var (place, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return new(end);
         if (!place.Record.Attributes.TryGetValue(RecycleBin.ProjectKey, out var project))

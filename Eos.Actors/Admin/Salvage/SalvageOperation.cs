@@ -265,7 +265,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
                 Facts
             ).RunAsync(Context)
         );
-        var (place, end) = made is Done ? await KnowAsync(Folder) : new(made);
+        var (place, end) = made is Done ? await GetCachedDirectoryAsync(Folder) : new(made);
         _lostAndFound = end is null ? place.Directory : null;
         return end is null ? null : (end as Refused)?.Text ?? $"{Folder} does not respond";
     }

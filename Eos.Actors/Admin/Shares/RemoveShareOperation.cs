@@ -50,7 +50,7 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
         if (await FindStateAsync(known) is not { Path: { } path })
             return false;
 
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         return end is null && Decide(EntryAction.AddShare, found).IsAllowed;
     }
 

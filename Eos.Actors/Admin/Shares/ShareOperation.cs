@@ -38,7 +38,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     protected async Task<Result<FoundEntry>> FindArgumentAsync()
     {
         var (path, end) = await ParseAsync(admin.Word(0));
-        return end is null ? await FindAsync(path, follow: true) : new(end);
+        return end is null ? await StatEntryAsync(path, follow: true) : new(end);
     }
 
     /// <summary>Decides on an action on the entry itself.</summary>
@@ -123,7 +123,7 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
         : DirectoryClient(head with { Claim = Claim.Nobody }, owner, facts, context)
     {
         public async Task<bool> MayReadAsync(EosPath path) =>
-            await FindAsync(path) switch
+            await StatEntryAsync(path) switch
             {
                 (FoundFile file, _) => MayRead(EntryAction.Inspect, file.Path, file.Above!, file.Entry),
                 (FoundDirectory directory, _) => MayRead(EntryAction.List, directory.Path, directory.Record, null),
@@ -134,6 +134,6 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
         private bool MayRead(EntryAction action, EosPath path, DirectoryRecord directory, FileEntry? file) =>
             Caller.ShareIn(directory.Id) is not { IsExclusive: true }
             && Authorize(action, path, directory, file) is null
-            && Facts.Authorize(Caller with { Shares = [] }, action, directory, file) is null;
+            && Facts.AuthorizeWithoutPath(Caller with { Shares = [] }, action, directory, file) is null;
     }
 }

@@ -109,7 +109,7 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
             return await run(this);
 
         var (path, end) = await ParseAsync(text);
-        (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
+        (var found, end) = end is null ? await StatEntryAsync(path, follow: true) : new(end);
         var proc = $"/eos/{Facts.Settings.Instance}/proc";
         if (found is FoundDirectory { Record.InSnapshot: not null })
             return Refuse(Namespace.Authorization.SnapshotError, path);

@@ -26,7 +26,7 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         var directories = new List<KnownPlace>();
         for (var depth = path.Names.Length; depth > 0; depth--)
             if (
-                await KnowAsync(path.Above(depth)) is ({ Links: 0 } place, null)
+                await GetCachedDirectoryAsync(path.Above(depth)) is ({ Links: 0 } place, null)
                 && TreeSnapshotList.Of(place.Record, Facts) is not null
             )
                 directories.Add(place);
@@ -76,7 +76,7 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         var (path, end) = await ParseAsync(text);
         for (var depth = (path?.Names.Length ?? 0) - 1; end is null && depth > 0; depth--)
         {
-            var (place, missing) = await ResolveAsync(path!.Above(depth));
+            var (place, missing) = await ResolveDirectoryIdAsync(path!.Above(depth));
             if (missing is null)
                 return path.Names[depth..].Aggregate(place.Path, (above, name) => above.Child(name));
             end = missing is Refused { Why: Errno.NoEntry or Errno.NotADirectory } ? null : missing;
@@ -116,7 +116,7 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
         {
             var top = directory.Path.Child(TreeSnapshotSettings.DirectoryName).Child(snapshot.Name);
             var source = path.Names[directory.Path.Names.Length..].Aggregate(top, (above, name) => above.Child(name));
-            var (found, end) = await FindAsync(source);
+            var (found, end) = await StatEntryAsync(source);
             if (found is FoundFile { Record.InSnapshot: not null } file)
                 return (source, EntryListing.ToEntry(path.Name, file.Record), default);
             if (found is FoundDirectory { Record.InSnapshot: not null } folder)

@@ -32,7 +32,7 @@ internal sealed class CopiedPermissions(Head head, VirtualIdentity who, Operatio
             return plan;
         if (await ParseAsync(text) is not ({ } path, null))
             return plan;
-        var (found, _) = await FindAsync(path, follow: true);
+        var (found, _) = await StatEntryAsync(path, follow: true);
         if (found is not FoundFile { Above: { } above, Record: var source } || !PosixRules.IsPrivate(above, source))
             return plan;
 

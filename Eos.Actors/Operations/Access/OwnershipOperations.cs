@@ -35,7 +35,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
             if (missing is not null)
                 return missing;
         }
-        var (found, end) = await FindAsync(path, follow: !request.OfLink);
+        var (found, end) = await StatEntryAsync(path, follow: !request.OfLink);
         if (end is not null)
             return end;
         var file = found as FoundFile;
@@ -75,7 +75,7 @@ public sealed class OwnershipOperation(IOwnershipRequest request, VirtualIdentit
         if (
             request is ChangeAttributes change
             && change.Set.Keys.Append(change.Removed).Any(WriteLock.IsKey)
-            && await LookAtAsync(path) is ((_, { Entry: FileEntry { File.IsHardLink: true } link } found), null)
+            && await LookUpInParentAsync(path) is ((_, { Entry: FileEntry { File.IsHardLink: true } link } found), null)
         )
             await ChangeWithOwnIdAsync(call => command(found.Directory, call, link.Name));
     }
@@ -129,7 +129,7 @@ public sealed class ReadAttributesOperation(ReadAttributes request, VirtualIdent
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path, follow: true);
+        var (found, end) = await StatEntryAsync(path, follow: true);
         return found switch
         {
             FoundFile file => Answer(
@@ -183,7 +183,7 @@ public sealed class ReadAclOperation(ReadAcl request, VirtualIdentity who, Opera
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path, follow: true);
+        var (found, end) = await StatEntryAsync(path, follow: true);
         if (end is not null)
             return end;
         var attributes = found is FoundFile file
@@ -219,7 +219,7 @@ public sealed class FoldAttributesOperation(FoldAttributes request, VirtualIdent
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path, follow: true);
+        var (found, end) = await StatEntryAsync(path, follow: true);
         if (end is not null)
             return end;
         if (Authorize(EntryAction.ChangeDirectory, found.Path) is { } denied)

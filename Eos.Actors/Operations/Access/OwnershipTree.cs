@@ -102,7 +102,8 @@ public sealed class OwnershipTree(
             edit is { Added.SaysNothing: true } || (May(EntryAction.List, self) && May(EntryAction.Write, self));
         return mayEdit ? self.Owner.Uid : null;
 
-        bool May(EntryAction action, DirectoryRecord record) => facts.Authorize(caller(), action, record) is null;
+        bool May(EntryAction action, DirectoryRecord record) =>
+            facts.AuthorizeWithoutPath(caller(), action, record) is null;
     }
 
     /// <param name="name">The file name, or empty for the directory itself.</param>

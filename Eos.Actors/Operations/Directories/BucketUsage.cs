@@ -35,7 +35,7 @@ internal sealed class BucketUsage
         var root = DirectorySession.OfRoot(facts, context);
         root.ReadLinked = _ => Task.FromResult(ImmutableSortedDictionary<string, string>.Empty);
         var path = EosPath.ParseUnchecked(ObjectNames.BucketsOf(facts.Settings.Instance));
-        if (await new PathWalker(root).ResolveAsync(path) is not ({ } place, null))
+        if (await new PathWalker(root).ResolveDirectoryIdAsync(path) is not ({ } place, null))
             return [];
 
         var query = new QuotaProtocol.ReadQuota(place.Directory, facts.NewOp());

@@ -209,17 +209,22 @@ public class DirectoryClient
     protected Task<Result<EosPath>> ParseFileAsync(string text, Errno ofDirectory = Errno.IsADirectory) =>
         _parser.ParseFileAsync(text, ofDirectory);
 
-    protected Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) => _walker.ResolveAsync(path, links);
+    /// <summary>Walks a path to a directory's id, without reading that directory.</summary>
+    private protected Task<Result<Place>> ResolveDirectoryIdAsync(EosPath path, int links = 0) =>
+        _walker.ResolveDirectoryIdAsync(path, links);
 
     protected Result<EosPath> Follow(Place place, string name, string target) => _walker.Follow(place, name, target);
 
     private protected Task<Result<EosPath>> FollowAsync(Place place, string name, string target, bool isHard) =>
         _walker.FollowAsync(place, name, target, isHard);
 
-    protected Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0) => _walker.KnowAsync(path, links);
+    /// <summary>Returns a directory with its own record, from the cache if that is recent.</summary>
+    private protected Task<Result<KnownPlace>> GetCachedDirectoryAsync(EosPath path, int links = 0) =>
+        _walker.GetCachedDirectoryAsync(path, links);
 
-    protected Task<Result<KnownPlace>> KnowEffectiveAsync(EosPath path, int links = 0) =>
-        _walker.KnowEffectiveAsync(path, links);
+    /// <summary>Returns the cached directory with the attributes of its link and its space added.</summary>
+    private protected Task<Result<KnownPlace>> GetEffectiveDirectoryAsync(EosPath path, int links = 0) =>
+        _walker.GetEffectiveDirectoryAsync(path, links);
 
     protected Task<Result<(Place Place, DirectoryProtocol.IReply? Reply)>> AskAtAsync(
         EosPath path,
@@ -228,16 +233,35 @@ public class DirectoryClient
         bool isLimited = true
     ) => _walker.AskAtAsync(path, messageTo, links, isLimited);
 
+    /// <summary>Asks the parent for the last name of a path. A missing entry is not an error.</summary>
+    private protected Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookUpInParentAsync(
+        EosPath path,
+        OpId? earlier = null,
+        bool follow = false
+    ) => _walker.LookUpInParentAsync(path, earlier, follow);
+
+    private protected void InvalidateCachedPath(EosPath path, int depth) => _walker.InvalidateCachedPath(path, depth);
+
+    /// <summary>Reads the current record of a file or directory that must exist and be visible.</summary>
+    private protected Task<Result<FoundEntry>> StatEntryAsync(EosPath path, bool follow = false, bool wakes = true) =>
+        new EntryFinder(_session, _walker).StatEntryAsync(path, follow, wakes);
+
+    // The next five methods are the released names of the lookups above. Eos itself does not call them.
+    protected Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) => ResolveDirectoryIdAsync(path, links);
+
+    protected Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0) => GetCachedDirectoryAsync(path, links);
+
+    protected Task<Result<KnownPlace>> KnowEffectiveAsync(EosPath path, int links = 0) =>
+        GetEffectiveDirectoryAsync(path, links);
+
     protected Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookAtAsync(
         EosPath path,
         OpId? earlier = null,
         bool follow = false
-    ) => _walker.LookAtAsync(path, earlier, follow);
-
-    private protected void InvalidateCachedPath(EosPath path, int depth) => _walker.InvalidateCachedPath(path, depth);
+    ) => LookUpInParentAsync(path, earlier, follow);
 
     protected Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
-        new EntryFinder(_session, _walker).FindAsync(path, follow, wakes);
+        StatEntryAsync(path, follow, wakes);
 
     protected Task<IFinal> MoveEntryAsync(MoveOrder order, DirectoryProtocol.Call call) =>
         new EntryMover(_session).MoveEntryAsync(order, call);
@@ -299,7 +323,7 @@ public class DirectoryClient
         var (path, end) = await ParseAsync(text);
         if (end is not null)
             return new(end);
-        (var place, end) = await KnowAsync(path);
+        (var place, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return new(end);
         return Authorize(EntryAction.Stat, place.Path) is { } denied ? Refuse(denied, path) : place.Record;
@@ -356,7 +380,7 @@ public class DirectoryClient
         var none = ImmutableSortedDictionary<string, string>.Empty;
         if (EosPath.Parse(link).Path is not { } path)
             return none;
-        var (place, end) = await new PathWalker(DirectorySession.OfRoot(Facts, Context)).KnowAsync(path);
+        var (place, end) = await new PathWalker(DirectorySession.OfRoot(Facts, Context)).GetCachedDirectoryAsync(path);
         var all = end is null ? place.Record.Attributes : none;
         return all.RemoveRange(all.Keys.Where(key => key == AttributeRules.LinkKey || DavRules.IsKey(key)));
     }

@@ -15,7 +15,7 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
 {
     /// <param name="follow">Whether to follow a final symbolic link instead of returning it as a file.</param>
     /// <param name="wakes">Whether to load an unloaded directory instead of reading it from the store.</param>
-    public Task<Result<FoundEntry>> FindAsync(EosPath path, bool follow = false, bool wakes = true) =>
+    public Task<Result<FoundEntry>> StatEntryAsync(EosPath path, bool follow = false, bool wakes = true) =>
         walker.AnchorOf(path) is { } anchor
             ? RequireAsync(anchor, path, FindAnyAsync(path, follow, wakes))
             : FindAnyAsync(path, follow, wakes);
@@ -36,7 +36,10 @@ internal sealed class EntryFinder(DirectorySession session, PathWalker walker)
     {
         if (!path.IsRoot)
         {
-            var ((real, there), missing) = await walker.LookAtAsync(path, follow: follow || path.MustBeDirectory);
+            var ((real, there), missing) = await walker.LookUpInParentAsync(
+                path,
+                follow: follow || path.MustBeDirectory
+            );
             if (missing is not null)
                 return new(missing);
             if (session.Authorize(EntryAction.Enter, real, there.Self, there.Entry) is { } denied)

@@ -55,7 +55,7 @@ internal sealed class EntryMover(DirectorySession session)
     )
     {
         var caller = session.Caller with { Shares = call.Caller.Shares };
-        if (session.Facts.Authorize(caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
+        if (session.Facts.AuthorizeWithoutPath(caller, EntryAction.DeleteDirectory, parent, child) is { } denied)
             return denied.At(path);
         session.Learn(parent.Id, child);
         var seal = new DirectoryProtocol.Seal(child.Id, call);

@@ -63,7 +63,7 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         if (path.IsRoot)
             return session.Refuse(ofDirectory, $"/: {isDirectory}");
 
-        var (there, missing) = await walker.LookAtAsync(path, follow: true);
+        var (there, missing) = await walker.LookUpInParentAsync(path, follow: true);
         if (missing is not null)
             return new(missing);
         if (session.Authorize(EntryAction.Enter, there.Path, there.Found.Self, there.Found.Entry) is { } denied)

@@ -28,7 +28,7 @@ internal sealed class PathWalker(DirectorySession session)
     /// when a node is lost.
     /// </summary>
     /// <param name="links">The number of links already followed.</param>
-    public Task<Result<Place>> ResolveAsync(EosPath path, int links = 0) =>
+    public Task<Result<Place>> ResolveDirectoryIdAsync(EosPath path, int links = 0) =>
         AnchorOf(path) is { } anchor ? WalkToAsync(anchor, path, links) : WalkAsync(path, links);
 
     public Anchor? AnchorOf(EosPath path)
@@ -196,9 +196,9 @@ internal sealed class PathWalker(DirectorySession session)
     /// authorize the path before showing it to the caller.
     /// </summary>
     /// <param name="links">The number of links already followed.</param>
-    public async Task<Result<KnownPlace>> KnowAsync(EosPath path, int links = 0)
+    public async Task<Result<KnownPlace>> GetCachedDirectoryAsync(EosPath path, int links = 0)
     {
-        var (place, end) = await ResolveAsync(path, links);
+        var (place, end) = await ResolveDirectoryIdAsync(path, links);
         if (end is not null)
             return new(end);
         if (session.Facts.Cache.Record(place.Directory, session.Facts.Now) is { } known)
@@ -217,9 +217,9 @@ internal sealed class PathWalker(DirectorySession session)
     }
 
     /// <summary>Resolves a directory and gets its effective attributes, including linked ones.</summary>
-    public async Task<Result<KnownPlace>> KnowEffectiveAsync(EosPath path, int links = 0)
+    public async Task<Result<KnownPlace>> GetEffectiveDirectoryAsync(EosPath path, int links = 0)
     {
-        var (place, end) = await KnowAsync(path, links);
+        var (place, end) = await GetCachedDirectoryAsync(path, links);
         if (end is not null)
             return new(end);
         var attributes = await session.EffectiveAsync(place.Record);
@@ -247,12 +247,12 @@ internal sealed class PathWalker(DirectorySession session)
         var answered = default((Place, DirectoryProtocol.IReply?));
         for (var walk = 0; walk < MaxWalks; walk++)
         {
-            var (place, end) = await ResolveAsync(path, links);
+            var (place, end) = await ResolveDirectoryIdAsync(path, links);
             if (end is not null)
                 return new(end);
             var message = messageTo(place.Directory);
             if (isLimited && message is DirectoryProtocol.IFileCommand && session.Paths.NeedsPolicyOf(place.Directory))
-                await KnowAsync(path, links);
+                await GetCachedDirectoryAsync(path, links);
             if (isLimited && Authorize(place.Path, message) is { } denied)
                 return denied;
             var reply = TreeSnapshotRouter.AddListEntry(message, await session.AskAsync(message), session.Facts);
@@ -293,7 +293,7 @@ internal sealed class PathWalker(DirectorySession session)
     /// <returns>
     /// The result and the resolved path. For a link to the root, these are the link's entry and the root's path.
     /// </returns>
-    public async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookAtAsync(
+    public async Task<Result<(EosPath Path, DirectoryProtocol.Found Found)>> LookUpInParentAsync(
         EosPath path,
         OpId? earlier = null,
         bool follow = false
@@ -357,10 +357,10 @@ internal sealed class PathWalker(DirectorySession session)
         if (session.Caller.IsRoot || path.IsRoot)
             return true;
 
-        var (parent, end) = await KnowAsync(path.Parent);
+        var (parent, end) = await GetCachedDirectoryAsync(path.Parent);
         if (end is not null)
             return end is not Refused { Why: Errno.AccessDenied };
-        var entry = parent.Shares is null ? null : (await LookAtAsync(path)).Value.Found?.Entry;
+        var entry = parent.Shares is null ? null : (await LookUpInParentAsync(path)).Value.Found?.Entry;
         return session.Authorize(EntryAction.Enter, parent.Path, parent.Record, entry) is null;
     }
 

@@ -141,7 +141,8 @@ internal sealed class QuotaRequests(DirectorySession session)
         // The caller's key may be limited to one bucket, so root resolves the home.
         var walker = new PathWalker(DirectorySession.OfRoot(Facts, session.Context));
         if (
-            await walker.KnowAsync(EosPath.ParseUnchecked(user.Home)) is ({ Record.IsQuotaNode: true } home, null)
+            await walker.GetCachedDirectoryAsync(EosPath.ParseUnchecked(user.Home))
+                is ({ Record.IsQuotaNode: true } home, null)
             && FindNode(home, space) is not null
         )
             charges.Add(new(home.Directory, user.Home, await ReadBucketsAsync(user), AllowsUnlimited: true));

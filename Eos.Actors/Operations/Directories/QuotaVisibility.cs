@@ -32,6 +32,6 @@ internal static class QuotaVisibility
             subject.Kind == QuotaKind.User
                 ? subject.Id == caller.Uid
                 : subject != QuotaSubject.Project && caller.IsIn(subject.Id) && node.Book.Limits.ContainsKey(subject);
-        return !isMember && !isOwn && facts.Authorize(caller, EntryAction.SetQuota, node.Self) is not null;
+        return !isMember && !isOwn && facts.AuthorizeWithoutPath(caller, EntryAction.SetQuota, node.Self) is not null;
     }
 }

@@ -207,7 +207,7 @@ internal sealed class SharedFiles(DirectorySession session)
             if (await session.AskAsync(session.Lookup(at, "")) is not DirectoryProtocol.Found { Self: var directory })
                 return false;
             var (action, entry) = at == home.Directory ? (EntryAction.Inspect, home.File) : (EntryAction.Enter, null);
-            var denied = session.Facts.Authorize(session.Caller.As(user), action, directory, entry);
+            var denied = session.Facts.AuthorizeWithoutPath(session.Caller.As(user), action, directory, entry);
             if (denied is not null || directory.Attributes.ContainsKey(RecycleNames.PathKey))
                 return denied is null;
             at = directory.Parent;

@@ -23,7 +23,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
             return Refuse(Errno.NotPermitted, $"{path}: only administrators can restore data from tape");
         if (!file.IsOffline())
             return Refuse(file.IsOnDisk() ? Errno.Exists : Errno.NoData, $"{path}: is not a tape-only file");
-        var ((_, found), end) = await LookAtAsync(path);
+        var ((_, found), end) = await LookUpInParentAsync(path);
         if (end is not null)
             return end;
         var unlinked = (found.Entry as FileEntry)?.Unlinked ?? [];

@@ -49,7 +49,7 @@ internal sealed class TapeDeleteOperation(TapeNotice notice, Head head, Operatio
     {
         for (var depth = path.Names.Length; depth > 0; depth--)
         {
-            if (await KnowAsync(path.Above(depth)) is (var found, null))
+            if (await GetCachedDirectoryAsync(path.Above(depth)) is (var found, null))
                 return found.Record;
         }
 

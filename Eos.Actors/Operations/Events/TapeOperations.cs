@@ -19,7 +19,7 @@ internal abstract class TapeOperation(Head head, string named, VirtualIdentity w
         var (path, refused) = await ParseFileAsync(named);
         if (refused is not null)
             return refused;
-        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        var ((real, found), end) = await LookUpInParentAsync(path, follow: true);
         if (end is not null)
             return end;
         if (Authorize(EntryAction.UseTape, real, found.Self) is { } denied)
@@ -89,7 +89,7 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
         var call = CausedBy is null ? Call : Call with { Caller = Caller.Root };
         if (await StepAsync(file, call, request.Step, request.Request, request.Fs) is not Done and var refused)
             return refused;
-        var ((_, found), end) = await LookAtAsync(file.Path);
+        var ((_, found), end) = await LookUpInParentAsync(file.Path);
         if (end is not null || found.Entry is not FileEntry { File: var now })
             return end ?? Refuse(Errno.NoEntry, $"{file.Path}: was removed during the request");
         if (

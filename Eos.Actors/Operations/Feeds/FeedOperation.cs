@@ -15,7 +15,7 @@ internal abstract class FeedOperation(IPathRequest request, VirtualIdentity who,
     protected sealed override async Task<IFinal> RunAsync()
     {
         var (path, end) = await ParseAsync(request.Path);
-        (var found, end) = end is null ? await FindAsync(path, follow: true) : new(end);
+        (var found, end) = end is null ? await StatEntryAsync(path, follow: true) : new(end);
         if (end is not null)
             return end;
         if (found is not FoundDirectory { Record: var directory })

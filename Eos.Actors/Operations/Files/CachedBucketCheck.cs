@@ -14,7 +14,7 @@ internal sealed class CachedBucketCheck(Head head, OperationFacts facts, IOperat
     {
         if (await ParseAsync(bucket.Path) is not ({ } path, null))
             return false;
-        var (top, end) = await ResolveAsync(path);
+        var (top, end) = await ResolveDirectoryIdAsync(path);
         if (end is not null || top.Directory != bucket.Id || top.Links != directory.Links)
             return false;
         if (directory.Directory == bucket.Id)

@@ -35,7 +35,7 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
 
         async Task<IFinal?> TryAsync(EosPath path)
         {
-            var ((real, found), end) = await LookAtAsync(path, follow: true);
+            var ((real, found), end) = await LookUpInParentAsync(path, follow: true);
             if (end is not null)
                 return end is Refused { Why: Errno.NoEntry or Errno.NotADirectory } ? null : end;
             return found.Entry is FileEntry there && there.File.Id == file ? await use(real, found) : null;

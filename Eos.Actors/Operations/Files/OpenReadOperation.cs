@@ -52,9 +52,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             return Refuse(bad, path);
         var ((real, found), end) = Known is { } known
             ? await RecheckAsync(known)
-            : await LookAtAsync(path, follow: !IsPrefetch);
+            : await LookUpInParentAsync(path, follow: !IsPrefetch);
         if (end is null && PrefetchesHardLinks && found.Entry is FileEntry { File.IsHardLink: true })
-            ((real, found), end) = await LookAtAsync(path, follow: true);
+            ((real, found), end) = await LookUpInParentAsync(path, follow: true);
         if (end is not null)
             return end;
         return await CheckReadAsync(EntryAction.Read, real, found) is { } denied
@@ -164,12 +164,12 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         (EosPath Real, DirectoryProtocol.Found Found) known
     )
     {
-        var (place, _) = await KnowAsync(known.Real.Parent);
+        var (place, _) = await GetCachedDirectoryAsync(known.Real.Parent);
         var isPlain =
             place is { Shares: null }
             && place.Directory == known.Found.Directory
             && place.Record.Attributes.SequenceEqual(known.Found.Self.Attributes);
-        return isPlain ? known : await LookAtAsync(known.Real, follow: true);
+        return isPlain ? known : await LookUpInParentAsync(known.Real, follow: true);
     }
 
     private async Task<bool> MayPrefetchAsync(DirectoryProtocol.Found found, FileRecord file) =>

@@ -30,13 +30,15 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     protected override async Task<IFinal> RunAsync()
     {
         if (Held is { } held)
-            return Facts.Authorize(Writer.Caller, EntryAction.Resume, held.Found.Self, held.Found.Entry) is { } locked
+            return
+                Facts.AuthorizeWithoutPath(Writer.Caller, EntryAction.Resume, held.Found.Self, held.Found.Entry)
+                    is { } locked
                 ? Refuse(locked, held.DisplayPath)
                 : await OpenAsync(held.DisplayPath, held.Path, held.Found);
         var (path, refused) = await ParseFileAsync(request.Path);
         if (refused is not null)
             return refused;
-        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        var ((real, found), end) = await LookUpInParentAsync(path, follow: true);
         if (end is not null)
             return end;
         // Only a mount sends a modification time.
@@ -69,7 +71,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             return new Unknown(Op, $"{path}: a replica is being created to replace one on a drained node");
         if (await ValidateLocationsAsync(path, real, file.Content, places, isLook) is { } tooFew)
             return tooFew;
-        var (directory, missing) = await KnowEffectiveAsync(real.Parent);
+        var (directory, missing) = await GetEffectiveDirectoryAsync(real.Parent);
         if (missing is not null)
             return missing;
         if (!isLook && Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)

@@ -65,7 +65,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     /// <param name="mustExist">Whether the last link followed was a hard link.</param>
     private async Task<IFinal> OpenAsync(EosPath path, RequestOptions options, int links = 0, bool mustExist = false)
     {
-        var (directory, missing) = await KnowEffectiveAsync(path.Parent, links);
+        var (directory, missing) = await GetEffectiveDirectoryAsync(path.Parent, links);
         if (missing is not null)
             return missing;
         if (ReservedNames.CheckWrite(directory.Path.Child(path.Name)) is { } reserved)
@@ -187,7 +187,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
 
     /// <summary>Returns the response for a stored file. After a retry, the file must be looked up.</summary>
     private async Task<IFinal> DescribeAsync(DirectoryProtocol.FileOpened opened, EosPath real) =>
-        (opened.Stored ?? ((await FindAsync(real)).Value as FoundFile)?.Record) is { } file
+        (opened.Stored ?? ((await StatEntryAsync(real)).Value as FoundFile)?.Record) is { } file
         && file.Id == opened.Open.File
             ? new Status(Op, $"{real}", EntryListing.ToEntry(request.Path[(request.Path.LastIndexOf('/') + 1)..], file))
             : new Done(Op);
@@ -273,12 +273,12 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Parts.Length == 0)
             return default;
         var path = EosPath.ParseUnchecked(request.Parts);
-        if (await FindAsync(path) is not (FoundDirectory { Record: var parts, Counts: var counts }, null))
+        if (await StatEntryAsync(path) is not (FoundDirectory { Record: var parts, Counts: var counts }, null))
             return default;
         if (!parts.HoldsParts() || parts.Owner != OwnershipRules.OwnerOfNew(Caller, directory.Record))
             return default;
 
-        var (place, _) = await KnowAsync(path);
+        var (place, _) = await GetCachedDirectoryAsync(path);
         return place?.DeepestQuotaNode == directory.DeepestQuotaNode
             ? new(counts.Files, counts.Bytes, layout.PhysicalOf(counts.Bytes), 0, 0)
             : default;
@@ -315,7 +315,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (request.Opening is Opening.Transfer or Opening.Join)
             return HandleHolder.Direct(Who);
         var replaced =
-            request.Overwrite && await LookAtAsync(path) is ({ Found.Entry: FileEntry there }, null)
+            request.Overwrite && await LookUpInParentAsync(path) is ({ Found.Entry: FileEntry there }, null)
                 ? there.File.Id
                 : default(FileId?);
         var holder = new HandleHolder(Who)

@@ -40,7 +40,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
         var replaces = default(FileId?);
         if (request.GoneSince is not null)
         {
-            var (there, end) = await LookAtAsync(path);
+            var (there, end) = await LookUpInParentAsync(path);
             if (end is not null)
                 return end;
             replaces = (there.Found.Entry as FileEntry)?.File.Id;

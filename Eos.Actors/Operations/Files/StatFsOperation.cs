@@ -16,7 +16,7 @@ internal sealed class StatFsOperation(AskRoom request, VirtualIdentity who, Oper
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (directory, missing) = await KnowEffectiveAsync(path);
+        var (directory, missing) = await GetEffectiveDirectoryAsync(path);
         if (missing is not null)
             return missing;
         if (Authorize(EntryAction.Enter, directory.Path, directory.Record) is { } denied)

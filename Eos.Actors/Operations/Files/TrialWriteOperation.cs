@@ -11,7 +11,7 @@ internal sealed class TrialWriteOperation(EosPath path, OpenWrite request, Virtu
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var ((real, found), end) = await LookAtAsync(path, follow: true);
+        var ((real, found), end) = await LookUpInParentAsync(path, follow: true);
         if (end is not null)
             return end;
         var action = found.Entry is null ? EntryAction.Create : EntryAction.Write;

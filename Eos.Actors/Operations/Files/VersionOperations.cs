@@ -24,7 +24,7 @@ public sealed class PurgeVersionsOperation(
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (home, missing) = await KnowAsync(versions.Parent);
+        var (home, missing) = await GetCachedDirectoryAsync(versions.Parent);
         if (missing is not null)
             return missing;
         var wanted = keep
@@ -94,7 +94,7 @@ public sealed class PurgeFileOperation(
         var (path, refused) = await ParseFileAsync(text);
         if (refused is not null)
             return refused;
-        var ((real, found), end) = await LookAtAsync(path);
+        var ((real, found), end) = await LookUpInParentAsync(path);
         if (end is not null)
             return end;
         var versions =
@@ -125,7 +125,7 @@ public sealed class GrabVersionOperation(
         var (path, refused) = await ParseFileAsync(text);
         if (refused is not null)
             return refused;
-        var ((real, there), missing) = await LookAtAsync(path);
+        var ((real, there), missing) = await LookUpInParentAsync(path);
         if (missing is not null)
             return missing;
         if (Authorize(EntryAction.Write, real, there.Self, there.Entry) is { } denied)
@@ -140,7 +140,7 @@ public sealed class GrabVersionOperation(
         if (EosPath.CheckName(version) is { } bad)
             return Refuse(bad);
 
-        var ((_, kept), end) = await LookAtAsync(versions.Child(version), Op);
+        var ((_, kept), end) = await LookUpInParentAsync(versions.Child(version), Op);
         if (end is not null)
             return end;
         var report = new Report(Op, [], [$"success: restored version {version} as {path}"]);
@@ -189,7 +189,7 @@ public sealed class LockOperation(
         var (path, refused) = await ParseFileAsync(text);
         if (refused is not null)
             return refused;
-        var ((real, _), end) = await LookAtAsync(path, follow: true);
+        var ((real, _), end) = await LookUpInParentAsync(path, follow: true);
         if (end is not null)
             return end;
         var done = await ChangeAtAsync(real.Parent, path, directory => new DirectoryProtocol.LockFile(

@@ -34,9 +34,12 @@ internal sealed class LeftOverJob(SourceItem item, Instant oldest, JobStart star
     /// </summary>
     private async Task<Refusal?> RemovePartsAsync(EosPath path)
     {
-        if (await FindAsync(path) is not (FoundDirectory { Record: var folder }, _) || folder.Times.Changed > oldest)
+        if (
+            await StatEntryAsync(path) is not (FoundDirectory { Record: var folder }, _)
+            || folder.Times.Changed > oldest
+        )
             return null;
-        if (!folder.HoldsParts() && (await KnowAsync(path.Parent)).Value?.Record.Mode != folder.Mode)
+        if (!folder.HoldsParts() && (await GetCachedDirectoryAsync(path.Parent)).Value?.Record.Mode != folder.Mode)
             return null;
 
         var parts = new List<FileEntry>();

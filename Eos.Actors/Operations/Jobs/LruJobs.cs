@@ -127,7 +127,7 @@ internal sealed class EmptyDirectoryJob(WalkedDirectory directory, JobStart star
 {
     protected override async Task<IFinal> RunAsync()
     {
-        var (found, _) = await FindAsync(directory.Path);
+        var (found, _) = await StatEntryAsync(directory.Path);
         if (
             found is not FoundDirectory { Record: var now }
             || now.Id != directory.Record.Id

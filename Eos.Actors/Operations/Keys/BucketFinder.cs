@@ -13,7 +13,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     /// <summary>Checks whether a directory is in the buckets directory or linked there by its owner or root.</summary>
     public async Task<bool> IsBucketAsync(EosPath path, DirectoryRecord directory)
     {
-        var (buckets, missing) = await ResolveAsync(
+        var (buckets, missing) = await ResolveDirectoryIdAsync(
             EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
         );
         if (missing is not null || buckets.Directory == directory.Parent)
@@ -24,7 +24,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
             if (
                 entry is FileEntry link
                 && IsTrusted(link.File)
-                && (await ResolveAsync(buckets.Path.Child(link.Name))).Value?.Directory == directory.Id
+                && (await ResolveDirectoryIdAsync(buckets.Path.Child(link.Name))).Value?.Directory == directory.Id
             )
                 return true;
         }
@@ -39,7 +39,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
     public async Task<List<KnownPlace>> FindBelowAsync(EosPath above)
     {
         var found = new List<KnownPlace>();
-        var (buckets, missing) = await ResolveAsync(
+        var (buckets, missing) = await ResolveDirectoryIdAsync(
             EosPath.ParseUnchecked(ObjectNames.BucketsOf(Facts.Settings.Instance))
         );
         if (missing is not null)
@@ -49,7 +49,7 @@ internal sealed class BucketFinder(OperationFacts facts, IOperationContext conte
         {
             if (!movesAll && entry is not FileEntry { File.IsLink: true })
                 continue;
-            if (await KnowAsync(buckets.Path.Child(entry.Name)) is not ({ } bucket, null))
+            if (await GetCachedDirectoryAsync(buckets.Path.Child(entry.Name)) is not ({ } bucket, null))
                 continue;
             if (movesAll || Scopes.IsWithin($"{bucket.Path}", $"{above}"))
                 found.Add(bucket);

@@ -34,7 +34,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     {
         if (Change.BypassesGovernance)
         {
-            var (bucket, end) = await KnowEffectiveAsync(Bucket);
+            var (bucket, end) = await GetEffectiveDirectoryAsync(Bucket);
             if (end is not null)
                 return end;
             Change = Change with { BypassesGovernance = Authorize(EntryAction.Own, Bucket, bucket.Record) is null };
@@ -80,7 +80,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             return Refuse(Errno.Stale, $"'{Name}' was changed concurrently");
 
         var isCopied = false;
-        if (RetainsCurrentVersion && await KnowEffectiveAsync(Folder) is ({ } folder, null))
+        if (RetainsCurrentVersion && await GetEffectiveDirectoryAsync(Folder) is ({ } folder, null))
         {
             (isCopied, var end) = await UnshareAsync(folder, link);
             if (end is not null)
@@ -97,7 +97,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
             return Refuse(Errno.NotPermitted, $"'{Name}' is a hard link, which can't be locked");
 
         var path = Folder.Child(link.Name);
-        var (_, unreachable) = await LookAtAsync(path, follow: true);
+        var (_, unreachable) = await LookUpInParentAsync(path, follow: true);
         if (unreachable is not null)
             return unreachable;
 
@@ -109,7 +109,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
     /// <summary>Publishes a staged upload. Without S3 versioning, EOS versioning may still apply.</summary>
     private async Task<IFinal> PublishAsync()
     {
-        var (folder, end) = await KnowEffectiveAsync(Folder);
+        var (folder, end) = await GetEffectiveDirectoryAsync(Folder);
         if (end is not null)
             return end;
         if (Change.Versioning == BucketVersioning.Enabled)
@@ -154,7 +154,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     private async Task<IFinal> ReplaceMetadataAsync()
     {
-        var (folder, end) = await KnowEffectiveAsync(Folder);
+        var (folder, end) = await GetEffectiveDirectoryAsync(Folder);
         if (end is not null)
             return end;
         var fate = PlanRemoval(new Removal.ByUpload(folder.Record));
@@ -281,7 +281,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var (found, end) = await LookUpAsync(Change.Version);
         if (end is not null)
             return new(end);
-        if (found is not null && Facts.Authorize(Caller, EntryAction.Create, found.Self) is { } denied)
+        if (found is not null && Facts.AuthorizeWithoutPath(Caller, EntryAction.Create, found.Self) is { } denied)
             return Refuse(denied, Folder);
         return found?.Entry as FileEntry;
     }

@@ -37,11 +37,11 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         var (path, refused) = await ParseAsync(at.Bucket);
         if (refused is not null)
             return refused;
-        var (bucket, end) = await ResolveAsync(path);
+        var (bucket, end) = await ResolveDirectoryIdAsync(path);
         if (end is null && bucket.Directory != at.BucketId)
         {
             InvalidateCachedPath(bucket.Path, bucket.Path.Names.Length);
-            (bucket, end) = await ResolveAsync(path);
+            (bucket, end) = await ResolveDirectoryIdAsync(path);
         }
 
         if (end is not null)
@@ -65,7 +65,7 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         Func<DirectoryId, IForDirectory> message
     )
     {
-        var (place, end) = await ResolveAsync(folder);
+        var (place, end) = await ResolveDirectoryIdAsync(folder);
         DirectoryProtocol.IReply? reply = null;
         if (end is null && place.Links == 0)
             ((_, reply), end) = await AskAtAsync(folder, message);
@@ -184,7 +184,7 @@ internal sealed class FindKeyOperation(FindKey request, VirtualIdentity who, Ope
         var home = found;
         if (entry.File.IsHardLink)
         {
-            var linked = await LookAtAsync(Folder.Child(entry.Name), follow: true);
+            var linked = await LookUpInParentAsync(Folder.Child(entry.Name), follow: true);
             if (linked.End is Refused { Why: not Errno.NoEntry } closed)
                 return closed;
             if (await FileOfAsync(found.Directory, entry.File) is not { } file)

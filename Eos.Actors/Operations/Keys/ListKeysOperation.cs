@@ -61,7 +61,7 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
             return new KeyListing(Op, [], null);
         _ownsBucket =
             $"{Bucket.Parent}" == ObjectNames.BucketsOf(Facts.Settings.Instance)
-            && await KnowAsync(Bucket) is ({ } bucket, null)
+            && await GetCachedDirectoryAsync(Bucket) is ({ } bucket, null)
             && Authorize(EntryAction.Own, Bucket, bucket.Record) is null;
         if (await ValidateReadingAsync(Folder, page) is { } denied)
             return Refuse(denied, Folder);

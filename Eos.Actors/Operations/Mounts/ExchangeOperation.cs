@@ -49,8 +49,8 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         var (path, end) = await ParseAsync(text);
         if (end is not null)
             return new(end);
-        var ((real, found), missing) = await LookAtAsync(path, Op);
-        var (directory, gone) = missing is null ? await KnowAsync(real.Parent) : new(missing);
+        var ((real, found), missing) = await LookUpInParentAsync(path, Op);
+        var (directory, gone) = missing is null ? await GetCachedDirectoryAsync(real.Parent) : new(missing);
         if (gone is not null)
             return new(gone);
         return

@@ -110,7 +110,7 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
 
     private async Task<(ulong? Left, bool KeepsVersions)> AskBytesLeftAsync(EosPath path, FileRecord file)
     {
-        if (await KnowAsync(path.Parent) is not ({ } directory, null) || !Quota.MayApply(directory))
+        if (await GetCachedDirectoryAsync(path.Parent) is not ({ } directory, null) || !Quota.MayApply(directory))
             return default;
         var attributes = await EffectiveAsync(directory.Record);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;

@@ -19,14 +19,14 @@ internal abstract class MountOperation(IPathRequest request, VirtualIdentity who
         if (refused is not null)
             return refused;
 
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         if (found is FoundFile { Record.IsHardLink: true } link)
             (found, end) = await FindFileOfAsync(path, link);
         return end ?? await RunAsync(found);
     }
 
     protected virtual Task<Result<FoundEntry>> FindFileOfAsync(EosPath path, FoundFile link) =>
-        FindAsync(path, follow: true);
+        StatEntryAsync(path, follow: true);
 
     protected abstract Task<IFinal> RunAsync(FoundEntry found);
 
@@ -165,7 +165,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
 
     private async Task<IFinal> LinkAsync(FoundFile file, EosPath to)
     {
-        var (directory, missing) = await KnowAsync(to.Parent);
+        var (directory, missing) = await GetCachedDirectoryAsync(to.Parent);
         if (missing is not null)
             return missing;
         var link = directory.Path.Child(to.Name);
@@ -178,7 +178,7 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
         if (!file.Path.Role.IsListed() && file.Path.Role != EntryRole.HardLinkTarget)
             return Refuse(Errno.NotPermitted, $"{to}: versions and unfinished uploads cannot have hard links");
         var bucket = BucketRulesOf(directory);
-        if (bucket is null && await KnowAsync(file.Path.Parent) is ({ } source, null))
+        if (bucket is null && await GetCachedDirectoryAsync(file.Path.Parent) is ({ } source, null))
             bucket = BucketRulesOf(source);
         if (bucket is not null)
             return Refuse(Errno.NotPermitted, $"{to}: a file in a versioned bucket cannot have hard links");
@@ -215,5 +215,5 @@ internal sealed class MakeHardLinkOperation(MakeHardLink request, VirtualIdentit
 
     /// <summary>Checks whether an earlier attempt of this request created the link.</summary>
     private async Task<bool> WasMadeAsync(EosPath to) =>
-        await LookAtAsync(to, Op) is ((_, { Entry: FileEntry { File: var link } }), null) && link.Open.Op == Op;
+        await LookUpInParentAsync(to, Op) is ((_, { Entry: FileEntry { File: var link } }), null) && link.Open.Op == Op;
 }

@@ -131,7 +131,7 @@ internal sealed class TicketOperation(
             return null;
         if (await ParseAsync(request.Path) is not ({ IsRoot: false } path, null))
             return null;
-        if (await LookAtAsync(path, follow: true) is not ((var real, { Entry: FileEntry entry } answer), null))
+        if (await LookUpInParentAsync(path, follow: true) is not ((var real, { Entry: FileEntry entry } answer), null))
             return null;
         return entry.File.Inode == ticket.Inode ? new(path, real, answer) : null;
     }
@@ -166,7 +166,7 @@ internal sealed class TicketOperation(
         }
         return
             end is null
-            && await LookAtAsync(path) is ((var real, { Entry: FileEntry entry } found), null)
+            && await LookUpInParentAsync(path) is ((var real, { Entry: FileEntry entry } found), null)
             && entry.File.Id == id
             ? new(real, real, found) { HasMoved = true, IsRemoved = IsRemovedForHolders(real) }
             : null;

@@ -25,7 +25,7 @@ internal sealed class PathTracer(Head head, VirtualIdentity who, OperationFacts 
         var links = new List<FoundFile>();
         while (directories.Count < path.Names.Length && links.Count <= PathWalker.MaxLinks)
         {
-            var (found, _) = await FindAsync(path.Names[..(directories.Count + 1)].Aggregate(EosPath.Root, Below));
+            var (found, _) = await StatEntryAsync(path.Names[..(directories.Count + 1)].Aggregate(EosPath.Root, Below));
             if (found is FoundDirectory directory)
             {
                 directories.Add(directory.Record);

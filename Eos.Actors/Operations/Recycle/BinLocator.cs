@@ -55,7 +55,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
         for (var depth = 1; depth < path.Names.Length && _accounts.Count > 0; depth++)
         {
             var above = path.Above(depth);
-            var (place, end) = await KnowAsync(above);
+            var (place, end) = await GetCachedDirectoryAsync(above);
             if (end is not null || place.Links > 0 || place.Record.Times.Born.Seconds > time)
                 return AsPrivate(bin); // The permissions of the original directory are unknown.
 
@@ -87,7 +87,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
         // The stored path may contain symbolic links.
         async Task<bool> IsDirectoryAsync(string stored) =>
             stored.EndsWith($"/{path.Name}", StringComparison.Ordinal)
-            && (await ResolveAsync(EosPath.ParseUnchecked(stored))).Value?.Directory == directory.Id;
+            && (await ResolveDirectoryIdAsync(EosPath.ParseUnchecked(stored))).Value?.Directory == directory.Id;
     }
 
     /// <summary>Checks that all members who can list the team's directory can also list one below it.</summary>
@@ -102,7 +102,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
             .All(member => MayList(member, directory) || !MayList(member, top));
 
         bool MayList(Caller member, DirectoryRecord listed) =>
-            Facts.Authorize(member, EntryAction.List, listed) is null;
+            Facts.AuthorizeWithoutPath(member, EntryAction.List, listed) is null;
     }
 
     /// <summary>Excludes the entries of an earlier team that had the same gid but another directory.</summary>
@@ -111,7 +111,7 @@ internal sealed class BinLocator(OperationFacts facts, IOperationContext context
         && (
             Scopes.IsWithin(path, directory)
             || (
-                await ResolveAsync(EosPath.ParseUnchecked(directory)) is ({ } place, null)
+                await ResolveDirectoryIdAsync(EosPath.ParseUnchecked(directory)) is ({ } place, null)
                 && Scopes.IsWithin(path, $"{place.Path}")
             )
         );

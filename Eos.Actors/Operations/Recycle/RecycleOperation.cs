@@ -72,11 +72,11 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <summary>Checks for a non-empty directory in a versioned bucket.</summary>
     private async Task<bool> HasObjectHistoryAsync(EosPath path)
     {
-        var (found, _) = await FindAsync(path);
+        var (found, _) = await StatEntryAsync(path);
         if (found is not FoundDirectory directory || directory.Counts == default)
             return false;
 
-        var (place, _) = await KnowAsync(path);
+        var (place, _) = await GetCachedDirectoryAsync(path);
         return place?.Bucket is not null;
     }
 

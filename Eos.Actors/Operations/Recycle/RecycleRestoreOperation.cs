@@ -87,7 +87,7 @@ public sealed class RecycleRestoreOperation(
                 return brought;
         }
 
-        var bucket = await KnowAsync(path.Parent) is ({ } parent, null) ? BucketRulesOf(parent) : null;
+        var bucket = await GetCachedDirectoryAsync(path.Parent) is ({ } parent, null) ? BucketRulesOf(parent) : null;
         var order = new MoveOrder(path, recycled.Folder, recycled.Entry.Name, home, path.Name, Overwrite: false)
         {
             Displaces = bucket is null ? null : new(null, null) { Bucket = bucket },
@@ -138,7 +138,7 @@ public sealed class RecycleRestoreOperation(
     /// </summary>
     private async Task<bool> IsRestoredAsync(EosPath path)
     {
-        var ((_, found), end) = await LookAtAsync(path, Op);
+        var ((_, found), end) = await LookUpInParentAsync(path, Op);
         if (end is not null || await FindRecycledAsync(path) is not { } restored)
             return false;
 
@@ -148,8 +148,8 @@ public sealed class RecycleRestoreOperation(
             && (
                 RecycleBin.IsOwn(Who, restored.Owner)
                 || (
-                    await KnowAsync(path) is ({ } directory, null)
-                    && Facts.Authorize(Caller, EntryAction.Create, directory.Record) is null
+                    await GetCachedDirectoryAsync(path) is ({ } directory, null)
+                    && Facts.AuthorizeWithoutPath(Caller, EntryAction.Create, directory.Record) is null
                 )
             );
         if (found.Earlier is not DirectoryProtocol.Done && !isUnfinished)
@@ -219,7 +219,7 @@ public sealed class RecycleRestoreOperation(
         );
         foreach (var path in Enumerable.Range(1, parent.Names.Length).Select(parent.Above))
         {
-            if ((await ResolveAsync(path)).End is not Refused { Why: Errno.NoEntry })
+            if ((await ResolveDirectoryIdAsync(path)).End is not Refused { Why: Errno.NoEntry })
                 continue;
             if (
                 RemovedTree.DirectoryAt(path, removed, above.Items) is { } kept
@@ -235,7 +235,7 @@ public sealed class RecycleRestoreOperation(
             );
             if (made is Refused refused)
                 return refused with { Op = Op };
-            if (Who.IsRoot && await ResolveAsync(path) is ({ } place, null))
+            if (Who.IsRoot && await ResolveDirectoryIdAsync(path) is ({ } place, null))
                 await ChangeWithOwnIdAsync(call => new DirectoryProtocol.ChangeOwner(
                     place.Directory,
                     call,
@@ -271,18 +271,18 @@ public sealed class RecycleRestoreOperation(
         if (Caller.IsAdmin || RecycleBin.IsOwn(Who, entry.Owner))
             return true;
         var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));
-        return project is not null && Facts.Authorize(Caller, EntryAction.List, project.Self) is null;
+        return project is not null && Facts.AuthorizeWithoutPath(Caller, EntryAction.List, project.Self) is null;
     }
 
     /// <summary>Returns the directory into which the entry is restored.</summary>
     private async Task<Result<DirectoryId>> FindTargetDirectoryAsync(EosPath path, Recycled entry, BinEntry origin)
     {
-        var (home, end) = await KnowAsync(path.Parent);
+        var (home, end) = await GetCachedDirectoryAsync(path.Parent);
         if (end is Refused { Why: Errno.NoEntry } && parents)
         {
             if (await MakeParentsAsync(path.Parent, entry, origin) is { } failed)
                 return new(failed);
-            (home, end) = await KnowAsync(path.Parent);
+            (home, end) = await GetCachedDirectoryAsync(path.Parent);
         }
         if (end is not null)
             return new(end);

@@ -46,10 +46,10 @@ internal sealed class RecycleTransfer(
     private async Task<IFinal?> MoveAsync(RecycleItem item, AccountBin bin)
     {
         var path = item.Folder.Way.Skip(1).Aggregate(Bin.Child($"{bin}"), (above, name) => above.Child(name));
-        var (_, missing) = await KnowAsync(path);
+        var (_, missing) = await GetCachedDirectoryAsync(path);
         if (missing is not null && await MakeAsync(path) is { } failed)
             return failed;
-        var (folder, end) = await KnowAsync(path);
+        var (folder, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return end;
 

@@ -36,7 +36,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             return new(refused);
         if (!Who.IsRoot)
             return Refuse(Errno.NotPermitted, $"{path}: only root may manage replicas");
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         if (end is not null)
             return new(end);
         if (found is not FoundFile file)

@@ -148,7 +148,7 @@ internal sealed record ShareWalk(DirectorySession Session, ShareScope Scope, Imm
 
         var issuer = new TokenIssuer(user.Uid, user.Gid, user.Gids, user.Groups);
         var caller = Session.Caller.As(issuer);
-        if (way.Exists(directory => Facts.Authorize(caller, EntryAction.Enter, directory) is not null))
+        if (way.Exists(directory => Facts.AuthorizeWithoutPath(caller, EntryAction.Enter, directory) is not null))
             return null;
         Session.Paths.AddShareOwner(owner);
         return new(share.Id, issuer, share.IsWritable, reach) { Entry = reach == ShareReach.File ? share.Entry.Id : 0 };

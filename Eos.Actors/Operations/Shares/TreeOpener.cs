@@ -69,10 +69,10 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
     /// <returns>An error if the path cannot be resolved, or else null.</returns>
     public async Task<IFinal?> RunAsync(EosPath path)
     {
-        var (found, end) = await FindAsync(path);
+        var (found, end) = await StatEntryAsync(path);
         if (end is not null || found.Path.IsRoot)
             return end;
-        if ((await KnowAsync(found.Path.Parent)).Value?.Record is not { } parent)
+        if ((await GetCachedDirectoryAsync(found.Path.Parent)).Value?.Record is not { } parent)
             return new Unknown(Op, $"{path}: was changed concurrently");
 
         var self = (found as FoundDirectory)?.Record;
@@ -133,8 +133,8 @@ internal sealed class TreeOpener(Head head, VirtualIdentity who, OperationFacts 
     private Caller CallerFor(DirectoryRecord parent, FileEntry file) =>
         _move is var (from, to)
         && to == parent.Id
-        && Facts.Authorize(Caller, EntryAction.Touch.WithoutLocks, from, file) is null
-        && Facts.Authorize(Caller, EntryAction.Delete, parent, file) is null
+        && Facts.AuthorizeWithoutPath(Caller, EntryAction.Touch.WithoutLocks, from, file) is null
+        && Facts.AuthorizeWithoutPath(Caller, EntryAction.Delete, parent, file) is null
             ? Caller.Root
             : Caller;
 

@@ -69,13 +69,16 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
     private bool Allows(AccessSite site, Caller probe, EntryAction action)
     {
         var (directories, files) = RecordsOf(site);
-        return site.Way.All(step => facts.Authorize(probe, EntryAction.Enter, step.Directory, step.Entry) is null)
+        return site.Way.All(step =>
+                facts.AuthorizeWithoutPath(probe, EntryAction.Enter, step.Directory, step.Entry) is null
+            )
             && (site.File?.InSnapshot?.Ancestors ?? []).All(above =>
-                facts.Authorize(probe, EntryAction.Enter, above) is null
+                facts.AuthorizeWithoutPath(probe, EntryAction.Enter, above) is null
             )
             && directories.All(directory =>
                 files.All(file =>
-                    facts.Authorize(probe, action, directory, file is null ? null : new FileEntry("", file)) is null
+                    facts.AuthorizeWithoutPath(probe, action, directory, file is null ? null : new FileEntry("", file))
+                        is null
                 )
             );
     }

@@ -24,7 +24,7 @@ internal sealed class RestoreDirectoryOperation(
     protected override async Task<IFinal> RunAsync()
     {
         var (path, end) = await ParseFileAsync(target);
-        (var at, end) = end is null ? await LookAtAsync(path) : new(end);
+        (var at, end) = end is null ? await LookUpInParentAsync(path) : new(end);
         if (end is not null)
             return end;
 

@@ -193,7 +193,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
     private async Task<Result<AccessSite?>> ReadSourceAsync(string text)
     {
         var (path, end) = await ParseAsync(text);
-        (var found, end) = end is null ? await FindAsync(path) : new(end);
+        (var found, end) = end is null ? await StatEntryAsync(path) : new(end);
         if (end is not null)
             return new(end);
 
@@ -219,10 +219,12 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
         var way = ImmutableArray<(DirectoryRecord, DirectoryEntry?)>.Empty;
         for (var depth = 0; depth < path.Names.Length; depth++)
         {
-            if (await KnowAsync(path.Above(depth)) is not ({ Record: var record }, null))
+            if (await GetCachedDirectoryAsync(path.Above(depth)) is not ({ Record: var record }, null))
                 continue;
             var isList = TreeSnapshotIds.SlotOf(record.Id.Value) == TreeSnapshotIds.ListSlot;
-            way = way.Add((record, isList ? (await LookAtAsync(path.Above(depth + 1))).Value.Found?.Entry : null));
+            way = way.Add(
+                (record, isList ? (await LookUpInParentAsync(path.Above(depth + 1))).Value.Found?.Entry : null)
+            );
         }
 
         return way;

@@ -53,7 +53,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
                     Context
                 )
             );
-        if (await ResolveAsync(Root) is not ({ } parent, null))
+        if (await ResolveDirectoryIdAsync(Root) is not ({ } parent, null))
             return new(Errno.NoEntry, $"{Root}: cannot be created");
 
         var error = await MakeAsync(parent.Directory, Name, mark);

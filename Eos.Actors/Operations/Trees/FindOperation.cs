@@ -19,7 +19,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         var (path, refused) = await ParseAsync(request.Path);
         if (refused is not null)
             return refused;
-        var (found, end) = await FindAsync(path, wakes: false);
+        var (found, end) = await StatEntryAsync(path, wakes: false);
         if (end is not null)
             return end;
 

@@ -13,10 +13,13 @@ internal sealed class MovedTree(OperationFacts facts, IOperationContext context)
     /// <summary>Returns an error if the tree contains a locked S3 version, whose key must not change.</summary>
     public async Task<Refusal?> CheckObjectLockAsync(EosPath path)
     {
-        var (top, end) = await KnowAsync(path);
+        var (top, end) = await GetCachedDirectoryAsync(path);
         if (end is not null)
             return null;
-        var visitor = new Visitor(file => Facts.Authorize(Caller, EntryAction.Discard, top.Record, file), _ => false);
+        var visitor = new Visitor(
+            file => Facts.AuthorizeWithoutPath(Caller, EntryAction.Discard, top.Record, file),
+            _ => false
+        );
         foreach (var locked in HasObjectLock(top.Bucket) ? [top] : await FindLockedBucketsAsync(top.Path))
             await WalkAsync(locked.Path, locked.Directory, visitor);
         return visitor.Error?.At(path);

@@ -44,7 +44,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (path.Names.Length < 3)
             return Refuse(Errno.NotPermitted, $"{path}: too close to the root to be removed recursively");
         _report = new TreeReport(Op, Context, Facts);
-        var ((real, found), end) = await LookAtAsync(path, Op);
+        var ((real, found), end) = await LookUpInParentAsync(path, Op);
         if (end is not null)
             return end;
         if (found.Earlier is DirectoryProtocol.Done)
@@ -60,9 +60,9 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
         if (await CheckRightsAsync(path, real, found.Self, child) is { } denied)
             return denied;
         if (real.Role == EntryRole.VersionDirectory)
-            await ResolveAsync(real); // Loads the caller's rights on these versions.
+            await ResolveDirectoryIdAsync(real); // Loads the caller's rights on these versions.
 
-        var (above, missing) = await KnowAsync(request.KeepsHistory ? real : real.Parent);
+        var (above, missing) = await GetCachedDirectoryAsync(request.KeepsHistory ? real : real.Parent);
         if (missing is not null)
             return missing;
         if (request.IsForced && !Who.IsRoot)
@@ -244,7 +244,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
             var (directory, file) = next;
             var path = RealPathOf(directory).Child(file.Name);
             var denied = Authorize(EntryAction.Delete, path)
-                ?? Facts.Authorize(directory.CallerIn(Caller), EntryAction.Delete, directory.Self!, file);
+                ?? Facts.AuthorizeWithoutPath(directory.CallerIn(Caller), EntryAction.Delete, directory.Self!, file);
             var failure = denied is null
                 ? await _events!.FireAsync(WorkflowNames.Delete, path, directory.Self!, file.File)
                 : null;
@@ -295,7 +295,7 @@ public sealed class RemoveTreeOperation(RemoveTree request, VirtualIdentity who,
     {
         var real = RealPathOf(directory);
         if (!Caller.Shares.IsEmpty)
-            await LookAtAsync(real); // Finds the shares that apply there.
+            await LookUpInParentAsync(real); // Finds the shares that apply there.
         if (await CheckTreeAsync(directory.Path, real, directory.Id) is { } denied)
             return denied;
         Learn(above.Id, entry);

@@ -192,7 +192,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
 
         var denied = Limit(node)
             ?? CheckSnapshotEntry(node)
-            ?? facts.Authorize(governing.CallerIn(caller()), EntryAction.List, governing.Self!);
+            ?? facts.AuthorizeWithoutPath(governing.CallerIn(caller()), EntryAction.List, governing.Self!);
         if (denied is not null)
         {
             node.SetEmptyPage();
@@ -207,7 +207,7 @@ public sealed class TreeWalk(IOperationContext context, ITreeVisitor visitor, Fu
     /// <summary>Checks the entry of a snapshot, which carries the permissions of the directories above it.</summary>
     private Refusal? CheckSnapshotEntry(TreeNode node) =>
         node is { Entry: { Seed.InSnapshot: not null } entry, Parent: { Self: { } above } parent }
-            ? facts.Authorize(parent.CallerIn(caller()), EntryAction.Enter, above, entry)
+            ? facts.AuthorizeWithoutPath(parent.CallerIn(caller()), EntryAction.Enter, above, entry)
             : null;
 
     /// <summary>Requests the first pages of upcoming directories, in the order in which they will be needed.</summary>
