@@ -90,7 +90,11 @@ public sealed class FilesystemActorTests : FilesystemActorFixture
         await ReportUntil(report => report.Health.Boot == BootStatus.Booted);
         var child = await Actors.ActorSelection(Actor.Path / "fs").ResolveOne(Eventually.Timeout);
         using var slow = new ManualResetEventSlim();
-        _ = Meter.Lifetime.DiskQueue.Run(() => slow.Wait(Eventually.Timeout), refusal => refusal);
+        _ = Meter.Lifetime.DiskQueue.Run(
+            Meter.Scheduler.For(IoClass.Client),
+            () => slow.Wait(Eventually.Timeout),
+            refusal => refusal
+        );
         child.Tell(Kill.Instance);
 
         await Eventually.Is(BootsAsync, boots => boots, "the next one runs");
