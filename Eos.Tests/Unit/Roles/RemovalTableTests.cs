@@ -3,6 +3,7 @@ using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Operations;
 using Eos.Tests.Support;
+using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Unit;
@@ -171,7 +172,11 @@ public sealed class RemovalTableTests
         {
             Walked = new(EosPath.ParseUnchecked(Folder), folder, NoOptions, IsEmpty: false),
         };
-        return Memory.Do(new ExpiryJob(item, new(Memory.Head(), Memory.Facts, JobOptions.OfCommand)).RunAsync);
+
+        // No data server exists to report its writers, and the job does not ask those that it knows to be dead.
+        var facts = Memory.Facts with { View = () => ViewState.Empty };
+        var options = JobOptions.OfCommand with { Overdue = file.File.Content.Locations.ToHashSet() };
+        return Memory.Do(new ExpiryJob(item, new(Memory.Head(), facts, options)).RunAsync);
     }
 
     private string FindFate()
