@@ -46,7 +46,7 @@ internal sealed class FakeS3Server : IAsyncDisposable
     private const int PageSize = 3;
 
     private readonly WebApplication _server;
-    private int _downloads;
+    private readonly ConcurrentDictionary<string, int> _downloads = new();
 
     private FakeS3Server()
     {
@@ -164,7 +164,7 @@ internal sealed class FakeS3Server : IAsyncDisposable
             bytes = PartsOf(one)[number - 1];
         }
 
-        var download = Interlocked.Increment(ref _downloads);
+        var download = _downloads.AddOrUpdate(http.Request.Path.ToString(), 1, (_, count) => count + 1);
         response.ContentLength = bytes.Length;
         if (HttpMethods.IsHead(http.Request.Method))
             return;
