@@ -20,6 +20,9 @@ namespace Eos;
 /// <summary>Creates and connects the actors of one filesystem.</summary>
 internal static class FilesystemStart
 {
+    /// <summary>How long a stopping node waits for a disk. One that is not closed is swept at the next start.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The running filesystems of each data port.</summary>
     private static readonly ConditionalWeakTable<ActorSystem, ConcurrentDictionary<(string, int), Gates>> Ports = [];
 
@@ -35,6 +38,7 @@ internal static class FilesystemStart
         var config = system.Settings.Config;
         var scheduling = DiskSchedulerSettings.From(new Settings(config, "eos.fst.scheduler"));
         var meter = new FilesystemMeter { Scheduler = new DiskScheduler(scheduling) };
+        var lane = meter.Scheduler.For(IoClass.Client);
         var endpoints = new Settings(config, "eos.http");
         var isEncrypted = endpoints.Flag("encrypt-contents") || endpoints.Flag("ssl.automatic");
         identity = identity with { IsEncrypted = isEncrypted };
@@ -59,7 +63,7 @@ internal static class FilesystemStart
         {
             Instance = handles.Instance,
             ReadInline = InlineReads.Of(system).RespondAsync,
-            Admission = packed is null ? null : AdmissionOf(system, handles, packed),
+            Admission = packed is null ? null : AdmissionOf(system, handles, packed, lane),
             System = () => ProcessGauge.Measure(NodeVersion.Server, NodeVersion.Engine),
             Find = index is null ? null : file => FileIndex.OwnerOf(ReadIndexAsync, file),
             List = index is null ? null : (first, last) => FileIndex.FilesOn(ReadIndexAsync, identity.Id, first, last),
@@ -75,7 +79,7 @@ internal static class FilesystemStart
         var actor = system.StartActor(FilesystemActor.Supervised(parts, settings), FilesystemActor.NameOf(identity.Id));
         AddGracefulShutdownTask(system, identity.Id, actor, settings.LeaveTimeout);
         if (packed is not null)
-            _ = DisposeOnTerminationAsync(actor, system, packed);
+            _ = DisposeOnTerminationAsync(actor, system, packed, lane);
         _ = RegisterAsync(gates, Gate(actor), actor);
         return new EosFilesystem(actor, Gate(actor));
 
@@ -129,14 +133,14 @@ internal static class FilesystemStart
         };
     }
 
-    private static DiskAdmission? AdmissionOf(ActorSystem system, EosHandles handles, PackedDisk disk)
+    private static DiskAdmission? AdmissionOf(ActorSystem system, EosHandles handles, PackedDisk disk, DiskLane lane)
     {
         if (handles.Store is not { } store)
             return null;
         Func<FileId, Task<DirectoryId?>>? find = NodeShards.UsesRaftJournal(system)
             ? file => FileIndex.OwnerOf(KvGroup.Get(system).Client, file, StoreRows.Timeout)
             : null;
-        return new DiskAdmission(disk.Folder, store, new FileIdGuard(disk, store, handles.Directories, find));
+        return new DiskAdmission(disk.Folder, lane, store, new FileIdGuard(disk, store, handles.Directories, find));
     }
 
     private static async Task RegisterAsync(Gates gates, IFilesystemGate gate, IActorRef filesystem)
@@ -146,11 +150,16 @@ internal static class FilesystemStart
         gates.TryRemove(KeyValuePair.Create(gate.Id, gate));
     }
 
-    private static async Task DisposeOnTerminationAsync(IActorRef filesystem, ActorSystem system, PackedDisk disk)
+    private static async Task DisposeOnTerminationAsync(
+        IActorRef filesystem,
+        ActorSystem system,
+        PackedDisk disk,
+        DiskLane lane
+    )
     {
-        system.RegisterOnTermination(disk.Dispose);
+        system.RegisterOnTermination(() => lane.Start(disk.Dispose).Wait(CloseTimeout));
         await filesystem.WatchAsync().ConfigureAwait(false);
-        disk.Dispose();
+        await lane.Start(disk.Dispose).ConfigureAwait(false);
     }
 
     /// <summary>

@@ -41,6 +41,9 @@ internal sealed class PinnedStripes
         private readonly byte[] _tail;
         private bool _isClosed;
 
+        /// <summary>The owner and the running reads. The last of them closes the file, without waiting.</summary>
+        private int _users = 1;
+
         public Pin(IStoredBytes stored, Action<Pin> closed)
         {
             Stored = stored;
@@ -60,22 +63,32 @@ internal sealed class PinnedStripes
                 return count;
             }
 
-            lock (_lock)
+            Interlocked.Increment(ref _users);
+            try
             {
-                if (_isClosed)
+                if (Volatile.Read(ref _isClosed))
                     throw new DiskFault(Errno.TryAgain, $"the stripe of file {Stored.Head.File} is no longer pinned");
-                return verifies ? Stored.Read(into, offset) : Stored.ReadUnchecked(into, offset);
+                lock (_lock)
+                    return verifies ? Stored.Read(into, offset) : Stored.ReadUnchecked(into, offset);
+            }
+            finally
+            {
+                Release();
             }
         }
 
         public void Dispose()
         {
             _closed(this);
-            lock (_lock)
-            {
-                _isClosed = true;
-                Stored.Dispose();
-            }
+            if (!Interlocked.Exchange(ref _isClosed, true))
+                Release();
+        }
+
+        private void Release()
+        {
+            if (Interlocked.Decrement(ref _users) == 0)
+                lock (_lock)
+                    Stored.Dispose();
         }
 
         private static byte[] ReadTail(IStoredBytes stored)

@@ -136,12 +136,20 @@ public sealed record Admission(ChainGrant Grant, IFilesystemGate Gate)
     internal ValueTask MovedAsync(bool isWrite, long at, long bytes, long began, CancellationToken cancel) =>
         Account?.MovedAsync(isWrite, at, bytes, began, cancel) ?? ValueTask.CompletedTask;
 
+    /// <inheritdoc cref="PinnedStripes.Add"/>
+    internal Task<IDisposable> PinAsync(CancellationToken cancel) =>
+        Lane.OpenAsync(() => Gate.Meter.Pins.Add(Gate.Disk, Grant), cancel);
+
+    /// <inheritdoc cref="IDisk.Discard"/>
+    internal ValueTask DiscardAsync(ReplicaRecord record) =>
+        Lane.RunAsync(() => Gate.Disk.Discard(record.File, record.Open));
+
     /// <summary>Checks whether the filesystem lacks the file version that the capability names.</summary>
-    internal bool IsGone()
+    internal async Task<bool> IsGoneAsync()
     {
         try
         {
-            Gate.Disk.Open(Grant.Capability.File, Grant.Capability.Open).Dispose();
+            await Lane.RunAsync(() => Gate.Disk.Open(Grant.Capability.File, Grant.Capability.Open).Dispose());
             return false;
         }
         catch (DiskFault fault)

@@ -181,6 +181,9 @@ public sealed class FileReader : IAsyncDisposable
         // The reader of a stripe falls back to another stripe if a block is bad.
         if (Record.Stripe is not null && _replica.ChecksBlocks)
             return null;
+        // So does a copy, whose target also checks the whole file. Its source need not read everything twice.
+        if (_admission.Grant.Capability.IoClass != IoClass.Client && _replica.ChecksBlocks)
+            return null;
         var types = wanted.Prepend(Record.Checksum.Type).Distinct().ToArray();
         // The first read verifies the whole file.
         if (_replica.ChecksBlocks && types.Length == 1 && Length <= BlockTable.UsualBlockSize)

@@ -26,6 +26,10 @@ public sealed partial class FileWriter
             })
             .Refusal;
 
+    /// <inheritdoc cref="NoteProgress"/>
+    internal ValueTask<TransferRefusal?> NoteProgressAsync(bool isAll) =>
+        Lane.Express.RunAsync(() => NoteProgress(isAll));
+
     /// <summary>Stops the writer at shutdown, keeping the saved bytes and the open for the next run.</summary>
     public async ValueTask SuspendAsync()
     {
@@ -50,20 +54,27 @@ public sealed partial class FileWriter
 
     private async Task BeginAgainAsync(CancellationToken cancel)
     {
-        using var before = _gate.Disk.TakeInterrupted(_grant.Capability.File, _grant.Capability.Open);
-        if (before is null)
+        var capability = _grant.Capability;
+        var before = await Lane.RunAsync(() => _gate.Disk.TakeInterrupted(capability.File, capability.Open), cancel);
+        try
         {
-            await BeginAsync();
-            return;
+            await (before is null ? BeginAsync() : ReplayAsync(before, cancel));
         }
-        await BeginWhenPeersAreReadyAsync(cancel);
+        finally
+        {
+            await Lane.CloseAsync(before);
+        }
+    }
 
-        var buffer = new byte[_settings.BlockSize];
-        while (before.Read(buffer, _size) is var read and > 0)
+    private async Task ReplayAsync(IInterruptedUpload before, CancellationToken cancel)
+    {
+        await BeginWhenPeersAreReadyAsync(cancel);
+        var buffer = new byte[DiskLane.TurnBytes];
+        while (await Lane.RunAsync(() => before.Read(buffer, _size), cancel) is var read and > 0)
             await DistributeAsync(new ReadOnlySequence<byte>(buffer, 0, read), cancel);
-        if (_upload!.Progress != before.Noted)
+        if (await Lane.RunAsync(() => _upload!.Progress, cancel) != before.Noted)
             throw new EosException(Errno.InputOutput, "the data received before the server stopped was lost");
-        _upload.NoteProgress();
+        await Lane.RunAsync(_upload!.NoteProgress, cancel);
     }
 
     /// <summary>Retries the start, since other servers may also be starting or still hold the earlier data.</summary>

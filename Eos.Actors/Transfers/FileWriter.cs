@@ -57,6 +57,8 @@ public sealed partial class FileWriter : IAsyncDisposable
         _pacer = new Pacer(IsHead ? capability.Pace.Bandwidth : 0, settings.Burst);
     }
 
+    private DiskLane Lane => _admission.Lane;
+
     private bool IsHead => _grant.Position == 0;
 
     private bool ExpectsPartList => _grant.Capability.IsJoin || (_grant.Capability.IsPull && IsHead);
@@ -142,10 +144,13 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task BeginAsync()
     {
         var capability = _grant.Capability;
-        // Finalize the earlier data now; if a sweep did so later, it would replace this upload.
-        if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
-            _gate.Disk.Keep(capability.File, earlier);
-        OverwriteGuard.Check(_gate, capability);
+        await Lane.Express.RunAsync(() =>
+        {
+            // Finalize the earlier data now; if a sweep did so later, it would replace this upload.
+            if (capability.Converts is { } earlier && _gate.Disk.IsUnsettled(capability.File, earlier))
+                _gate.Disk.Keep(capability.File, earlier);
+            OverwriteGuard.Check(_gate, capability);
+        });
         if (IsHead && _grant.Stripe is not null)
             _stripes = await StripeSender.OpenAsync(
                 _dependencies.Peers,
@@ -168,13 +173,9 @@ public sealed partial class FileWriter : IAsyncDisposable
         // The disk checksums what it stores, but the head of an erasure-coded upload does not store the whole file.
         var types = _checks.Sums.Select(sum => sum.Type).Append(type).Distinct();
         _sums = [.. types.Where(other => other != type || _stripes is not null).Select(ChecksumStream.Create)];
+        var reserve = capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _grant.Booking);
         if (_stripes is null)
-            _upload = _gate.Disk.Begin(
-                capability.File,
-                capability.Open,
-                capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _grant.Booking),
-                type
-            );
+            _upload = await Lane.RunAsync(() => _gate.Disk.Begin(capability.File, capability.Open, reserve, type));
     }
 
     /// <summary>
@@ -230,30 +231,35 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task DistributeAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
+        if ((ulong)_size + (ulong)bytes.Length > _limit)
+            throw TooLarge();
+        if (_upload is not null && !bytes.IsEmpty)
+            await Lane.ForPiece(_size, bytes.Length).RunAsync(() => WriteToDisk(bytes, _size), cancel);
+
         var next = _grant.Capability.IsJoin ? null : _next;
         foreach (var piece in bytes)
         {
-            if ((ulong)_size + (ulong)piece.Length > _limit)
-                throw TooLarge();
             next?.Write(piece.Span);
             foreach (var sum in _sums)
                 sum.Append(piece.Span);
             if (_stripes is not null)
                 await _stripes.WriteAsync(piece, cancel);
-            else
-            {
-                _upload!.Write(piece.Span, _size);
-                _gate.Meter.Wrote(piece.Length);
-            }
             _size += piece.Length;
         }
 
         if (next is not null)
             await next.FlushAsync(cancel);
         if (_grant.Capability.Pace.SyncsEach)
+            await (_stripes?.SyncAsync() ?? Lane.RunAsync(_upload!.Sync, CancellationToken.None));
+    }
+
+    private void WriteToDisk(ReadOnlySequence<byte> bytes, long at)
+    {
+        foreach (var piece in bytes)
         {
-            _stripes?.Sync();
-            _upload?.Sync();
+            _upload!.Write(piece.Span, at);
+            _gate.Meter.Wrote(piece.Length);
+            at += piece.Length;
         }
     }
 
@@ -272,7 +278,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         var capability = _grant.Capability;
         var values = _sums.Select(other => other.FinishValue()).ToDictionary(value => value.Type);
         if (_upload is not null)
-            values[LocalChecksumType] = _upload.Sum();
+            values[LocalChecksumType] = await Lane.Express.RunAsync(_upload.Sum, CancellationToken.None);
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
         var answers = _next?.FinishAsync(cancel); // The other servers sync in parallel with this one.
         var isAlone = _next is null && _stripes is null && IsHead;
@@ -297,7 +303,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             _commit.Lost = _stripes.Lost;
             return record;
         }
-        await _admission.Lane.CompleteAsync(_upload!, record);
+        await Lane.CompleteAsync(_upload!, record);
         await VerifyReplicasAsync(record, answers, cancel);
         return record;
     }
@@ -320,14 +326,14 @@ public sealed partial class FileWriter : IAsyncDisposable
         }
         catch
         {
-            _gate.Disk.Discard(record.File, record.Open);
+            await _admission.DiscardAsync(record);
             throw;
         }
     }
 
     private async ValueTask ReleaseAsync()
     {
-        _upload?.Dispose();
+        await Lane.CloseAsync(_upload);
         foreach (var sum in _sums)
             sum.Dispose();
         if (_next is not null)

@@ -72,7 +72,8 @@ internal sealed class PartJoin(
     /// <summary>Appends a local part, verifying even shared blocks. Fails with EXDEV if it is not local.</summary>
     public async Task AppendAsync(IResumableUpload upload, Capability part)
     {
-        using var bytes = Open(gate.Disk, part);
+        var lane = gate.Meter.Scheduler.For(part);
+        using var bytes = await lane.RunAsync(() => Open(gate.Disk, part));
         var head = bytes.Head;
         if (
             head is not { Stripe: null, Blocks: not null }
@@ -84,11 +85,11 @@ internal sealed class PartJoin(
                 $"{part.Path}: this filesystem has no complete replica of the file"
             );
         if (bytes.Length > 0)
-            upload.Share(bytes);
-        using var buffer = MemoryPool<byte>.Shared.Rent(BlockTable.UsualBlockSize);
+            await lane.RunAsync(() => upload.Share(bytes));
+        using var buffer = MemoryPool<byte>.Shared.Rent(DiskLane.TurnBytes);
         for (var at = 0L; at < bytes.Length; )
         {
-            var read = bytes.Read(buffer.Memory.Span, at);
+            var read = await lane.RunAsync(() => bytes.Read(buffer.Memory.Span, at));
             await write(buffer.Memory[..read]);
             at += read;
         }

@@ -46,7 +46,7 @@ internal sealed class ReaderPins : IAsyncDisposable
         try
         {
             return place.Place.Fs == gate.Id
-                ? gate.Meter.Pins.Add(gate.Disk, place)
+                ? await new Admission(place, gate).PinAsync(cancel)
                 : await peers.PinAsync(place, cancel);
         }
         catch (Exception failure) when (failure is IOException or OperationCanceledException)

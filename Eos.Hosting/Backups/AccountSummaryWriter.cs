@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Instance;
 using Eos.Kernel;
@@ -76,12 +77,16 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         if (_summary is null || _roster.Last.Format < Levels.TakeoverFormat)
             return;
 
-        await WriteAsync(_dataFolder, checkDisk: () => { });
-        foreach (var disk in _disks?.Writable ?? [])
-            await WriteAsync(Path.Combine(disk.Root, DiskBackups.FolderName), disk.CheckLabel);
+        await WriteAsync(_dataFolder, gate: null);
+        foreach (var gate in _disks?.Writable ?? [])
+            await WriteAsync(Path.Combine(gate.Disk.Root, DiskBackups.FolderName), gate);
     }
 
-    private async Task WriteAsync(string folder, Action checkDisk)
+    /// <summary>Runs a blocking call on a data disk, or without one in the data folder.</summary>
+    private static Task<T> RunAsync<T>(IFilesystemGate? gate, Func<T> call) =>
+        gate?.Meter.Scheduler.For(IoClass.Client).Start(call).WaitAsync(Timeout) ?? Task.Run(call);
+
+    private async Task WriteAsync(string folder, IFilesystemGate? gate)
     {
         var known = _written.GetValueOrDefault(folder);
         if (ReferenceEquals(known, _summary))
@@ -90,20 +95,22 @@ internal sealed class AccountSummaryWriter : ReceiveActor, IWithTimers
         var file = Path.Combine(folder, FileName);
         try
         {
-            if (known is null && await Task.Run(() => Read(file)) is { } earlier)
+            if (known is null && await RunAsync(gate, () => Read(file)) is { } earlier)
                 await ReapplyAsync(earlier);
 
             var summary = _summary!;
-            if (!summary.Ids.IsEmpty || !summary.Shares.IsEmpty || File.Exists(file))
-                await Task.Run(() =>
-                {
-                    checkDisk();
-                    StableStorage.CreateFolder(folder);
-                    StableStorage.WriteFile(file, summary.Encode());
-                });
-            _written[folder] = summary;
+            _written[folder] = await RunAsync(gate, () =>
+            {
+                if (summary.Ids.IsEmpty && summary.Shares.IsEmpty && !File.Exists(file))
+                    return summary;
+                gate?.Disk.CheckLabel();
+                StableStorage.CreateFolder(folder);
+                StableStorage.WriteFile(file, summary.Encode());
+                return summary;
+            });
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or AskTimeoutException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or AskTimeoutException or TimeoutException)
         {
             _log.Debug("{0} was not updated, will try again: {1}", file, ErrorText.Of(e));
         }

@@ -33,7 +33,7 @@ internal sealed class DiskBackups(NodeDisks disks, string member, StateSettings 
     /// </summary>
     public BackupFolder Begin(long size)
     {
-        var writable = disks.Writable.Select(disk => (Disk: disk, Folder: FolderOn(disk))).ToList();
+        var writable = disks.Writable.Select(gate => (gate.Disk, Folder: FolderOn(gate.Disk))).ToList();
         writable.ForEach(candidate => candidate.Folder.Discard());
         var chosen = writable
             .Where(candidate => candidate.Disk.Space().Free >= candidate.Disk.Headroom + (2 * (ulong)size))

@@ -28,6 +28,7 @@ internal sealed class NodeDisks(
 )
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HangTimeout = TimeSpan.FromSeconds(10);
 
     private readonly SemaphoreSlim _changeLock = new(1);
 
@@ -45,15 +46,16 @@ internal sealed class NodeDisks(
 
     public IReadOnlyDictionary<FsId, EosFilesystem> Running => _running;
 
-    /// <summary>The disks that are in service and not mounted read-only.</summary>
+    /// <summary>The disks that are in service, responsive, and not mounted read-only.</summary>
     public IEnumerable<IDisk> Booted => BootedGates.Select(gate => gate.Disk);
 
-    /// <summary>The booted disks that are configured to accept new files.</summary>
-    public IEnumerable<IDisk> Writable => BootedGates.Where(AcceptsFiles).Select(gate => gate.Disk);
+    /// <summary>The booted filesystems that are configured to accept new files.</summary>
+    public IEnumerable<IFilesystemGate> Writable => BootedGates.Where(AcceptsFiles);
 
     private IEnumerable<IFilesystemGate> BootedGates =>
         from filesystem in _running.Values
         where filesystem.Gate.Meter.State == FsConfiguration.WordOf(FstProtocol.BootStatus.Booted)
+        where filesystem.Gate.Meter.Scheduler.Activity.OldestCall < HangTimeout
         select filesystem.Gate;
 
     /// <summary>Checks whether a path is on one of the <see cref="Writable"/> disks.</summary>

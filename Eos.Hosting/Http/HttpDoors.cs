@@ -98,7 +98,7 @@ public sealed class HttpDoors : IAsyncDisposable
         CommandRunner? commands = null
     )
     {
-        // Transfers block pool threads in disk calls, so other work must not wait for the pool to grow.
+        // Disks may block a few pool threads (DiskThreads), and other work must not wait for the pool to grow.
         ThreadPool.GetMinThreads(out var workers, out var ports);
         ThreadPool.SetMinThreads(Math.Max(workers, MinWorkerThreads), ports);
         var endpoints = new HttpDoors(settings, log);

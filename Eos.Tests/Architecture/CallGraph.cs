@@ -51,7 +51,7 @@ internal sealed class CallGraph
             from method in type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared))
             let caller = SourceMethod.Of(method)
             from callee in CallsIn(method)
-            select (Caller: caller, Callee: SourceMethod.Of(callee));
+            select (Caller: caller, Callee: SourceMethod.Of(callee.Method));
         Calls = [.. calls.Where(call => call.Caller != call.Callee).Distinct()];
         _callees = Calls.ToLookup(call => call.Caller, call => call.Callee);
         _callers = Calls.ToLookup(call => call.Callee, call => call.Caller);
@@ -65,16 +65,21 @@ internal sealed class CallGraph
     public IEnumerable<SourceMethod> CallersOf(SourceMethod method) =>
         method.Type.GetInterfaces().Append(method.Type).SelectMany(type => _callers[method with { Type = type }]);
 
-    private static IEnumerable<MethodBase> CallsIn(MethodBase method)
+    /// <summary>Lists the methods that a method calls or makes delegates of, in order.</summary>
+    public static IEnumerable<(MethodBase Method, bool IsDelegate)> CallsIn(MethodBase method)
     {
         var il = method.GetMethodBody()?.GetILAsByteArray() ?? [];
         var typeArguments = method.DeclaringType!.GetGenericArguments();
         var methodArguments = method.IsGenericMethod ? method.GetGenericArguments() : null;
         for (var at = 0; at < il.Length; )
         {
-            var operand = Operands[il[at] == 0xfe ? (short)(il[at++] << 8 | il[at++]) : il[at++]];
+            var code = il[at] == 0xfe ? (short)(il[at++] << 8 | il[at++]) : il[at++];
+            var operand = Operands[code];
             if (operand == OperandType.InlineMethod)
-                yield return method.Module.ResolveMethod(BitConverter.ToInt32(il, at), typeArguments, methodArguments)!;
+                yield return (
+                    method.Module.ResolveMethod(BitConverter.ToInt32(il, at), typeArguments, methodArguments)!,
+                    code == OpCodes.Ldftn.Value || code == OpCodes.Ldvirtftn.Value
+                );
             at += operand switch
             {
                 OperandType.InlineNone => 0,

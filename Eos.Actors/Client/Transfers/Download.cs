@@ -22,6 +22,7 @@ internal sealed class Download(
     private int _triesLeft = client.Link.Transfer.Tries - 1;
     private TransferFault? _lastFault;
     private Redirect? _first;
+    private int _busySecondsLeft = 30;
     private ResponseBody? _body;
     private ChecksumStream? _sum;
     private Checksum _expected = Checksum.None;
@@ -76,6 +77,13 @@ internal sealed class Download(
                 _sum!.Append(into.Span[..read]);
                 Received += read;
                 return read;
+            }
+            catch (TransferFault busy) when (DiskBusy.Matches(busy.Why, busy.Message) && _busySecondsLeft > 0)
+            {
+                // The server has already tried the other replicas.
+                Disconnect();
+                _busySecondsLeft--;
+                await TransferBackoff.DelayAsync(TimeSpan.FromSeconds(1), cancel);
             }
             catch (TransferFault fault)
             {

@@ -44,6 +44,8 @@ internal sealed class StoredFile(
             zeros.Clear();
             return zeros.Length;
         }
+        if (offset == start && ReadBlocks(blocks, start, into) is var several and > 0)
+            return several;
         if (offset == start && into.Length >= length)
         {
             ReadBlock(blocks, start, into[..length]);
@@ -107,6 +109,32 @@ internal sealed class StoredFile(
             return false;
         bytes.Slice(inPage, into.Length).CopyTo(into);
         return true;
+    }
+
+    /// <summary>Reads several blocks with one system call, and returns the length of the leading intact ones.</summary>
+    private int ReadBlocks(BlockTable blocks, long start, Span<byte> into)
+    {
+        var size = blocks.BlockSize;
+        var length = (int)(Length - start <= into.Length ? Length - start : into.Length / size * size);
+        if (length <= size || basis is not null || !blocks.Holes.Runs.IsEmpty)
+            return 0;
+
+        var intact = 0;
+        try
+        {
+            var read = ReadUnchecked(into[..length], start);
+            for (; intact < length; intact += size)
+            {
+                var end = Math.Min(intact + size, length);
+                if (end > read || Castagnoli.Compute(into[intact..end]) != record.CrcOf((start + intact) / size))
+                    break;
+            }
+        }
+        catch (DiskFault)
+        {
+            // The caller reads a single block, since the bad sector may be further on.
+        }
+        return Math.Min(intact, length);
     }
 
     private void ReadBlock(BlockTable blocks, long start, Span<byte> into)

@@ -143,9 +143,9 @@ internal sealed class PackLog
     public async Task AppendAsync(PackFrame item, OpenId open, DiskLane lane)
     {
         var waiting = new PendingItem(item, open);
-        var (leads, isCrowded) = await lane.RunAsync(() => DiskFault.Guard(() => Use(Enqueue)));
+        var (leads, isCrowded) = await lane.Express.RunAsync(() => DiskFault.Guard(() => Use(Enqueue)));
         if (leads)
-            _ = DrainAsync(lane.Scheduler.For(IoClass.Client), isCrowded); // Clients may join any batch.
+            _ = DrainAsync(lane.Express, isCrowded); // Clients may join any batch.
         await waiting.Done.Task;
 
         (bool, bool) Enqueue(PackIndex index)

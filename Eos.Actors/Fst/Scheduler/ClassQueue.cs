@@ -13,6 +13,8 @@ internal sealed class ClassQueue
 
     public int CountOf(DiskCaller caller) => _calls.GetValueOrDefault(caller)?.Count ?? 0;
 
+    public DiskCall? FindFirstOf(DiskCaller caller) => _calls.GetValueOrDefault(caller)?.First!.Value;
+
     public void Add(DiskCall call)
     {
         if (!_calls.TryGetValue(call.Caller, out var own))

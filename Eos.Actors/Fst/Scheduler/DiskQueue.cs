@@ -21,7 +21,12 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
     /// <summary>Shorter pauses add up, since timers cannot measure them.</summary>
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(4);
 
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(10);
+
     private static readonly DiskCaller Background = new(IoClass.Background);
+
+    /// <summary>The node's bookkeeping for clients. It has its own slot, so it never waits for transfers.</summary>
+    private static readonly DiskCaller Express = new(IoClass.Client);
 
     private readonly ClassQueue[] _classes = [.. Enum.GetValues<IoClass>().Select(_ => new ClassQueue())];
     private double _currentUsage;
@@ -36,14 +41,20 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
 
     /// <summary>
     /// Checks whether to refuse a new transfer. A flood must not shut others out, so callers with less than their part
-    /// of the queue are admitted up to twice its length.
+    /// of the queue are admitted up to twice its length. A queue that has stopped moving admits nobody.
     /// </summary>
-    public bool IsFullFor(DiskCaller caller) =>
-        Count >= settings.MaxQueued
-        && (
-            Count >= 2 * settings.MaxQueued
-            || QueueOf(caller).CountOf(caller) * _classes.Sum(queue => queue.Callers) >= settings.MaxQueued
-        );
+    public bool IsFullFor(DiskCaller caller, TimeSpan now)
+    {
+        if (Count >= 2 * settings.MaxQueued)
+            return true;
+        if (
+            !HasSlotFor(caller, now)
+            && Timing.Running.All(call => call.Caller == Express || now - call.StartedAt > StallTimeout)
+        )
+            return true;
+        return Count >= settings.MaxQueued
+            && QueueOf(caller).CountOf(caller) * _classes.Sum(queue => queue.Callers) >= settings.MaxQueued;
+    }
 
     /// <summary>Starts the call and returns true if nothing is in its way; otherwise queues it.</summary>
     public bool StartOrAdd(DiskCall call, TimeSpan now)
@@ -52,7 +63,8 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
         RecordActivity(call.Caller, now);
         var queue = QueueOf(call.Caller);
         queue.Usage = Math.Max(queue.Usage, _currentUsage - (MaxCredit / settings.ShareOf(call.Caller.Class)));
-        if (FindNextClass(now) is null && IsEligible(queue, now) && HasSlotFor(call.Caller, now))
+        var isNext = call.Caller == Express ? queue.CountOf(Express) == 0 : FindNextClass(now) is null;
+        if (isNext && IsEligible(queue, now) && HasSlotFor(call.Caller, now))
         {
             Start(call, now);
             return true;
@@ -66,7 +78,9 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
     /// <summary>Starts and returns the next call, or returns null if none may start now.</summary>
     public DiskCall? StartNext(TimeSpan now)
     {
-        if (FindNextClass(now)?.Peek(IsRunning) is not { } call || !HasSlotFor(call.Caller, now))
+        var express = IsRunning(Express) ? null : QueueOf(Express).FindFirstOf(Express);
+        var call = express ?? FindNextClass(now)?.Peek(IsRunning);
+        if (call is null || !HasSlotFor(call.Caller, now))
             return null;
 
         Remove(call);
@@ -123,7 +137,11 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
 
     private bool HasSlotFor(DiskCaller caller, TimeSpan now)
     {
-        var running = Timing.Running.Count;
+        var isExpressBusy = IsRunning(Express);
+        if (caller == Express && !isExpressBusy)
+            return true;
+
+        var running = Timing.Running.Count - (isExpressBusy ? 1 : 0);
         if (running >= settings.MaxRunning)
             return false;
 
@@ -131,7 +149,13 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
         return !isContended || running < ContendedDepth || (running == ContendedDepth && !IsRunning(caller));
     }
 
-    private bool IsRunning(DiskCaller caller) => Timing.Running.Any(call => call.Caller == caller);
+    private bool IsRunning(DiskCaller caller)
+    {
+        for (var i = 0; i < Timing.Running.Count; i++)
+            if (Timing.Running[i].Caller == caller)
+                return true;
+        return false;
+    }
 
     private void Start(DiskCall call, TimeSpan now)
     {

@@ -55,7 +55,7 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
     public bool IsFullFor(DiskCaller caller)
     {
         lock (_lock)
-            return _queue.IsFullFor(caller);
+            return _queue.IsFullFor(caller, Now);
     }
 
     /// <summary>Runs a call in its turn. Use a <see cref="DiskLane"/> instead.</summary>

@@ -9,7 +9,7 @@ namespace Eos.Fst;
 /// Admits a disk only to the metadata store that it belongs to, and writes the store's id into the disk's label. The
 /// filesystem actor calls this class and receives the results as messages.
 /// </summary>
-internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileIdGuard fileIds)
+internal sealed class DiskAdmission(FolderDisk disk, DiskLane lane, MetadataStore store, FileIdGuard fileIds)
 {
     private const ConfigureAwaitOptions OnThreadPool = ConfigureAwaitOptions.ForceYielding;
 
@@ -39,8 +39,8 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
             var attached = await attach().ConfigureAwait(OnThreadPool);
             if (attached is Attached { Refusal: null })
             {
-                WriteLabel(identity, id);
-                await fileIds.ProtectAsync(identity.Id);
+                await lane.RunAsync(() => WriteLabel(identity, id));
+                await fileIds.ProtectAsync(identity.Id, lane);
             }
             return attached;
         });
@@ -50,7 +50,8 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     public Task<object> UpdateLabelAsync(FsIdentity identity) =>
         _labelUpdate = RunAsync(async () =>
         {
-            WriteLabel(identity, await CheckAsync(identity));
+            var id = await CheckAsync(identity);
+            await lane.RunAsync(() => WriteLabel(identity, id));
             return new Unchanged();
         });
 
@@ -74,11 +75,11 @@ internal sealed class DiskAdmission(FolderDisk disk, MetadataStore store, FileId
     /// <summary>Checks the disk. Returns the store id for its label, or null if the format has none.</summary>
     private async Task<string?> CheckAsync(FsIdentity identity)
     {
-        var (number, uuid) = disk.ReadLabel();
+        var (number, uuid) = await lane.RunAsync(disk.ReadLabel);
         if (uuid is not null && uuid != identity.Uuid)
             return null; // The attach step rejects a disk of another filesystem.
 
-        var label = StoreLabel.Read(disk);
+        var label = await lane.RunAsync(() => StoreLabel.Read(disk));
         var id = store.Id();
         if (number is not null && !await store.Rows.OwnsAsync(id, label, identity.Uuid))
             throw new DiskFault(

@@ -19,9 +19,10 @@ internal sealed class FileIdGuard(
     private const ulong MaxFileId = 1UL << 59;
 
     /// <summary>Reserves the file ids of an attached disk, unless the store has the highest one.</summary>
-    public async Task ProtectAsync(FsId fs)
+    public async Task ProtectAsync(FsId fs, DiskLane lane)
     {
-        if (FindHighest() is { } highest && !await IsKnownAsync(fs, highest))
+        var highest = await lane.RunAsync(FindHighest);
+        if (highest is not null && !await IsKnownAsync(fs, highest))
             await store.ReserveFileIds(highest.File.Value + Margin);
     }
 

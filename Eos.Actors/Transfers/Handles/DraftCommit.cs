@@ -9,7 +9,7 @@ namespace Eos.Transfers;
 /// is not stored yet. Resending ranges is harmless, so a commit is retried if it conflicts with another writer or its
 /// outcome is unknown.
 /// </summary>
-internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, Capability opened)
+internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, DiskLane lane, Capability opened)
 {
     /// <summary>The max attempts for a missing file. A file being moved is briefly in neither directory.</summary>
     private const int MaxAttemptsIfMissing = 5;
@@ -39,8 +39,11 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     {
         var clock = dependencies.Server.Clock;
         var began = clock.Now;
-        if (draft.Space.IsReserved || IsLowOnSpace)
-            draft.Space.Release();
+        await lane.Express.RunAsync(() =>
+        {
+            if (draft.Space.IsReserved || IsLowOnSpace)
+                draft.Space.Release();
+        });
         for (var tries = 1; ; tries++)
         {
             var tried = clock.Now;
@@ -60,8 +63,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
             {
                 throw IsTransient(failure.Why) ? new EosException(Errno.TryAgain, failure.Message) : failure;
             }
-            catch (EosException full) when (full.Why == Errno.NoSpace && MayGoInPlace(goneSince))
+            catch (EosException full) when (full.Why == Errno.NoSpace)
             {
+                if (!await lane.Express.RunAsync(() => MayGoInPlace(goneSince)))
+                    throw;
                 _isInPlace = true;
             }
             catch (EosException failure) when (failure.Why == Errno.NoEntry)
@@ -88,8 +93,8 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     {
         var file = to.Capability.File;
         var isWhole = to.Capability.Updates is null;
-        if (isWhole)
-            draft.Rebase(draft.Basis with { File = file }); // Lets the next attempt check whether this one succeeded.
+        if (isWhole) // Lets the next attempt check whether this one succeeded.
+            await lane.Express.RunAsync(() => draft.Rebase(draft.Basis with { File = file }));
         var damage = default(DiskFault);
         try
         {
@@ -101,7 +106,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 Modified,
                 CancellationToken.None
             );
-            draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true));
+            await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true)));
         }
         catch (PeerFault fault)
         {
@@ -163,12 +168,17 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         return max * (0.5 + ((uint)HashCode.Combine(opened.Open, tries) % 100 / 100.0));
     }
 
+    private DiskLane LaneFor(DraftExtent extent) => lane.ForPiece(extent.Record, extent.Length);
+
     private async Task SendChangesAsync(Stream to, byte[] buffer, CancellationToken cancel)
     {
         if (draft.MinLength is { } cut)
             await UpdateFrames.WriteLengthAsync(to, cut, cancel);
         foreach (var extent in draft.Extents)
-            await UpdateFrames.WriteAsync(to, extent.Start, draft.Read(extent, buffer), cancel);
+        {
+            var bytes = await LaneFor(extent).RunAsync(() => draft.Read(extent, buffer), cancel);
+            await UpdateFrames.WriteAsync(to, extent.Start, bytes, cancel);
+        }
         if (draft.MinLength is not null)
             await UpdateFrames.WriteLengthAsync(to, draft.Length, cancel);
     }
@@ -180,8 +190,9 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         foreach (var extent in draft.Extents)
         {
             await SendZerosAsync(to, buffer, extent.Start - sent, cancel);
-            var bytes = draft.Read(extent, buffer);
-            consume?.Invoke(extent);
+            var bytes = await LaneFor(extent).RunAsync(() => draft.Read(extent, buffer), cancel);
+            if (consume is not null)
+                await lane.Express.RunAsync(() => consume(extent), cancel);
             await to.WriteAsync(bytes, cancel);
             sent = extent.End;
         }

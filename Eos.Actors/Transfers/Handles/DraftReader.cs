@@ -5,7 +5,8 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>Reads an open file as its writer sees it: the draft overlaid on the stored contents.</summary>
-internal sealed class DraftReader(HandleDependencies dependencies, IFilesystemGate gate, Draft draft) : IAsyncDisposable
+internal sealed class DraftReader(HandleDependencies dependencies, IFilesystemGate gate, Draft draft, DiskLane lane)
+    : IAsyncDisposable
 {
     private IFileBytes? _stored;
 
@@ -16,7 +17,7 @@ internal sealed class DraftReader(HandleDependencies dependencies, IFilesystemGa
         var end = next is { } extent ? (extent.Start == at ? extent.End : extent.Start) : draft.Length;
         into = into[..(int)Math.Clamp(end - at, 0, into.Length)];
         if (next?.Start == at)
-            return ReadWritten(next.Value, into);
+            return await lane.RunAsync(() => ReadWritten(next.Value, into), cancel);
         var kept = Math.Min(draft.Basis.Length, draft.MinLength ?? long.MaxValue) - at;
         if (kept > 0 && await ReadStoredAsync(into[..(int)Math.Min(kept, into.Length)], at, cancel) is > 0 and var read)
             return read;

@@ -19,6 +19,7 @@ internal sealed class DraftWriter
     private readonly HandleDependencies _dependencies;
     private readonly IFilesystemGate _gate;
     private readonly Draft _draft;
+    private readonly DiskLane _lane;
     private readonly DraftReader _reader;
     private readonly Action _onEnded;
 
@@ -46,8 +47,9 @@ internal sealed class DraftWriter
         _gate = gate;
         _draft = draft;
         _onEnded = ended;
-        _reader = new DraftReader(parts, gate, draft);
         _capability = SignedCapability.Peek(draft.Capability)!;
+        _lane = gate.Meter.Scheduler.For(_capability);
+        _reader = new DraftReader(parts, gate, draft, _lane);
         Lease = new HandleLease(parts, () => (_capability, File));
     }
 
@@ -106,7 +108,9 @@ internal sealed class DraftWriter
         try
         {
             var empty = _capability with { Handle = null, Client = null };
-            await new DraftCommit(_dependencies, _draft, _capability).StoreAsync(new ChainGrant(empty, Sign(empty), 0));
+            await new DraftCommit(_dependencies, _draft, _lane, _capability).StoreAsync(
+                new ChainGrant(empty, Sign(empty), 0)
+            );
             _hasCommitted = true;
         }
         catch (EosException)
@@ -119,7 +123,7 @@ internal sealed class DraftWriter
         _failure ??= await TransferStep.Run(AdmitAsync(at, length, cancel));
 
     public async Task<TransferRefusal?> WriteAsync(long at, ReadOnlyMemory<byte> bytes, CancellationToken cancel) =>
-        await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(now => Write(bytes, at, now));
+        await ExpectAsync(at, bytes.Length, cancel) ?? await ChangeAsync(bytes.Length, now => Write(bytes, at, now));
 
     /// <summary>Records a failure that occurred outside the writer. Returns the first failure.</summary>
     public TransferRefusal Fail(TransferRefusal refusal) => _failure ??= refusal;
@@ -145,7 +149,7 @@ internal sealed class DraftWriter
     }
 
     public async Task<TransferRefusal?> SetLengthAsync(long length, CancellationToken cancel) =>
-        await ExpectAsync(length, 0, cancel) ?? await ChangeAsync(now => _draft.SetLength(length, now));
+        await ExpectAsync(length, 0, cancel) ?? await ChangeAsync(bytes: 0, now => _draft.SetLength(length, now));
 
     public Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         (_capability.IsWriteOnly ? TransferRefusal.WriteOnly : _failure) is { } refusal
@@ -166,7 +170,8 @@ internal sealed class DraftWriter
                 Errno.NotSupported,
                 "checkpoints are not supported for a file that is committed only as a whole"
             );
-        return await SyncAsync() ?? await ChangeAsync(_ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
+        return await SyncAsync()
+            ?? await ChangeAsync(bytes: 0, _ => _draft.Rebase(_draft.Basis with { HasCheckpoint = true }));
     }
 
     /// <param name="counts">True to commit, false to roll back to the start of the checkpoint.</param>
@@ -176,7 +181,7 @@ internal sealed class DraftWriter
             return _failure ?? new TransferRefusal(Errno.NoEntry, "the file has no checkpoint");
         if (counts && IsChanged && MayCommitEarly)
             return await StepAsync(CommitAsync);
-        return await ChangeAsync(_ =>
+        return await ChangeAsync(bytes: 0, _ =>
         {
             if (!counts)
                 _draft.Restart(_draft.Basis);
@@ -237,12 +242,12 @@ internal sealed class DraftWriter
         if (_draft.Extents.Count >= MaxExtents)
             throw new EosException(Errno.OutOfMemory, $"{MaxExtents} ranges were written without a sync");
 
-        if (TryReserve(at, bytes))
+        if (await _lane.Express.RunAsync(() => TryReserve(at, bytes), cancel))
             return;
         if (IsChanged && _draft.Basis.IsStored && !IsAllOrNothing)
         {
             await CommitAsync();
-            if (TryReserve(at, bytes))
+            if (await _lane.Express.RunAsync(() => TryReserve(at, bytes), cancel))
                 return;
         }
         throw new EosException(Errno.NoSpace, $"filesystem {_gate.Id} has no space for {bytes} more bytes");
@@ -275,10 +280,10 @@ internal sealed class DraftWriter
         _draft.Write(bytes, at, now);
     }
 
-    private Task<TransferRefusal?> ChangeAsync(Action<Instant> change) =>
+    private Task<TransferRefusal?> ChangeAsync(int bytes, Action<Instant> change) =>
         StepAsync(async () =>
         {
-            change(_dependencies.Server.Clock.Now);
+            await _lane.ForPiece(_draft.Bytes, bytes).RunAsync(() => change(_dependencies.Server.Clock.Now));
             var isLarge =
                 _draft.Extents.Count >= AutoCommitExtents
                 || _draft.Bytes >= Math.Max(AutoCommitBytes, StripedAutoCommitBytes);
@@ -321,7 +326,7 @@ internal sealed class DraftWriter
     private async Task CommitAsync(Instant? goneSince)
     {
         await _reader.DisposeAsync();
-        var commit = new DraftCommit(_dependencies, _draft, _capability);
+        var commit = new DraftCommit(_dependencies, _draft, _lane, _capability);
         try
         {
             await commit.RunAsync(goneSince);
@@ -343,9 +348,9 @@ internal sealed class DraftWriter
         {
             await _reader.DisposeAsync();
             if (keepsDraft && !CommitsOnDisconnect)
-                _draft.Rebase(_draft.Basis); // Restarts the draft's expiry time.
+                await _lane.Express.RunAsync(() => _draft.Rebase(_draft.Basis)); // Restarts the draft's expiry time.
             else if (!keepsDraft)
-                _draft.Remove();
+                await _lane.Express.RunAsync(_draft.Remove);
         }
         catch (DiskFault fault)
         {

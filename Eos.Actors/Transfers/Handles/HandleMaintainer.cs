@@ -65,11 +65,14 @@ internal sealed class HandleMaintainer : IAsyncDisposable
 
     private async Task SweepAsync(Func<IEnumerable<IFilesystemGate>> filesystems)
     {
+        var sweeps = new Dictionary<FsId, Task>();
         for (var pause = StartInterval; await DelayUnlessStoppedAsync(pause); )
         {
-            var gates = filesystems().ToArray();
-            await Task.WhenAll(gates.Select(gate => RunAndLogErrorsAsync(() => _drafts.SweepAsync(gate))));
-            if (gates.Length > 0 && _swept.TrySetResult())
+            // A disk that hangs delays only its own next sweep.
+            foreach (var gate in filesystems().Where(gate => sweeps.GetValueOrDefault(gate.Id)?.IsCompleted != false))
+                sweeps[gate.Id] = RunAndLogErrorsAsync(() => _drafts.SweepAsync(gate));
+            await Task.WhenAll(sweeps.Values).WaitAsync(StartTimeout).WhenEndedAsync();
+            if (sweeps.Count > 0 && _swept.TrySetResult())
                 pause = OpenHandles.SweepInterval;
         }
     }

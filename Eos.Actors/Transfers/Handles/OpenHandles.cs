@@ -40,11 +40,12 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
     /// <summary>Commits the acknowledged writes of disconnected clients, and removes expired drafts.</summary>
     public async Task SweepAsync(IFilesystemGate gate)
     {
-        foreach (var (name, changed) in gate.Drafts.List())
+        var lane = gate.Meter.Scheduler.For(IoClass.Client);
+        foreach (var (name, changed) in await lane.Start(gate.Drafts.List))
         {
             var isOld = dependencies.Server.Clock.Now - changed > DraftLifetime;
             if (_inUse.ContainsKey(name))
-                gate.Drafts.Touch(name);
+                await lane.RunAsync(() => gate.Drafts.Touch(name));
             else if ((isOld || _settled.GetValueOrDefault(name) != changed) && _inUse.TryAdd(name, true))
                 await SweepAsync(gate, name, changed);
         }
@@ -68,6 +69,8 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
             throw new EosException(forged.Why, forged.Text);
         var gate = dependencies.Server.Find(capability!.Places[0].Fs)
             ?? throw new EosException(Errno.AccessDenied, "the capability is for filesystems of another node");
+        var lane = gate.Meter.Scheduler.For(capability);
+        lane.ThrowIfFull(gate.Id);
         var name = Draft.NameOf(capability.Open);
         if (!_inUse.TryAdd(name, true))
             throw new EosException(Errno.TryAgain, "changes from an earlier connection are still being committed");
@@ -75,9 +78,10 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         try
         {
             _settled.TryRemove(name, out _);
-            if (Draft.Load(gate.Drafts, name) is { } before)
+            if (await lane.Express.RunAsync(() => Draft.Load(gate.Drafts, name), cancel) is { } before)
                 return Register(gate, before, () => Release(name));
-            handle = Register(gate, Begin(gate, text, capability, isAgain), () => Release(name));
+            var draft = await lane.RunAsync(() => Begin(gate, text, capability, isAgain), cancel);
+            handle = Register(gate, draft, () => Release(name));
         }
         catch
         {
@@ -133,11 +137,12 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
     private async Task SweepAsync(IFilesystemGate gate, string name, Instant changed)
     {
         var shelf = gate.Drafts;
+        var lane = gate.Meter.Scheduler.For(IoClass.Client);
         var age = dependencies.Deletion.ExpiryTime(dependencies.Server.Clock.Now) - changed;
         try
         {
             _settled.TryRemove(name, out _);
-            using var draft = Draft.Load(shelf, name);
+            using var draft = await lane.RunAsync(() => Draft.Load(shelf, name));
             if (draft is null)
                 return;
             var writer = new DraftWriter(dependencies, gate, draft, () => { });
@@ -155,7 +160,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         catch (DiskFault fault)
         {
             dependencies.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
-            shelf.Remove(name);
+            await lane.RunAsync(() => shelf.Remove(name));
         }
         finally
         {

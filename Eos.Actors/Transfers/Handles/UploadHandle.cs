@@ -84,7 +84,7 @@ internal sealed class UploadHandle(
         var hasNoGap = _outOfOrder?.FindFrom(Length) is null && isComplete;
         return hasNoGap && Length == _announced
             ? await CloseAsync(CancellationToken.None)
-            : writer.NoteProgress(hasNoGap);
+            : await writer.NoteProgressAsync(hasNoGap);
     }
 
     public override Task<TransferRefusal?> SyncAsync(CancellationToken cancel) => Task.FromResult(Failure);
@@ -108,10 +108,10 @@ internal sealed class UploadHandle(
     protected override Task<TransferOutcome<ReplicaRecord>> CommitAsync(CancellationToken cancel) =>
         writer.CloseAsync(cancel);
 
-    protected override ValueTask ReleaseAsync()
+    protected override async ValueTask ReleaseAsync()
     {
-        _outOfOrder?.Dispose();
-        return writer.DisposeAsync();
+        await _admission.Lane.CloseAsync(_outOfOrder);
+        await writer.DisposeAsync();
     }
 
     private async Task<TransferRefusal?> AppendOrBufferAsync(
@@ -121,7 +121,10 @@ internal sealed class UploadHandle(
     )
     {
         if (at > Length)
-            return (_outOfOrder ??= new OutOfOrderBuffer(Shelf, Capability.Open)).Add(at, bytes);
+            return await (_outOfOrder ??= new OutOfOrderBuffer(Shelf, _admission.Lane, Capability.Open)).AddAsync(
+                at,
+                bytes
+            );
         var known = (int)Math.Min(Length - at, bytes.Length);
         return RejectRewrite(at, known)
             ?? await StoreAsync(bytes[known..], cancel)

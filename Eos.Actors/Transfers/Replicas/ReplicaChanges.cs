@@ -13,7 +13,7 @@ internal sealed class ReplicaChanges : IFileChanges
     private readonly IPeers _peers;
     private readonly TransferSettings _settings;
     private readonly ChainGrant _grant;
-    private readonly IFilesystemGate _gate;
+    private readonly Admission _to;
     private readonly ReplicaRecord _next;
     private readonly IUpdate _update;
     private readonly UpdateBasis _basis;
@@ -23,7 +23,7 @@ internal sealed class ReplicaChanges : IFileChanges
         _peers = peers;
         _settings = settings;
         _grant = to.Grant;
-        _gate = to.Gate;
+        _to = to;
         _next = next;
         _update = update;
         _basis = new UpdateBasis(to, settings);
@@ -41,7 +41,10 @@ internal sealed class ReplicaChanges : IFileChanges
     )
     {
         var next = await new UpdateBasis(to, settings).PrepareAsync(modified, cancel);
-        var update = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value);
+        var update = await to.Lane.RunAsync(
+            () => to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value),
+            cancel
+        );
         return new ReplicaChanges(peers, settings, to, next, update);
     }
 
@@ -67,7 +70,7 @@ internal sealed class ReplicaChanges : IFileChanges
         var answers = others.Select(other => SendAsync(other, cancel)).ToArray();
         try
         {
-            _update.Complete(record);
+            await _to.Lane.CompleteAsync(_update, record);
             for (var i = 0; i < others.Length; i++)
                 HeadCommit.Compare(await answers[i], record, others[i].Place.Fs);
             cancel.ThrowIfCancellationRequested();
@@ -77,16 +80,12 @@ internal sealed class ReplicaChanges : IFileChanges
         {
             foreach (var answer in answers)
                 await answer.WhenEndedAsync();
-            _gate.Disk.Discard(record.File, record.Open);
+            await _to.DiscardAsync(record);
             throw;
         }
     }
 
-    public ValueTask DisposeAsync()
-    {
-        _update.Dispose();
-        return ValueTask.CompletedTask;
-    }
+    public ValueTask DisposeAsync() => _to.Lane.CloseAsync(_update);
 
     /// <summary>Sends the changes to another location.</summary>
     private Task<PeerReplica> SendAsync(ChainGrant to, CancellationToken cancel) =>
@@ -102,7 +101,8 @@ internal sealed class ReplicaChanges : IFileChanges
             {
                 for (var at = 0; at < length; )
                 {
-                    var read = _update.Read(buffer.AsSpan(0, Math.Min(buffer.Length, length - at)), start + at);
+                    var into = buffer.AsMemory(0, Math.Min(buffer.Length, length - at));
+                    var read = await _to.Lane.RunAsync(() => _update.Read(into.Span, start + at), cancel);
                     await UpdateFrames.WriteAsync(to, start + at, buffer.AsMemory(0, read), cancel);
                     at += read;
                 }

@@ -6,16 +6,20 @@ namespace Eos.Transfers;
 /// <summary>
 /// Reads a replicated file from the local disk or from other servers. If one replica fails, all others are tried,
 /// including those that failed at other offsets. All replicas match the capability's size and checksum, so the source
-/// does not affect the result. Not thread-safe.
+/// does not affect the result. A client's late read is also sent to another replica. Not thread-safe.
 /// </summary>
 internal sealed class ReplicaReader : IFileBytes
 {
+    /// <summary>Another server is late after this fraction of its timeout.</summary>
+    private const double LatePeerFraction = 1 / 30.0;
+
     private readonly IPeers _peers;
     private readonly IFilesystemGate _gate;
     private readonly ChainGrant _grant;
-    private readonly List<ChainGrant> _others;
+    private List<ChainGrant> _others;
     private readonly ReadPlan _plan = new();
-    private IStoredBytes? _local;
+    private readonly DiskLane _lane;
+    private LocalReplica? _local;
     private PeerReader? _remote;
     private ReaderPins? _pins;
     private bool _hasReported;
@@ -31,6 +35,7 @@ internal sealed class ReplicaReader : IFileBytes
         _peers = peers;
         _gate = gate;
         _grant = here;
+        _lane = gate.Meter.Scheduler.For(here.Capability);
         _others = alone ? [] : [.. here.Others];
     }
 
@@ -43,6 +48,8 @@ internal sealed class ReplicaReader : IFileBytes
     public bool IsLocal => _source is null;
 
     public bool ChecksBlocks => IsLocal && _local?.Head.Blocks is not null;
+
+    private bool MayHedge => _others.Count > 0 && _lane.Caller.Class == IoClass.Client;
 
     /// <summary>Opens the local replica, or else the first readable remote one.</summary>
     /// <param name="alone">Disables failover, because the caller tries the other replicas itself.</param>
@@ -66,8 +73,13 @@ internal sealed class ReplicaReader : IFileBytes
 
         try
         {
-            reader.OpenLocal(gate.Disk, alone);
-            reader.Record = reader._local!.Head;
+            if (!reader.MayHedge)
+                await OpenHereAsync(cancel);
+            else if (
+                await Hedge.RunAsync(OpenHereAsync, gate.Meter.Scheduler.HedgeDelay, reader.FindRemoteAsync, cancel) is
+                { } remote
+            )
+                await reader.UseRemoteAsync(remote);
         }
         catch (Exception failure) when (failure is DiskFault or EosException { Why: not Errno.Stale })
         {
@@ -76,26 +88,36 @@ internal sealed class ReplicaReader : IFileBytes
         }
 
         return reader;
+
+        Task OpenHereAsync(CancellationToken abort) => reader.OpenLocalAsync(alone, abort);
     }
 
     /// <summary>Opens the generation in the capability, or a newer one if the file was updated since.</summary>
-    private void OpenLocal(IDisk disk, bool alone)
+    private async Task OpenLocalAsync(bool alone, CancellationToken cancel)
     {
         var capability = _grant.Capability;
-        _local = _gate.Meter.Pins.Open(_grant)
-            ?? disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
-        if (_local.Head.Generation > capability.Generation)
+        var stored = MayHedge ? await _lane.OpenAsync(Open, cancel) : await _lane.RunAsync(Open, cancel);
+        _local = new LocalReplica(stored, _lane);
+        if (stored.Head.Generation > capability.Generation)
         {
             // A caller that reads this location alone may already have data from another one.
             if (alone || capability.IsExactVersion)
             {
-                _local.Dispose();
+                CloseLocal();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");
             }
-            _others.Clear(); // Others may still have the old generation; never mix the two.
-            return;
+            _others = []; // Others may still have the old generation; never mix the two.
         }
-        ValidateCapability(_local);
+        else if (StoredBytesRules.FindMismatch(stored, capability.Content) is { } why)
+        {
+            CloseLocal();
+            throw Broken(why);
+        }
+        Record = stored.Head;
+
+        IStoredBytes Open() =>
+            _gate.Meter.Pins.Open(_grant)
+            ?? _gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
     }
 
     /// <summary>
@@ -105,7 +127,7 @@ internal sealed class ReplicaReader : IFileBytes
     {
         try
         {
-            return _source is null ? ReadLocal(into.Span, at) : await ReadRemoteAsync(_source, into, at, cancel);
+            return await (MayHedge ? ReadHedgedAsync(into, at, cancel) : ReadSourceAsync(into, at, cancel));
         }
         catch (Exception failure) when (failure is DiskFault or PeerFault)
         {
@@ -133,31 +155,94 @@ internal sealed class ReplicaReader : IFileBytes
         ReportFault(failure);
     }
 
-    /// <summary>
-    /// Reads the rest of a block from the first location that has it, and switches to that location. The one that just
-    /// failed is tried last: its damage may be further on, or its connection may have timed out.
-    /// </summary>
+    private async ValueTask<int> ReadSourceAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var end = _plan.EndFor(at, into.Length, Length);
+        if (_source is null)
+            return await ReadLocalAsync(into, at, end, cancel);
+
+        var block = UpToBlockEnd(into, at);
+        _remote ??= new PeerReader(_peers, _source, Length);
+        await _remote.ReadAsync(block, at, end, cancel);
+        return block.Length;
+    }
+
+    /// <summary>Reads from the current source, and switches to another one if that overtakes a late read.</summary>
+    private async ValueTask<int> ReadHedgedAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var read = 0;
+        var faster = await Hedge.RunAsync(
+            async abort => read = await ReadSourceAsync(into, at, abort),
+            IsLocal ? _lane.Scheduler.HedgeDelay : _peers.Patience * LatePeerFraction,
+            abort =>
+                ReadFirstAsync(
+                    Places().Where(place => place != _source),
+                    new byte[UpToBlockEnd(into, at).Length],
+                    at,
+                    _ => { },
+                    abort
+                ),
+            cancel
+        );
+        if (faster is null)
+            return read;
+
+        CloseRemote();
+        _source = faster.Place;
+        faster.Bytes.CopyTo(into);
+        return faster.Bytes.Length;
+    }
+
+    /// <summary>Reads the rest of a block from the first location that has it, and switches to that location.</summary>
     private async Task<int> ReadAnywhereAsync(Exception failure, Memory<byte> into, long at, CancellationToken cancel)
     {
         var block = UpToBlockEnd(into, at);
-        List<ChainGrant?> places = [.. _others.OrderBy(other => other == _source)];
-        if (_local is not null)
-            places.Insert(0, null);
+        if (await ReadFirstAsync(Places(), block, at, stale => failure = stale, cancel) is { } found)
+        {
+            _source = found.Place;
+            return found.Bytes.Length;
+        }
+
+        var read = _avoidsLocal ? null : await _lane.RunAsync(() => ReadReopened(block.Span, at), cancel);
+        return read ?? throw ForClient(failure);
+    }
+
+    /// <summary>
+    /// Returns the locations to try, with null for the local one. A remote one that just failed comes last: its damage
+    /// may be further on, or its connection may have timed out.
+    /// </summary>
+    private IEnumerable<ChainGrant?> Places()
+    {
+        IEnumerable<ChainGrant?> remote = _others.OrderBy(other => other == _source);
+        return _local is null ? remote : remote.Prepend(null);
+    }
+
+    private async Task<BlockRead?> ReadFirstAsync(
+        IEnumerable<ChainGrant?> places,
+        Memory<byte> block,
+        long at,
+        Action<Exception> onStale,
+        CancellationToken cancel
+    )
+    {
         foreach (var place in places)
         {
             try
             {
-                var read = place is null ? ReadLocal(block.Span, at) : await ReadPartAsync(place, block, at, cancel);
-                _source = place;
-                return read;
+                if (place is null)
+                    return new(null, block[..await ReadLocalAsync(block, at, at + block.Length, cancel)]);
+
+                using var reader = new PeerReader(_peers, place, Length);
+                await reader.ReadAsync(block, at, at + block.Length, cancel);
+                return new(place, block);
             }
-            catch (Exception next) when (next is DiskFault or PeerFault)
+            catch (Exception failure) when (failure is DiskFault or PeerFault)
             {
-                if (next is PeerFault { Why: Errno.Stale })
-                    failure = next;
+                if (failure is PeerFault { Why: Errno.Stale })
+                    onStale(failure);
             }
         }
-        return ReadReopened(block.Span, at) ?? throw ForClient(failure);
+        return null;
     }
 
     /// <summary>
@@ -166,13 +251,11 @@ internal sealed class ReplicaReader : IFileBytes
     /// <returns>Null if this server has no good replica of the version being read.</returns>
     private int? ReadReopened(Span<byte> into, long at)
     {
-        if (_avoidsLocal)
-            return null;
-
-        IStoredBytes? spare = null;
+        IDisposable? spare = null;
         try
         {
-            var fresh = spare = _gate.Disk.Open(Record.File, Record.Open);
+            var fresh = _gate.Disk.Open(Record.File, Record.Open);
+            spare = fresh;
             var content = _grant.Capability.Content with { Size = Record.Size, Checksum = Record.Checksum };
             if (fresh.Head.Generation != Record.Generation || StoredBytesRules.FindMismatch(fresh, content) is not null)
                 return null;
@@ -182,7 +265,7 @@ internal sealed class ReplicaReader : IFileBytes
                 return null;
 
             spare = _local;
-            _local = fresh;
+            _local = new LocalReplica(fresh, _lane);
             _source = null;
             return read;
         }
@@ -199,21 +282,34 @@ internal sealed class ReplicaReader : IFileBytes
     /// <summary>Switches from the local replica to the first remote one that opens, or throws the failure.</summary>
     private async Task SwitchAsync(Exception failure, CancellationToken cancel)
     {
-        _local?.Dispose();
-        _local = null;
+        CloseLocal();
+        var remote = await FindRemoteAsync(cancel);
+        await UseRemoteAsync(remote ?? throw ForClient(failure));
+    }
+
+    private async Task<RemoteReplica?> FindRemoteAsync(CancellationToken cancel)
+    {
         foreach (var other in _others)
         {
             try
             {
-                await OpenRemoteAsync(other, cancel);
-                return;
+                using var response = await _peers.StatAsync(other, cancel);
+                return new(other, RecordOf(response));
             }
             catch (PeerFault)
             {
                 // Try the next replica.
             }
         }
-        throw ForClient(failure);
+        return null;
+    }
+
+    private async Task UseRemoteAsync(RemoteReplica remote)
+    {
+        _source = remote.Place;
+        Record ??= remote.Record;
+        if (_source.Pin is not null)
+            await (_pins ??= new ReaderPins(_peers, _gate, [_source], _peers.Patience)).Ready;
     }
 
     private static Exception ForClient(Exception failure) =>
@@ -227,11 +323,11 @@ internal sealed class ReplicaReader : IFileBytes
             _ => failure,
         };
 
-    private int ReadLocal(Span<byte> into, long at)
+    private async ValueTask<int> ReadLocalAsync(Memory<byte> into, long at, long end, CancellationToken cancel)
     {
         try
         {
-            var read = _local!.Read(into, at);
+            var read = await _local!.ReadAsync(into, at, end, isAbortable: MayHedge, cancel);
             return read > 0 ? read : throw new DiskFault(Errno.InputOutput, Broken("it is truncated").Message);
         }
         catch (DiskFault changed) when (changed.Why == Errno.Stale)
@@ -261,43 +357,9 @@ internal sealed class ReplicaReader : IFileBytes
 
     public ValueTask DisposeAsync()
     {
-        _local?.Dispose();
+        CloseLocal();
         CloseRemote();
         return _pins?.DisposeAsync() ?? ValueTask.CompletedTask;
-    }
-
-    /// <summary>
-    /// Throws if the replica's size or checksum differs from the directory's, regardless of its own record.
-    /// </summary>
-    private void ValidateCapability(IStoredBytes stored)
-    {
-        if (StoredBytesRules.FindMismatch(stored, _grant.Capability.Content) is { } why)
-            throw Broken(why);
-    }
-
-    private async Task OpenRemoteAsync(ChainGrant other, CancellationToken cancel)
-    {
-        using var response = await _peers.StatAsync(other, cancel);
-        _source = other;
-        Record ??= RecordOf(response);
-        if (other.Pin is not null)
-            await (_pins ??= new ReaderPins(_peers, _gate, [other], _peers.Patience)).Ready;
-    }
-
-    private async ValueTask<int> ReadRemoteAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
-    {
-        var end = _plan.EndFor(at, into.Length, Length);
-        var block = UpToBlockEnd(into, at);
-        _remote ??= new PeerReader(_peers, from, Length);
-        await _remote.ReadAsync(block, at, end, cancel);
-        return block.Length;
-    }
-
-    private async Task<int> ReadPartAsync(ChainGrant from, Memory<byte> into, long at, CancellationToken cancel)
-    {
-        using var reader = new PeerReader(_peers, from, Length);
-        await reader.ReadAsync(into, at, at + into.Length, cancel);
-        return into.Length;
     }
 
     private Memory<byte> UpToBlockEnd(Memory<byte> into, long at)
@@ -330,4 +392,14 @@ internal sealed class ReplicaReader : IFileBytes
         _remote?.Dispose();
         _remote = null;
     }
+
+    private void CloseLocal()
+    {
+        _local?.Dispose();
+        _local = null;
+    }
+
+    private sealed record RemoteReplica(ChainGrant Place, ReplicaRecord Record);
+
+    private sealed record BlockRead(ChainGrant? Place, Memory<byte> Bytes);
 }

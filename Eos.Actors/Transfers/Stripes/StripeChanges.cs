@@ -70,7 +70,10 @@ internal sealed class StripeChanges : IFileChanges
         var old = await StripeReader.OpenAsync(peers, settings, to with { Grant = before }, null, cancel);
         try
         {
-            return new StripeChanges(peers, settings, to, next, before, old) { Holes = basis.Holes };
+            return await to.Lane.RunAsync(
+                () => new StripeChanges(peers, settings, to, next, before, old) { Holes = basis.Holes },
+                cancel
+            );
         }
         catch
         {
@@ -85,7 +88,9 @@ internal sealed class StripeChanges : IFileChanges
             return 0;
         var group = at / GroupSize;
         var max = (int)Math.Min(into.Length, Math.Min((group + 1) * GroupSize, Length) - at);
-        return IsChanged(group) ? _scratch.Read(into.Span[..max], at) : await _old.ReadAsync(into[..max], at, cancel);
+        return IsChanged(group)
+            ? await _to.Lane.RunAsync(() => _scratch.Read(into.Span[..max], at), cancel)
+            : await _old.ReadAsync(into[..max], at, cancel);
     }
 
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long at, CancellationToken cancel)
@@ -102,7 +107,7 @@ internal sealed class StripeChanges : IFileChanges
                 _changedGroups.Add(group);
             else
                 await MarkChangedAsync(group, cancel);
-            _scratch.Write(piece.Span, at);
+            await _to.Lane.RunAsync(() => _scratch.Write(piece.Span, at), CancellationToken.None);
             bytes = bytes[piece.Length..];
             at += piece.Length;
         }
@@ -132,7 +137,7 @@ internal sealed class StripeChanges : IFileChanges
             await MarkChangedAsync(shorter / GroupSize, cancel);
         _changedGroups.RemoveWhere(group => group * GroupSize >= length);
         _oldEnd = Math.Min(_oldEnd, length);
-        _scratch.SetLength(length);
+        await _to.Lane.Express.RunAsync(() => _scratch.SetLength(length), CancellationToken.None);
         Length = length;
     }
 
@@ -171,7 +176,7 @@ internal sealed class StripeChanges : IFileChanges
 
     public async ValueTask DisposeAsync()
     {
-        _scratch.Dispose();
+        await _to.Lane.CloseAsync(_scratch);
         await _old.DisposeAsync();
     }
 
@@ -199,7 +204,7 @@ internal sealed class StripeChanges : IFileChanges
         var start = group * GroupSize;
         var bytes = new byte[Math.Min(GroupSize, _oldEnd - start)];
         await ReadOldAsync(bytes, start, cancel);
-        _scratch.Write(bytes, start);
+        await _to.Lane.RunAsync(() => _scratch.Write(bytes, start), CancellationToken.None);
         _changedGroups.Add(group);
     }
 

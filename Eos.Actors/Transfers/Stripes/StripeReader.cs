@@ -204,8 +204,10 @@ internal sealed class StripeReader : IFileBytes
         {
             await read;
         }
-        catch (EosException tooFew) when (tooFew.Why == Errno.InputOutput && _hadOwn && _from.IsGone())
+        catch (EosException tooFew) when (tooFew.Why == Errno.InputOutput && _hadOwn)
         {
+            if (!await _from.IsGoneAsync())
+                throw;
             throw new EosException(Errno.Stale, $"file {_capability.File} was replaced or removed since it was opened");
         }
     }

@@ -80,11 +80,13 @@ internal sealed class StripeSender : IAsyncDisposable
         {
             var layout = head.Capability.Content.Layout;
             ulong? length = size is { } known ? (ulong)StripeGeometry.Of(layout, known).StripeLength : null;
-            sender._own = gate.Disk.Begin(
-                head.Capability.File,
-                head.Capability.Open,
-                Math.Max(length ?? 0, head.Booking),
-                StripeMark.Checksum
+            sender._own = await sender._lane.RunAsync(() =>
+                gate.Disk.Begin(
+                    head.Capability.File,
+                    head.Capability.Open,
+                    Math.Max(length ?? 0, head.Booking),
+                    StripeMark.Checksum
+                )
             );
             if (!head.Capability.IsSmall)
                 await sender.OpenLinksAsync(length);
@@ -114,7 +116,7 @@ internal sealed class StripeSender : IAsyncDisposable
     }
 
     /// <summary>Flushes the data written so far to the local stripe to stable storage.</summary>
-    public void Sync() => _own!.Sync();
+    public ValueTask SyncAsync() => _lane.RunAsync(_own!.Sync);
 
     /// <summary>
     /// Ends the upload and waits until enough stripes, including the local one, are on stable storage.
@@ -125,12 +127,13 @@ internal sealed class StripeSender : IAsyncDisposable
             await SendGroupAsync(cancel);
         var answers = _head.Others.Select(place => FinishPlaceAsync(place, cancel));
         var all = Task.WhenAll(answers.ToArray()); // The other servers sync in parallel with this one.
+        var sum = await _lane.Express.RunAsync(_own!.Sum, CancellationToken.None);
         await _lane.CompleteAsync(
-            _own!,
+            _own,
             file with
             {
                 Size = (ulong)_length,
-                Checksum = _own!.Sum(),
+                Checksum = sum,
                 Stripe = _head.Stripe,
                 OfFile = (file.Size, file.Checksum),
             }
@@ -143,14 +146,14 @@ internal sealed class StripeSender : IAsyncDisposable
         }
         catch
         {
-            _gate.Disk.Discard(file.File, file.Open);
+            await new Admission(_head, _gate).DiscardAsync(file);
             throw;
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        _own?.Dispose();
+        await _lane.CloseAsync(_own);
         foreach (var link in _links.OfType<ChainLink>())
             await link.DisposeAsync();
         foreach (var sum in _sums)
@@ -192,7 +195,8 @@ internal sealed class StripeSender : IAsyncDisposable
             _sums[place.Position].Append(bytes);
             _links[place.Position]?.Write(bytes);
         }
-        _own!.Write(_cells[_head.Position].Span, _length);
+        var lane = _lane.ForPiece(_length, cell);
+        await lane.RunAsync(() => _own!.Write(_cells[_head.Position].Span, _length), CancellationToken.None);
         _gate.Meter.Wrote(cell);
         _length += cell;
         _filled = 0;

@@ -180,7 +180,7 @@ internal sealed class StripeSet : IDisposable
                     running.Remove(ready);
                     var (source, failure) = await ready;
                     asked.Remove(source);
-                    last = IsStale(last) ? last : failure ?? last;
+                    last = IsStale(last) || (IsBusy(last) && !IsStale(failure)) ? last : failure ?? last;
                     if (failure is not null)
                         Deprioritize(source, source);
                     else
@@ -275,9 +275,14 @@ internal sealed class StripeSet : IDisposable
     private static bool IsStale(Exception? failure) =>
         failure is DiskFault { Why: Errno.Stale } or PeerFault { Why: Errno.Stale };
 
+    private static bool IsBusy(Exception? failure) =>
+        failure is PeerFault peer && DiskBusy.Matches(peer.Why, peer.Message);
+
     private EosException TooFewStripesError(int found, Exception? last) =>
         new(
-            IsStale(last) ? Errno.Stale : Errno.InputOutput,
+            IsStale(last) ? Errno.Stale
+                : IsBusy(last) ? Errno.TryAgain
+                : Errno.InputOutput,
             $"only {found} of the {_code.Data} required stripes can be read: {last?.Message ?? "there are no more"}"
         );
 

@@ -52,7 +52,11 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         Bytes = _buffer.AsMemory(0, length);
         try
         {
-            await (place.Place.Fs == gate.Id ? ReadOwnAsync(at) : ReadRemoteAsync(at, end, cancel));
+            await (
+                place.Place.Fs == gate.Id
+                    ? gate.Meter.Scheduler.For(place.Capability).Start(() => ReadOwn(at), cancel)
+                    : ReadRemoteAsync(at, end, cancel)
+            );
             gate.Meter.StripeIndexes.Add(place.Capability.File, place.Place.Fs, Index);
         }
         catch
@@ -77,9 +81,8 @@ internal sealed class StripeSource(IPeers peers, IFilesystemGate gate, ChainGran
         _buffer = next;
     }
 
-    private async Task ReadOwnAsync(long at)
+    private void ReadOwn(long at)
     {
-        await Task.Yield(); // Lets the other sources start in parallel.
         if (_own is null)
         {
             var capability = place.Capability;

@@ -37,7 +37,7 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
         CancellationToken cancel
     )
     {
-        var places = new StripeUpdateWriter(to, settings, next);
+        var places = await to.Lane.RunAsync(() => new StripeUpdateWriter(to, settings, next), cancel);
         try
         {
             foreach (var place in to.Grant.Others)
@@ -95,8 +95,9 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     {
         await SetLengthAsync(length, cancel);
         var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
-        var record = _next with { Size = (ulong)length, Checksum = _own.Sum(), OfFile = file };
-        _own.Complete(record);
+        var sum = await _to.Lane.RunAsync(_own.Sum, CancellationToken.None);
+        var record = _next with { Size = (ulong)length, Checksum = sum, OfFile = file };
+        await _to.Lane.CompleteAsync(_own, record);
         try
         {
             foreach (var (answer, (_, fs)) in answers.Zip(_others.Values))
@@ -107,14 +108,14 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
         }
         catch
         {
-            _to.Gate.Disk.Discard(record.File, record.Open);
+            await _to.DiscardAsync(record);
             throw;
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        _own.Dispose();
+        await _to.Lane.CloseAsync(_own);
         foreach (var (link, _) in _others.Values)
             await link.DisposeAsync();
         if (!_isComplete)

@@ -267,7 +267,7 @@ public sealed class FileUpdater : IAsyncDisposable
         }
         catch
         {
-            _gate.Disk.Discard(record.File, record.Open);
+            await _to.DiscardAsync(record);
             throw;
         }
     }

@@ -29,17 +29,27 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         try
         {
             // The directory has committed the old data, or it would not have allowed the update.
-            to.Gate.Disk.Keep(capability.File, capability.Updates!.Value);
+            await to.Lane.Express.RunAsync(() => to.Gate.Disk.Keep(capability.File, capability.Updates!.Value), cancel);
             record = await ExamineAsync(cancel);
         }
         catch (DiskFault fault) when (fault.Why is Errno.NoEntry or Errno.InputOutput)
         {
-            using (var newer = to.Gate.Disk.OpenNewer(capability.File, capability.Generation - 1))
+            using (
+                var newer = await to.Lane.RunAsync(
+                    () => to.Gate.Disk.OpenNewer(capability.File, capability.Generation - 1),
+                    cancel
+                )
+            )
                 if (newer is not null)
                     throw new EosException(Errno.Busy, $"file {capability.File} was changed since it was opened");
             var kind = fault.Why == Errno.NoEntry ? ReplicaFault.Missing : ReplicaFault.Broken;
             await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
-            if (to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value))
+            if (
+                await to.Lane.RunAsync(
+                    () => to.Gate.Disk.IsUnsettled(capability.File, capability.Updates!.Value),
+                    cancel
+                )
+            )
                 throw new EosException(
                     Errno.TryAgain,
                     $"the repaired copy of file {capability.File} has not been accepted by its directory yet"
@@ -60,17 +70,17 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         };
     }
 
-    /// <summary>Runs an idempotent step, and retries it after a repair if it finds the old data damaged.</summary>
+    /// <summary>Runs an idempotent disk call, and retries it after a repair if it finds the old data damaged.</summary>
     public async ValueTask RunAsync(Action step, CancellationToken cancel)
     {
         try
         {
-            step();
+            await to.Lane.RunAsync(step, CancellationToken.None);
         }
         catch (DiskFault fault) when (fault.BasisFault is { } kind)
         {
             await to.Gate.RepairAsync(to.Grant, kind, Timeout, cancel);
-            step();
+            await to.Lane.RunAsync(step, CancellationToken.None);
         }
     }
 
@@ -78,8 +88,8 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
     {
         var capability = to.Grant.Capability;
         var disk = to.Gate.Disk;
-        using var stored = disk.Open(capability.File, capability.Updates!.Value);
-        var record = stored.Record; // Loads the whole record, so that damage is detected now.
+        using var stored = await to.Lane.RunAsync(() => disk.Open(capability.File, capability.Updates!.Value), cancel);
+        var record = await to.Lane.Express.RunAsync(() => stored.Record, cancel); // Detects a damaged record now.
         if ((ulong)stored.Length != record.Size)
             throw new DiskFault(
                 Errno.InputOutput,
@@ -93,7 +103,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
                 Errno.InputOutput,
                 $"the data of file {record.File} on disk does not match its stored checksum"
             );
-        disk.Rewrite(record with { Blocks = blocks });
+        await to.Lane.RunAsync(() => disk.Rewrite(record with { Blocks = blocks }), cancel);
         return record;
     }
 }

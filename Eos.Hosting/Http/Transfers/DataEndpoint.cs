@@ -128,7 +128,7 @@ internal sealed class DataEndpoint(
     {
         var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
-        using var pin = at.Gate.Meter.Pins.Add(at.Gate.Disk, at.Grant);
+        using var pin = await at.PinAsync(http.RequestAborted);
 
         // No body follows. With a short length, HttpClient would drain the body before closing the connection.
         http.Response.ContentLength = int.MaxValue;

@@ -26,7 +26,7 @@ internal sealed class DownloadEndpoint(DataServer server, IClock clock)
         if (
             alone
             && HttpMethods.IsHead(http.Request.Method)
-            && from.Gate.Disk.DescribeItem(file.Record.File) is { } item
+            && await from.Lane.Express.RunAsync(() => from.Gate.Disk.DescribeItem(file.Record.File)) is { } item
         )
             http.Response.Headers[FstProtocol.ItemHeader] = item;
         if (

@@ -70,7 +70,7 @@ internal sealed partial class DataRequests
                 from.Account?.Dispose();
         }
         if (opened.Value is not { } reader)
-            return ToErrorReply(opened.Refusal!);
+            return WaitIfBusy(opened.Refusal!);
 
         if (path.Value("tpc.dst").Length > 0)
             grants.Add(copyKey, path.Path, capability);
@@ -95,12 +95,15 @@ internal sealed partial class DataRequests
         }
 
         if (!IsReopening(options) || capability is null)
-            return ToErrorReply(refusal!);
+            return refusal!.Failed is null ? WaitIfBusy(refusal) : ToErrorReply(refusal);
         if (!capability.HasDraft && (refusal!.Failed is not null || refusal.Why == Errno.Busy))
             return OpenFile.RedirectToRestart(path, capability.File, refusal, session.Manager) ?? ToErrorReply(refusal);
         var mayWait = refusal!.Why == Errno.TryAgain && (!capability.HasDraft || HasChanged(path, options));
         return mayWait ? Reply.Wait(StartupRetrySeconds, refusal.Text) : ToErrorReply(refusal);
     }
+
+    private static Reply WaitIfBusy(TransferRefusal refusal) =>
+        DiskBusy.Matches(refusal.Why, refusal.Text) ? Reply.Wait(seconds: 1, refusal.Text) : ToErrorReply(refusal);
 
     private async Task<TransferOutcome<ServedFile>> FindOrBeginAsync(
         string capability,

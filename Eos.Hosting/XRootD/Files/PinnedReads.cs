@@ -74,7 +74,9 @@ internal sealed class PinnedReads(string alias, IClock clock)
         if (!IsPinned(path))
             return opened;
         if (opened.Value is not { } reader)
-            return opened.Refusal!.Why == Errno.InputOutput && from.IsGone() ? throw CreateStaleError(path) : opened;
+            return opened.Refusal!.Why == Errno.InputOutput && await from.IsGoneAsync()
+                ? throw CreateStaleError(path)
+                : opened;
         if (reader.Record.Generation == from.Grant.Capability.Generation)
             return opened;
         await reader.DisposeAsync();

@@ -165,7 +165,12 @@ public sealed class DiskOwnershipTests : IDisposable
         public DiskAdmission AdmissionOf(FolderDisk disk)
         {
             var store = new MetadataStore(Rows, () => Id, () => Format, _ => Task.CompletedTask);
-            return new DiskAdmission(disk, store, new FileIdGuard(disk, store, Akka.Actor.ActorRefs.Nobody, null));
+            return new DiskAdmission(
+                disk,
+                new DiskScheduler(new()).For(IoClass.Client),
+                store,
+                new FileIdGuard(disk, store, Akka.Actor.ActorRefs.Nobody, null)
+            );
         }
     }
 }

@@ -1,0 +1,117 @@
+using System.Net;
+using Eos.Fst;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using Eos.Tests.Unit.Transfers;
+using Eos.Transfers;
+
+namespace Eos.Tests.Unit.Scheduler;
+
+/// <summary>Tests reads from disks that hang, are slow, or have a full queue.</summary>
+public sealed class BusyDiskTests
+{
+    private const int Block = BlockTable.UsualBlockSize;
+    private static readonly byte[] Bytes = HttpFiles.Bytes(1, 3_000_003);
+
+    [Fact]
+    public async Task A_download_from_a_hung_local_disk_comes_from_another_replica()
+    {
+        await using var ports = await DataPorts.StartAsync(2);
+        var capability = await ports.StoreAsync(5, Bytes);
+        await using var hung = new HungDisk(ports.Ports[0].Gate.Meter.Scheduler);
+
+        Assert.Equal(Bytes, await ports.Ports[0].Client.GetByteArrayAsync(DataPort.Url(capability)));
+    }
+
+    [Fact]
+    public async Task An_open_file_follows_whichever_replica_responds()
+    {
+        await using var ports = await DataPorts.StartAsync(2);
+        var capability = await ports.StoreAsync(5, Bytes);
+        using var peers = new Client.PeerPort(TimeSpan.FromSeconds(30));
+        var grant = new ChainGrant(capability, DataPort.Signed(capability), 0);
+        await using IFileBytes file = await ReplicaReader.OpenAsync(
+            peers,
+            ports.Ports[0].Gate,
+            grant,
+            alone: false,
+            null,
+            default
+        );
+
+        foreach (var port in new[] { 0, 1 })
+        {
+            await using var hung = new HungDisk(ports.Ports[port].Gate.Meter.Scheduler);
+            var (at, read) = (17 + (port * 5 * Block), new byte[2 * Block]);
+            await file.FillAsync(new(at, read), default);
+            Assert.Equal(Bytes[at..(at + read.Length)], read);
+            Assert.Equal(port == 1, file.IsLocal);
+        }
+    }
+
+    [Fact]
+    public async Task The_stripe_of_a_hung_local_disk_is_computed()
+    {
+        using var files = new StripedFiles("raid6") { Timeout = TimeSpan.FromMilliseconds(50) };
+        var capability = await files.StoreAsync(Bytes);
+        await using var hung = new HungDisk(files.Gates[0].Meter.Scheduler);
+
+        Assert.Equal(Bytes, (await files.ReadAsync(capability, 0, 0, Bytes.Length)).Value);
+    }
+
+    [Fact]
+    public async Task A_full_queue_leads_to_another_replica_and_then_to_a_retry()
+    {
+        await using var ports = await DataPorts.StartAsync(2);
+        var url = DataPort.Url(await ports.StoreAsync(5, Bytes));
+
+        ports.Ports[0].Gate.Admission = _ => DiskBusy.CreateError(new(1));
+        Assert.Equal(Bytes, await ports.Ports[0].Client.GetByteArrayAsync(url));
+
+        ports.Ports[1].Gate.Admission = _ => DiskBusy.CreateError(new(2));
+        using var response = await ports.Ports[0].Client.GetAsync(url);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        Assert.NotNull(response.Headers.RetryAfter);
+    }
+
+    [Fact]
+    public async Task Stripes_on_busy_disks_are_no_io_error()
+    {
+        using var files = new StripedFiles("raid6");
+        var capability = await files.StoreAsync(Bytes);
+        foreach (var gate in files.Gates.Take(3))
+            gate.Admission = _ => DiskBusy.CreateError(gate.Id);
+
+        var refusal = (await files.ReadAsync(capability, 0, 0, Bytes.Length)).Refusal!;
+        Assert.True(DiskBusy.Matches(refusal.Why, refusal.Text), refusal.Text);
+    }
+
+    [Fact]
+    public async Task A_stream_on_a_slow_disk_takes_one_turn_per_mebibyte_and_stops_at_a_bad_block()
+    {
+        await using var ports = await DataPorts.StartAsync(1);
+        var capability = await ports.StoreAsync(5, Bytes);
+        ports.Flip(0, capability.File, (10 * Block) + 1);
+        var lane = new DiskScheduler(new(), DiskThreads.Instance, new SlowClock()).For(capability);
+        var stored = await lane.RunAsync(() => ports.Ports[0].Gate.Disk.Open(capability.File, capability.Open));
+        using var replica = new LocalReplica(stored, lane);
+        var read = new byte[Bytes.Length];
+        var at = 0;
+
+        await Assert.ThrowsAsync<DiskFault>(async () =>
+        {
+            while (true)
+                at += await replica.ReadAsync(read.AsMemory(at, 50_000), at, read.Length, false, default);
+        });
+
+        Assert.Equal(Bytes[..(10 * Block)], read[..at]);
+        Assert.Equal(1UL + 3 + 1, lane.Scheduler.Activity.Calls);
+    }
+
+    private sealed class SlowClock : TimeProvider
+    {
+        private long _now;
+
+        public override long GetTimestamp() => Interlocked.Add(ref _now, TimestampFrequency / 10);
+    }
+}
