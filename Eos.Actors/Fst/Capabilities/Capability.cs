@@ -177,6 +177,9 @@ public readonly record struct ReplicaPlace(FsId Fs, string Host, int Port)
 
     /// <summary>For a read, the stripe that this location has unless stripes have moved. Null if unknown.</summary>
     internal int? LikelyStripe { get; init; }
+
+    /// <summary>For a read, whether the disk is suspect, so that other locations are tried first.</summary>
+    internal bool IsSuspect { get; init; }
 }
 
 /// <summary>Holds a capability, its transmitted text and the addressed position in its chain (-1 for none).</summary>

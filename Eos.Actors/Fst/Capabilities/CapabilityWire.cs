@@ -59,12 +59,14 @@ internal static class CapabilityWire
             w.UInt(4, (ulong)p.RootPort);
             w.Flag(5, p.IsEncrypted);
             w.Optional(6, (ulong?)p.LikelyStripe);
+            w.Flag(7, p.IsSuspect);
         },
         r => new ReplicaPlace(new FsId(r.UInt32(1)), r.Text(2), (int)r.UInt(3))
         {
             RootPort = (int)r.UInt(4),
             IsEncrypted = r.Flag(5),
             LikelyStripe = (int?)r.Optional(6),
+            IsSuspect = r.Flag(7),
         }
     );
 
