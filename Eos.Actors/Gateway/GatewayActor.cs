@@ -32,7 +32,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
     private readonly OperationFacts _operationContext;
     private readonly KnownClaims _claims = new(MaxSessions);
     private readonly OpSource _ops = OpSource.Fresh();
-    private readonly Admission<(IRequest Request, IActorRef Client)> _admission;
+    private readonly RequestTurns _admission;
     private readonly Dictionary<OpId, IActorRef> _workers = [];
     private readonly Stack<IActorRef> _freeWorkers = new();
     private readonly Dictionary<OpId, Caller> _callers = [];
@@ -66,11 +66,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _renewals = new LoginRenewals(_ops.Next);
         _audit = new AuditTrail(parts.Audit);
         _accountLog = new AccountLog(parts.Clock, Logging.GetLogger(Context.System, "accounts"));
-        _admission = new Admission<(IRequest, IActorRef)>(
-            settings.MaxRequests,
-            settings.MaxRequestsPerClient,
-            settings.MaxWaiting
-        );
+        _admission = new RequestTurns(parts, this, StartRequest);
         _idPools = Enum.GetValues<IdProtocol.Counter>()
             .ToDictionary(c => c, _ => (new NumberStock((uint)settings.IdBlock), new Queue<IActorRef>()));
         _hostNames = new(MaxSessions, host => HostNames.ResolveAsync(host).PipeTo(Self));
@@ -123,6 +119,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         Receive<GatewaySignals.ReadCounts>(request => Sender.Tell(Read(request)));
         Receive<GatewaySignals.NextIdRequest>(t => AllocateId(t.Counter, Sender));
         Receive<GatewaySignals.Finished>(Finished);
+        Receive<RequestTurns.Tick>(_ => _admission.StartAdmitted());
         Receive<GatewaySignals.Repeat>(_ => RefillIdPools());
         Receive<GatewaySignals.NodeGone>(gone =>
         {
@@ -189,14 +186,21 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         var op = request.Head.Op;
         if (_workers.TryGetValue(op, out var worker))
             worker.Tell(new GatewaySignals.ClientRetried(client));
-        else if (!WaitsForUser(request, client) && _admission.Enter(op, client, (request, client)))
-            StartRequest(request, client);
+        else if (!WaitsForUser(request, client))
+        {
+            var caller = Identify(request);
+            if (_admission.Enter(request, caller, client))
+                StartRequest(request, client, caller);
+        }
     }
 
-    private void StartRequest(IRequest request, IActorRef client)
+    /// <summary>Identifies the caller again, because credentials may have ended while the request waited.</summary>
+    private void StartRequest(IRequest request, IActorRef client) => StartRequest(request, client, Identify(request));
+
+    private void StartRequest(IRequest request, IActorRef client, Mapped caller)
     {
         var begun = _parts.Clock.Now;
-        var (who, refusal) = Identify(request);
+        var (who, refusal) = caller;
         if (refusal is not null)
         {
             _accountLog.Reject(request.Head.Claim, refusal, _operationContext.Users());
@@ -326,8 +330,7 @@ public sealed partial class GatewayActor : ReceiveActor, IWithTimers
         _logbook.End(done);
         _audit.End(done);
         _accountLog.End(done);
-        foreach (var (request, client) in _admission.Leave(done.Op).ToList())
-            StartRequest(request, client);
+        _admission.Leave(done.Op);
     }
 
     private IFinal AnswerLocally(IRequest request, VirtualIdentity who)

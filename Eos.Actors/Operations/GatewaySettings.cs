@@ -30,6 +30,7 @@ public sealed record GatewaySettings
         PathCacheSize = Between(s, "path-cache-size", 16, 100_000_000);
         MaxRequests = Between(s, "max-requests", 1, 1_000_000);
         MaxRequestsPerClient = Between(s, "max-requests-per-client", 1, MaxRequests);
+        UserWindow = Between(s, "user-window", 1, 1_000_000);
         MaxWaiting = Between(s, "max-waiting", 0, 10_000_000);
         RequestDeadline = AtLeast(s, "request-deadline", TimeSpan.FromSeconds(1));
         RetryInterval = AtLeast(s, "retry-interval", TimeSpan.FromMilliseconds(10));
@@ -106,6 +107,7 @@ public sealed record GatewaySettings
     public int PathCacheSize { get; }
     public int MaxRequests { get; }
     public int MaxRequestsPerClient { get; }
+    internal int UserWindow { get; }
     public int MaxWaiting { get; }
     public TimeSpan RequestDeadline { get; }
     public TimeSpan RetryInterval { get; }
