@@ -73,6 +73,13 @@ groups:
         annotations:
           summary: "{{ $value }} filesystems are {{ $labels.state }}"
           description: "Run eos health."
+      - alert: EosDisksSuspect
+        expr: max by (reason) (eos_filesystems_suspect) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} filesystems are suspect: {{ $labels.reason }}"
+          description: "Run eos health, and check the kernel log of the disk's node."
       - alert: EosDiskNearlyFull
         expr: max(eos_filesystem_fullest_ratio) > 0.95
         for: 30m

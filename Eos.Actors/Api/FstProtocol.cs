@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -138,6 +139,10 @@ public static partial class FstProtocol
 
         /// <summary>Whether the sweep for files left by earlier runs has not finished yet.</summary>
         internal bool IsSweeping { get; init; }
+
+        internal Suspicion Suspicion { get; init; }
+
+        internal bool IsSuspect => Suspicion != Suspicion.None;
     }
 
     /// <summary>The space and inode usage as the OS reports it, and the number of replicas on the FST.</summary>
@@ -159,6 +164,12 @@ public static partial class FstProtocol
         /// <summary>The number of used bytes in packs that belong to no file.</summary>
         internal ulong Dead { get; init; }
 
+        /// <summary>The number of files that the running scan has checked, or null between passes.</summary>
+        internal ulong? Scanned { get; init; }
+
+        /// <summary>When the last complete scan ended, or null if none has.</summary>
+        internal Instant? LastFullScan { get; init; }
+
         public ulong Used => Capacity - Math.Min(Free, Capacity);
     }
 
@@ -176,6 +187,23 @@ public static partial class FstProtocol
 
         /// <summary>The start time of the oldest open stream, or null if there is none.</summary>
         internal Instant? OldestTransfer { get; init; }
+
+        /// <summary>The number of calls that the device has failed since the server started.</summary>
+        internal ulong Errors { get; init; }
+
+        /// <summary>The mean duration of the calls since the last report, without their time in the queue.</summary>
+        internal TimeSpan Latency { get; init; }
+
+        /// <summary>The mean number of concurrent calls since the last report.</summary>
+        internal uint Running { get; init; }
+
+        internal uint Queued { get; init; }
+
+        /// <summary>The age of the oldest running call.</summary>
+        internal TimeSpan OldestCall { get; init; }
+
+        /// <summary>The duration of the last slow probe, or zero if there was none recently.</summary>
+        internal TimeSpan SlowProbe { get; init; }
     }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Pattern;
@@ -23,9 +22,6 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly FilesystemParts _dependencies;
     private readonly FilesystemSettings _settings;
 
-    /// <summary>The default scan rate of CERN's EOS, in MB per second.</summary>
-    private const ulong DefaultScanRate = 100;
-
     private static readonly TimeSpan LeavePollInterval = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromSeconds(1);
@@ -34,6 +30,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     private readonly DiskJobQueue _diskQueue;
     private readonly Dictionary<TransferId, IActorRef> _waiting = [];
     private readonly LoadGauge _load;
+    private readonly DiskMonitor _monitor;
+    private Task _lastCheck = Task.CompletedTask;
     private IActorRef _restorer = ActorRefs.Nobody;
     private readonly ulong _incarnation;
     private readonly Guid _session;
@@ -52,6 +50,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         _session = parts.Sessions();
         _incarnation = (ulong)parts.Clock.Now.Nanoseconds;
         _load = new LoadGauge(parts.Meter, parts.Clock.Now);
+        _monitor = new DiskMonitor(Context.System, parts.Identity.Id, parts.Disk, parts.Meter);
         var plugins = PersistencePlugins.Find(Context.System);
         JournalPluginId = plugins.FilesystemJournal;
         SnapshotPluginId = plugins.FilesystemSnapshots;
@@ -98,6 +97,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
             Handle(x);
         });
         Command<DiskAdmission.Unchanged>(_ => { });
+        Command<SampleTick>(_ => SampleDisk());
+        Command<ReportTick>(_ => !_lastCheck.IsCompleted, _ => Report()); // The disk is busy or hangs.
         Command<ReportTick>(tick =>
         {
             if (_state.Booted && parts.Admission is { IsOutdated: true } admission)
@@ -150,6 +151,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     protected override void PreStart()
     {
         _dependencies.Meter.Lifetime.MarkStarted();
+        _monitor.Start();
+        Timers.StartSingleTimer("sample", new SampleTick(), DiskDiagnosis.SampleInterval);
         Timers.StartPeriodicTimer("report", new ReportTick(), _settings.ReportInterval);
         Timers.StartPeriodicTimer("retry", new RetryTick(), _settings.RetryInterval);
         Timers.StartSingleTimer("tend", new MaintenanceTick(), MaintenanceInterval);
@@ -169,6 +172,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 new NotStored(transfer, new Refusal(Errno.TryAgain, "the filesystem stopped; the outcome is not known"))
             );
         _dependencies.Meter.Lifetime.MarkStopped();
+        _monitor.Stop();
         if (MountRules.IsCleanShutdown(_state))
             _dependencies.Disk.NoteCleanStop(_state.Replicas);
         base.PostStop();
@@ -187,15 +191,6 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         base.OnPersistRejected(cause, @event, sequenceNr);
         Context.Stop(Self);
     }
-
-    /// <summary>The max rate of background reads, in bytes per second.</summary>
-    private ulong ScanRate =>
-        1_000_000
-        * (
-            ulong.TryParse(_state.Configured["scanrate"], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
-                ? rate
-                : DefaultScanRate
-        );
 
     /// <summary>The filesystem's identity. The stored UUID overrides that of the disk found at startup.</summary>
     private FstProtocol.FsIdentity Identity =>
@@ -266,17 +261,25 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
         Timers.StartSingleTimer("tend", new MaintenanceTick(), MaintenanceInterval);
     }
 
+    private void SampleDisk()
+    {
+        if (_monitor.Sample(_state.Booted, Log))
+            Report();
+        Timers.StartSingleTimer("sample", new SampleTick(), DiskDiagnosis.SampleInterval);
+    }
+
+    private void Report()
+    {
+        var load = _load.Since(_state.Space, RuleContext.Now);
+        var report = FilesystemRules.Report(_state, RuleContext, load, _incarnation, ++_sequence);
+        _dependencies.Views.Tell(_monitor.Complete(report), Self);
+    }
+
     private void PublishHealth(FstProtocol.FsHealth health)
     {
         var text = FsConfiguration.WordOf(health.Boot);
         _dependencies.Meter.State = health.Error == Errno.None ? text : $"{text}: {health.Text}";
-        Log.Info(
-            "filesystem {0} on {1}: {2} {3}",
-            _dependencies.Identity.Id,
-            _dependencies.Disk.Root,
-            health.Boot,
-            health.Text
-        );
+        Log.Info("filesystem {0} on {1}: {2} {3}", Identity.Id, _dependencies.Disk.Root, health.Boot, health.Text);
     }
 
     private void Perform(IEnumerable<FilesystemEffect> effects)
@@ -304,16 +307,7 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 _dependencies.Directories.Tell(x.Message, Self);
                 break;
             case FilesystemEffect.Report:
-                _dependencies.Views.Tell(
-                    FilesystemRules.Report(
-                        _state,
-                        RuleContext,
-                        _load.Since(_state.Space, RuleContext.Now),
-                        _incarnation,
-                        ++_sequence
-                    ),
-                    Self
-                );
+                Report();
                 break;
             case FilesystemEffect.Sweep:
                 var session = _sweeps++ == 0 ? _session : _dependencies.Sessions(); // A new session id for each sweep.
@@ -336,7 +330,10 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                 break;
             case FilesystemEffect.SumBlocks:
                 if (Context.Child(BlockSumActor.Name).IsNobody())
-                    Context.ActorOf(BlockSumActor.Props(disk, _dependencies.Meter, ScanRate), BlockSumActor.Name);
+                    Context.ActorOf(
+                        BlockSumActor.Props(disk, _dependencies.Meter, _state.ScanRate),
+                        BlockSumActor.Name
+                    );
                 break;
             case FilesystemEffect.Locate x when _dependencies.Find is null:
                 Self.Tell(new Located(x.Asked, null, IsKnown: true));
@@ -363,6 +360,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
                     effect is FilesystemEffect.Attach attach && _dependencies.Admission is { } admission
                         ? admission.AttachAsync(Identity, attach, () => Run(job))
                         : Run(job);
+                if (effect is FilesystemEffect.Measure or FilesystemEffect.Attach)
+                    _lastCheck = done;
                 done.PipeTo(effect is FilesystemEffect.List ? Sender : Self);
                 break;
         }
@@ -390,6 +389,8 @@ public sealed class FilesystemActor : ReceivePersistentActor, IWithTimers
     }
 
     private sealed record DeleteTick;
+
+    private sealed record SampleTick;
 
     private sealed record LeaveTick(IActorRef ReplyTo);
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using System.Globalization;
 using Eos.Api;
 using Eos.Kernel;
 using static Eos.Fst.FilesystemProtocol;
@@ -84,6 +85,9 @@ public sealed record FilesystemState(
     ImmutableHashSet<FileId> Deleting
 )
 {
+    /// <summary>The default scan rate of CERN's EOS, in MB per second.</summary>
+    private const ulong DefaultScanRate = 100;
+
     public static readonly FilesystemState Empty = new(
         FilesystemMemory.Empty,
         new FstProtocol.FsHealth(FstProtocol.BootStatus.Booting, Errno.None, "booting"),
@@ -151,6 +155,15 @@ public sealed record FilesystemState(
 
     /// <summary>Whether the next run must sweep, due to a disk error or an unreliable replica count.</summary>
     internal bool NeedsSweep { get; init; }
+
+    /// <summary>The max rate of background reads, in bytes per second.</summary>
+    internal ulong ScanRate =>
+        1_000_000
+        * (
+            ulong.TryParse(Configured["scanrate"], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
+                ? rate
+                : DefaultScanRate
+        );
 
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;
 

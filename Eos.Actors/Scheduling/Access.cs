@@ -10,6 +10,8 @@ public sealed record Holder(FsId Fs, string Geotag, double Load, uint Streams)
 {
     /// <summary>Whether the filesystem's node is about to restart.</summary>
     internal bool IsAvoided { get; init; }
+
+    internal bool IsSuspect { get; init; }
 }
 
 /// <summary>Chooses the filesystem to read a file from.</summary>
@@ -25,11 +27,11 @@ public static class Access
     /// </summary>
     private const double LoadBuckets = 5;
 
-    /// <summary>Orders the holders: undrained first, then nearest, then least loaded, then pseudo-randomly.</summary>
+    /// <summary>Orders the holders: healthy first, then undrained, nearest, least loaded, and pseudo-random.</summary>
     public static ImmutableArray<FsId> Order(IEnumerable<Holder> holders, string geotag, ulong turn) =>
         [
             .. holders
-                .OrderBy(h => h.IsAvoided)
+                .OrderBy(h => (h.IsSuspect, h.IsAvoided))
                 .ThenByDescending(h => Geotags.Common(geotag, h.Geotag))
                 .ThenBy(h => (int)(LoadBuckets * (h.Load + h.Streams / StreamsAtFullLoad)))
                 .ThenBy(h => DeterministicRandom.Mix(turn * 31 + h.Fs.Value))

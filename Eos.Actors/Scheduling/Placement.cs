@@ -26,8 +26,14 @@ public sealed record Candidate(
     /// <summary>Whether the filesystem would be writable if its node were running.</summary>
     internal bool IsDown { get; init; }
 
-    /// <summary>Whether the node is about to restart, so that uploads use it only as a last resort.</summary>
+    /// <summary>Whether the disk fails or its node is about to restart, so that uploads prefer fewer copies.</summary>
     internal bool IsAvoided { get; init; }
+
+    /// <summary>Whether the disk gets only the copies that no other disk can take.</summary>
+    internal bool IsSuspect { get; init; }
+
+    /// <summary>The number of running and queued calls at the disk's last report.</summary>
+    internal uint PendingCalls { get; init; }
 
     /// <summary>The placement strategy of the filesystem's space.</summary>
     internal Strategy Strategy { get; init; }
@@ -75,12 +81,22 @@ public sealed record PlacementRequest(string Space, int Replicas, ulong Size, ul
 
 /// <summary>
 /// Chooses the filesystems for new data. All replicas of a file go to one group, each to a different node, and to
-/// different geotags where possible. Groups are used in rotation; within a group, emptier filesystems are more likely
-/// to be chosen.
+/// different geotags where possible. Groups are used in rotation; within a group, emptier and less busy filesystems
+/// are more likely to be chosen.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class Placement
 {
+    /// <summary>The max weight of free space relative to the median, so that a new disk is no bottleneck.</summary>
+    private const double MaxWeightOverMedian = 1.5;
+
+    /// <summary>The least part of its weight that a disk keeps, so that almost full disks get little.</summary>
+    private const double MinWeightKept = 0.01;
+
+    /// <summary>The pending calls that halve a disk's weight, and the max that count, as reports lag.</summary>
+    private const double CallsAtHalfWeight = 4,
+        MaxCountedCalls = 16;
+
     /// <summary>
     /// Returns the chosen filesystems, head first. Fails with ENOSPC if no group has free space on enough nodes, or
     /// ENONET if no filesystem is writable.
@@ -103,6 +119,12 @@ public static class Placement
             .Where(g => there.Count == 0 || g.Any(there.Contains))
             .OrderBy(g => g.Key, GroupOrder.Instance)
             .ToList();
+        if (space.Exists(c => c.IsSuspect))
+        {
+            var healthy = ChooseInTurn(request, groups.Count, index => groups[index].Where(c => !c.IsSuspect), there);
+            if (healthy.Refusal is null)
+                return healthy;
+        }
         return ChooseInTurn(request, groups.Count, index => groups[index], there);
     }
 
@@ -176,6 +198,8 @@ public static class Placement
         for (var n = 0; n < request.Replicas; n++)
         {
             var fresh = fitting.Where(c => taken.All(t => t.Node != c.Node)).ToList();
+            if (fresh.Exists(c => !c.IsSuspect))
+                fresh.RemoveAll(c => c.IsSuspect);
             var best = fresh.Max(c => Score(c, taken, request, n));
             var next = Strategies.Choose(
                 [.. fresh.Where(c => Score(c, taken, request, n) == best)],
@@ -203,15 +227,21 @@ public static class Placement
 
     internal static Candidate PickWeighted(List<Candidate> from, ulong lot)
     {
-        var total = from.Sum(c => (double)c.Usable);
+        var free = from.ConvertAll(c => c.Usable);
+        free.Sort();
+        var max = Math.Max(MaxWeightOverMedian * free[free.Count / 2], MinWeightKept * free[^1]);
+        var total = from.Sum(WeightOf);
         var mark = (lot >> 11) * (1.0 / (1UL << 53)) * total;
         foreach (var candidate in from)
         {
-            mark -= candidate.Usable;
+            mark -= WeightOf(candidate);
             if (mark < 0)
                 return candidate;
         }
         return from[^1];
+
+        double WeightOf(Candidate c) =>
+            Math.Min(c.Usable, max) / (1 + (Math.Min(c.PendingCalls, MaxCountedCalls) / CallsAtHalfWeight));
     }
 
     /// <summary>

@@ -28,6 +28,8 @@ internal sealed record CopyLocation(FsId Fs, Presence Presence)
 
     public bool IsDraining { get; init; }
 
+    public bool IsSuspect { get; init; }
+
     /// <summary>The used fraction of the filesystem, from 0 to 1.</summary>
     public double Filled { get; init; }
 

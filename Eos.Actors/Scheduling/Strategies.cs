@@ -3,11 +3,11 @@ namespace Eos.Scheduling;
 /// <summary>Specifies how placement chooses among filesystems that spread a file equally well.</summary>
 internal enum Strategy
 {
-    /// <summary>Random, weighted by free space.</summary>
+    /// <summary>Random, weighted by free space and load.</summary>
     Weighted = 0,
     RoundRobin = 1,
 
-    /// <summary>Round robin, weighted by free space.</summary>
+    /// <summary>Round robin, weighted by free space and load.</summary>
     WeightedRoundRobin = 2,
     Random = 3,
 }

@@ -43,8 +43,8 @@ internal static class StripePlacement
     }
 
     /// <summary>
-    /// Picks filesystems one by one: on a node with the fewest stripes, then by placement policy, then by the space's
-    /// strategy.
+    /// Picks filesystems one by one: healthy ones first, then on a node with the fewest stripes, then by placement
+    /// policy, then by the space's strategy.
     /// </summary>
     private static List<Candidate> Spread(List<Candidate> fitting, List<Candidate> there, PlacementRequest request)
     {
@@ -52,7 +52,7 @@ internal static class StripePlacement
         var left = new List<Candidate>(fitting);
         for (var n = 0; n < request.Replicas; n++)
         {
-            var best = left.GroupBy(c => (OnNode(c), -Merit(c, n))).MinBy(group => group.Key)!;
+            var best = left.GroupBy(c => (c.IsSuspect, OnNode(c), -Merit(c, n))).MinBy(group => group.Key)!;
             var next = Strategies.Choose([.. best], request.Turn, request.Round, n);
             taken.Add(next);
             left.Remove(next);

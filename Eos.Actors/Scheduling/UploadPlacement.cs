@@ -11,7 +11,7 @@ internal static class UploadPlacement
 {
     /// <summary>
     /// Works like <see cref="Placement.Choose"/>, but returns fewer filesystems if nodes are down. Fails with EAGAIN if
-    /// too few remain. Drained nodes count as down, unless the upload needs them.
+    /// too few remain. Drained nodes and failing disks count as down, unless the upload needs them.
     /// </summary>
     /// <param name="unreachable">The filesystems that appear online but have failed this upload.</param>
     public static (ImmutableArray<FsId> Chosen, Refusal? Refusal) Choose(

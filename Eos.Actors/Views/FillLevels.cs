@@ -32,7 +32,9 @@ internal static class FillLevels
                         all.Sum(fs => (double)fs.Usage.Capacity)
                     )
                     {
-                        AcceptsData = all.Any(fs => fs.Status >= FstProtocol.ConfigStatus.WriteOnce),
+                        AcceptsData = all.Any(fs =>
+                            fs.Status >= FstProtocol.ConfigStatus.WriteOnce && !fs.Health.IsSuspect
+                        ),
                     }
             ),
         ];

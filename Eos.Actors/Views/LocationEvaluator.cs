@@ -48,6 +48,7 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
             Group = report.Identity.Group,
             IsWritable = ViewRules.IsWritable(heard, Now, OfflineAfter),
             IsDraining = report.Status is FstProtocol.ConfigStatus.Drain or FstProtocol.ConfigStatus.GroupDrain,
+            IsSuspect = report.Health.IsSuspect,
             Filled = report.Usage.Capacity == 0 ? 0 : (double)report.Usage.Used / report.Usage.Capacity,
         };
     }

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Scheduling;
@@ -21,7 +22,9 @@ internal readonly record struct PlacementEntry(
     FsId Fs,
     bool IsReachable,
     bool AllowsNewFiles,
-    bool IsBooted
+    bool IsBooted,
+    Suspicion Suspicion,
+    uint PendingCalls
 )
 {
     public static PlacementEntry Of(ViewState.Heard fs)
@@ -37,7 +40,9 @@ internal readonly record struct PlacementEntry(
             identity.Id,
             IsReachable: fs.At is not null && !fs.IsLost,
             AllowsNewFiles: fs.IsOn && ViewRules.AcceptsWrites(fs),
-            IsBooted: fs.Report.Health.Boot == FstProtocol.BootStatus.Booted
+            IsBooted: fs.Report.Health.Boot == FstProtocol.BootStatus.Booted,
+            fs.Report.Health.Suspicion,
+            PendingCalls: fs.Report.Load.Running + fs.Report.Load.Queued
         );
     }
 
@@ -67,7 +72,10 @@ internal sealed class CandidateRules(ViewConfiguration configuration, Instant no
         return new Candidate(seat.Fs, seat.Node, seat.Geotag, space, group, isWritable, seat.Free, seat.Headroom)
         {
             IsDown = isWanted && !isHeard,
-            IsAvoided = configuration.Drained.Contains(seat.Node),
+            IsAvoided =
+                configuration.Drained.Contains(seat.Node) || seat.Suspicion is not (Suspicion.None or Suspicion.Slow),
+            IsSuspect = seat.Suspicion != Suspicion.None,
+            PendingCalls = seat.PendingCalls,
             Strategy = _last.Strategy,
         };
     }

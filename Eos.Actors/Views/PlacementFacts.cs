@@ -52,7 +52,10 @@ public sealed class PlacementFacts(TimeSpan offlineAfter)
         return whole.Refusal is null ? whole : UploadPlacement.Choose(request, Candidates(view, now), unreachable);
 
         IEnumerable<Candidate> CandidatesOf(string group) =>
-            space.ByGroup[group].Entries.Select(seat => rules.Of(seat, request.Space, group)).Where(c => !c.IsAvoided);
+            space
+                .ByGroup[group]
+                .Entries.Select(seat => rules.Of(seat, request.Space, group))
+                .Where(c => !c.IsAvoided && !c.IsSuspect);
     }
 
     /// <summary>Caches a value for one second only, since a filesystem can time out without a new view.</summary>

@@ -34,6 +34,7 @@ internal sealed record ViewIndex(
         fs is { Liveness: not null, IsOn: true, IsLost: false, Report: { Missing.IsEmpty: true, Broken.IsEmpty: true } }
         && fs.Report.Health
             is { Boot: FstProtocol.BootStatus.Booted, Error: Errno.None, Swept: true, IsComparing: false }
+        && !fs.Report.Health.IsSuspect
         && ViewRules.AcceptsWrites(fs)
         && fs.Configured[DrainStatus.StateKey] is "" or DrainStatus.NoDrain;
 

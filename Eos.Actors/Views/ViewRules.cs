@@ -151,6 +151,7 @@ public static class ViewRules
                 )
                 {
                     IsAvoided = s.Configuration.Drained.Contains(f.Report.Identity.Node),
+                    IsSuspect = f.Report.Health.IsSuspect,
                 }),
         ];
 
@@ -173,7 +174,7 @@ public static class ViewRules
 
     /// <summary>
     /// Sorts filesystems by proximity to the geotag. With <c>prefersOwn</c>, local ones win ties, to avoid an extra
-    /// network hop.
+    /// network hop. Suspect ones come last.
     /// </summary>
     internal static ImmutableArray<FsId> WithNearestFirst(
         ViewState s,
@@ -187,7 +188,11 @@ public static class ViewRules
             [
                 .. filesystems.OrderByDescending(fs =>
                     s.Filesystems.GetValueOrDefault(fs) is { } known
-                        ? (Geotags.Common(geotag, PlacementEntry.Of(known).Geotag), prefersOwn && known.IsHere)
+                        ? (
+                            !known.Report.Health.IsSuspect,
+                            Geotags.Common(geotag, PlacementEntry.Of(known).Geotag),
+                            prefersOwn && known.IsHere
+                        )
                         : default
                 ),
             ];
@@ -208,6 +213,9 @@ public static class ViewRules
                     .Filesystems.Where(f => s.Configuration.Drained.Contains(f.Value.Report.Identity.Node))
                     .Select(f => f.Key),
             ];
+
+    internal static bool IsSuspect(ViewState s, FsId fs) =>
+        s.Filesystems.GetValueOrDefault(fs) is { Report.Health.IsSuspect: true };
 
     /// <inheritdoc cref="FsView.Serves"/>
     public static bool IsReadable(FsView fs) => fs.Serves;

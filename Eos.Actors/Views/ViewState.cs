@@ -10,7 +10,7 @@ namespace Eos.Views;
 /// <summary>
 /// Holds a node's view of all filesystems: the latest report of each, the time it was received, and the configuration.
 /// </summary>
-/// <param name="Reported">The reports as they were received.</param>
+/// <param name="Reported">The reports as they were received, after <see cref="SlowDiskRules"/>.</param>
 /// <param name="Filesystems">
 /// The registered filesystems, both configured and self-reported, with the configuration applied.
 /// </param>
@@ -103,7 +103,7 @@ public sealed record ViewState(
         if (Compare(last, report) >= 0)
             return this;
         var ahead = report.At - now;
-        var heard = new Heard(report, now)
+        var heard = new Heard(SlowDiskRules.Confirm(this, report), now)
         {
             Ahead = ahead,
             ClockOffset = last is not null && last.Ahead > ahead ? last.Ahead : ahead,
@@ -125,7 +125,7 @@ public sealed record ViewState(
         var lostAt = report.Health.Boot == FstProtocol.BootStatus.Down ? now : default(Instant?);
         return With(
             id,
-            new Heard(report, now)
+            new Heard(SlowDiskRules.Confirm(this, report), now)
             {
                 Liveness = pulse,
                 LostAt = lostAt,

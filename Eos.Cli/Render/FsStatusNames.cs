@@ -20,9 +20,10 @@ internal static class FsStatusNames
             _ => "undef",
         };
 
-    /// <summary>Returns EOS's <c>health</c>: the disk error, the count of unrepaired replicas, or "ok".</summary>
+    /// <summary>Returns EOS's <c>health</c>: the disk error, the suspicion, the bad replicas, or "ok".</summary>
     public static string Health(FsReport report) =>
         report.Health.Error != Errno.None ? report.Health.Error.Text()
+        : report.Health.IsSuspect ? $"suspect:{report.Health.Suspicion.Name()}"
         : report.Usage.Faults.Open > 0 ? $"{report.Usage.Faults.Open} bad"
         : "ok";
 

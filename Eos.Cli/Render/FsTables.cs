@@ -127,7 +127,7 @@ internal static class FsTables
             _ => Table.Draw(Default, [.. rows.Select(Cells)]),
         };
 
-    /// <summary>Returns the keys of EOS's <c>fs ls -m</c> in EOS's order, followed by the error counters.</summary>
+    /// <summary>Returns the keys of EOS's <c>fs ls -m</c> in EOS's order, followed by those of Eos.</summary>
     public static Pairs Record(FsView fs)
     {
         var id = fs.Report.Identity;
@@ -189,7 +189,12 @@ internal static class FsTables
             .Add("stat.fsck.rep_missing_n", usage.Faults.Missing)
             .Add("stat.fsck.d_cx_diff", usage.Faults.Broken)
             .Add("stat.fsck.restored", usage.Faults.Restored)
-            .Add("stat.blockchecksum.missing", usage.Unsummed);
+            .Add("stat.blockchecksum.missing", usage.Unsummed)
+            .Add("stat.suspect", report.Health.Suspicion.Name())
+            .Add("stat.disk.errors", load.Errors)
+            .Add("stat.disk.latencyms", load.Latency.TotalMilliseconds)
+            .Add("stat.disk.queued", load.Queued)
+            .Add("stat.disk.oldestcallms", (long)load.OldestCall.TotalMilliseconds);
     }
 
     /// <summary>Returns the configured value of a key, or the default if the key is not set.</summary>

@@ -51,6 +51,17 @@ internal static class FsStatus
                 ["stat.disk.load"] = Text(load.Disk),
                 ["stat.disk.readratemb"] = Text(load.ReadRate),
                 ["stat.disk.writeratemb"] = Text(load.WriteRate),
+                ["stat.disk.errors"] = Text(load.Errors),
+                ["stat.disk.latencyms"] = Text(load.Latency.TotalMilliseconds),
+                ["stat.disk.queued"] = Text(load.Queued),
+                ["stat.disk.oldestcallms"] = Text((ulong)load.OldestCall.TotalMilliseconds),
+                ["stat.suspect"] = report.Health.Suspicion.Name(),
+                ["stat.scan.state"] = usage.Scanned is null ? "idle" : "running",
+                ["stat.scan.files"] = Text(usage.Scanned ?? 0),
+                ["stat.scan.progress"] = Text(Math.Min(100, 100 * (usage.Scanned ?? 0) / Math.Max(1, usage.Replicas))),
+                ["stat.scan.lastfullpass"] = usage.LastFullScan is { } ended
+                    ? ended.ToDateTimeOffset().ToString("s", CultureInfo.InvariantCulture) + "Z"
+                    : "never",
                 ["stat.ropen"] = Text(load.OpenForRead),
                 ["stat.wopen"] = Text(load.OpenForWrite),
                 ["stat.statfs.capacity"] = Text(usage.Capacity),

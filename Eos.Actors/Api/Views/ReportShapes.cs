@@ -50,12 +50,14 @@ public static class ReportShapes
             w.Flag(4, v.Swept);
             w.Flag(5, v.IsComparing);
             w.Flag(6, v.IsSweeping);
+            w.UInt(7, (ulong)v.Suspicion);
         },
         r => new FsHealth((BootStatus)r.Int(1), (Errno)r.UInt(2), r.Text(3))
         {
             Swept = r.Flag(4),
             IsComparing = r.Flag(5),
             IsSweeping = r.Flag(6),
+            Suspicion = (Suspicion)r.UInt(7),
         }
     );
 
@@ -74,12 +76,16 @@ public static class ReportShapes
             w.UInt(9, v.Faults.Restored);
             w.UInt(10, v.Unsummed);
             w.UInt(11, v.Dead);
+            w.Optional(12, v.Scanned);
+            w.Optional(13, (ulong?)v.LastFullScan?.Nanoseconds);
         },
         r => new FsUsage(r.UInt(1), r.UInt(2), r.UInt(3), r.UInt(4), r.UInt(5), r.UInt(6))
         {
             Faults = new FsFaults(r.UInt(7), r.UInt(8), r.UInt(9)),
             Unsummed = r.UInt(10),
             Dead = r.UInt(11),
+            Scanned = r.Optional(12),
+            LastFullScan = r.Optional(13) is { } ended ? new Instant((long)ended) : null,
         }
     );
 
@@ -93,10 +99,22 @@ public static class ReportShapes
             w.UInt(4, v.OpenForRead);
             w.UInt(5, v.OpenForWrite);
             w.Optional(6, (ulong?)v.OldestTransfer?.Nanoseconds);
+            w.UInt(7, v.Errors);
+            w.Span(8, v.Latency);
+            w.UInt(9, v.Running);
+            w.UInt(10, v.Queued);
+            w.Span(11, v.OldestCall);
+            w.Span(12, v.SlowProbe);
         },
         r => new FsLoad(r.Real(1), r.Real(2), r.Real(3), r.UInt32(4), r.UInt32(5))
         {
             OldestTransfer = r.Optional(6) is { } begun ? new Instant((long)begun) : null,
+            Errors = r.UInt(7),
+            Latency = r.Span(8),
+            Running = r.UInt32(9),
+            Queued = r.UInt32(10),
+            OldestCall = r.Span(11),
+            SlowProbe = r.Span(12),
         }
     );
 

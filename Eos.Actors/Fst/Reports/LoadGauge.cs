@@ -5,6 +5,10 @@ namespace Eos.Fst;
 /// <summary>Measures the load of a filesystem between two readings.</summary>
 internal sealed class LoadGauge(FilesystemMeter meter, Instant start)
 {
+    /// <summary>The fraction of its time that an unused disk may spend on its own upkeep.</summary>
+    private const double IdleShare = 0.1;
+
+    private DiskActivity _activity;
     private Instant _at = start;
     private (long Read, long Written, TimeSpan Busy) _before;
     private FstProtocol.FsLoad _last = FstProtocol.FsLoad.Idle;
@@ -28,8 +32,28 @@ internal sealed class LoadGauge(FilesystemMeter meter, Instant start)
             0,
             0
         );
+        _last = WithCalls(_last, seconds);
         _at = now;
         _before = current;
         return _last;
+    }
+
+    /// <summary>The figures of an idle disk stay zero, because disk-only nodes send only reports that differ.</summary>
+    private FstProtocol.FsLoad WithCalls(FstProtocol.FsLoad load, double seconds)
+    {
+        var before = _activity;
+        _activity = meter.Scheduler.Activity;
+        var time = _activity.CallTime - before.CallTime;
+        load = load with { Errors = _activity.Errors };
+        if (load is { ReadRate: 0, WriteRate: 0 } && (time + _activity.OldestCall).TotalSeconds < IdleShare * seconds)
+            return load;
+
+        return load with
+        {
+            Latency = time / Math.Max(1, _activity.Calls - before.Calls),
+            Running = (uint)Math.Round(time.TotalSeconds / seconds),
+            Queued = (uint)_activity.Queued,
+            OldestCall = _activity.OldestCall,
+        };
     }
 }

@@ -186,9 +186,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     {
         if (!request.TakesBytes || holders.IsEmpty || file.Content.Size is 0 or > Capability.SmallBytes)
             return null;
-        foreach (var fs in holders.Where(fs => IsLocal(fs) && Facts.ForwardedFrom is null))
+        foreach (var fs in holders.Where(fs => IsLocal(fs) && !IsSuspect(fs) && Facts.ForwardedFrom is null))
             return fs;
-        return Facts.Inline.CanUse([holders[0]], Facts) ? holders[0] : null;
+        return !IsSuspect(holders[0]) && Facts.Inline.CanUse([holders[0]], Facts) ? holders[0] : null;
     }
 
     /// <returns>The verified data, or none if the client must use the data port.</returns>
@@ -200,6 +200,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         : default;
 
     private bool IsLocal(FsId fs) => Facts.View().Filesystems.GetValueOrDefault(fs) is { IsHere: true };
+
+    private bool IsSuspect(FsId fs) => ViewRules.IsSuspect(Facts.View(), fs);
 
     /// <summary>Rejects the read of an offline file and, except over HTTP, stages the file for a retry.</summary>
     private async Task<IFinal> StageAsync(EosPath file)
@@ -269,14 +271,19 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// <summary>Checks for an empty file without replicas, which any filesystem serves without an open id.</summary>
     private static bool IsEmptyWithoutReplicas(FileRecord file) => file.Content is { Size: 0, Locations.IsEmpty: true };
 
-    /// <summary>Numbers the stripes by the order of the locations, which is the order of the upload.</summary>
-    private static ImmutableArray<ReplicaPlace> WithLikelyStripes(
-        ImmutableArray<ReplicaPlace> places,
-        Content content
-    ) =>
-        content is { Layout.IsCoded: true, Size: > 0 }
-            ? [.. places.Select(place => place with { LikelyStripe = content.Locations.IndexOf(place.Fs) })]
-            : places;
+    /// <summary>Marks suspect disks, and numbers the stripes in the order of the upload's locations.</summary>
+    private ImmutableArray<ReplicaPlace> WithReadHints(ImmutableArray<ReplicaPlace> places, Content content) =>
+        [
+            .. places.Select(place =>
+                place with
+                {
+                    LikelyStripe = content is { Layout.IsCoded: true, Size: > 0 }
+                        ? content.Locations.IndexOf(place.Fs)
+                        : null,
+                    IsSuspect = IsSuspect(place.Fs),
+                }
+            ),
+        ];
 
     private IFinal RedirectTo(
         EosPath path,
@@ -319,7 +326,7 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             file.Id,
             directory.Id,
             path.ToShortString(),
-            WithLikelyStripes(places, file.Content),
+            WithReadHints(places, file.Content),
             new CapabilityContent(
                 file.Content.Layout,
                 file.Content.Checksum,

@@ -47,7 +47,7 @@ internal sealed class UploadLocations(
         if (request.Beside.IsEmpty || choice.Layout.IsCoded)
             return [];
         var usable = facts.CandidatesAmong(request.Beside.Except(request.Excluded).Except(lost));
-        var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable], []);
+        var (near, refusal) = UploadPlacement.Choose(wanted, [.. usable.Where(c => !c.IsSuspect)], []);
         return refusal is null && near.Length == choice.Stripes ? near : [];
     }
 }

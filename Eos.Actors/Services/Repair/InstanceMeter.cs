@@ -33,6 +33,7 @@ internal static class InstanceMeter
             report.Mirrors.Select(mirror => Measure(mirror.Status.Failed, "tree", mirror.Path))
         );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
+        Gauge("eos_filesystems_suspect", "Filesystems that get no new files and are read last, by reason", Suspects);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);
         Gauge("eos_filesystem_fullest_ratio", "Used fraction of the fullest filesystem, 0 to 1", Fullest);
         Gauge("eos_space_capacity_bytes", "Total bytes on the disks of a space", PerSpace(sums => sums.Capacity));
@@ -73,6 +74,14 @@ internal static class InstanceMeter
             Measure(offline.Count, "state", "offline"),
             Measure(broken.Count, "state", "broken"),
         ];
+    }
+
+    private static IEnumerable<Measurement<double>> Suspects(HealthReport report)
+    {
+        var suspects = report.Places is { } places ? SuspectDiskHealth.Find(places) : null;
+        return Enum.GetValues<Suspicion>()
+            .Where(reason => reason != Suspicion.None)
+            .Select(reason => Measure(suspects?[reason].Count() ?? 0, "reason", reason.Name()));
     }
 
     private static IEnumerable<Measurement<double>> Drains(HealthReport report)

@@ -83,6 +83,11 @@ internal static class ConsoleLists
             Bad = report.Usage.Faults.Open,
             Drain = drain.State,
             Drained = drain.Progress(report.Usage),
+            Suspect = report.Health.Suspicion.Explain(),
+            report.Load.Errors,
+            Latency = report.Load.Latency.TotalSeconds,
+            report.Load.Queued,
+            Oldest = report.Load.OldestCall.TotalSeconds,
         };
     }
 }

@@ -30,8 +30,14 @@ internal sealed class MetricsPage : IDisposable
         60,
     ];
 
-    /// <summary>The prefixes of the metrics that have a series per method and status, node, or space.</summary>
-    private static readonly string[] HighCardinalityPrefixes = ["eos_http_request", "eos_node_", "eos_space_"];
+    /// <summary>The prefixes of the metrics that have a series per method and status, node, space, or disk.</summary>
+    private static readonly string[] HighCardinalityPrefixes =
+    [
+        "eos_http_request",
+        "eos_node_",
+        "eos_space_",
+        "eos_disk_",
+    ];
 
     private readonly MeterProvider _provider;
     private readonly PrometheusText _text = new();

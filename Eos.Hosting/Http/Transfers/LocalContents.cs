@@ -16,9 +16,19 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
 {
     private const int BufferSize = 1 << 20;
 
-    /// <summary>Checks whether this node has any location of a read, or the first location of a write.</summary>
-    public bool Serves(Redirect to, bool isRead) =>
-        to.Locations.Take(isRead ? to.Locations.Length : 1).Any(fs => node.Find(fs) is not null);
+    /// <summary>Checks whether this node has the first location or, for a read, any that is not suspect.</summary>
+    public bool Serves(Redirect to, bool isRead)
+    {
+        if (to.Locations.Take(1).Any(IsLocal))
+            return true;
+        if (!isRead || !to.Locations.Any(IsLocal))
+            return false;
+
+        var places = SignedCapability.Open(to.Capability, node.Keys(), node.Clock.Now).Capability?.Places ?? [];
+        return places.Any(place => IsLocal(place.Fs) && !place.IsSuspect);
+
+        bool IsLocal(FsId fs) => node.Find(fs) is not null;
+    }
 
     /// <summary>Handles a request as the data port would.</summary>
     /// <param name="query">Extra parameters, each starting with <c>&amp;</c>. The client's query is ignored.</param>

@@ -29,7 +29,7 @@ internal static class DiskConsistency
         var found = Directory
             .EnumerateFiles(disk.Root, "*", SearchOption.AllDirectories)
             .Where(f => !Path.GetFileName(f).StartsWith(".eosfs", StringComparison.Ordinal))
-            .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean" or ".eosstore"))
+            .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean" or ".eosstore" or ".eosprobe"))
             .Where(f => !f.Contains(Host.DiskBackups.FolderName, StringComparison.Ordinal))
             .Where(f => !f.Contains(PackFiles.FolderName, StringComparison.Ordinal))
             .ToHashSet();

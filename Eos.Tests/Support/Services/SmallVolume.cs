@@ -21,6 +21,13 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     public bool FailsSyncs { get; set; }
 
+    public bool FailsReads { get; set; }
+
+    public ulong FreeInodes { get; set; } = 1000;
+
+    /// <summary>All opens and measurements block while this event is not set.</summary>
+    public ManualResetEventSlim Responsive { get; } = new(true);
+
     /// <summary>The number of blocked opens.</summary>
     public int Waiting => _waiting;
 
@@ -32,12 +39,13 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     public override DiskSpace Measure(string root)
     {
+        Responsive.Wait(2 * Eventually.Timeout);
         if (IsBroken)
             throw new IOException("the disk is broken");
 
         var files = new DirectoryInfo(root).EnumerateFiles("*", SearchOption.AllDirectories);
         var used = files.Where(file => !file.Name.Contains('.', StringComparison.Ordinal)).Sum(LengthOf);
-        return new DiskSpace(Capacity, Capacity - (ulong)used, 1000, 1000, TimeSpan.Zero);
+        return new DiskSpace(Capacity, Capacity - (ulong)used, 1000, FreeInodes, TimeSpan.Zero);
     }
 
     public override IVolumeFile Open(
@@ -48,7 +56,8 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
         FileOptions options
     )
     {
-        if (access != FileAccess.Read)
+        Responsive.Wait(2 * Eventually.Timeout);
+        if (access != FileAccess.Read && Path.GetFileName(path) != DiskProbe.FileName)
         {
             Interlocked.Increment(ref _waiting);
             Writable.Wait(Eventually.Timeout);
@@ -57,7 +66,7 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
         var file = base.Open(path, mode, access, isExclusive, options);
         var isPack = path.Contains(PackFiles.FolderName, StringComparison.Ordinal);
-        return isPack || IsFull || FailsSyncs ? new WatchedFile(file, this, isPack) : file;
+        return isPack || IsFull || FailsSyncs || FailsReads ? new WatchedFile(file, this, isPack) : file;
     }
 
     private static long LengthOf(FileInfo file)
@@ -76,6 +85,7 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
     {
         public override int Read(Span<byte> into, long at)
         {
+            FailIf(volume.FailsReads, Errno.InputOutput);
             Interlocked.Add(ref volume._readsOfPacks, isPack ? 1 : 0);
             return base.Read(into, at);
         }

@@ -55,6 +55,7 @@ function statusOf(disk, isNodeOffline) {
     if (disk.active === "offline" || isNodeOffline) return as("fail", "offline");
     if (disk.status.includes("drain")) return as("busy", `draining, ${disk.drained} %`);
     if (disk.active !== "online") return as("warning", disk.active);
+    if (disk.suspect) return as("warning", "suspect");
     if (disk.bad > 0) return as("warning", `${disk.bad} bad`);
     if (disk.status === "off") return as("off", "off");
     if (fill >= 0.95) return as("warning", "nearly full");
@@ -98,7 +99,7 @@ const list = (found) =>
     table(
         [
             ["Disk", (disk) => `#${disk.fsid}`],
-            ["State", (disk) => [badge(disk.level, disk.state), disk.error && h("small", name(disk.error))]],
+            ["State", stateOf],
             ["Node and path", (disk) => [disk.node, h("small.quiet", name(disk.path))], "text"],
             ["Group", (disk) => [disk.group, h("small.quiet", name(disk.geotag))]],
             [
@@ -108,6 +109,7 @@ const list = (found) =>
                     h("small.quiet", `${bytes(disk.used)} of ${bytes(disk.capacity)}`),
                 ],
             ],
+            ["Latency", callsOf, "number"],
             ["Replicas", (disk) => number(disk.files), "number"],
             ["", actionsOf, "actions"],
         ],
@@ -115,6 +117,21 @@ const list = (found) =>
         "No matching disks.",
         MAX_ROWS,
     );
+
+function stateOf(disk) {
+    const reason = disk.error || disk.suspect;
+    return [badge(disk.level, disk.state), reason && h("small", name(reason))];
+}
+
+function callsOf(disk) {
+    const notes = [
+        disk.errors > 0 && count(disk.errors, "error"),
+        disk.queued > 0 && `${number(disk.queued)} queued`,
+        disk.oldest >= 1 && `oldest call ${Math.round(disk.oldest)} s`,
+    ];
+    const latency = disk.latency > 0 ? `${(disk.latency * 1000).toFixed(1)} ms` : "–";
+    return [latency, ...notes.filter(Boolean).map((note) => h("small.quiet", note))];
+}
 
 function actionsOf(disk) {
     const options = { about: `#${disk.fsid} on ${disk.node}: ${disk.path}`, given: { fsid: `${disk.fsid}` } };
