@@ -37,6 +37,7 @@ internal static class HealthRules
             .. FileProblems(report),
             .. UncheckedProblems(report),
             .. FilesystemProblems(places, absent, report.HasRepair),
+            .. SuspectDiskHealth.Problems(places),
             .. DrainProblems(places),
             .. GroupProblems(places),
         ];
