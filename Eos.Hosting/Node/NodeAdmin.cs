@@ -165,10 +165,12 @@ internal sealed class NodeAdmin
         };
 
     /// <summary>Checks whether to run a backup here: on the named node, else the contacted one or the leader.</summary>
-    private async Task<bool> IsForBackupAsync(Order order) =>
-        order.Option("node") is { Length: > 0 } node
-            ? await _names.IsSelfAsync(node)
-            : order.IsFirst || await _members.DescribeAsync() is { Leadership.Serves: true };
+    private async Task<bool> IsForBackupAsync(Order order)
+    {
+        if (order.Option("node") is { Length: > 0 } node)
+            return await _names.IsSelfAsync(node);
+        return order.IsFirst || await _members.DescribeAsync() is { Leadership.Serves: true };
+    }
 
     private async Task<Answer> AddAsync(NodeDisks disks, string path)
     {

@@ -87,10 +87,8 @@ internal sealed class NodeStore
 
     private async Task<string?> FindProblemAsync()
     {
-        if (
-            await _rows.ReadAsync(SystemConfiguration.FormatKey) is null
-            && await _rows.ReadAsync(CapabilityKeyBook.Key) is null
-        )
+        var format = await _rows.ReadAsync(SystemConfiguration.FormatKey);
+        if (format is null && await _rows.ReadAsync(CapabilityKeyBook.Key) is null)
             return EmptyStoreMessage;
         return await StoreCheck.AreForeignAsync(_rows, _ownDisks)
             ? "the metadata store belongs to another instance"
