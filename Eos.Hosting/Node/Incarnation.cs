@@ -89,7 +89,6 @@ internal sealed class Incarnation
                 store.CheckMember();
             if (_options.Roles.Contains(EosNode.Fst))
                 LocalJournal.WarmUp(_system);
-            GossipThrottle.Start(_system);
             await OpenEndpointsAsync();
             var group = await StartMemberAsync();
             _ = WatchAsync(group.Member);

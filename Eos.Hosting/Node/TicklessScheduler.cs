@@ -12,13 +12,6 @@ namespace Eos.Host;
 /// </summary>
 internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
-    /// <summary>The messages that drive gossip and leader actions. Akka.NET keeps their types internal.</summary>
-    internal static readonly IReadOnlyList<string> MembershipTicks =
-    [
-        "Akka.Cluster.InternalClusterAction+GossipTick",
-        "Akka.Cluster.InternalClusterAction+LeaderActionsTick",
-    ];
-
     /// <summary>Limits longer delays, so that due times cannot overflow.</summary>
     private static readonly TimeSpan MaxDelay = TimeSpan.FromDays(36_500);
 
@@ -59,24 +52,6 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private static TimeSpan Elapsed => PollGrid.Now;
 
-    /// <summary>Slows down the cluster's gossip and leader actions, or restores their configured intervals.</summary>
-    public void SetMembershipThrottled(bool isThrottled)
-    {
-        lock (_gate)
-        {
-            if (_isStopped || isThrottled == _timers.IsThrottled)
-                return;
-            if (isThrottled)
-            {
-                _timers.Throttle();
-                return;
-            }
-
-            _timers.Resume(Elapsed);
-            _wakeUp.Set();
-        }
-    }
-
     /// <summary>Stops the scheduler. Akka.NET requires each pending timer to fire once, so no caller hangs.</summary>
     public void Dispose()
     {
@@ -107,11 +82,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         object message,
         IActorRef sender,
         ICancelable cancelable
-    )
-    {
-        var isThrottleable = IsMembershipTick(message) && interval < TimerHeap.ThrottledInterval;
-        Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable, isThrottleable);
-    }
+    ) => Schedule(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
         Schedule(delay, TimeSpan.Zero, action, cancelable);
@@ -135,17 +106,9 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private static TimeSpan Limit(TimeSpan time) => TimeSpan.FromTicks(Math.Clamp(time.Ticks, 0, MaxDelay.Ticks));
 
-    private static bool IsMembershipTick(object message) => MembershipTicks.Contains(message.GetType().FullName);
-
-    private void Schedule(
-        TimeSpan delay,
-        TimeSpan interval,
-        Action action,
-        ICancelable? cancelable,
-        bool isThrottleable = false
-    )
+    private void Schedule(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
     {
-        var entry = new TimerHeap.Entry(action, Limit(interval), cancelable) { IsThrottleable = isThrottleable };
+        var entry = new TimerHeap.Entry(action, Limit(interval), cancelable);
         lock (_gate)
         {
             if (_isStopped)

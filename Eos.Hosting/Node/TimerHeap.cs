@@ -12,9 +12,6 @@ internal sealed class TimerHeap(TimeSpan resolution)
 {
     internal const int MinCountToPurge = 1024;
 
-    /// <summary>The interval of throttleable timers while they are throttled.</summary>
-    internal static readonly TimeSpan ThrottledInterval = TimeSpan.FromSeconds(1);
-
     private const int CoarseSteps = 5;
 
     /// <summary>The min delay, in coarse steps, that uses the coarse grid. Rounding then adds at most 10%.</summary>
@@ -27,23 +24,6 @@ internal sealed class TimerHeap(TimeSpan resolution)
 
     /// <summary>The number of timers, including canceled ones that have not been removed yet.</summary>
     public int Count => _entries.Count;
-
-    public bool IsThrottled { get; private set; }
-
-    /// <summary>Slows down the throttleable timers from their next period on.</summary>
-    public void Throttle() => IsThrottled = true;
-
-    /// <summary>Restores the intervals of the throttleable timers, and makes them due now.</summary>
-    public void Resume(TimeSpan now)
-    {
-        IsThrottled = false;
-        var throttled = _entries.UnorderedItems.Select(item => item.Element).Where(entry => entry.IsThrottleable);
-        foreach (var entry in throttled.ToList())
-        {
-            _entries.Remove(entry, out _, out _);
-            Add(entry, now, TimeSpan.Zero);
-        }
-    }
 
     /// <summary>Adds a timer, and returns the time at which it first fires.</summary>
     public TimeSpan Add(Entry entry, TimeSpan now, TimeSpan delay)
@@ -58,7 +38,7 @@ internal sealed class TimerHeap(TimeSpan resolution)
     /// <summary>Adds a periodic timer again after it has fired. Periods that were missed are skipped.</summary>
     public void Repeat(Entry entry, TimeSpan now)
     {
-        var interval = entry.IsThrottleable && IsThrottled ? ThrottledInterval : entry.Interval;
+        var interval = entry.Interval;
         var missed = (now - entry.Due).Ticks / interval.Ticks;
         entry.Due = PollGrid.Align(entry.Due + TimeSpan.FromTicks((missed + 1) * interval.Ticks), interval, now);
 
@@ -107,8 +87,6 @@ internal sealed class TimerHeap(TimeSpan resolution)
         public Action Action => action;
 
         public TimeSpan Interval => interval;
-
-        public bool IsThrottleable { get; init; }
 
         public bool IsCanceled => cancelable is { IsCancellationRequested: true };
 

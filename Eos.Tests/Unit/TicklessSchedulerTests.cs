@@ -30,12 +30,6 @@ public sealed class TicklessSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void The_throttled_messages_exist_in_this_version_of_Akka() =>
-        Assert.All(TicklessScheduler.MembershipTicks, name =>
-            Assert.NotNull(typeof(Akka.Cluster.Cluster).Assembly.GetType(name))
-        );
-
-    [Fact]
     public async Task An_earlier_timer_wakes_the_sleeping_scheduler()
     {
         var late = FireAfter(TimeSpan.MaxValue);

@@ -68,26 +68,6 @@ public sealed class TimerHeapTests
     }
 
     [Fact]
-    public void A_throttled_timer_fires_once_a_second_and_at_once_when_it_is_resumed()
-    {
-        _timers.Add(new(() => { }, Ms(50), null) { IsThrottleable = true }, Ms(0), Ms(50));
-        _timers.Throttle();
-        Assert.Equal([Ms(50), Ms(1000), Ms(2000)], [FireNext(), FireNext(), FireNext()]);
-
-        _timers.Resume(Ms(2100));
-        Assert.Equal([Ms(2100), Ms(2150), Ms(2200)], [FireNext(), FireNext(), FireNext()]);
-        Assert.Equal(1, _timers.Count);
-    }
-
-    [Fact]
-    public void Throttling_leaves_other_timers_alone()
-    {
-        _timers.Add(Periodic(50), Ms(0), Ms(50));
-        _timers.Throttle();
-        Assert.Equal([Ms(50), Ms(100)], [FireNext(), FireNext()]);
-    }
-
-    [Fact]
     public void A_periodic_timer_skips_the_periods_missed_during_a_pause()
     {
         _timers.Add(Periodic(100), Ms(0), Ms(100));
