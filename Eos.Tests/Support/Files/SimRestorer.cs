@@ -9,7 +9,6 @@ namespace Eos.Tests.Support.Files;
 /// <summary>Stands in for <see cref="RestoreActor"/>: runs the real repairs, without retries.</summary>
 internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
 {
-    private readonly Restorer _restorer = new(fs, new SimPeers(world, () => fs.IsDead));
     private readonly Dictionary<(FileId, RestoreTask), TaskCompletionSource> _running = [];
     private readonly RestoreWork _work = new(
         fs,
@@ -40,13 +39,8 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         var job = message switch
         {
             FilesystemProtocol.FoundBad x => new RestoreJob(RestoreTask.Heal, x.Replica, null),
-            ReplicaOrder { Kind: OrderKind.Repair } x => new RestoreJob(RestoreTask.Heal, GrantOf(x.Capability), null),
-            ReplicaOrder x => new RestoreJob(RestoreTask.Attach, GrantOf(x.Capability), x.Replaces)
-            {
-                Ordinal = (int)x.Ordinal,
-                Order = x,
-            },
-            _ => new RestoreJob(RestoreTask.Heal, GrantOf(((FstProtocol.VerifyReplica)message).Capability), null),
+            ReplicaOrder x => _work.JobOf(x)!,
+            _ => _work.JobOf(RestoreTask.Heal, ((FstProtocol.VerifyReplica)message).Capability)!,
         };
         if (_running.TryAdd((job.File, job.Task), new TaskCompletionSource()))
             world.Loop.Start(() => RunAsync(job));
@@ -74,27 +68,15 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
             fs.Handle(new FilesystemProtocol.Examined(job.File));
     }
 
-    private ChainGrant GrantOf(string text)
-    {
-        var capability = SignedCapability.Peek(text)!;
-        return new ChainGrant(capability, text, capability.Locations.IndexOf(fs.Id));
-    }
-
     private async Task RunAsync(RestoreJob job)
     {
-        try
-        {
-            await world.Loop.LagAsync();
-            var fault = await _restorer.ExamineAsync(job.Grant.Capability, whole: true);
-            if (job.Task == RestoreTask.Attach && fault is null && !job.IsStripe)
-                await _restorer.AttachAsync(job);
-            else if (job.Task == RestoreTask.Attach || fault is not null)
-                await _restorer.MakeAsync(job, fault);
+        await world.Loop.LagAsync();
+        var end = await _work.RunAsync(job);
+        if (end.LeavesGoodReplica)
             fs.Handle(new FilesystemProtocol.MadeGood(job.File));
-        }
-        catch (Exception failure) when (failure is EosException or DiskFault)
+        else if (end.Failure is { } failure)
         {
-            world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Message}");
+            world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Text}");
             if (job.Task == RestoreTask.Heal)
                 fs.Handle(new FilesystemProtocol.LocalRepairFailed(job.File, ReplicaFault.Broken));
         }
