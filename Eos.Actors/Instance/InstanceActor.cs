@@ -146,28 +146,15 @@ public sealed class InstanceActor : ReceiveActor, IWithTimers
             CompleteChange(new NotKnown("the metadata store does not respond"));
             return;
         }
-        var change = _current!.Value.Change;
-        if (_state.Recent.Contains(change.Op.ToString()))
-        {
+        var (error, rows) = InstanceRows.Plan(_state, _current!.Value.Change, _clock.Now, (ulong)_settings.LogSize);
+        if (error is not null)
+            CompleteChange(new NotChanged(error));
+        else if (rows.IsEmpty)
             CompleteChange(new Changed(_state));
-            return;
-        }
-        var revision = change.Revise(_state);
-        if (revision.Refusal is { } refusal)
-            CompleteChange(new NotChanged(refusal));
-        else if (InstanceRows.Effective(_state, revision) is { } effective)
-            _store
-                .WriteAsync(
-                    new SetConfiguration(
-                        _state.Version,
-                        InstanceRows.Write(_state, effective, change.Op, _clock.Now, (ulong)_settings.LogSize),
-                        null
-                    ),
-                    _settings.ChangeTimeout
-                )
-                .PipeTo(Self, success: outcome => new Written(outcome));
         else
-            CompleteChange(new Changed(_state));
+            _store
+                .WriteAsync(new SetConfiguration(_state.Version, rows, null), _settings.ChangeTimeout)
+                .PipeTo(Self, success: outcome => new Written(outcome));
     }
 
     /// <summary>

@@ -96,6 +96,20 @@ public static class InstanceRows
             };
     }
 
+    /// <summary>Evaluates a change. There are no rows to write if it is rejected, repeated or without effect.</summary>
+    internal static (Refusal? Error, ImmutableSortedDictionary<string, string?> Rows) Plan(
+        InstanceState state,
+        InstanceProtocol.Change change,
+        Instant now,
+        ulong keep
+    )
+    {
+        var revision = state.Recent.Contains(change.Op.ToString()) ? Revision.None : change.Revise(state);
+        if (revision.Refusal is null && Effective(state, revision) is { } effective)
+            return (null, Write(state, effective, change.Op, now, keep));
+        return (revision.Refusal, ImmutableSortedDictionary<string, string?>.Empty);
+    }
+
     /// <summary>Returns the rows that apply a revision, log it, and record its operation id.</summary>
     /// <param name="keep">The number of changes that the log retains.</param>
     public static ImmutableSortedDictionary<string, string?> Write(

@@ -1,7 +1,4 @@
 using Akka.Actor;
-using Eos.Api;
-using Eos.Journal;
-using Eos.Kernel;
 using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Namespace;
@@ -23,24 +20,10 @@ public sealed partial class DirectoryActor
     /// <summary>The senders whose events are being persisted, each with the reply to send on failure.</summary>
     private readonly Queue<(IActorRef Asker, object? Unknown)> _unstored = new();
 
-    /// <summary>Holds the result of processing one message.</summary>
-    /// <param name="Stored">The events as they are passed to the journal.</param>
-    private sealed record Turn(Decision Decision, PendingReports Reports, List<object> Stored, DirectoryState After)
-    {
-        /// <summary>Whether the turn changes the <c>stat</c> result of the directory or an entry.</summary>
-        public bool IsVisible { get; init; }
-
-        /// <summary>Whether the reply acknowledges no change that a lease could hide.</summary>
-        public bool IsQuery { get; init; }
-
-        /// <summary>Whether the directory compacts its journal after this turn.</summary>
-        public bool IsCompaction { get; init; }
-
-        /// <summary>Whether the resulting state has opens that are not persisted yet.</summary>
-        public bool HasUnstoredOpens { get; init; }
-    }
-
-    private sealed record CompactJournal;
+    /// <summary>A turn that waits for the journal.</summary>
+    /// <param name="Written">The number of events that it has written, including buffered ones.</param>
+    /// <param name="HasUnstoredOpens">Whether the resulting state has opens that are not persisted yet.</param>
+    private sealed record PendingTurn(Turn Turn, int Written, bool IsVisible, bool HasUnstoredOpens);
 
     private void Enqueue(object message)
     {
@@ -113,6 +96,7 @@ public sealed partial class DirectoryActor
             return true;
         }
 
+        var isVisible = turn.IsVisibleChangeOf(_state);
         _state = turn.After;
         _reports = turn.Reports;
         if (message is TotalsTick)
@@ -120,9 +104,9 @@ public sealed partial class DirectoryActor
         if (message is Condense)
             _snapshots.RequestSnapshot();
         _unstored.Enqueue((asker, UnknownOf(message)));
-        var stored = _opens.Take(message, turn.Decision, turn.Stored);
+        var stored = _opens.Take(turn);
         Store(stored);
-        DeferAsync(turn with { Stored = stored, HasUnstoredOpens = _opens.HasBufferedEvents }, HandleStored);
+        DeferAsync(new PendingTurn(turn, stored.Count, isVisible, _opens.HasBufferedEvents), HandleStored);
         _pager.EvictUnusedPages();
         return true;
     }
@@ -133,63 +117,21 @@ public sealed partial class DirectoryActor
             PersistAllAsync(events, _ => { });
     }
 
-    /// <summary>Computes the result of a message without side effects, so that it can be retried.</summary>
-    private Turn Decide(object message)
-    {
-        var state = _state;
-        var (reports, decided) = Decide(state, message);
-        decided = TreeRules.Guard(state, message, decided, _dependencies.View, Facts);
-        decided = TreeSnapshotGuard.Check(state, message, decided, _dependencies.View, Facts);
-        var decision = TotalsRules.WithDueMark(state, decided, _dependencies.Clock.Now);
-        (decision, var stored, state) = StoredEvents.Build(state, message, decision, _dependencies, Facts);
-        return new Turn(OpenStateRules.SpareOpenFiles(decision, state, _dependencies.Clock.Now), reports, stored, state)
-        {
-            IsCompaction = message is CompactJournal or Condense,
-            IsQuery = message is IQuery or OpenStateProtocol.Hold { Kind: not (HoldKind.Delegate or HoldKind.Reserve) },
-            IsVisible =
-                stored.Count > 0
-                && (
-                    !OpenStateRules.CanDefer(decided.Events)
-                    || message is OpenStateProtocol.Hold { Kind: HoldKind.Delegate or HoldKind.Reserve }
-                )
-                && !(
-                    ReferenceEquals(state.Entries, _state.Entries)
-                    && ReferenceEquals(state.Self, _state.Self)
-                    && state.Life == _state.Life
-                ),
-        };
-    }
-
-    private (PendingReports Reports, Decision Decision) Decide(DirectoryState state, object message) =>
-        message switch
-        {
-            TotalsProtocol.ReportTotals m => TotalsRules.HandleReport(_reports, state, m),
-            TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(_reports, state, m), Decision.Nothing),
-            TotalsProtocol.ReportDue => (_reports, Decision.Nothing), // Activation is enough.
-            Condense m => (_reports, Decision.Answer(new Done(m.Directory, m.Op))), // The turn compacts.
-            CompactJournal => (_reports, Decision.Nothing),
-            TotalsTick => TotalsRules.HandleTick(
-                _reports,
-                state,
-                _dependencies.Settings.Totals,
-                _dependencies.Clock.Now
-            ),
-            IForDirectory m => (_reports, _opens.Decide(state, m, Facts)),
-            RemovalDecided answer => (_reports, RemovalRules.HandleDecided(state, answer, Facts)),
-            MoveDecided answer => (_reports, MoveRules.HandleDecided(state, answer, Facts)),
-            IReply answer => (_reports, HandoverRules.HandleReply(state, answer, Facts)),
-            RepeatHandovers => (_reports, HandoverRules.Repeat(state)),
-            Tick => (_reports, DirectoryRules.Tick(state, Facts, _ops.Next())),
-            _ => throw new InvalidOperationException($"unhandled message {message.GetType().Name}"),
-        };
+    private Turn Decide(object message) =>
+        DirectoryTurn.Run(
+            _state,
+            message,
+            new TurnContext(Facts, _reports, _opens, _dependencies.View, _ops.Next(), _dependencies.KeepsRows)
+        );
 
     /// <summary>Completes a turn once its events and all earlier events are persisted.</summary>
-    private void HandleStored(Turn turn)
+    private void HandleStored(PendingTurn pending)
     {
         var (asker, unknown) = _unstored.Dequeue();
+        var turn = pending.Turn;
         var decision = turn.Decision;
         _dependencies.Awake.Publish(_id, Self, turn.After);
-        if (turn.IsVisible)
+        if (pending.IsVisible)
             _recall = _dependencies.Changed(_id);
         if (decision.Until is { } handover)
             ReplyAfterHandover(handover, asker, decision.Reply, unknown);
@@ -199,11 +141,11 @@ public sealed partial class DirectoryActor
             RunEffect(effect);
         if (turn.IsCompaction)
             _snapshots.BeginIdleCleanup(turn.After);
-        if (!turn.HasUnstoredOpens)
-            _snapshots.Stored(turn.Stored.Count, turn.After, LastSequenceNr);
+        if (!pending.HasUnstoredOpens)
+            _snapshots.Stored(pending.Written, turn.After, LastSequenceNr);
         if (turn.IsCompaction)
             HandleCompacted();
-        else if (turn.Stored.Count > 0)
+        else if (pending.Written > 0)
             StartIdleTimer();
     }
 }

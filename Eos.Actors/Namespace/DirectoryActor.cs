@@ -229,7 +229,6 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
                 DeletionPause = _deletion.PauseAt(now),
                 Format = _dependencies.Format(),
                 Uptime = _dependencies.Uptime(),
-                Epoch = _opens.Epoch,
             };
         }
     }

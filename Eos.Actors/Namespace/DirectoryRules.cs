@@ -7,27 +7,50 @@ using static Eos.Namespace.DirectoryProtocol;
 namespace Eos.Namespace;
 
 /// <summary>
-/// Computes a directory's decisions from its state, the message and the context. This class has the checks common to
-/// all commands; each command supplies its own rule (<see cref="ICommand.Decide"/>).
+/// Selects the rule for each message in a <see cref="DirectoryTurn"/>. This class has the checks common to all
+/// commands; each command supplies its own rule (<see cref="ICommand.Decide"/>).
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class DirectoryRules
 {
     /// <summary>Decides on one message. A retried command gets the reply of its first attempt.</summary>
     public static Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
-        message is OpenFile { Inline: { } inline } open
-            ? InlineCommitRules.Decide(s, open, inline, facts)
-            : TapeNotices.Add(s, message, VersionModes.Add(s, DecideMessage(s, message, facts)), facts);
+        DirectoryTurn.Decide(s, message, facts);
 
-    private static Decision DecideMessage(DirectoryState s, IForDirectory message, Facts facts) =>
+    /// <summary>Decides on a timer, a totals message or a reply. Returns null for a request.</summary>
+    internal static (PendingReports Reports, Decision Decision)? DecideUpkeep(
+        DirectoryState s,
+        object message,
+        TurnContext context
+    )
+    {
+        var facts = context.Facts;
+        var reports = context.Reports;
+        return message switch
+        {
+            TotalsProtocol.ReportTotals m => TotalsRules.HandleReport(reports, s, m),
+            TotalsProtocol.TotalsKept m => (TotalsRules.HandleKept(reports, s, m), Decision.Nothing),
+            TotalsProtocol.ReportDue => (reports, Decision.Nothing), // Activation is enough.
+            TotalsTick => TotalsRules.HandleTick(reports, s, facts.Settings.Totals, facts.Now),
+            Condense m => (reports, Decision.Answer(new Done(m.Directory, m.Op))), // The actor compacts.
+            CompactJournal => (reports, Decision.Nothing),
+            MoveDecided => null, // This reply stands in for a lost FinishMove request.
+            RemovalDecided answer => (reports, RemovalRules.HandleDecided(s, answer, facts)),
+            IReply answer => (reports, HandoverRules.HandleReply(s, answer, facts)),
+            RepeatHandovers => (reports, HandoverRules.Repeat(s)),
+            DirectoryProtocol.Tick => (reports, Tick(s, facts, context.Op)),
+            _ => null,
+        };
+    }
+
+    internal static Decision DecideRequest(DirectoryState s, object message, Facts facts) =>
         message switch
         {
-            ICommand c => OpenStateRules.Guard(s, c, facts, state =>
-                EscapedKeys.Add(state, LinkCounts.Add(state, DecideCommand(state, c, facts)))
-            ),
+            ICommand c => DecideCommand(s, c, facts),
+            MoveDecided m => MoveRules.FinishDecidedMove(s, m, facts),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
-            FstProtocol.CommitFile c => LinkCounts.Add(s, OpenStateRules.Commit(s, c, facts)),
+            FstProtocol.CommitFile c => OpenStateRules.Commit(s, c, facts),
             FstProtocol.AbandonOpen c => OpenRules.AbandonOpen(s, c, facts),
             FstProtocol.ReplicaDropped c => DeletionRules.ReplicaDropped(s, c, facts),
             FstProtocol.AttachReplica c => ReplicaRules.AttachReplica(s, c, facts),

@@ -105,7 +105,7 @@ public class FloorPlanTests
         ["Eos.Host.XRootD.NameRequests"] = 650,
         ["Eos.Journal.KvClientActor"] = 450,
         ["Eos.Kv.KvEngine"] = 700,
-        ["Eos.Namespace.DirectoryActor"] = 650,
+        ["Eos.Namespace.DirectoryActor"] = 600,
         ["Eos.Namespace.DirectoryState"] = 750,
 
         ["Eos.Raft.RaftLogRows"] = 500,

@@ -56,21 +56,13 @@ public class ConcurrentUploadProperties
     {
         var directory = DirectoryModel.Begun(mode: 0x1ed);
         var attributes = directory.State.Self!.Attributes.Add("sys.acl", "u:5:rwx!u");
-        var state = directory.State with { Self = directory.State.Self with { Attributes = attributes } };
-        var facts = new Facts(directory.Now, DirectoryModel.Settings);
-        var first = Assert.IsType<FileOpened>(Tell(RequestOf(directory, new Caller(5, 5)))).Open;
-        var second = Assert.IsType<FileOpened>(Tell(RequestOf(directory, new Caller(5, 5)))).Open;
+        directory.Damage(state => state with { Self = state.Self! with { Attributes = attributes } });
+        var first = directory.Ask<FileOpened>(RequestOf(directory, new Caller(5, 5))).Open;
+        var second = directory.Ask<FileOpened>(RequestOf(directory, new Caller(5, 5))).Open;
 
-        Assert.IsType<FstProtocol.Committed>(Tell(directory.CommitOf(first)));
+        directory.Ask<FstProtocol.Committed>(directory.CommitOf(first));
 
-        Assert.Equal(Errno.Exists, Assert.IsType<FstProtocol.CommitRefused>(Tell(directory.CommitOf(second))).Why);
-
-        object? Tell(IForDirectory message)
-        {
-            var decision = DirectoryRules.Decide(state, message, facts);
-            state = decision.Events.Aggregate(state, (before, e) => before.Apply(e));
-            return decision.Reply;
-        }
+        Assert.Equal(Errno.Exists, directory.Ask<FstProtocol.CommitRefused>(directory.CommitOf(second)).Why);
     }
 
     [Fact]
@@ -78,9 +70,9 @@ public class ConcurrentUploadProperties
     {
         var directory = DirectoryModel.Begun();
         var first = Open(directory);
-        var facts = new Facts(directory.Now, DirectoryModel.Settings) { Format = Levels.TakeoverFormat - 1 };
+        directory.Format = Levels.TakeoverFormat - 1;
 
-        directory.Follow(DirectoryRules.Decide(directory.State, RequestOf(directory), facts));
+        Open(directory);
 
         Assert.Equal(0ul, Assert.Single(directory.State.Opens).Value.Rank);
         directory.Ask<FstProtocol.CommitRefused>(directory.CommitOf(first));

@@ -37,8 +37,7 @@ public class HandoverProperties
     private sealed class World
     {
         private readonly Random _random;
-        private readonly Dictionary<DirectoryId, List<IEvent>> _journals = [];
-        private readonly Dictionary<DirectoryId, DirectoryState> _states = [];
+        private readonly Dictionary<DirectoryId, DirectoryInMemory> _directories = [];
         private readonly List<(DirectoryId From, IForDirectory Message)> _network = [];
         private readonly Dictionary<string, FileId> _newest = [];
         private readonly List<FileId> _committed = [];
@@ -56,13 +55,15 @@ public class HandoverProperties
                 Times.At(_now),
                 ImmutableSortedDictionary<string, string>.Empty
             );
-            Tell(default, new Begin(Home, Call(), record));
+            Tell(Home, new Begin(Home, Call(), record));
         }
 
         /// <summary>The numbers of the file handovers in progress whose commit has not been answered.</summary>
         public HashSet<ulong> Waiting { get; } = [];
 
-        public DirectoryState State(DirectoryId id) => _states.GetValueOrDefault(id) ?? DirectoryState.Unborn;
+        public DirectoryState State(DirectoryId id) => _directories[id].State;
+
+        private IEnumerable<DirectoryState> States => _directories.Keys.Select(State);
 
         public void Step()
         {
@@ -73,8 +74,7 @@ public class HandoverProperties
                     Overwrite();
                     break;
                 case 3:
-                    foreach (var effect in HandoverRules.Repeat(State(Home)).Effects)
-                        Send(Home, effect);
+                    Tell(Home, new RepeatHandovers());
                     break;
                 case 4 when _network.Count > 0:
                     _network.RemoveAt(_random.Next(_network.Count));
@@ -93,8 +93,7 @@ public class HandoverProperties
         {
             for (var i = 0; i < 100 && (_network.Count > 0 || !State(Home).Outbox.IsEmpty); i++)
             {
-                foreach (var effect in HandoverRules.Repeat(State(Home)).Effects)
-                    Send(Home, effect);
+                Tell(Home, new RepeatHandovers());
                 while (_network.Count > 0)
                     Deliver();
             }
@@ -105,12 +104,12 @@ public class HandoverProperties
             foreach (var file in _committed)
             {
                 var places =
-                    _states.Values.Sum(s => s.Entries.All.OfType<FileEntry>().Count(f => f.File.Id == file))
-                    + _states.Values.Sum(s => s.Unlinked.Values.Any(u => u.Contains(file)) ? 1 : 0)
+                    States.Sum(s => s.Entries.All.OfType<FileEntry>().Count(f => f.File.Id == file))
+                    + States.Sum(s => s.Unlinked.Values.Any(u => u.Contains(file)) ? 1 : 0)
                     + State(Home)
                         .Outbox.Values.Count(h =>
                             h.File.Id == file
-                            && !_states.Values.Any(s =>
+                            && !States.Any(s =>
                                 s.Entries.All.OfType<FileEntry>().Any(f => f.File.Id == file)
                                 || s.Unlinked.Values.Any(u => u.Contains(file))
                             )
@@ -129,9 +128,7 @@ public class HandoverProperties
             {
                 Versions = new VersionPlan(new DirectoryId(1_000_000 + file.Value), _random.Next(1, 4)),
             };
-            var open = Assert
-                .IsType<FileOpened>(Tell(default, new OpenFile(Home, Call(), name, true, plan)).Reply)
-                .Open;
+            var open = Assert.IsType<FileOpened>(Tell(Home, new OpenFile(Home, Call(), name, true, plan)).Reply).Open;
             var commit = new Eos.Fst.FstProtocol.CommitFile(
                 Home,
                 new OpId(new Guid("00000000-0000-0000-0000-0000000000f1"), ++_number),
@@ -142,20 +139,16 @@ public class HandoverProperties
                 [new FsId(1)],
                 _now
             );
-            var decision = Tell(default, commit);
+            var decision = Tell(Home, commit);
             Assert.IsType<Eos.Fst.FstProtocol.Committed>(decision.Reply);
             if (decision.Until is { } number)
                 Waiting.Add(number);
             _committed.Add(file);
             _newest[name] = file;
-            Assert.IsType<Eos.Fst.FstProtocol.Committed>(Tell(default, commit).Reply); // The server retries the commit.
+            Assert.IsType<Eos.Fst.FstProtocol.Committed>(Tell(Home, commit).Reply); // The server retries the commit.
         }
 
-        private void Crash()
-        {
-            var id = _journals.Keys.ElementAt(_random.Next(_journals.Count));
-            _states[id] = _journals[id].Aggregate(DirectoryState.Unborn, (s, e) => s.Apply(e));
-        }
+        private void Crash() => _directories.Values.ElementAt(_random.Next(_directories.Count)).Crash();
 
         private void Deliver()
         {
@@ -165,26 +158,15 @@ public class HandoverProperties
             var (from, message) = _network[at];
             if (_random.Next(4) > 0)
                 _network.RemoveAt(at); // Otherwise the message is delivered again.
-            if (Tell(from, message).Reply is not IReply reply || _random.Next(4) == 0)
+            if (Tell(message.Directory, message).Reply is not IReply reply || _random.Next(4) == 0)
                 return;
-            Follow(from, HandoverRules.HandleReply(State(from), reply, new Facts(_now, DirectoryModel.Settings)));
+            Tell(from, reply);
         }
 
-        private Decision Tell(DirectoryId from, IForDirectory message) =>
-            Follow(
-                message.Directory,
-                DirectoryRules.Decide(State(message.Directory), message, new Facts(_now, DirectoryModel.Settings))
-            );
-
-        private Decision Follow(DirectoryId id, Decision decision)
+        private Decision Tell(DirectoryId id, object message)
         {
-            foreach (var e in decision.Events)
-            {
-                _states[id] = State(id).Apply(e);
-                if (!_journals.TryGetValue(id, out var journal))
-                    _journals[id] = journal = [];
-                journal.Add(e);
-            }
+            _directories.TryAdd(id, new(id));
+            var decision = _directories[id].Tell(message, new Facts(_now, DirectoryModel.Settings));
             foreach (var effect in decision.Effects)
                 Send(id, effect);
             return decision;

@@ -263,7 +263,8 @@ public class InlineUploadSimulation
     private static void Crash(InlineWorld world, Victim victim)
     {
         world.Gateway.IsDead = victim is Victim.Gateway or Victim.AllNodes;
-        world.Eos.Epoch += victim is Victim.Directory or Victim.AllNodes ? 1000u : 0;
+        if (victim is Victim.Directory or Victim.AllNodes)
+            world.Eos.CrashDirectories();
         var nodes = victim switch
         {
             Victim.OneDisk => [world.Servers.Nodes[0]],

@@ -16,12 +16,11 @@ public sealed partial class TotalsSimulation
     private sealed class World
     {
         private readonly Random _random;
-        private readonly Dictionary<
-            DirectoryId,
-            (DirectoryState State, PendingReports Pending, bool IsAwake, Instant? Due)
-        > _directories = [];
+        private readonly Dictionary<DirectoryId, DirectoryInMemory> _directories = [];
+
+        /// <summary>The time of each active directory's next tick.</summary>
+        private readonly Dictionary<DirectoryId, Instant> _ticks = [];
         private readonly List<(IForDirectory Message, Instant Due)> _inFlight = [];
-        private readonly Dictionary<DirectoryId, int> _totalsEvents = [];
         private bool _injectsFaults;
         private ulong _number;
 
@@ -47,11 +46,9 @@ public sealed partial class TotalsSimulation
         public Instant Now { get; private set; } = new(1_700_000_000_000_000_000);
         public int Reports { get; private set; }
         public int Timers =>
-            _directories.Values.Count(d =>
-                d.IsAwake && TotalsRules.TimeToNextTick(d.Pending, d.State, Settings, Now) is not null
-            );
+            _directories.Values.Count(d => TotalsRules.TimeToNextTick(d.Reports, d.State, Settings, Now) is not null);
 
-        public int TotalsEventCount(DirectoryId id) => _totalsEvents.GetValueOrDefault(id);
+        public int TotalsEventCount(DirectoryId id) => _directories[id].Journal.Count(e => e is TotalsHeard);
 
         public void Run(int changes, bool isRough)
         {
@@ -86,9 +83,9 @@ public sealed partial class TotalsSimulation
         {
             for (var i = 0; i < 100; i++)
             {
-                foreach (var (id, (state, _, _, _)) in _directories.ToList())
-                    if (state.Totals.IsDue)
-                        Wake(id);
+                foreach (var (id, directory) in _directories)
+                    if (directory.State.Totals.IsDue)
+                        ScheduleTick(id);
                 Pass(TimeSpan.FromSeconds(3));
             }
         }
@@ -214,28 +211,21 @@ public sealed partial class TotalsSimulation
                     return;
             if (_directories[to].State.Life != Life.Live)
                 return;
-            Follow(from, Decision.Accept(new ChildRemoved(Stamp(), child.Name, child.Id), null));
-            if (_injectsFaults)
-                Pass(TimeSpan.FromMilliseconds(_random.Next(1500)));
-            Follow(
-                to,
-                Decision.Accept(new ChildAdded(Stamp(), $"m{++_number}", child.Seed with { Parent = to }), null)
+
+            var call = Call() with { Caller = Caller.Root with { App = TreeRules.MirrorApp } }; // May move quota nodes.
+            var name = $"m{++_number}";
+            Assert.IsType<Done>(Decide(new PrepareMove(to, call, name, from, IsDirectory: true, Overwrite: false)));
+            var moved = Assert.IsType<MoveCommitted>(
+                Decide(new CommitMove(from, call, child.Name, to, name, child.Id))
             );
             if (_injectsFaults)
                 Pass(TimeSpan.FromMilliseconds(_random.Next(1500)));
-            Wake(child.Id);
-            var (state, pending, _, due) = _directories[child.Id];
-            var moved = state with
-            {
-                Self = state.Self! with { Parent = to },
-                Totals = state.Totals with { Version = state.Totals.Version + 1 },
-            };
-            _directories[child.Id] = (moved, pending, true, due);
-            if (!moved.Totals.IsDue)
-                Follow(child.Id, Decision.Accept(new TotalsDue(Stamp()), null));
+            Decide(new FinishMove(to, call, name, from, moved.Entry));
+            if (_injectsFaults)
+                Pass(TimeSpan.FromMilliseconds(_random.Next(1500)));
+            Decide(new SetParent(child.Id, call, to, ++_number));
+            Decide(new SettleMove(from, call));
         }
-
-        private Stamp Stamp() => new(Op(), _number, Now);
 
         private OpenPlan Plan() =>
             new(
@@ -252,57 +242,32 @@ public sealed partial class TotalsSimulation
 
         private Call Call() => new(Op(), _number, new Caller(0, (uint)_random.Next(3)));
 
-        private object? Decide(IForDirectory message)
-        {
-            Wake(message.Directory);
-            var decision = DirectoryRules.Decide(
-                _directories[message.Directory].State,
-                message,
-                new Facts(Now, DirectoryModel.Settings)
-            );
-            Follow(message.Directory, decision);
-            return decision.Reply;
-        }
+        private object? Decide(IForDirectory message) => Tell(message.Directory, message);
 
-        private void Follow(DirectoryId id, Decision decided)
+        private object? Tell(DirectoryId id, object message)
         {
-            var (state, pending, _, due) = _directories[id];
-            var decision = TotalsRules.WithDueMark(state, decided, Now);
-            foreach (var e in decision.Events)
-            {
-                if (e is TotalsHeard)
-                    _totalsEvents[id] = TotalsEventCount(id) + 1;
-                state = state.Apply(e);
-            }
-            _directories[id] = (state, pending, true, due);
+            _directories.TryAdd(id, new(id));
+            var decision = _directories[id].Tell(message, new Facts(Now, DirectoryModel.Settings));
             foreach (var pass in decision.Effects.OfType<Effect.SendTotals>())
                 Send(pass.Message);
             ScheduleTick(id);
+            return decision.Reply;
         }
 
         private void ScheduleTick(DirectoryId id)
         {
-            var (state, pending, _, due) = _directories[id];
-            if (TotalsRules.TimeToNextTick(pending, state, Settings, Now) is { } wait && !(due <= Now + wait))
-                _directories[id] = (state, pending, true, Now + wait);
-        }
-
-        private void Wake(DirectoryId id)
-        {
-            var (state, pending, isAwake, _) = _directories.GetValueOrDefault(
-                id,
-                (DirectoryState.Unborn, PendingReports.None, false, null)
-            );
-            if (isAwake)
+            var directory = _directories[id];
+            if (TotalsRules.TimeToNextTick(directory.Reports, directory.State, Settings, Now) is not { } wait)
                 return;
-            _directories[id] = (state, pending, true, null);
-            ScheduleTick(id);
+            if (!_ticks.TryGetValue(id, out var due) || due > Now + wait)
+                _ticks[id] = Now + wait;
         }
 
         private void Crash()
         {
             var id = _directories.Keys.Order().ElementAt(_random.Next(_directories.Count));
-            _directories[id] = (_directories[id].State, PendingReports.None, false, null);
+            _directories[id].Crash();
+            _ticks.Remove(id);
         }
 
         private void Send(IForDirectory message)
@@ -339,14 +304,10 @@ public sealed partial class TotalsSimulation
         {
             for (var end = Now + time; Now < end; Now += TimeSpan.FromMilliseconds(50))
             {
-                foreach (
-                    var id in _directories.Where(d => d.Value.IsAwake && d.Value.Due <= Now).Select(d => d.Key).ToList()
-                )
+                foreach (var (id, _) in _ticks.Where(tick => tick.Value <= Now).ToList())
                 {
-                    var (state, pending, _, _) = _directories[id];
-                    var (next, decision) = TotalsRules.HandleTick(pending, state, Settings, Now);
-                    _directories[id] = (state, next, true, null);
-                    Follow(id, decision);
+                    _ticks.Remove(id);
+                    Tell(id, new TotalsTick());
                 }
                 for (var i = _inFlight.Count - 1; i >= 0; i--)
                 {
@@ -354,22 +315,9 @@ public sealed partial class TotalsSimulation
                     if (due > Now)
                         continue;
                     _inFlight.RemoveAt(i);
-                    Deliver(message);
+                    Decide(message);
                 }
             }
-        }
-
-        private void Deliver(IForDirectory message)
-        {
-            Wake(message.Directory);
-            var (state, pending, _, due) = _directories[message.Directory];
-            var decision = Decision.Nothing;
-            if (message is ReportTotals report)
-                (pending, decision) = TotalsRules.HandleReport(pending, state, report);
-            if (message is TotalsKept kept)
-                pending = TotalsRules.HandleKept(pending, state, kept);
-            _directories[message.Directory] = (state, pending, true, due);
-            Follow(message.Directory, decision);
         }
     }
 }

@@ -28,6 +28,9 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 
     private bool MayHaveLong => _mayHaveLong ??= rows.Under(LongIndexForm.Mark).Any();
 
+    /// <summary>Rejects changes that a demotion, promotion or snapshot of their tree has overtaken.</summary>
+    public Refused? Validate(ImmutableArray<IndexOp> changes) => Feeds.Validate(changes) ?? Undo.Validate(changes);
+
     public void Apply(ReadOnlySpan<byte> journal, ImmutableArray<IndexOp> changes, LogIndex entry)
     {
         IIndexForm form = configuration.Format >= Levels.CompactMetadata ? Short : Long;

@@ -54,7 +54,7 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
                 Errno.Stale,
                 $"journal '{entry.PersistenceId}' ends at {end.Highest}, not at {entry.ExpectedSequenceNr}"
             );
-        if ((indexes.Feeds.Validate(entry.Index) ?? indexes.Undo.Validate(entry.Index)) is { } late)
+        if (indexes.Validate(entry.Index) is { } late)
             return late;
 
         var number = end.Highest;

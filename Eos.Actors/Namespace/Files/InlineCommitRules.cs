@@ -19,7 +19,7 @@ internal static class InlineCommitRules
 
     public static Decision Decide(DirectoryState s, OpenFile c, InlineCommit inline, Facts facts)
     {
-        var opening = DirectoryRules.Decide(s, c with { Inline = null }, facts);
+        var opening = DirectoryTurn.Decide(s, c with { Inline = null }, facts);
         if (opening is { Reply: FileOpened, Events.IsEmpty: true })
             return opening; // This is a retry.
         if (s.Life == Life.Live && inline.BucketDigest is { } digest && digest != CachedBucket.DigestOf(s.Self!))
@@ -41,7 +41,7 @@ internal static class InlineCommitRules
             open.Plan.Locations,
             inline.Modified
         );
-        var decision = DirectoryRules.Decide(state, commit, facts);
+        var decision = DirectoryTurn.Decide(state, commit, facts);
         if (decision.Reply is FstProtocol.CommitRefused refused)
             return c.Refuse(refused.Why, refused.Text);
         if (decision.Reply is not FstProtocol.Committed)

@@ -78,9 +78,14 @@ internal static class OpenStateRules
     /// that a version or a recycled file includes the buffered writes. A file that is deleted outright is not recalled,
     /// and its writes stay in the mount's spool.
     /// </summary>
-    public static Decision Guard(DirectoryState s, ICommand c, Facts facts, Func<DirectoryState, Decision> decide)
+    public static Decision Guard(
+        DirectoryState s,
+        ICommand c,
+        Facts facts,
+        Func<DirectoryState, ICommand, Facts, Decision> decide
+    )
     {
-        var decision = decide(s);
+        var decision = decide(s, c, facts);
         if (FindDisplaced(s, c, decision) is not ({ File.Opened: { } before } entry, var needsRecall))
             return decision;
         if (!before.IsOverdue(facts.Now))

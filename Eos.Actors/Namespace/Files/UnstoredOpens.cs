@@ -51,8 +51,8 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
     public static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.Sum(one => one.Key.Length + one.Value.Length) <= 512;
 
-    /// <summary>Decides like <see cref="DirectoryRules"/>, but with receipts. Has no side effects.</summary>
-    public Decision Decide(DirectoryState s, IForDirectory message, Facts facts) =>
+    /// <summary>Adds receipts to <see cref="DirectoryTurn.Decide"/>. Has no side effects.</summary>
+    public Decision DecideWithReceipts(DirectoryState s, object message, Facts facts) =>
         message switch
         {
             OpenFile { Inline: null } c when _disowned.Contains((c.Plan.File, new OpenId(c.Call.Op))) => c.Refuse(
@@ -62,14 +62,15 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
             OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => OpenWithReceipt(s, c, facts),
             FstProtocol.CommitFile c when FindLost(s, c) is { } open => RestoreAndCommit(s, c, open, facts),
             FstProtocol.WhoOwns q => DecideOwnership(s, q, facts),
-            _ => DirectoryRules.Decide(s, message, facts),
+            _ => DirectoryTurn.Decide(s, message, facts),
         };
 
-    /// <summary>Records an accepted decision and returns the events to write to the journal now.</summary>
-    /// <param name="events">The decision's events in their stored form.</param>
-    public List<object> Take(object message, Decision decision, List<object> events)
+    /// <summary>Records an accepted turn and returns the events to write to the journal now.</summary>
+    public List<object> Take(Turn turn)
     {
-        switch (message, decision.Reply)
+        var decision = turn.Decision;
+        var events = turn.Stored;
+        switch (turn.Message, decision.Reply)
         {
             case (OpenFile, FileOpened { Receipt.Length: > 0 } opened):
                 if (_journaledCount == 0)
@@ -116,14 +117,14 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
     private static Decision RestoreAndCommit(DirectoryState s, FstProtocol.CommitFile c, OpenRecord open, Facts facts)
     {
         var opened = new OpenStored(new Stamp(open.Id.Op, 0, facts.Now), open);
-        var decision = DirectoryRules.Decide(s.Apply(opened), c, facts);
+        var decision = DirectoryTurn.Decide(s.Apply(opened), c, facts);
         return decision.Events.IsEmpty ? decision : decision with { Events = decision.Events.Insert(0, opened) };
     }
 
     /// <summary>Grants an open with a receipt that is valid only for the entry whose rights were checked.</summary>
     private Decision OpenWithReceipt(DirectoryState s, OpenFile c, Facts facts)
     {
-        var decision = DirectoryRules.Decide(s, c, facts);
+        var decision = DirectoryTurn.Decide(s, c, facts);
         if (decision is not { Events: [OpenStored { Open: var open }], Reply: FileOpened opened })
             return decision;
         var strict = s.Entries.Find(c.Name) is FileEntry there
@@ -152,7 +153,7 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
 
     private Decision DecideOwnership(DirectoryState s, FstProtocol.WhoOwns question, Facts facts)
     {
-        var decision = DirectoryRules.Decide(s, question, facts);
+        var decision = DirectoryTurn.Decide(s, question, facts);
         return
             _journaledCount == 0
             && s.Life == Life.Live

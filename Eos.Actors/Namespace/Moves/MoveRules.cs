@@ -197,13 +197,11 @@ public static class MoveRules
 
     /// <summary>Handles the reply to <see cref="AskMove"/>. Runs in the target directory.</summary>
     public static Decision HandleDecided(DirectoryState s, MoveDecided m, Facts facts) =>
+        DirectoryTurn.Decide(s, m, facts);
+
+    internal static Decision FinishDecidedMove(DirectoryState s, MoveDecided m, Facts facts) =>
         s.Prepared.TryGetValue(m.Name, out var held) && held.Op == m.Op && held.Source == m.Directory
-            ? TapeNotices.Add(
-                s,
-                m,
-                VersionModes.Add(s, EscapedKeys.Add(s, LinkCounts.Add(s, ReleaseName(s, held, m.Entry, null, facts)))),
-                facts
-            )
+            ? ReleaseName(s, held, m.Entry, null, facts)
             : Decision.Nothing;
 
     /// <summary>Stores the entry under the reserved name, or releases the name if the move was aborted.</summary>

@@ -16,7 +16,6 @@ internal sealed class InlineWorld
     private InlineWorld(ulong seed, bool hasPacks, int nodes)
     {
         Servers = new SimServers(new SimRandom(seed), nodes) { ItemBytes = hasPacks ? Capability.SmallBytes : 0 };
-        Eos.Epoch = 1;
         Eos.Must(h => new MakeDirectory(h, Folder, false, 0x1ff));
         Set(Folder, "sys.forced.layout", "replica");
         Set(Folder, "sys.forced.nstripes", "2");

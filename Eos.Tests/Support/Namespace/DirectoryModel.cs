@@ -8,7 +8,7 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Tests.Support;
 
-/// <summary>Drives one directory's rules as its actor does, and generates random messages for it.</summary>
+/// <summary>Runs one directory in memory, and generates random messages for it.</summary>
 public sealed class DirectoryModel
 {
     public static readonly DirectorySettings Settings = new(
@@ -27,10 +27,15 @@ public sealed class DirectoryModel
     public static readonly DirectoryId Id = new(7);
     public static readonly Guid Client = new("00000000-0000-0000-0000-0000000000c1");
 
+    private readonly DirectoryInMemory _directory;
     private ulong _number;
 
-    public DirectoryState State { get; private set; } = DirectoryState.Unborn;
-    public List<IEvent> Journal { get; } = [];
+    public DirectoryModel() => _directory = new(Id, Rows);
+
+    public DirectoryState State => _directory.State;
+    public List<IEvent> Journal => _directory.Journal;
+
+    public int Format { get; set; } = Levels.Current.Formats.Highest;
 
     /// <summary>The directory's index rows.</summary>
     public IndexInMemory Rows { get; } = new();
@@ -60,38 +65,10 @@ public sealed class DirectoryModel
 
     public Call Call(Caller? caller = null) => new(new OpId(Client, ++_number), 0, caller ?? Caller.Root);
 
-    public Decision Tell(IForDirectory message)
-    {
-        try
-        {
-            return Follow(DirectoryRules.Decide(State, message, new Facts(Now, Settings)));
-        }
-        catch (NumbersAwayException)
-        {
-            State = WithNumbers(State);
-            return Tell(message);
-        }
-    }
+    public Decision Tell(object message) => _directory.Tell(message, new Facts(Now, Settings) { Format = Format });
 
-    /// <summary>Returns the state with the entry ids loaded, as the actor loads them on demand.</summary>
-    public static DirectoryState WithNumbers(DirectoryState state)
-    {
-        var numbers = new EntryIdIndex.Builder();
-        numbers.Add([.. state.Entries.All]);
-        return state with { Entries = state.Entries.BeginIdIndex().With(numbers.ToTables()) };
-    }
-
-    public Decision Follow(Decision decision)
-    {
-        foreach (var e in TotalsRules.WithDueMark(State, decision, Now).Events)
-        {
-            var before = State;
-            State = before.Apply(e);
-            Journal.Add(e);
-            Rows.Apply(Id, IndexRules.Changes(before, e, State));
-        }
-        return decision;
-    }
+    /// <inheritdoc cref="DirectoryInMemory.Damage"/>
+    public void Damage(Func<DirectoryState, DirectoryState> damage) => _directory.Damage(damage);
 
     public T Ask<T>(IForDirectory message) => Assert.IsType<T>(Tell(message).Reply);
 

@@ -1,15 +1,23 @@
 using System.Collections.Immutable;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Kv;
 
 namespace Eos.Tests.Support;
 
 /// <summary>An instance configuration without actors. Writes are visible immediately.</summary>
 public sealed class InstanceInMemory
 {
-    private ImmutableSortedDictionary<string, string> _rows = ImmutableSortedDictionary.Create<string, string>(
-        StringComparer.Ordinal
-    );
+    public InstanceInMemory()
+    {
+        Configuration = new(Rows, new SystemLeases(Rows));
+        Store(Revision.None.Rows.Add(SystemConfiguration.FormatKey, $"{Levels.Current.Formats.Highest}"));
+    }
+
+    /// <summary>The rows of the metadata store.</summary>
+    internal KeySpace Rows { get; } = new(new(new MemoryStore()), KeySpace.System);
+
+    internal SystemConfiguration Configuration { get; }
 
     public InstanceState State { get; private set; } = InstanceState.Empty;
 
@@ -24,38 +32,26 @@ public sealed class InstanceInMemory
     public InstanceProtocol.IReply Answer(InstanceProtocol.IRequest request, Instant now)
     {
         if (request is InstanceProtocol.ReadRows read)
-            return new InstanceProtocol.Rows(
-                _rows
-                    .Where(r => r.Key.StartsWith(read.Prefix, StringComparison.Ordinal))
-                    .ToImmutableSortedDictionary(StringComparer.Ordinal)
-            );
+            return new InstanceProtocol.Rows(Read(read.Prefix));
         if (request is InstanceProtocol.WriteRows write)
         {
             Store(write.Rows);
             return new InstanceProtocol.RowWritten();
         }
-        var change = (InstanceProtocol.Change)request;
-        if (State.Recent.Contains(change.Op.ToString()))
-            return new InstanceProtocol.Changed(State);
-        var revision = change.Revise(State);
-        if (revision.Refusal is { } refusal)
-            return new InstanceProtocol.NotChanged(refusal);
-        if (InstanceRows.Effective(State, revision) is { } effective)
+        var (error, rows) = InstanceRows.Plan(State, (InstanceProtocol.Change)request, now, 1000);
+        if (error is not null)
+            return new InstanceProtocol.NotChanged(error);
+        if (!rows.IsEmpty)
         {
-            Store(InstanceRows.Write(State, effective, change.Op, now, 1000));
-            State = InstanceRows.Read(
-                State.Version + 1,
-                _rows
-                    .Where(r => r.Key.StartsWith(InstanceRows.Live, StringComparison.Ordinal))
-                    .ToImmutableSortedDictionary(StringComparer.Ordinal)
-            );
+            Store(rows);
+            State = InstanceRows.Read(State.Version + 1, Read(InstanceRows.Live));
         }
         return new InstanceProtocol.Changed(State);
     }
 
-    private void Store(ImmutableSortedDictionary<string, string?> rows)
-    {
-        foreach (var (row, value) in rows)
-            _rows = value is null ? _rows.Remove(row) : _rows.SetItem(row, value);
-    }
+    private ImmutableSortedDictionary<string, string> Read(string prefix) =>
+        ((SystemProtocol.ConfigurationRead)Configuration.Read(new(prefix, null))).Values!;
+
+    private void Store(ImmutableSortedDictionary<string, string?> rows) =>
+        Configuration.Set(new(null, rows, null), default);
 }

@@ -9,6 +9,9 @@ public sealed partial class NamespaceInMemory
 {
     public void CrashMover() => _mover.Crash();
 
+    /// <summary>Restarts all directories, which lose what they have not stored.</summary>
+    public void CrashDirectories() => _directories.Values.ToList().ForEach(directory => directory.Crash());
+
     /// <summary>Lets the mover send one request.</summary>
     public void StepMover() => _mover.Step(Tell);
 
@@ -36,7 +39,10 @@ public sealed partial class NamespaceInMemory
                 _mover.Step(Tell);
             TickAll();
             if (
-                _mover.IsIdle && _directories.Values.All(d => d.Prepared.IsEmpty && d.Moves.IsEmpty && d.Outbox.IsEmpty)
+                _mover.IsIdle
+                && _directories.Values.All(d =>
+                    d.State is { Prepared.IsEmpty: true, Moves.IsEmpty: true, Outbox.IsEmpty: true }
+                )
             )
                 return;
         }
@@ -48,15 +54,8 @@ public sealed partial class NamespaceInMemory
     {
         foreach (var id in _directories.Keys.ToList())
         {
-            var facts = new Facts(Now, DirectoryModel.Settings);
-            foreach (
-                var due in (Decision[])
-                    [DirectoryRules.Tick(State(id), facts, _ops.Next()), HandoverRules.Repeat(State(id))]
-            )
-            {
-                Follow(id, due);
-                Carry(id, due, facts);
-            }
+            Deliver(id, new DirectoryProtocol.Tick());
+            Deliver(id, new DirectoryProtocol.RepeatHandovers());
         }
     }
 
@@ -66,7 +65,7 @@ public sealed partial class NamespaceInMemory
     /// </summary>
     public void MustBeOneTree()
     {
-        var alive = _directories.Where(d => d.Value.Life == Life.Live).ToDictionary(d => d.Key, d => d.Value);
+        var alive = _directories.Keys.Where(id => State(id).Life == Life.Live).ToDictionary(id => id, State);
         var named = new Dictionary<string, DirectoryId>();
         foreach (var (id, state) in alive)
         {
@@ -91,9 +90,12 @@ public sealed partial class NamespaceInMemory
             }
         }
         var rows = new IndexInMemory();
-        foreach (var (id, state) in _directories)
-            rows.Apply(id, [.. IndexRules.RowsOf(state)]);
-        Assert.Equal(rows.All, _rows.All);
+        foreach (var (id, directory) in _directories)
+        {
+            directory.Flush();
+            rows.Apply(id, [.. IndexRules.RowsOf(directory.State)]);
+        }
+        Assert.Equal(rows.All, Rows.All);
     }
 
     /// <summary>Returns whether a path exists, or null if that can't be determined now.</summary>

@@ -169,18 +169,14 @@ public sealed partial class NamespaceInMemory
             ReadOnlyMemory<byte> prefix,
             ReadOnlyMemory<byte> after,
             int limit
-        ) =>
-            Task.FromResult<SystemProtocol.IndexRows?>(
-                index == UndoRows.Index
-                    ? eos.Undo.Scan(new(index, prefix, after, limit))
-                    : eos._rows.Scan(index, prefix, after, limit)
-            );
+        ) => Task.FromResult<SystemProtocol.IndexRows?>(eos.Rows.Scan(index, prefix, after, limit));
 
         /// <summary>Lists directories in the store's row order, in short pages.</summary>
         Task<SystemProtocol.LongJournalsFound?> IOperationContext.ListDirectoriesAsync(string after)
         {
             var ids = eos
-                ._directories.Keys.Select(DirectorySharding.PersistenceIdOf)
+                ._directories.Where(directory => directory.Value.Commits > 0)
+                .Select(directory => DirectorySharding.PersistenceIdOf(directory.Key))
                 .Where(id => string.CompareOrdinal(RowOf(id), RowOf(after)) > 0)
                 .OrderBy(RowOf, StringComparer.Ordinal)
                 .Take(5)

@@ -45,7 +45,7 @@ public sealed partial class NamespaceInMemory
 
     internal Eos.Instance.DeletionGate DeletionGate { get; } = new();
 
-    /// <summary>The format that the gateway sees, or null for an instance without a roster.</summary>
+    /// <summary>The storage format, or null for an instance without a roster.</summary>
     public int? Format { get; set; }
 
     public OperationFacts Facts =>

@@ -17,10 +17,9 @@ namespace Eos.Tests.Support;
 /// </summary>
 public sealed partial class NamespaceInMemory : IClock
 {
-    private readonly Dictionary<DirectoryId, DirectoryState> _directories = [];
+    private readonly Dictionary<DirectoryId, DirectoryInMemory> _directories = [];
     private PathCache _cache = NewCache();
     private readonly OpSource _ops = new(new Guid("00000000-0000-0000-0000-00000000000a"));
-    private readonly IndexInMemory _rows = new();
     private readonly MoverInMemory _mover = new();
     private ulong _number = 1;
     private ViewState _view = ViewState.Empty;
@@ -30,6 +29,7 @@ public sealed partial class NamespaceInMemory : IClock
 
     public NamespaceInMemory()
     {
+        Rows = new(Instance);
         AddFilesystem(1);
         Must(h => new MakeDirectory(h, "/eos/dev", true, 0x5ff));
     }
@@ -66,11 +66,10 @@ public sealed partial class NamespaceInMemory : IClock
     /// <inheritdoc cref="DirectoryParts.Uptime"/>
     public TimeSpan Uptime { get; set; } = TimeSpan.MaxValue;
 
-    /// <summary>The epoch of all directories. With 0, gateways store no file inline.</summary>
-    public ulong Epoch { get; set; }
+    public IndexInMemory Rows { get; }
 
-    /// <summary>The number of messages so far that directories have stored events for.</summary>
-    public int Commits { get; private set; }
+    /// <summary>The number of journal writes of all directories so far.</summary>
+    public int Commits => _directories.Values.Sum(directory => directory.Commits);
 
     public List<IForDirectory> SentMessages { get; } = [];
 
@@ -112,13 +111,15 @@ public sealed partial class NamespaceInMemory : IClock
     public HashSet<DirectoryId> Silent { get; } = [];
 
     /// <summary>Adds a node <c>nodeN</c> with one filesystem in the group <c>default.0</c>.</summary>
-    public void AddFilesystem(uint number) =>
+    public void AddFilesystem(uint number) => AddFilesystem(number, node: number);
+
+    public void AddFilesystem(uint number, uint node) =>
         View = View.Apply(
             new FstProtocol.FsReport(
                 new FstProtocol.FsIdentity(
                     new FsId(number),
                     "uuid",
-                    $"node{number}",
+                    $"node{node}",
                     8001,
                     "/disk",
                     "default",
@@ -158,18 +159,17 @@ public sealed partial class NamespaceInMemory : IClock
 
     public Errno Refusal(Func<Head, IRequest> request, uint uid = 0) => Assert.IsType<Refused>(Do(request, uid)).Why;
 
-    public DirectoryState State(DirectoryId id) => _directories.GetValueOrDefault(id) ?? DirectoryState.Unborn;
+    public DirectoryState State(DirectoryId id) => _directories.GetValueOrDefault(id)?.State ?? DirectoryState.Unborn;
 
     /// <summary>Looks up a file's directory in the index.</summary>
     public DirectoryId? FindOwner(FileId file) =>
-        _rows.Scan(NamespaceIndex.Files, NamespaceIndex.Key(file), default, 1).Rows is [var row]
+        Rows.Scan(NamespaceIndex.Files, NamespaceIndex.Key(file), default, 1).Rows is [var row]
             ? NamespaceIndex.DirectoryOf(row.Value.Span)
             : null;
 
     public HashSet<FileId> FilesOn(FsId fs) =>
         [
-            .. _rows
-                .Scan(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), default, 10_000)
+            .. Rows.Scan(NamespaceIndex.Replicas, NamespaceIndex.Key(fs), default, 10_000)
                 .Rows.Select(row => NamespaceIndex.FileOf(row.Key.Span)),
         ];
 
@@ -191,74 +191,62 @@ public sealed partial class NamespaceInMemory : IClock
         BeforeMessage(message);
         if (message is DirectoryProtocol.ICommand command)
             _unanswered.AssertNoneMarkedAnswered(command.Call);
+        return Deliver(message.Directory, message);
+    }
+
+    private DirectoryInMemory Activate(DirectoryId id) =>
+        _directories.GetValueOrDefault(id) ?? (_directories[id] = new(id, Rows) { View = () => View });
+
+    /// <summary>Runs a directory's turn and its effects, and returns the reply.</summary>
+    private object? Deliver(DirectoryId id, object message)
+    {
         var facts = new Facts(Now, DirectoryModel.Settings)
         {
             DeletionPause = DeletionGate.PauseAt(Now),
+            Format = Format ?? Levels.Current.Formats.Highest,
             Uptime = Uptime,
-            Epoch = Epoch,
         };
-        var decision = TreeSnapshotGuard.Check(
-            State(message.Directory),
-            message,
-            Decide(message, facts),
-            () => View,
-            facts
-        );
-        Commits += decision.Events.IsEmpty ? 0 : 1;
-        Epoch += Epoch > 0 && InlineCommitRules.EndsEpoch(decision.Reply) ? 1u : 0;
-        decision = Follow(message.Directory, decision, message);
-        Carry(message.Directory, OpenStateRules.SpareOpenFiles(decision, State(message.Directory), Now), facts);
+        var decision = Activate(id).Tell(message, facts);
+        foreach (var effect in decision.Effects)
+        {
+            if (RunEffect(effect) is DirectoryProtocol.IReply reply)
+                Deliver(id, reply);
+        }
         return decision.Reply;
     }
 
-    private Decision Decide(IForDirectory message, Facts facts)
+    /// <summary>Returns the reply that the directory receives, or null if it receives none.</summary>
+    private object? RunEffect(Effect effect)
     {
-        try
+        switch (effect)
         {
-            return DirectoryRules.Decide(State(message.Directory), message, facts);
-        }
-        catch (NumbersAwayException)
-        {
-            _directories[message.Directory] = DirectoryModel.WithNumbers(State(message.Directory));
-            return DirectoryRules.Decide(State(message.Directory), message, facts);
+            case Effect.DeleteReplicas drop:
+                Deleting(drop.Order);
+                return null;
+            case Effect.SendTotals { Message: var message }:
+                return Deliver(message.Directory, message);
+            case Effect.SendCommand send when !LosesCommands:
+                return Tell(send.Command);
+            case Effect.SendToHome { Command: var command } when !LosesNotices:
+                return
+                    Rows.Scan(NamespaceIndex.Homes, NamespaceIndex.HomeKey(command.Name), default, 1).Rows is [var home]
+                    ? Tell(command with { Directory = NamespaceIndex.DirectoryOf(home.Value.Span) })
+                    : command.Done();
+            case TapeNotice notice when !LosesNotices:
+                Assert.IsType<Done>(
+                    Do(new TapeDeleteOperation(notice, Head() with { Op = notice.Op }, Facts).RunAsync)
+                );
+                return new DirectoryProtocol.Done(default, notice.Op);
+            default:
+                return null;
         }
     }
 
-    private void Carry(DirectoryId from, Decision decision, Facts facts)
-    {
-        foreach (var effect in decision.Effects.OfType<Effect.DeleteReplicas>())
-            Deleting(effect.Order);
-        foreach (var effect in decision.Effects.OfType<Effect.SendToHome>().Where(_ => !LosesNotices))
-        {
-            var home = _rows.Scan(NamespaceIndex.Homes, NamespaceIndex.HomeKey(effect.Command.Name), default, 1).Rows;
-            var answer = home is [var row]
-                ? (DirectoryProtocol.IReply)
-                    Tell(effect.Command with { Directory = NamespaceIndex.DirectoryOf(row.Value.Span) })!
-                : effect.Command.Done();
-            Follow(from, HandoverRules.HandleReply(State(from), answer, facts));
-        }
-        foreach (var notice in decision.Effects.OfType<TapeNotice>().Where(_ => !LosesNotices))
-        {
-            Assert.IsType<Done>(Do(new TapeDeleteOperation(notice, Head() with { Op = notice.Op }, Facts).RunAsync));
-            Follow(from, HandoverRules.HandleReply(State(from), new DirectoryProtocol.Done(default, notice.Op), facts));
-        }
-        foreach (var effect in decision.Effects.OfType<Effect.SendCommand>().Where(_ => !LosesCommands))
-        {
-            var state = State(from);
-            var heard = Tell(effect.Command) switch
-            {
-                DirectoryProtocol.MoveDecided answer => MoveRules.HandleDecided(state, answer, facts),
-                DirectoryProtocol.RemovalDecided answer => RemovalRules.HandleDecided(state, answer, facts),
-                DirectoryProtocol.IReply answer => HandoverRules.HandleReply(state, answer, facts),
-                _ => Decision.Nothing,
-            };
-            Carry(from, Follow(from, heard), facts);
-        }
-    }
+    /// <inheritdoc cref="DirectoryInMemory.Damage"/>
+    public void Damage(DirectoryId id, Func<DirectoryState, DirectoryState> damage) => Activate(id).Damage(damage);
 
-    /// <summary>Modifies a directory's state directly, bypassing the rules and its index rows.</summary>
-    public void Damage(DirectoryId id, Func<DirectoryState, DirectoryState> damage) =>
-        _directories[id] = damage(State(id));
+    internal void SetTreeState(DirectoryId top, TreeState state) =>
+        Instance.Set(TreeSettings.Section, TreeSettings.KeyOf(top), $"{new TreeSettings(state) { IsReady = true }}");
 
     /// <summary>Renames an entry without validating the name, as clients of earlier releases could.</summary>
     public void RenameUnchecked(string path, string name)
@@ -272,12 +260,11 @@ public sealed partial class NamespaceInMemory : IClock
 
     /// <summary>Returns the directories that the master would wake.</summary>
     public IEnumerable<DirectoryId> ListDue() =>
-        _rows
-            .Scan(NamespaceIndex.Due, default, default, 10)
+        Rows.Scan(NamespaceIndex.Due, default, default, 10)
             .Rows.Select(row => NamespaceIndex.DirectoryOf(row.Key.Span));
 
     /// <summary>Modifies an index row directly, without an event.</summary>
-    public void DamageRows(DirectoryId owner, IndexOp change) => _rows.Apply(owner, [change]);
+    public void DamageRows(DirectoryId owner, IndexOp change) => Rows.Apply(owner, [change]);
 
     /// <summary>Simulates an upload: opens a file and commits it as a filesystem would.</summary>
     public void Put(string path, uint uid = 0, ulong size = 3, uint? versions = null) =>
@@ -311,8 +298,9 @@ public sealed partial class NamespaceInMemory : IClock
             modified ?? Now
         )
         {
-            IsUpdate = capability.Updates is not null,
+            IsUpdate = capability.ChangesFile,
             Next = next,
+            Receipt = capability.Receipt,
         };
         return Tell(commit);
     }
@@ -322,32 +310,5 @@ public sealed partial class NamespaceInMemory : IClock
 
     public static CapabilityKey Key { get; } = new(1, [.. new byte[32]]);
 
-    internal List<FeedRow> Feed { get; } = [];
-
-    internal UndoInMemory Undo => field ??= new(() => Instance.State);
-
-    /// <returns>The decision with the handovers of the files that snapshots preserve.</returns>
-    private Decision Follow(DirectoryId id, Decision decision, object? message = null)
-    {
-        var first = State(id);
-        Apply(id, TotalsRules.WithDueMark(first, decision, Now).Events);
-        var preserving = PreservationRules.Add(first, decision, State(id));
-        Apply(id, preserving.Events[decision.Events.Length..]);
-        Feed.AddRange(FeedRules.Changes(first, decision, State(id), Now));
-        if (!decision.Events.IsEmpty)
-            Assert.Null(Undo.Append(UndoRules.RowsFor(first, message ?? decision, preserving, State(id))));
-        return preserving;
-    }
-
-    private void Apply(DirectoryId id, IEnumerable<DirectoryProtocol.IEvent> events)
-    {
-        foreach (var e in events)
-        {
-            var before = State(id);
-            _directories[id] = before.Apply(e);
-            foreach (var ghost in e.TouchedIn(before).Ghosts) // The row may have been removed since a job saw it.
-                _rows.Apply(id, [ghost with { Change = Kv.SystemProtocol.IndexChange.Set }]);
-            _rows.Apply(id, IndexRules.Changes(before, e, _directories[id]));
-        }
-    }
+    internal List<FeedRow> Feed => Rows.Feed;
 }

@@ -54,11 +54,7 @@ internal sealed class SnapshotsInMemory
     public void AddTree()
     {
         var top = Top;
-        Eos.Instance.Set(
-            TreeSettings.Section,
-            TreeSettings.KeyOf(top),
-            $"{new TreeSettings(TreeState.Writable) { IsReady = true }}"
-        );
+        Eos.SetTreeState(top, TreeState.Writable);
         var waiting = new Stack<DirectoryId>([top]);
         while (waiting.TryPop(out var next))
         {
@@ -112,14 +108,17 @@ internal sealed class SnapshotsInMemory
         do
         {
             (var unused, after) = InStore(store => store.FindUnusedRowsAsync(after));
-            Eos.Undo.Append(
-                unused.Select(key => new SystemProtocol.IndexOp(
-                    UndoRows.Index,
-                    key,
-                    SystemProtocol.IndexChange.Delete,
-                    default,
-                    0
-                ))
+            Eos.Rows.Apply(
+                default,
+                [
+                    .. unused.Select(key => new SystemProtocol.IndexOp(
+                        UndoRows.Index,
+                        key,
+                        SystemProtocol.IndexChange.Delete,
+                        default,
+                        0
+                    )),
+                ]
             );
         } while (!after.IsEmpty);
 

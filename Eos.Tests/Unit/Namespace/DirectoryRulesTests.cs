@@ -73,9 +73,7 @@ public class DirectoryRulesTests
         var open = _dir.Open("f", 1);
         _dir.Now += TimeSpan.FromHours(25);
         Assert.Equal(Errno.Busy, _dir.Ask<FstProtocol.CommitRefused>(_dir.CommitOf(open)).Why);
-        _dir.Follow(
-            DirectoryRules.Tick(_dir.State, new Facts(_dir.Now, DirectoryModel.Settings), new OpId(default, 1))
-        );
+        _dir.Tell(new Tick());
         Assert.Empty(_dir.State.Opens);
     }
 
@@ -162,9 +160,7 @@ public class DirectoryRulesTests
         _dir.Now += DirectoryModel.Settings.OpenExpiry;
         // A node with a different clock might still accept the commit.
         Assert.Equal([FstProtocol.Ownership.Wait], OwnershipOf(_dir, new FstProtocol.Held(open.File, open.Id)));
-        _dir.Follow(
-            DirectoryRules.Tick(_dir.State, new Facts(_dir.Now, DirectoryModel.Settings), new OpId(default, 1))
-        );
+        _dir.Tell(new Tick());
         Assert.Equal([FstProtocol.Ownership.Unknown], OwnershipOf(_dir, new FstProtocol.Held(open.File, open.Id)));
     }
 

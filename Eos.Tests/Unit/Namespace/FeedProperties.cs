@@ -57,6 +57,39 @@ public class FeedProperties
         });
 
     [Fact]
+    public void A_demotion_between_any_two_messages_leaves_one_tree_that_no_longer_changes() =>
+        Seeds.ForAll(3, random =>
+        {
+            Begin();
+            var top = new DirectoryId(Stat(Top).Id);
+            for (var step = 0; step < 150; step++)
+            {
+                _directories.Clear();
+                ReadTree();
+                _eos.AddFilesystem(1);
+                _eos.SetTreeState(top, TreeState.Writable);
+                var messages = random.Next(12);
+                _eos.BeforeMessage = _ =>
+                {
+                    if (messages-- == 0)
+                        _eos.SetTreeState(top, TreeState.Demoted);
+                };
+                Change(random);
+                _eos.SetTreeState(top, TreeState.Demoted);
+                _eos.Heal();
+                _eos.MustBeOneTree();
+
+                var frozen = ReadTree();
+                _eos.AddFilesystem(1);
+                _eos.Feed.Clear();
+                Change(random);
+                _eos.Heal();
+                Assert.Equal(frozen, ReadTree());
+                Assert.Empty(_eos.Feed);
+            }
+        });
+
+    [Fact]
     public void Creating_a_file_in_a_tree_with_a_change_feed_needs_no_extra_message()
     {
         Begin();

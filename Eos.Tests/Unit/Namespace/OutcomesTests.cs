@@ -35,9 +35,7 @@ public class OutcomesTests
     {
         var open = Open("a");
         _dir.Now += DirectoryModel.Settings.OpenExpiry;
-        _dir.Follow(
-            DirectoryRules.Tick(_dir.State, new Facts(_dir.Now, DirectoryModel.Settings), new OpId(Guid.NewGuid(), 1))
-        );
+        _dir.Tell(new Tick());
         Assert.Empty(_dir.State.Opens);
         Assert.False(_dir.State.Seen.IsAnswered(open.Id.Op));
     }

@@ -82,7 +82,7 @@ public class TreeSnapshotProperties
         _eos.Heal();
         Assert.Empty(_eos.Ls(Top));
         Assert.Empty(_tree.StoredFiles);
-        Assert.Equal(0, _eos.Undo.Count);
+        Assert.Equal(0, _eos.Rows.UndoCount);
         _eos.MustBeOneTree();
     }
 

@@ -128,9 +128,9 @@ public class TreeSnapshotTests
     public void The_store_rejects_an_update_from_a_directory_that_has_not_seen_the_new_snapshot()
     {
         var epoch = _tree.Settings.LatestEpoch;
-        Assert.Null(_eos.Undo.Append(UndoRows.RequireEpoch(_tree.Mark, epoch)));
+        Assert.Null(_eos.Rows.Validate(UndoRows.RequireEpoch(_tree.Mark, epoch)));
         _tree.Create("new");
-        Assert.Equal(Errno.Stale, _eos.Undo.Append(UndoRows.RequireEpoch(_tree.Mark, epoch))?.Why);
+        Assert.Equal(Errno.Stale, _eos.Rows.Validate(UndoRows.RequireEpoch(_tree.Mark, epoch))?.Why);
     }
 
     [Fact]

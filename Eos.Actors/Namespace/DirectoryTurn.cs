@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Eos.Fst;
+using Eos.Journal;
+using Eos.Kernel;
+using static Eos.Kv.SystemProtocol;
+using static Eos.Namespace.DirectoryProtocol;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Computes everything that one message does to a directory. The steps apply in the order of this file, and only this
+/// file calls them. A turn has no side effects, so it can be repeated after missing pages have been read.
+/// </summary>
+internal static class DirectoryTurn
+{
+    public static Turn Run(DirectoryState before, object message, TurnContext context)
+    {
+        var facts = context.Facts with { Epoch = context.Opens.Epoch };
+
+        // Decide. A request reaches Decide below through the open buffer, which issues and redeems receipts.
+        var (reports, decision) = DirectoryRules.DecideUpkeep(before, message, context)
+            ?? (context.Reports, context.Opens.DecideWithReceipts(before, message, facts));
+
+        // Replace the decision with an error if the tree or its snapshots forbid the change.
+        decision = TreeRules.Guard(before, message, decision, context.View, facts);
+        decision = TreeSnapshotGuard.Check(before, message, decision, context.View, facts);
+
+        // Apply the events. Only the resulting state shows which files must not be deleted yet.
+        decision = TotalsRules.WithDueMark(before, decision, facts.Now);
+        var stored = new List<object>(decision.Events.Length);
+        var after = ApplyNewEvents(before, decision, stored, context);
+        decision = PreservationRules.Add(before, decision, after);
+        after = ApplyNewEvents(after, decision, stored, context);
+        decision = OpenStateRules.SpareOpenFiles(decision, after, facts.Now);
+
+        // Store the rows that describe the whole change with its last event.
+        if (stored is [.., Indexed last])
+        {
+            var rows = last.Rows;
+            rows = rows.AddRange(TreeRules.RowsFor(before, message, decision, after, facts));
+            rows = rows.AddRange(UndoRules.RowsFor(before, message, decision, after));
+            stored[^1] = last with { Rows = rows };
+        }
+
+        return new Turn(message, decision, reports, stored, after);
+    }
+
+    /// <summary>Decides on a request. An inline upload passes here again as an open, and then as a commit.</summary>
+    public static Decision Decide(DirectoryState s, object message, Facts facts)
+    {
+        if (message is OpenFile { Inline: { } inline } open)
+            return InlineCommitRules.Decide(s, open, inline, facts);
+
+        var decision = message is ICommand command
+            ? OpenStateRules.Guard(s, command, facts, DecideEntries)
+            : DecideEntries(s, message, facts);
+        decision = VersionModes.Add(s, decision);
+        decision = TapeNotices.Add(s, message, decision, facts);
+        return decision;
+    }
+
+    /// <summary>Applies the message's own rule, and updates the entries that depend on the changed names.</summary>
+    private static Decision DecideEntries(DirectoryState s, object message, Facts facts)
+    {
+        var decision = DirectoryRules.DecideRequest(s, message, facts);
+        if (message is ICommand or MoveDecided or FstProtocol.CommitFile)
+            decision = LinkCounts.Add(s, decision);
+        if (message is ICommand or MoveDecided)
+            decision = EscapedKeys.Add(s, decision);
+        return decision;
+    }
+
+    /// <summary>Applies the decision's events that are not in the list yet, and adds them to it.</summary>
+    private static DirectoryState ApplyNewEvents(
+        DirectoryState state,
+        Decision decision,
+        List<object> stored,
+        TurnContext context
+    )
+    {
+        foreach (var e in decision.Events.AsSpan()[stored.Count..])
+        {
+            var before = state;
+            state = before.Apply(e);
+            stored.Add(context.KeepsRows ? new Indexed(e, IndexRowsOf(before, e, state, context)) : e);
+        }
+        return state;
+    }
+
+    private static ImmutableArray<IndexOp> IndexRowsOf(
+        DirectoryState before,
+        IEvent e,
+        DirectoryState after,
+        TurnContext context
+    )
+    {
+        var rows = IndexRules.Changes(before, e, after, context.Facts.Format);
+        if (context.Facts.Format >= Levels.VerifiedMetadata)
+            rows = CrowdedIndex.AddChanges(rows, before, e, after, context.View());
+        return rows;
+    }
+}
