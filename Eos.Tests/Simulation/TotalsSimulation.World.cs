@@ -209,7 +209,7 @@ public sealed partial class TotalsSimulation
             for (var above = to; above != default; above = _directories[above].State.Self!.Parent)
                 if (above == child.Id)
                     return;
-            if (_directories[to].State.Life != Life.Live)
+            if (to == from || _directories[to].State.Life != Life.Live)
                 return;
 
             var call = Call() with { Caller = Caller.Root with { App = TreeRules.MirrorApp } }; // May move quota nodes.

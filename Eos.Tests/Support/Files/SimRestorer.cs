@@ -74,6 +74,8 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         var end = await _work.RunAsync(job);
         if (end.LeavesGoodReplica)
             fs.Handle(new FilesystemProtocol.MadeGood(job.File));
+        else if (end is { Outcome: RestoreOutcome.Seen, Verdict.Kind: { } fault })
+            fs.Handle(new FilesystemProtocol.FoundBad(job.Grant, fault) { IsAwaited = true });
         else if (end.Failure is { } failure)
         {
             world.Note($"fs {fs.Id}: {job.Task} of file {job.File} fails: {failure.Text}");

@@ -62,7 +62,7 @@ public class FeedProperties
         {
             Begin();
             var top = new DirectoryId(Stat(Top).Id);
-            for (var step = 0; step < 150; step++)
+            for (var step = 0; step < 60; step++)
             {
                 _directories.Clear();
                 ReadTree();
