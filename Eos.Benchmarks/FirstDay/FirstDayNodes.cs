@@ -9,8 +9,7 @@ namespace Eos.Benchmarks;
 internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 {
     public const string Home = "/eos/dev/home/ann";
-
-    private const int Count = 3;
+    public const int Count = 3;
 
     private static readonly string[] PortSettings =
     [
@@ -30,6 +29,12 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     private readonly List<Dictionary<string, int>> _ports = [];
     private readonly List<ServerProcess> _nodes = [];
 
+    /// <summary>Folders that the nodes take in turn as their disks. Without any, each node creates one.</summary>
+    public string[] Disks { get; init; } = [];
+
+    /// <summary>Environment variables of the nodes, as NAME=VALUE.</summary>
+    public string[] NodeVariables { get; init; } = [];
+
     /// <summary>The <c>eos</c> command with the user's login.</summary>
     public ExternalCommand User => new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/user");
 
@@ -37,7 +42,11 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public IEnumerable<int> DataPorts => _ports.Select(ports => ports["eos.http.fst-port"]);
 
-    private ExternalCommand Admin =>
+    public IEnumerable<int> DavPorts => _ports.Select(ports => ports["eos.dav.ssl-port"]);
+
+    public string AuthorityFile => $"{folder}/user/eos/ca.pem";
+
+    public ExternalCommand Admin =>
         new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/admin", $"EOS_DATA={folder}/node1");
 
     public async Task StartAsync()
@@ -58,12 +67,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     public async Task<TlsBucket> CreateBucketAsync()
     {
         var key = await User.RunAsync(["s3", "key", "add"]);
-        return await TlsBucket.CreateAsync(
-            _ports[0]["eos.s3.ssl-port"],
-            $"{folder}/user/eos/ca.pem",
-            key.Trim().Split('\n'),
-            _nodes
-        );
+        return await TlsBucket.CreateAsync(_ports[0]["eos.s3.ssl-port"], AuthorityFile, key.Trim().Split('\n'), _nodes);
     }
 
     public async ValueTask DisposeAsync()
@@ -78,9 +82,10 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
         var name = $"node{_nodes.Count + 1}";
         string[] server = ["server", "--data", $"{folder}/{name}", "--name", name, "--host", "127.0.0.1"];
         var settings = _ports[^1].SelectMany(port => (string[])["--set", $"{port.Key}={port.Value}"]);
-        _nodes.Add(
-            ServerProcess.Start("env", folder, $"{name}.log", Admin.EnvArguments([.. server, .. settings, .. options]))
-        );
+        var disks = Disks.Where((_, i) => i % Count == _nodes.Count).SelectMany(disk => (string[])["--disk", disk]);
+        var command = Admin with { Variables = [.. Admin.Variables, .. NodeVariables] };
+        var arguments = command.EnvArguments([.. server, .. settings, .. disks, .. options]);
+        _nodes.Add(ServerProcess.Start("env", folder, $"{name}.log", arguments));
         return ServerProcess.UntilAsync(AreAllOnlineAsync, name);
     }
 
@@ -90,6 +95,6 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
         if (!File.Exists(Socket))
             return false;
         var listing = await Admin.TryAsync(["fs", "ls"]);
-        return Regex.Count(listing.Output, "booted.*online") == _nodes.Count;
+        return Regex.Count(listing.Output, "booted.*online") == _nodes.Count * Math.Max(1, Disks.Length / Count);
     }
 }
