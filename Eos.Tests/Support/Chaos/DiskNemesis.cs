@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Eos.Benchmarks;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -7,12 +8,18 @@ using Eos.Kernel;
 namespace Eos.Tests.Support.Chaos;
 
 /// <summary>Damages the disks of running nodes directly, and waits until the damage is repaired.</summary>
-internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
+internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks, Random chance) : IDisposable
 {
     private const int Megabytes = 200;
 
     /// <summary>The number of bytes compared to check whether a flipped bit is still present.</summary>
     private const int Window = 16;
+
+    private static readonly DiskSpeed Slow = new(
+        SeekMilliseconds: 200,
+        SyncMilliseconds: 500,
+        BytesPerSecond: 1_000_000
+    );
 
     private readonly List<(FsId Fs, TinyMount Mount)> _disks = [];
 
@@ -28,6 +35,7 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
             TinyMount.Must(TinyMount.Run("cp", "-a", $"{folder}/.", mount.Path));
             Directory.Delete(folder, recursive: true);
             Directory.CreateSymbolicLink(folder, mount.Path);
+            hardDisks.Add(mount.Path);
         }
 
         await nodes.StartAsync([.. Enumerable.Range(0, nodes.All.Count)]);
@@ -38,6 +46,24 @@ internal sealed class DiskNemesis(EosClient client, Random chance) : IDisposable
         var filler = _disks[chance.Next(_disks.Count)].Mount.Fill();
         await meanwhile();
         File.Delete(filler);
+    }
+
+    /// <param name="hold">Lets the fault with the given description last.</param>
+    public async Task SlowDownAsync(Func<string, Task> hold)
+    {
+        var index = chance.Next(_disks.Count);
+        hardDisks.All[index].Set(Slow);
+        await hold($"filesystem {_disks[index].Fs} is slow");
+        hardDisks.All[index].Set(DiskSpeed.Unlimited);
+    }
+
+    /// <inheritdoc cref="SlowDownAsync"/>
+    public async Task BreakAsync(DiskCondition condition, Func<string, Task> hold)
+    {
+        var index = chance.Next(_disks.Count);
+        hardDisks.All[index].Set(condition);
+        await hold($"filesystem {_disks[index].Fs} is {condition}".ToLowerInvariant());
+        hardDisks.All[index].Set(DiskCondition.Working);
     }
 
     public Task EmptyAsync() => HarmAsync(oneOf: 1, path =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Eos.Benchmarks;
 using Eos.Client;
 using Eos.Gateway;
 using Eos.Kernel;
@@ -8,8 +9,9 @@ namespace Eos.Tests.Support.Chaos;
 
 /// <summary>
 /// <c>./eos chaos --services</c>: users change files while nodes and masters are killed, disk-only nodes are also
-/// paused and partitioned, and disks are damaged, filled and emptied. No administrator intervenes. In the end every
-/// acknowledged file must be intact with all its copies, and no change may have failed outside a fault.
+/// paused and partitioned, and disks are damaged, filled and emptied, or slow down, hang and fail. No administrator
+/// intervenes. In the end every acknowledged file must be intact with all its copies, and no change may have failed
+/// outside a fault.
 /// </summary>
 internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis disks, Random chance)
 {
@@ -63,9 +65,11 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         }
 
         Console.WriteLine($"seed {seed}");
+        using var hardDisks = await SimulatedHardDisks.CreateAsync();
         await using var nodes = await EosNodes.StartedWithDiskNodesAsync(
             Gateways,
             DiskNodes,
+            hardDisks.Environment,
             [.. Settings.SelectMany(setting => new[] { "--set", setting })]
         );
         await using var client = new EosClient(
@@ -73,7 +77,7 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             new GatewayProtocol.Claim(0, 0, "root", "localhost", "chaos"),
             TimeSpan.FromMinutes(1)
         );
-        using var disks = new DiskNemesis(client, new Random(seed - 1));
+        using var disks = new DiskNemesis(client, hardDisks, new Random(seed - 1));
         await disks.MountAsync(nodes);
         foreach (var line in Configuration)
             Assert.Equal(0, (await nodes.CliAsync(line.Split(' '))).Code);
@@ -154,6 +158,9 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
             ("bits flipped", disks.FlipAsync),
             ("bits flipped in packs", disks.FlipItemsAsync),
             ("disk filled", () => disks.FillAsync(() => DelayAsync(10))),
+            ("disk slow", () => disks.SlowDownAsync(HoldFaultAsync)),
+            ("disk hanging", () => disks.BreakAsync(DiskCondition.Hanging, HoldFaultAsync)),
+            ("disk failing", () => disks.BreakAsync(DiskCondition.Failing, HoldFaultAsync)),
         ];
         if (_round.Count == 0)
             _round.AddRange(Enumerable.Range(0, harms.Length).OrderBy(_ => chance.Next()));

@@ -78,9 +78,18 @@ internal sealed class EosNodes : IAsyncDisposable
     }
 
     /// <summary>Starts gateways and disk-only nodes, all connected through <see cref="Links"/>.</summary>
-    public static Task<EosNodes> StartedWithDiskNodesAsync(int gateways, int diskNodes, params string[] more)
+    public static Task<EosNodes> StartedWithDiskNodesAsync(
+        int gateways,
+        int diskNodes,
+        (string, string?)[]? environment = null,
+        params string[] more
+    )
     {
-        var nodes = new EosNodes(gateways + diskNodes, _ => [], more) { _gateways = gateways, Links = new Links() };
+        var nodes = new EosNodes(gateways + diskNodes, _ => environment ?? [], more)
+        {
+            _gateways = gateways,
+            Links = new Links(),
+        };
         foreach (var port in nodes._ports)
             nodes.Links.Join(port);
         return StartAllAsync(nodes);
