@@ -73,7 +73,7 @@ public static class FsPlaces
         || s.Configuration.Spaces.ContainsKey(space)
         || s.Filesystems.Values.Any(h => h.Report.Identity.Space == space);
 
-    private static int ReadSpaceInt(ViewState s, string space, string key) =>
+    internal static int ReadSpaceInt(ViewState s, string space, string key) =>
         int.TryParse(
             s.Configuration.SpaceKeys(space).GetValueOrDefault(key),
             NumberStyles.None,

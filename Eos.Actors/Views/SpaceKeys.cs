@@ -22,6 +22,7 @@ public static class SpaceKeys
         "converter",
         "lru",
         Lifecycle,
+        AutoGroups.Key,
         "tracker",
         "inspector",
         "wfe",

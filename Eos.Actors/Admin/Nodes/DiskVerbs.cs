@@ -115,8 +115,18 @@ internal static class DiskVerbs
                 .None.With(id, FsConfiguration.UuidKey, Uuid)
                 .With(id, FsConfiguration.HostKey, admin.Word(1))
                 .With(id, FsConfiguration.PathKey, admin.Word(2))
-                .With(id, FsConfiguration.GroupKey, group.Length > 0 ? group : admin.Word(3))
+                .With(id, FsConfiguration.GroupKey, group.Length > 0 ? group : ChooseGroup(now, id))
                 .With(id, FsConfiguration.UnregisteredKey, null);
+        }
+
+        /// <summary>A disk that is already in service stays in its node's group, where its files are.</summary>
+        private string ChooseGroup(InstanceState now, FsId id)
+        {
+            // The gateway's view may lack the disks that were registered a moment ago.
+            var view = admin.View.Apply(ViewConfiguration.Parse(now));
+            return view.Filesystems.ContainsKey(id)
+                ? admin.Word(3)
+                : AutoGroups.Choose(view, admin.Word(1), admin.Word(3));
         }
     }
 }
