@@ -34,15 +34,16 @@ internal static class HealthVerbs
             var section = admin.Request.Verb;
             var groups =
                 admin.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
+            var advice = section is "" or "all" or "placement" ? GroupAdvice.Lines(admin.View) : [];
             if (section is "" or "all")
                 return new Report(
                     Op,
                     [.. report.Records, .. groups],
-                    [.. report.Lines, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
+                    [.. report.Lines, .. advice, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
                 );
 
             report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
-            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines]);
+            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, .. advice]);
         }
     }
 
