@@ -97,7 +97,7 @@ public sealed class AutoGroupTests
 
     private string Register(int node, string uuid, string group = "default.0")
     {
-        var id = Run($"fs number {uuid} node{node}:8001 /{uuid} {group}").Records[0].ValueOf("id");
+        var id = Run($"fs number {uuid} node{node}:8001 /{uuid} {group}").Records[0].Pairs[0].Value;
         return ConfiguredFilesystems.Find(_eos.Instance.State, new FsId(uint.Parse(id)))[FsConfiguration.GroupKey];
     }
 
