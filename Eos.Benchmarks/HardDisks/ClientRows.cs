@@ -52,22 +52,22 @@ internal sealed class ClientRows(HardDiskSite site, int rounds)
         for (var connections = Creates / 8; connections <= Creates; connections += Creates / 8)
             await new ClientLoad(connections, random => site.Ann.HeadAsync(0, ChooseFile(random))).StopAsync();
 
-        var usual = await RepeatAsync(() => StartHeads().StopAfterAsync(Task.Delay(Round / 4)));
+        var baseline = await RepeatAsync(() => StartHeads().StopAfterAsync(Task.Delay(Round / 4)));
         var flooded = await RepeatAsync(() => StartHeads().StopAfterAsync(CreateFilesAsync()));
-        PrintSlowdown("A second user's HEAD during 2,000 creates", usual, flooded, Enumerable.Average, "5 times");
+        PrintSlowdown("A second user's HEAD during 2,000 creates", baseline, flooded, Enumerable.Average, "5 times");
     }
 
     public async Task ReadFloodAsync()
     {
         ClientLoad StartReads() => new(1, random => site.Bob.ReadAsync(0, ChooseFile(random), FileSize));
 
-        var usual = await RepeatAsync(() => StartReads().StopAfterAsync(Task.Delay(Round / 4)));
+        var baseline = await RepeatAsync(() => StartReads().StopAfterAsync(Task.Delay(Round / 4)));
         var flood = StartReadFlood();
         await Task.Delay(Round);
         var flooded = await RepeatAsync(() => StartReads().StopAfterAsync(Task.Delay(Round)));
         site.Set(DiskSpeed.Unlimited);
         await flood.StopAsync();
-        PrintSlowdown("A second user's read during 200 reads", usual, flooded, Enumerable.Average, "5 times");
+        PrintSlowdown("A second user's read during 200 reads", baseline, flooded, Enumerable.Average, "5 times");
     }
 
     public async Task ScanAsync()
@@ -98,15 +98,15 @@ internal sealed class ClientRows(HardDiskSite site, int rounds)
 
     private static void PrintSlowdown(
         string title,
-        List<ClientLoad> usual,
+        List<ClientLoad> baseline,
         List<ClientLoad> disturbed,
         Func<IReadOnlyCollection<double>, double> statistic,
         string limit
     )
     {
-        var before = Report.MedianOf(usual.Select(load => statistic(load.Latencies)));
+        var before = Report.MedianOf(baseline.Select(load => statistic(load.Latencies)));
         var after = Report.MedianOf(disturbed.Select(load => statistic(load.Latencies)));
-        var failed = usual.Concat(disturbed).Sum(load => load.Failed);
+        var failed = baseline.Concat(disturbed).Sum(load => load.Failed);
         var errors = failed > 0 ? $", {failed} errors" : "";
         Report.TableRow([
             title,

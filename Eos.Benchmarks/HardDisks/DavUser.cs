@@ -18,7 +18,7 @@ internal sealed class DavUser : IDisposable
     {
         var authority = X509CertificateLoader.LoadCertificateFromFile(nodes.AuthorityFile);
         var credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{name}:{password}"));
-        _http = new HttpClient(DirectHttp.Handler(Timeout).Trusting(authority)) { Timeout = Timeout };
+        _http = new(DirectHttp.Handler(Timeout).Trusting(authority)) { Timeout = Timeout };
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", credentials);
         _homes = [.. nodes.DavPorts.Select(port => $"https://127.0.0.1:{port}/eos/dev/home/{name}")];
     }
