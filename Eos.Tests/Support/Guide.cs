@@ -10,6 +10,7 @@ internal static class Guide
     public const string AnalyzeData = Folder + "analyze-data.md";
     public const string Backup = Folder + "backup.md";
     public const string ConnectClients = Folder + "connect-clients.md";
+    public const string DotnetClient = Folder + "dotnet-client.md";
     public const string FirstDay = Folder + "first-day.md";
     public const string Grow = Folder + "grow.md";
     public const string ImportData = Folder + "import-data.md";
@@ -21,6 +22,16 @@ internal static class Guide
     public const string ShareData = Folder + "share-data.md";
     public const string UndoADeletion = Folder + "undo-a-deletion.md";
     public const string Upgrade = Folder + "upgrade.md";
+
+    /// <summary>The arguments with which the first day creates its first node, beginning with "server".</summary>
+    public static IEnumerable<string> FirstNodeArguments =>
+        FirstDaySetup.First(line => line.Contains(" --init ")).Split(' ').SkipWhile(arg => arg != "server");
+
+    /// <summary>The lines of the first day that follow the last node's join.</summary>
+    public static IEnumerable<string> FirstDayCommands =>
+        FirstDaySetup.Reverse().TakeWhile(line => !line.Contains("# on ")).Reverse();
+
+    private static IEnumerable<string> FirstDaySetup => Section(FirstDay, "Set up the instance");
 
     /// <summary>
     /// Returns every line of the page's code blocks with its heading. Continued lines are joined. C# is left out,

@@ -30,12 +30,9 @@ public sealed partial class GuideNode : IAsyncLifetime
         Directory.CreateDirectory(Home(""));
         await File.WriteAllTextAsync(Home("notes.txt"), Notes);
 
-        var setup = Guide.Section(Guide.FirstDay, "Set up the instance");
-        var options = setup.First(line => line.Contains(" --init ")).Split(' ').SkipWhile(arg => arg != "server");
-        (await _machine.EosAsync(options)).MustBe(Kernel.Errno.None, "");
+        (await _machine.EosAsync(Guide.FirstNodeArguments)).MustBe(Kernel.Errno.None, "");
         await RestartAsync();
-        var afterTheJoins = setup.Reverse().TakeWhile(line => !line.Contains("# on ")).Reverse();
-        Capture("LINK", await RunAsync(string.Join('\n', afterTheJoins)), @"(?<=\bann )https://\S+");
+        Capture("LINK", await RunAsync(string.Join('\n', Guide.FirstDayCommands)), @"(?<=\bann )https://\S+");
         await RunAsync("echo 'the password of Ann' | eos login 'LINK'");
     }
 

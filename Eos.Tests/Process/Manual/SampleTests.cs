@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Eos.Hosting;
 using Eos.Kernel;
 using Eos.Tests.Support;
 
@@ -7,7 +6,7 @@ namespace Eos.Tests.Processes;
 
 /// <summary>Builds the samples as a user would: from the packages alone, without the repository.</summary>
 [Collection(PackagesCollection.Name)]
-public sealed class SampleTests : IDisposable
+public sealed class SampleTests(GuideNode node) : IClassFixture<GuideNode>, IDisposable
 {
     /// <summary>The build configuration of the tests, so that packing uses the existing build output.</summary>
     private static readonly string Configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
@@ -40,15 +39,19 @@ public sealed class SampleTests : IDisposable
         await UseWebClientAsync(Path.Combine(await BuildAsync("web-client", version), "WebClient.dll"));
     }
 
-    private static async Task UseWebClientAsync(string program)
+    private async Task UseWebClientAsync(string program)
     {
-        await using var eos = await TemporaryInstance.StartAsync();
-        await eos.Client.Files.CreateDirectoryAsync("/eos/dev/uploads");
+        var printed = await node.FollowAsync(Guide.DotnetClient, "Prerequisites");
         var start = new ProcessStartInfo("dotnet", [program, "--urls", "http://127.0.0.1:0"])
         {
             RedirectStandardOutput = true,
             WorkingDirectory = Path.GetDirectoryName(program),
-            Environment = { ["Eos__Endpoints__0"] = $"{eos.Endpoint}", ["Eos__Token"] = eos.Token },
+            Environment =
+            {
+                ["Eos__Endpoints__0"] = await node.RunAsync("printf https://host1:8443"),
+                ["Eos__CertificateAuthority"] = await node.RunAsync("printf %s ~/.config/eos/ca.pem"),
+                ["Eos__Token"] = printed.TrimEnd().Split('\n')[^1],
+            },
         };
         using var web = System.Diagnostics.Process.Start(start)!;
         try

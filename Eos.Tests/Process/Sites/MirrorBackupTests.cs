@@ -14,6 +14,7 @@ public sealed class MirrorBackupTests : IAsyncLifetime
     [SiteFact("python3", "curl", "openssl")]
     public async Task A_user_restores_a_home_at_the_mirror_after_the_source_was_encrypted_and_destroyed()
     {
+        await _sites.StartMirrorGuideAsync();
         await _sites.RunAsync(
             """
             cat > functions <<'END'
@@ -21,17 +22,13 @@ public sealed class MirrorBackupTests : IAsyncLifetime
             b() { on site-b eos "$@"; }
             put() { echo "$3" | $1 cp -s - "$2"; }
             END
-            source functions; link 20
-            for site in a b; do
-                start site-$site --set eos.instance=$site --tls --posix
-                openssl x509 -in site-$site/authority.pem -out $site.pem
-            done
-            a user add ann bob; a team add lab ann bob; H=/eos/a/home
+            source functions; link 20; H=/eos/a/home
             a -r ann ann mkdir $H/ann/d; put "a -r ann ann" $H/ann/d/thesis text; put "a -r ann ann" $H/ann/gone notes
             a -r ann ann attr set user.color=red $H/ann/d/thesis; a -r ann ann ln $H/ann/link d/thesis
             put "a -r bob bob" $H/bob/diary private; put "a -r bob bob" $H/bob/binned old; a -r bob bob rm $H/bob/binned
             """
         );
+        await _sites.FollowAsync(Guide.Mirror, "Set up the mirror");
         await _sites.FollowAsync(Guide.Backup, "Keep snapshots at a second site");
         await _sites.RunAsync(
             """
@@ -41,8 +38,8 @@ public sealed class MirrorBackupTests : IAsyncLifetime
             has 'name=good .* synced=2' b snapshot ls -m; lacks binned b find /eos/b/proc
 
             for path in ann/d/thesis bob/diary; do put a $H/$path encrypted; done; a rm $H/ann/gone; a rm $H/ann/link
-            a -r ann ann mv $H/ann/d /eos/a/teams/lab/d
-            soon has encrypted b cat /eos/b/teams/lab/d/thesis; soon has encrypted b cat $M/bob/diary
+            a -r ann ann mv $H/ann/d /eos/a/teams/physics/d
+            soon has encrypted b cat /eos/b/teams/physics/d/thesis; soon has encrypted b cat $M/bob/diary
             soon lacks gone b ls $M/ann; crash site-a; rm -rf site-a site-a.disk
 
             b mirror promote /eos/b --force; fails locked b snapshot rm /eos/b good

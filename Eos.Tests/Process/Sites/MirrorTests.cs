@@ -2,10 +2,10 @@ using Eos.Tests.Support;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests two single-node instances, 100 ms apart, that mirror a tree as described in the guide.</summary>
+/// <summary>Tests two single-node instances, 100 ms apart, that mirror a directory or a whole instance.</summary>
 public sealed class MirrorTests : IAsyncLifetime
 {
-    private const string Start = """
+    private const string CreateFiles = """
         cat > functions <<'END'
         A=/eos/a/lab B=/eos/b/lab
         a() { on site-a eos "$@"; }
@@ -24,11 +24,6 @@ public sealed class MirrorTests : IAsyncLifetime
         same() { in_sync "$@"; silent differences; }
         END
         source functions; link 100
-        for site in a b; do
-            start site-$site --set eos.instance=$site --tls --posix --set eos.feed.max-rows=2000
-            $site vid anonymous off
-            openssl x509 -in site-$site/authority.pem -out $site.pem
-        done
         mkdir -p in/d/e m; head -c 3000000 /dev/urandom > in/d/large; echo secret > in/private; chmod 600 in/private
         echo linked > in/d/f; ln in/d/f in/d/e/hard; ln -s d/f in/link; mkfifo in/pipe; chown -R 4001:4002 in
         a sync in $A; a attr set sys.acl=u:4005:rx $A/d; a attr set sys.lru.expire.match=tmp:1d $A/d
@@ -43,9 +38,13 @@ public sealed class MirrorTests : IAsyncLifetime
     [SiteFact("python3", "rsync", "curl", "openssl")]
     public async Task A_mirror_follows_random_changes_despite_crashes_and_network_partitions()
     {
-        await SetUpAsync();
+        await _sites.StartTwoInstancesAsync("--set eos.feed.max-rows=2000");
+        await _sites.RunAsync(CreateFiles);
         await _sites.RunAsync(
             """
+            a vid anonymous off; b vid anonymous off
+            a tree add $A --feed; a token --path $A/ --tree --owner root --expires 365d > a.token
+            b mirror add $B --from https://site-a:8443 $A --token-file a.token --authority a.pem --accounts; same
             has u:4005:rx b attr ls $B/d; lacks lru b attr ls $B/d
             fails 'errc=30' put b $B/new text; fails 'errc=30' b rm $B/private; fails 'errc=30' b chmod 777 $B/d
             fails 'errc=30' b mv $B/d $B/e; fails 'errc=18' a mv $A/d /eos/a/out
@@ -81,7 +80,10 @@ public sealed class MirrorTests : IAsyncLifetime
     [SiteFact("python3", "rsync", "curl", "openssl")]
     public async Task Failover_and_failback_lose_no_acknowledged_file()
     {
-        await SetUpAsync();
+        await _sites.StartMirrorGuideAsync();
+        await _sites.RunAsync(CreateFiles);
+        await _sites.FollowAsync(Guide.Mirror, "Set up the mirror");
+        await _sites.RunAsync("put 'a -r ann ann' /eos/a/teams/physics/plan agreed; same");
         await _sites.FollowAsync(Guide.Mirror, "Prepare the way back");
         await _sites.RunAsync(
             """
@@ -92,6 +94,7 @@ public sealed class MirrorTests : IAsyncLifetime
         await _sites.FollowAsync(Guide.Mirror, "Let the users in");
         await _sites.RunAsync(
             """
+            is agreed "$(b -r bob bob cat /eos/b/teams/physics/plan)"; put 'b -r cem cem' /eos/b/home/cem/new text
             put b $B/only-b second; put b $B/private changed-at-b; b mv $B/d/e $B/e
             start site-a; put a $A/d/late third; link 100
             soon has state=demoted a mirror status -m; fails 'errc=30' put a $A/refused text; has demoted a health
@@ -111,7 +114,7 @@ public sealed class MirrorTests : IAsyncLifetime
         await _sites.RunAsync(
             """
             last=$(cat acknowledged); is $last "$(a cat $A/w$last)"; put a $A/again fourth; same
-            is 0 "$(field b conflicts)"
+            is 0 "$(field b conflicts)"; is text "$(a -r cem cem cat /eos/a/home/cem/new)"
 
             a backup --folder $PWD/backups > made; put a $A/after-backup fifth; same; crash site-a
             eos restore "$(grep -oP '^success: \K\S+' made)" --data $PWD/site-a --cluster a-2 > restored
@@ -119,12 +122,5 @@ public sealed class MirrorTests : IAsyncLifetime
             soon has restored b mirror status; is fifth "$(b cat $B/after-backup)"
             """
         );
-    }
-
-    private async Task SetUpAsync()
-    {
-        await _sites.RunAsync(Start);
-        await _sites.FollowAsync(Guide.Mirror, "Set up the mirror");
-        await _sites.RunAsync("same");
     }
 }

@@ -15,7 +15,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
     public async Task The_instance_serves_both_sites_through_a_failover_a_repair_and_a_partition()
     {
         await _sites.RunAsync(
-            """
+            $$"""
             cat > functions <<'END'
             near() { on host1 eos "$@"; }
             far() { on host3 eos "$@"; }
@@ -24,20 +24,24 @@ public sealed class SeveralSitesTests : IAsyncLifetime
             at_home() { soon has "^site=$1 home=yes .* leader=yes master=yes" ${2:-near} site ls -m; }
             END
             source functions; link 100; token() { near node token --host eos | grep -o 'eosjoin:eos:\S*'; }
-            start host1 --set eos.node.geotag=geneva::1 --set eos.node.network=wan
-            start host2 --set eos.node.geotag=geneva::2 --join "$(token)"
-            start host3 --set eos.node.geotag=budapest --join "$(token)"
+            alias=(--set eos.http.ssl.names=eos)
+            start host1 "${alias[@]}" --set eos.node.geotag=geneva::1 --set eos.node.network=wan \
+                {{LongLink.FirstDayOptions}}
+            start host2 "${alias[@]}" --set eos.node.geotag=geneva::2 --join "$(token)"
+            start host3 "${alias[@]}" --set eos.node.geotag=budapest --join "$(token)"
             grep -rI 'network.*wan' host3; near mkdir /eos/dev/w
             near chmod 777 /eos/dev/w
             soon has 'site=geneva home=yes nodes=2 running=2 voters=2' near site ls -m
             soon has 'survives the loss of budapest, but not of geneva' near health
             """
         );
+        await _sites.FinishFirstDayAsync("host1", "dev");
         Assert.Contains("budapest", await _sites.FollowAsync(Guide.Sites, "Check the sites"));
         await _sites.FollowAsync(Guide.Sites, "Tell Eos where the clients are");
         await _sites.RunAsync(
             """
-            near vid set geotag 10.8.0.9 budapest
+            near vid set geotag 10.8.0.9 budapest; near vid anonymous on
+            openssl x509 -in host1/authority.pem -out ca.pem; export SSL_CERT_FILE=$PWD/ca.pem
             sent() { curl -s --interface $1 -o /dev/null -w '%{redirect_url}' "${@:2}"; }
             near mkdir /eos/dev/w/one; near attr set sys.forced.nstripes=1 /eos/dev/w/one; mkdir one
             for i in 1 2 3 4; do

@@ -11,18 +11,35 @@ public sealed class LongLink : IAsyncDisposable
     private NodeProcess? _shell;
     private int _scripts;
 
+    /// <summary>The options of the first day's first node after its host and disk, which <c>start</c> sets.</summary>
+    public static string FirstDayOptions =>
+        string.Join(' ', Guide.FirstNodeArguments.SkipWhile(arg => arg != "--disk").Skip(2));
+
     /// <summary>Runs the commands of a section of the manual, each on the host that its comment names.</summary>
-    public Task<string> FollowAsync(string page, string heading) =>
+    public Task<string> FollowAsync(string page, string heading) => RunOnAsync("host1", Guide.Section(page, heading));
+
+    /// <summary>Runs the first day's commands on an instance whose nodes have started.</summary>
+    public Task FinishFirstDayAsync(string host, string instance) =>
+        RunOnAsync(host, Guide.FirstDayCommands.Select(line => line.Replace("/eos/dev", $"/eos/{instance}")));
+
+    /// <summary>Starts the instances a and b with one node each, and extracts their certificate authorities.</summary>
+    public Task StartTwoInstancesAsync(string options = "") =>
         RunAsync(
-            string.Join(
-                '\n',
-                Guide
-                    .Section(page, heading)
-                    .Select(line =>
-                        $"on {line.Split("# on ").ElementAtOrDefault(1) ?? "host1"} {line.Replace("sudo ", "")}"
-                    )
-            )
+            $"""
+            for site in a b; do
+                start site-$site --set eos.instance=$site {FirstDayOptions} {options}
+                openssl x509 -in site-$site/authority.pem -out $site.pem
+            done
+            """
         );
+
+    /// <summary>Provides what the mirror guide requires: a first-day instance, and one without its users.</summary>
+    public async Task StartMirrorGuideAsync()
+    {
+        await StartTwoInstancesAsync();
+        await FinishFirstDayAsync("site-a", "a");
+        await RunOnAsync("site-b", Guide.FirstDayCommands.TakeWhile(line => !line.Contains("eos user add")));
+    }
 
     /// <summary>
     /// Runs bash commands, all of which must succeed. Functions persist if written to the file <c>functions</c>.
@@ -67,5 +84,14 @@ public sealed class LongLink : IAsyncDisposable
         if (_shell is not null)
             await _shell.DisposeAsync();
         _folder.Dispose();
+    }
+
+    private Task<string> RunOnAsync(string defaultHost, IEnumerable<string> lines)
+    {
+        var commands =
+            from line in lines
+            let host = line.Split("# on ").ElementAtOrDefault(1) ?? defaultHost
+            select $"on {host} {line.Replace("sudo ", "")}";
+        return RunAsync(string.Join('\n', commands));
     }
 }
