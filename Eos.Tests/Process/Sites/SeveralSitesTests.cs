@@ -48,7 +48,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
                 put near f$i; has //host3: sent 10.8.0.9 host1:8000/eos/dev/w/f$i
                 has '//host[12]:' sent 10.8.0.3 host1:8000/eos/dev/w/f$i
                 has //host3: on host3 curl -s -o /dev/null -w '%{redirect_url}' host3:8000/eos/dev/w/f$i
-                curl -sf --interface 10.8.0.9 -T f$i host1:8002/eos/dev/w/one/f$i
+                curl -sf --interface 10.8.0.9 --cacert ca.pem -T f$i https://host1:8444/eos/dev/w/one/f$i
                 has host3 near fileinfo /eos/dev/w/one/f$i
             done
             count() { $1 ns stat -m | grep -oPm1 'cmd=Mkdir total=\K\d+' || echo 0; }; before=$(count far)
@@ -57,7 +57,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
                 has f1 eos --mgm http://eos:8000 ls /eos/dev/w
                 has f1 eos --mgm eos:2552 --key host1/keytab ls /eos/dev/w
             done
-            mkdir m; eos mount m --path /eos/dev/w --mgm http://eos:8000; cmp m/f1 f1; eos umount m
+            mkdir m; eos mount m --path /eos/dev/w --mgm https://eos:8443; cmp m/f1 f1; eos umount m
             mkdir n; far mount n --path /eos/dev/w; cp f1 n/copy; cmp n/f2 f2; far umount n
             near cat /eos/dev/w/copy | cmp - f1
             near rm -r --no-confirmation /eos/dev/w/one; link 200; put far large 3000000; same near large
