@@ -7,6 +7,12 @@ namespace Eos.Cli.Render;
 /// <summary>Generates the Markdown command reference (docs/reference/cli.md) from the command definitions.</summary>
 internal static class CommandReference
 {
+    /// <summary>An argument that this many commands describe alike is described once, at the top.</summary>
+    private const int CommonArgumentUses = 4;
+
+    /// <summary>A repeated list of this many options becomes a link to its first command.</summary>
+    private const int MinLinkedOptions = 3;
+
     public static string Write(Command root)
     {
         var text = new StringBuilder();
@@ -18,59 +24,97 @@ internal static class CommandReference
         );
         text.Append(root.Description).Append("\n\n");
         text.Append("    eos [options] [command …]\n\n");
-        Options(text, root);
-        foreach (var command in root.Subcommands.Where(c => !c.Hidden).OrderBy(c => c.Name, StringComparer.Ordinal))
-            Describe(text, command, "eos", 2);
+        text.Append(ListOf(OptionsOf(root).Select(Describe)));
+
+        var commands = CommandsBelow(root, "eos").ToList();
+        var common = FindCommonArguments(commands.Select(one => one.Command));
+        text.Append("Where a command's usage shows `[-m]` or `[-j]`, that option can also follow the command.\n");
+        text.Append("These arguments mean the same for all commands that do not describe them:\n\n");
+        text.Append(ListOf(common));
+
+        var firstUses = new Dictionary<string, string>();
+        foreach (var (name, command) in commands)
+        {
+            var formats = OptionsOf(command).FindAll(option => IsOutputFormat(option, root));
+            var options = OptionsOf(command).Except(formats).ToList();
+            var start = name + string.Concat(formats.Select(option => $" [{option.Name}]"));
+            AppendHeading(text, command, name);
+            if (command.Action is not null)
+                text.Append($"    {Usage(command, start, options)}\n\n");
+            text.Append(ListOf(ArgumentsOf(command).Select(Describe).Except(common)));
+
+            var list = ListOf(options.Select(Describe));
+            if (options.Count >= MinLinkedOptions && firstUses.TryGetValue(list, out var first))
+                text.Append($"The options are those of [`{first}`](#{first.Replace(' ', '-')}).\n\n");
+            else
+                text.Append(list);
+            firstUses.TryAdd(list, name);
+        }
+
         return text.ToString();
     }
 
-    private static void Describe(StringBuilder text, Command command, string above, int level)
+    private static IEnumerable<(string Name, Command Command)> CommandsBelow(Command parent, string name) =>
+        parent
+            .Subcommands.Where(c => !c.Hidden)
+            .OrderBy(c => c.Name, StringComparer.Ordinal)
+            .SelectMany(c => CommandsBelow(c, $"{name} {c.Name}").Prepend(($"{name} {c.Name}", c)));
+
+    /// <summary>Returns the most frequent description of each argument name, if it is frequent enough.</summary>
+    private static List<string> FindCommonArguments(IEnumerable<Command> commands) =>
+        [
+            .. commands
+                .SelectMany(ArgumentsOf)
+                .Where(argument => argument.Name != "arguments") // This name stands for any syntax.
+                .GroupBy(argument => argument.Name)
+                .Select(named => named.CountBy(Describe).MaxBy(uses => uses.Value))
+                .Where(uses => uses.Value >= CommonArgumentUses)
+                .Select(uses => uses.Key)
+                .Order(StringComparer.Ordinal),
+        ];
+
+    private static void AppendHeading(StringBuilder text, Command command, string name)
     {
-        var name = $"{above} {command.Name}";
-        text.Append(new string('#', level)).Append(' ').Append(name).Append("\n\n");
+        text.Append('#', Math.Min(name.Split(' ').Length, 4)).Append($" {name}\n\n");
         if (command.Description is { Length: > 0 } description)
             text.Append(Escape(description)).Append("\n\n");
         if (command.Aliases.Count > 0)
             text.Append("Aliases: ")
                 .AppendJoin(", ", command.Aliases.Order(StringComparer.Ordinal).Select(a => $"`{a}`"))
                 .Append(".\n\n");
-        if (command.Action is not null)
-            text.Append("    ").Append(Usage(command, name)).Append("\n\n");
-        foreach (var argument in command.Arguments.Where(a => !a.Hidden && a.Description is { Length: > 0 }))
-            text.Append($"- `{argument.Name}`: {Escape(argument.Description!)}\n");
-        if (command.Arguments.Any(a => !a.Hidden && a.Description is { Length: > 0 }))
-            text.Append('\n');
-        Options(text, command);
-        foreach (var below in command.Subcommands.Where(c => !c.Hidden).OrderBy(c => c.Name, StringComparer.Ordinal))
-            Describe(text, below, name, Math.Min(level + 1, 4));
     }
 
-    private static void Options(StringBuilder text, Command command)
+    private static IEnumerable<Argument> ArgumentsOf(Command command) =>
+        command.Arguments.Where(a => !a.Hidden && a.Description is { Length: > 0 });
+
+    private static List<Option> OptionsOf(Command command) =>
+        [.. command.Options.Where(o => !o.Hidden && o is not HelpOption)];
+
+    /// <summary>Checks for <c>-m</c> or <c>-j</c> with the same names and meaning as before a command.</summary>
+    private static bool IsOutputFormat(Option option, Command root) =>
+        option.Name is "-m" or "-j"
+        && root.Options.Any(other => option.Aliases.Contains(other.Name) && other.Description == option.Description);
+
+    private static string Describe(Argument argument) => $"`{argument.Name}`: {Escape(argument.Description!)}";
+
+    private static string Describe(Option option)
     {
-        var options = command.Options.Where(o => !o.Hidden && o is not HelpOption).ToList();
-        foreach (var option in options)
-        {
-            var value = ValueOf(option);
-            text.Append("- ")
-                .AppendJoin(
-                    ", ",
-                    option
-                        .Aliases.Prepend(option.Name)
-                        .Distinct()
-                        .Order(StringComparer.Ordinal)
-                        .Select(n => $"`{n}{value}`")
-                );
-            text.Append(option.Description is { Length: > 0 } description ? $": {Escape(description)}\n" : "\n");
-        }
-        if (options.Count > 0)
-            text.Append('\n');
+        var names = option.Aliases.Prepend(option.Name).Distinct().Order(StringComparer.Ordinal);
+        var forms = string.Join(", ", names.Select(name => $"`{name}{ValueOf(option)}`"));
+        return option.Description is { Length: > 0 } description ? $"{forms}: {Escape(description)}" : forms;
+    }
+
+    private static string ListOf(IEnumerable<string> items)
+    {
+        var lines = string.Concat(items.Select(item => $"- {item}\n"));
+        return lines.Length == 0 ? "" : $"{lines}\n";
     }
 
     /// <summary>Returns the usage line of a command that is invoked as <paramref name="name"/>.</summary>
-    public static string Usage(Command command, string name)
-    {
-        var options = command.Options.Where(o => !o.Hidden && o is not HelpOption).ToList();
-        return string.Join(
+    public static string Usage(Command command, string name) => Usage(command, name, OptionsOf(command));
+
+    private static string Usage(Command command, string name, List<Option> options) =>
+        string.Join(
             ' ',
             [
                 name,
@@ -79,7 +123,6 @@ internal static class CommandReference
                 .. command.Arguments.Where(a => !a.Hidden).Select(Usage),
             ]
         );
-    }
 
     /// <summary>Returns the value placeholder of an option, or an empty string for a flag.</summary>
     public static string ValueOf(Option option) =>

@@ -58,11 +58,10 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
             Sudoer = true,
         };
 
-    /// <summary>The operation formatted as a row of the Markdown table.</summary>
-    public string Line =>
+    /// <summary>The cells that follow the command in its row of the Markdown table.</summary>
+    public string Cells =>
         string.Join(
             " | ",
-            $"| `{Command}`",
             IsOpen ? "all"
                 : RequiredFlags is null ? "-"
                 : RequiredFlags.Length == 0 ? ""
@@ -74,7 +73,7 @@ public sealed record Operation(string Command, Func<RightsWorld, Head, IRequest>
             Mark(Sudoer),
             Mark(Token),
             Mark(Tree),
-            IsOpen ? "|" : $"{Name(Refused)}{(AlternativeError is { } also ? $", {Name(also)}" : "")} |"
+            IsOpen ? "" : $"{Name(Refused)}{(AlternativeError is { } also ? $", {Name(also)}" : "")}"
         );
 
     private static string Name(Errno errno) =>

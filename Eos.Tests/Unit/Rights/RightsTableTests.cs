@@ -110,23 +110,22 @@ public sealed class RightsTableTests
     {
         yield return "| Operation | ACL on D | ACL on T | Owner | Group | adm | sudo | Token | `--tree` | Error |";
         yield return "|---|---|---|---|---|---|---|---|---|---|";
-        foreach (var operation in Operations.All)
-            yield return operation.Line;
-        yield return "";
-        yield return "| Command | Allowed for |";
-        yield return "|---|---|";
-        foreach (var (command, who) in ForEverybody)
-            yield return $"| `{command}` | everyone{(who.Length > 0 ? ": " + who : "")} |";
+        foreach (var same in Operations.All.GroupBy(operation => operation.Cells))
+            yield return $"| {string.Join(", ", same.Select(operation => $"`{operation.Command}`"))} | {same.Key} |";
+        yield return "\n## Other commands for everyone\n";
+        foreach (var same in ForEverybody.GroupBy(row => row.Value, row => $"`{row.Key}`"))
+            yield return $"- {string.Join(", ", same)}{(same.Key.Length > 0 ? ": " + same.Key : "")}";
         foreach (var right in new[] { AdminRight.Administrator, AdminRight.Root })
         {
-            var who = right == AdminRight.Root ? "root" : "root, adm, sudoers";
+            var who = right == AdminRight.Root ? "root" : "root, adm and sudoers";
+            yield return $"\n## Commands for {who}\n";
             var nouns = AdminTable.All.Values.Where(v => v.Right == right).GroupBy(v => v.Noun);
             foreach (var noun in nouns.OrderBy(n => n.Key, StringComparer.Ordinal))
             {
                 var verbs = string.Join(", ", noun.Select(v => v.Verb).Order(StringComparer.Ordinal));
                 if (verbs.StartsWith(", ", StringComparison.Ordinal))
                     verbs = $"[{verbs[2..]}]"; // The noun is also a command without a verb.
-                yield return $"| `{$"{noun.Key} {verbs}".TrimEnd()}` | {who} |";
+                yield return $"- `{$"{noun.Key} {verbs}".TrimEnd()}`";
             }
         }
     }
