@@ -103,8 +103,8 @@ public sealed partial class DocumentTests
             .ToHashSet();
         string[] ofAkka = ["AsyncWriteJournal", "DeadlineFailureDetector"];
         var missing =
-            from page in (string[])
-                ["docs/internals/contributing.md", "docs/internals/architecture.md", "docs/internals/raft.md"]
+            from name in (string[])["contributing", "architecture", "raft", "snapshots", "shares", "mirrors"]
+            let page = $"docs/internals/{name}.md"
             from code in CodeOf(Pages[page])
             where TypeName().IsMatch(code) && !ofAkka.Contains(code) && !FileSuffixPattern().IsMatch(code)
             where !names.Contains(code)
