@@ -15,7 +15,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
     public async Task The_instance_serves_both_sites_through_a_failover_a_repair_and_a_partition()
     {
         await _sites.RunAsync(
-            """
+            $$"""
             cat > functions <<'END'
             near() { on host1 eos "$@"; }
             far() { on host3 eos "$@"; }
@@ -24,27 +24,31 @@ public sealed class SeveralSitesTests : IAsyncLifetime
             at_home() { soon has "^site=$1 home=yes .* leader=yes master=yes" ${2:-near} site ls -m; }
             END
             source functions; link 100; token() { near node token --host eos | grep -o 'eosjoin:eos:\S*'; }
-            start host1 --set eos.node.geotag=geneva::1 --set eos.node.network=wan
-            start host2 --set eos.node.geotag=geneva::2 --join "$(token)"
-            start host3 --set eos.node.geotag=budapest --join "$(token)"
+            alias=(--set eos.http.ssl.names=eos)
+            start host1 "${alias[@]}" --set eos.node.geotag=geneva::1 --set eos.node.network=wan \
+                {{LongLink.FirstDayOptions}}
+            start host2 "${alias[@]}" --set eos.node.geotag=geneva::2 --join "$(token)"
+            start host3 "${alias[@]}" --set eos.node.geotag=budapest --join "$(token)"
             grep -rI 'network.*wan' host3; near mkdir /eos/dev/w
             near chmod 777 /eos/dev/w
             soon has 'site=geneva home=yes nodes=2 running=2 voters=2' near site ls -m
             soon has 'survives the loss of budapest, but not of geneva' near health
             """
         );
+        await _sites.FinishFirstDayAsync("host1", "dev");
         Assert.Contains("budapest", await _sites.FollowAsync(Guide.Sites, "Check the sites"));
         await _sites.FollowAsync(Guide.Sites, "Tell Eos where the clients are");
         await _sites.RunAsync(
             """
-            near vid set geotag 10.8.0.9 budapest
+            near vid set geotag 10.8.0.9 budapest; near vid anonymous on
+            openssl x509 -in host1/authority.pem -out ca.pem; export SSL_CERT_FILE=$PWD/ca.pem
             sent() { curl -s --interface $1 -o /dev/null -w '%{redirect_url}' "${@:2}"; }
             near mkdir /eos/dev/w/one; near attr set sys.forced.nstripes=1 /eos/dev/w/one; mkdir one
             for i in 1 2 3 4; do
                 put near f$i; has //host3: sent 10.8.0.9 host1:8000/eos/dev/w/f$i
                 has '//host[12]:' sent 10.8.0.3 host1:8000/eos/dev/w/f$i
                 has //host3: on host3 curl -s -o /dev/null -w '%{redirect_url}' host3:8000/eos/dev/w/f$i
-                curl -sf --interface 10.8.0.9 -T f$i host1:8002/eos/dev/w/one/f$i
+                curl -sf --interface 10.8.0.9 --cacert ca.pem -T f$i https://host1:8444/eos/dev/w/one/f$i
                 has host3 near fileinfo /eos/dev/w/one/f$i
             done
             count() { $1 ns stat -m | grep -oPm1 'cmd=Mkdir total=\K\d+' || echo 0; }; before=$(count far)
@@ -53,7 +57,7 @@ public sealed class SeveralSitesTests : IAsyncLifetime
                 has f1 eos --mgm http://eos:8000 ls /eos/dev/w
                 has f1 eos --mgm eos:2552 --key host1/keytab ls /eos/dev/w
             done
-            mkdir m; eos mount m --path /eos/dev/w --mgm http://eos:8000; cmp m/f1 f1; eos umount m
+            mkdir m; eos mount m --path /eos/dev/w --mgm https://eos:8443; cmp m/f1 f1; eos umount m
             mkdir n; far mount n --path /eos/dev/w; cp f1 n/copy; cmp n/f2 f2; far umount n
             near cat /eos/dev/w/copy | cmp - f1
             near rm -r --no-confirmation /eos/dev/w/one; link 200; put far large 3000000; same near large
