@@ -1,5 +1,3 @@
-using Eos.Identity;
-
 namespace Eos.Fst;
 
 /// <summary>Identifies on whose behalf a disk call runs. The callers of one class take turns.</summary>
@@ -8,5 +6,5 @@ namespace Eos.Fst;
 internal readonly record struct DiskCaller(IoClass Class, uint? Uid = null, string? Host = null)
 {
     public static DiskCaller ForUser(uint uid, string? host = null) =>
-        new(IoClass.Client, uid, uid == VirtualIdentity.NobodyId ? host : null);
+        new(IoClass.Client, uid, uid == Gateway.GatewayProtocol.Claim.Nobody.Uid ? host : null);
 }

@@ -170,7 +170,7 @@ internal sealed class LocalVolume : IVolume
         public void StartWriteBack(long at, long length)
         {
             if (Writeback.TryStart(handle, at, length) is { } error)
-                throw new DiskFault(error, $"writeback to the disk failed: {error.Text()}");
+                throw new DiskFault(error, $"writeback to the disk failed: {error.Text()}") { HResult = (int)error };
         }
 
         public void Dispose() => handle.Dispose();

@@ -69,7 +69,7 @@ internal static partial class Posix
     private static DiskFault Fault(string path)
     {
         var error = (Errno)Marshal.GetLastPInvokeError();
-        return new DiskFault(error, $"{path}: {error.Text()}");
+        return new DiskFault(error, $"{path}: {error.Text()}") { HResult = (int)error };
     }
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
