@@ -208,6 +208,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         var removed = await WithOwnIdAsync(call => RunRemovalAsync(HeadOf(call), entry, leavesNoMarker: true));
         if (removed is Refused { Why: not (Errno.NoEntry or Errno.Stale) } refused)
             return refused with { Op = Op };
+        if (removed is Unknown unknown)
+            return unknown with { Op = Op };
         if (removed is Done)
             Change = Change with { Expects = null };
         return await AddDeleteMarkerAsync();
