@@ -5,7 +5,7 @@ using System.ComponentModel;
 namespace Eos.Api;
 
 /// <summary>
-/// EOS's default values for the settings of a space, as <c>space status</c> shows them. A filesystem copies the
+/// The default values for the settings of a space, as <c>space status</c> shows them. A filesystem copies the
 /// per-filesystem settings when it is added or moved to the space.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -24,15 +24,15 @@ public static class SpaceDefaults
         ["balancer"] = "off",
         ["balancer.threshold"] = "20",
         ["balancer.node.rate"] = "25",
-        ["balancer.node.ntx"] = "2",
+        ["balancer.node.ntx"] = "auto",
         ["drainer.tx.minrate"] = "25",
         ["graceperiod"] = "86400",
         ["drainperiod"] = "86400",
-        ["scanrate"] = "100",
+        ["scanrate"] = "0",
         ["scaninterval"] = "604800",
         ["scan_rain_interval"] = "2419200",
         ["scan_disk_interval"] = "14400",
-        ["scan_ns_rate"] = "50",
+        ["scan_ns_rate"] = "0",
         ["scan_ns_interval"] = "259200",
         ["groupbalancer"] = "off",
         ["groupbalancer.ntx"] = "10",
@@ -46,11 +46,11 @@ public static class SpaceDefaults
         ["geobalancer"] = "off",
         ["geobalancer.ntx"] = "10",
         ["geobalancer.threshold"] = "5",
-        ["balancer.max-thread-pool-size"] = "100",
+        ["balancer.max-thread-pool-size"] = "auto",
         ["balancer.update.interval"] = "60",
-        ["drainer.fs.ntx"] = "10",
+        ["drainer.fs.ntx"] = "auto",
         ["groupdrainer"] = "off",
-        ["groupdrainer.ntx"] = "100",
+        ["groupdrainer.ntx"] = "auto",
         ["groupdrainer.threshold"] = "0",
         ["groupdrainer.retry_interval"] = "14400",
         ["groupdrainer.retry_count"] = "5",
