@@ -81,9 +81,6 @@ public sealed class FilesystemMeter
     /// <summary>The lifetime of the filesystem actor, which shares this meter with its gate.</summary>
     internal FilesystemActorLifetime Lifetime { get; } = new();
 
-    /// <summary>Slows background work while users have transfers on this filesystem.</summary>
-    internal Throttle Throttle { get; init; } = new();
-
     internal PinnedStripes Pins { get; } = new();
 
     internal DiskScheduler Scheduler { get; init; } = new(new DiskSchedulerSettings());

@@ -18,6 +18,9 @@ internal sealed record RepairContext(
 
     /// <summary>The filesystems that must not get a copy now, because they failed or are still deleting one.</summary>
     public ImmutableArray<FsId> Excluded { get; init; } = [];
+
+    /// <summary>Returns the number of running copies that read or write a filesystem.</summary>
+    public Func<FsId, int> LoadOf { get; init; } = _ => 0;
 }
 
 /// <summary>One step that brings a file closer to its layout.</summary>
@@ -43,6 +46,25 @@ internal abstract record RepairStep
 /// </summary>
 internal static class RepairPlan
 {
+    /// <summary>The number of running copies from which a disk shares the rebuild of what it has lost.</summary>
+    private const int BusyLoad = 2;
+
+    /// <summary>A disk with less than this part of the median free space is not preferred for being idle.</summary>
+    private const double MinFreeRatio = 0.25;
+
+    public static IoClass ClassOf(FileHealth health) =>
+        health is { Spare: <= 0, State: < FileState.Crowded } ? IoClass.UrgentRepair : IoClass.Repair;
+
+    /// <summary>Returns the filesystem that a new copy must be read from, or null if the reads can be spread.</summary>
+    /// <param name="leaving">The location that the copy replaces. A replica there is the last resort.</param>
+    public static FsId? OnlySource(FileHealth health, FsId? leaving)
+    {
+        var others = health.Good.RemoveAll(place => place.Fs == leaving);
+        if (health.Layout.IsCoded || others.IsEmpty)
+            return others.Length < health.Good.Length ? leaving : null;
+        return others is [var only] ? only.Fs : null;
+    }
+
     public static RepairStep Next(RepairContext q)
     {
         var health = q.Health;
@@ -116,9 +138,62 @@ internal static class RepairPlan
         if (health.Good.Length + health.Bad.Length + health.Offline.Length < health.Layout.Stripes)
             yield return CopyFor(q, health.Dead.OrderBy(place => place.Fs != q.MoveOff).FirstOrDefault());
         foreach (var bad in health.Bad)
-            yield return CanRepair(q, bad) ? new RepairStep.Repair(bad.Fs) : CopyFor(q, bad);
+            yield return CanRepair(q, bad) ? RepairOrRelieve(q, bad) : CopyFor(q, bad);
         if (health.All.FirstOrDefault(place => place.Fs == q.MoveOff) is { } leaving)
             yield return CopyFor(q, leaving);
+    }
+
+    /// <summary>
+    /// Rebuilds a copy in place, unless it is missing from a busy disk: a replaced disk alone would need days. Small
+    /// files stay, since they are stored fastest in shared syncs.
+    /// </summary>
+    private static RepairStep RepairOrRelieve(RepairContext q, CopyLocation bad)
+    {
+        var inPlace = new RepairStep.Repair(bad.Fs);
+        var load = q.LoadOf(bad.Fs);
+        if (bad.Fault != CopyFault.Missing || q.Size <= Capability.SmallBytes || load < BusyLoad)
+            return inPlace;
+        if (CopyFor(q, bad) is not RepairStep.Copy copy || q.LoadOf(copy.Target) >= load)
+            return inPlace;
+
+        var staying = q.Health.All.Except(q.Health.Dead).Where(place => place != bad).Select(place => place.Fs);
+        return SpreadingAsWell(q, bad.Fs, [.. staying]).Any(other => other.Fs == copy.Target) ? copy : inPlace;
+    }
+
+    /// <summary>Returns the filesystems that are no nearer to the staying copies than the given one is.</summary>
+    private static IEnumerable<Candidate> SpreadingAsWell(RepairContext q, FsId fs, ImmutableArray<FsId> staying)
+    {
+        var there = q.Candidates.Where(c => staying.Contains(c.Fs)).ToList();
+        return from given in q.Candidates.Where(c => c.Fs == fs)
+            let limit = Nearness(given)
+            from other in q.Candidates
+            let near = Nearness(other)
+            where
+                other.Group == given.Group
+                && near.OnNode <= limit.OnNode
+                && near.Sum <= limit.Sum
+                && near.Max <= limit.Max
+            select other;
+
+        (int OnNode, int Sum, int Max) Nearness(Candidate c)
+        {
+            var common = there.ConvertAll(copy => Geotags.Common(copy.Geotag, c.Geotag));
+            return (there.Count(copy => copy.Node == c.Node), common.Sum(), common.DefaultIfEmpty().Max());
+        }
+    }
+
+    /// <summary>Replaces the choice of placement with the least busy filesystem that is as safe for the file.</summary>
+    private static FsId LeastBusy(RepairContext q, PlacementRequest wanted, FsId chosen)
+    {
+        if (q.LoadOf(chosen) == 0)
+            return chosen;
+
+        var peers = SpreadingAsWell(q, chosen, wanted.Beside)
+            .Where(c => c.Fs == chosen || (Placement.Fits(c, wanted) && !c.IsAvoided))
+            .OrderByDescending(c => c.Usable)
+            .ToList();
+        var minFree = peers[peers.Count / 2].Usable * MinFreeRatio;
+        return peers.Where(c => c.Usable >= minFree).MinBy(c => (q.LoadOf(c.Fs), c.Fs != chosen))!.Fs;
     }
 
     /// <summary>Plans for an unreadable file. Copies damaged in different blocks can still be combined.</summary>
@@ -173,7 +248,7 @@ internal static class RepairPlan
             Excluded = [.. health.All.Select(place => place.Fs), .. q.Excluded],
         };
         if (Placement.Choose(wanted, q.Candidates) is ([var target], null))
-            return new RepairStep.Copy(target, replaced?.Fs);
+            return new RepairStep.Copy(LeastBusy(q, wanted, target), replaced?.Fs);
 
         // The failure is temporary if a node that is down could take the copy after it restarts.
         var later = q.Candidates.Select(candidate =>

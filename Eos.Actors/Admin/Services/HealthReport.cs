@@ -97,13 +97,7 @@ internal sealed record HealthReport(
 
     public IEnumerable<AdminRecord> Records =>
         [
-            Enum.GetValues<FileState>()
-                .Where(state => state != FileState.Healthy)
-                .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", NameOf(Level)), (record, state) =>
-                    record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)CountFiles(state))
-                )
-                .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
-                .Add("tolerance.disks", (ulong)Tolerance.Disks),
+            CopyProgress.Of(this).Aggregate(Summary, (summary, progress) => progress.AddTo(summary)),
             .. Problems.Select(problem =>
                 AdminRecord
                     .Empty.Add("type", problem.Section)
@@ -113,6 +107,15 @@ internal sealed record HealthReport(
                     .Add("transient", problem.IsTransient ? 1ul : 0ul)
             ),
         ];
+
+    private AdminRecord Summary =>
+        Enum.GetValues<FileState>()
+            .Where(state => state != FileState.Healthy)
+            .Aggregate(AdminRecord.Empty.Add("type", "summary").Add("status", NameOf(Level)), (record, state) =>
+                record.Add($"files.{DegradedFiles.StateName(state)}", (ulong)CountFiles(state))
+            )
+            .Add("tolerance.nodes", (ulong)Tolerance.Nodes)
+            .Add("tolerance.disks", (ulong)Tolerance.Disks);
 
     public long CountFiles(FileState state) => Counts.GetValueOrDefault(DegradedFiles.StateName(state));
 

@@ -34,15 +34,19 @@ internal static class HealthVerbs
             var section = admin.Request.Verb;
             var groups =
                 admin.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
+            var progress = CopyProgress
+                .Of(report)
+                .Where(one => section is "" or "all" || section == one.Work)
+                .Select(one => one.Line);
             if (section is "" or "all")
                 return new Report(
                     Op,
                     [.. report.Records, .. groups],
-                    [.. report.Lines, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
+                    [.. report.Lines, .. progress, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
                 );
 
             report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
-            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines]);
+            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, .. progress]);
         }
     }
 

@@ -59,7 +59,7 @@ public sealed record DrainStatus(string State, Instant Started, ulong Total, ulo
         return Total == 0 ? 0 : Math.Min(99, 100 * (Total - Math.Min(Total, usage.Replicas)) / Total);
     }
 
-    /// <summary>Returns the time until the drain expires, or null if it is not running or has no limit.</summary>
+    /// <summary>Returns the least time until the drain expires, or null if it cannot expire.</summary>
     public TimeSpan? TimeLeft(FsConfiguration keys, Instant now)
     {
         var period = SecondsOf(keys, "drainperiod");

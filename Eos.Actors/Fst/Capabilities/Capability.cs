@@ -74,11 +74,11 @@ public sealed record Capability(
     /// <summary>For a restore, the rebuilt stripe that the bearer sends; otherwise null.</summary>
     internal RebuiltStripe? Rebuilt { get; init; }
 
-    /// <summary>Whether this is a background transfer, which yields to user transfers.</summary>
-    internal bool IsBackground { get; init; }
+    /// <summary>Whether this is a transfer of the servers themselves, rather than a client's.</summary>
+    internal bool IsBackground => IoClass != IoClass.Client;
 
     /// <summary>The class in which the disks schedule this transfer.</summary>
-    internal IoClass IoClass => IsBackground ? IoClass.Repair : IoClass.Client;
+    internal IoClass IoClass { get; init; }
 
     /// <summary>The max file size that the owner's quota allows, in bytes, or null if unlimited.</summary>
     internal ulong? Allowed { get; init; }
@@ -141,7 +141,7 @@ public sealed record Capability(
         && IsJoin == other.IsJoin
         && IsPull == other.IsPull
         && Rebuilt == other.Rebuilt
-        && IsBackground == other.IsBackground
+        && IoClass == other.IoClass
         && Allowed == other.Allowed
         && Handle == other.Handle
         && Client == other.Client

@@ -145,6 +145,8 @@ internal static class CapabilityWire
             w.Flag(40, c.IsPull);
             w.Part(41, Rebuilt, c.Rebuilt);
             w.Flag(42, c.IsExactVersion);
+            w.Flag(43, c.IoClass == IoClass.UrgentRepair);
+            w.Flag(44, c.IoClass == IoClass.Background);
         },
         r => new Capability(
             (CapabilityOperation)r.UInt(1),
@@ -166,7 +168,14 @@ internal static class CapabilityWire
             IsWriteOnly = r.Flag(15),
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),
-            IsBackground = r.Flag(30),
+            // Older nodes know only field 30.
+            IoClass = (r.Flag(30), r.Flag(43), r.Flag(44)) switch
+            {
+                (false, _, _) => IoClass.Client,
+                (_, true, _) => IoClass.UrgentRepair,
+                (_, _, true) => IoClass.Background,
+                _ => IoClass.Repair,
+            },
             IsJoin = r.Flag(31),
             Client = r.OptionalPart(24, Client),
             Receipt = r.Text(32),

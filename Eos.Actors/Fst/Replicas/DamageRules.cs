@@ -8,7 +8,7 @@ namespace Eos.Fst;
 internal static class DamageRules
 {
     /// <summary>The max replicas per fault type in a report. The rest follow once these are examined.</summary>
-    private const int MaxReported = 100;
+    public const int MaxReported = 100;
 
     /// <summary>The retry delay for a stripe. It is longer than the timeout of a stripe repair.</summary>
     private static readonly TimeSpan StripeRetryDelay = TimeSpan.FromMinutes(2);

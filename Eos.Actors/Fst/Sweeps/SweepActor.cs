@@ -23,10 +23,10 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
     private readonly DiskJobQueue _queue = new();
     private readonly IDisk _disk;
     private readonly ICanTell _directories;
-    private readonly IEnumerator<FoundFolder> _folders;
     private readonly Guid _session;
     private readonly TimeSpan _tickInterval;
     private SweepState _state = SweepState.Empty;
+    private IEnumerator<FoundFolder?>? _steps;
     private FoundFolder? _found;
     private int _jobs;
     private bool _isDone;
@@ -47,13 +47,11 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         ListFiles? list
     )
     {
-        (_disk, _directories, _folders, _session) = (
-            disk,
-            directories,
-            disk.Survey().GetEnumerator(),
-            InvertBits(session)
-        );
+        _disk = disk;
+        _directories = directories;
+        _session = InvertBits(session);
         _tickInterval = settings.RetryInterval;
+        Receive<SweepEffect.ReadFolder>(more => Perform(more));
         Receive<FolderRead>(x =>
         {
             if (x.Refusal is { } refusal)
@@ -149,7 +147,16 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         Self.Tell(new Tick());
     }
 
-    protected override void PostStop() => _folders.Dispose();
+    protected override void PostStop() => _steps?.Dispose();
+
+    /// <summary>Reads a few records, since a whole folder would keep the disk from its clients for minutes.</summary>
+    private object ReadStep()
+    {
+        _steps ??= _disk.SurveyInSteps().GetEnumerator();
+        if (!_steps.MoveNext())
+            return new FolderRead(null, null);
+        return _steps.Current is { } folder ? new FolderRead(folder, null) : new SweepEffect.ReadFolder();
+    }
 
     private void List(ListFiles list, IReadOnlyList<ReplicaRecord> kept) =>
         list(kept.Min(r => r.File), kept.Max(r => r.File))
@@ -160,13 +167,7 @@ public sealed class SweepActor : ReceiveActor, IWithTimers
         switch (effect)
         {
             case SweepEffect.ReadFolder:
-                _queue
-                    .Run(
-                        Lane,
-                        () => new FolderRead(_folders.MoveNext() ? _folders.Current : null, null),
-                        refusal => new FolderRead(null, refusal)
-                    )
-                    .PipeTo(Self);
+                _queue.Run(Lane, () => ReadStep(), refusal => new FolderRead(null, refusal)).PipeTo(Self);
                 break;
             case SweepEffect.Delete x:
                 Context.Parent.Tell(x.Found);

@@ -21,6 +21,9 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
     /// <summary>The allowed target groups; empty allows any.</summary>
     public ImmutableHashSet<string> Groups { get; init; } = [];
 
+    /// <summary>Whether the job is part of a drain, and so gets the share of repairs.</summary>
+    public bool IsDrain { get; init; }
+
     protected override async Task<IFinal> RunAsync()
     {
         if (await FindAsync() is not { Record: var file } found)
@@ -33,6 +36,7 @@ internal sealed class ConversionJob(SourceItem item, Conversion wanted, JobStart
         if (health.Spare < 0)
             return Ended(RepairPlan.UnreadableError(health));
 
+        IoClass = IsDrain ? IoClass.Repair : IoClass.Background;
         var (places, full) = Choose(found, health, layout);
         return Ended(full ?? await ConvertAsync(found, health, layout, places));
     }

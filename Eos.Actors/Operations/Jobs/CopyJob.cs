@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Kernel;
 using Eos.Scheduling;
 using Eos.Views;
@@ -31,6 +32,8 @@ internal sealed class CopyJob(SourceItem item, FsId source, FsId target, bool mo
             return Ended();
         if (places.PresenceOf(source) != Presence.Online || places.PresenceOf(target) != Presence.Online)
             return Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {source} or {target} is offline"));
+
+        IoClass = IsOptional ? IoClass.Background : IoClass.Repair;
 
         // A stripe is stored only once, so it is always moved.
         return Ended(await CopyAsync(found, health, target, moves || content.Layout.IsCoded ? source : null));

@@ -24,7 +24,10 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     /// <summary>The number of bytes written for this job.</summary>
     protected ulong Written { get; set; }
 
-    private protected override bool IsBackground => start.Options.Lease > TimeSpan.Zero;
+    /// <inheritdoc cref="JobResult.WasDegraded"/>
+    protected bool WasDegraded { get; set; }
+
+    protected CopyLoad Load { get; } = start.Options.Load ?? new();
 
     private protected override ulong Bandwidth => start.Options.Bandwidth;
 
@@ -40,7 +43,8 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
         return await LookupByIdAsync();
     }
 
-    protected JobResult Ended(Refusal? failure = null) => new(Op, failure) { Bytes = Written };
+    protected JobResult Ended(Refusal? failure = null) =>
+        new(Op, failure) { Bytes = Written, WasDegraded = WasDegraded };
 
     protected ReplicaOrder OrderFor(FsId fs, OrderKind kind, FoundFile found, IEnumerable<FsId> sources) =>
         new(fs, Facts.NewOp(), kind, item.File, Capability(found.Path, found.Parent, found.Record, [.. sources]))
@@ -53,6 +57,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     protected async Task<Refusal?> RunOrderAsync(ReplicaOrder order, ulong bytes)
     {
         var result = (await Context.OrderAsync([order]))[0];
+        Load.Set(Op, []);
         if (!result.IsDone)
             return FailureOf(result);
 
@@ -66,7 +71,14 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     protected Task<Refusal?> CopyAsync(FoundFile found, FileHealth health, FsId target, FsId? replaces)
     {
         var content = found.Record.Content;
-        var order = OrderFor(target, OrderKind.Copy, found, SourcesOf(health, replaces, Places.Of(target).Node)) with
+        var sources = SourcesOf(health, replaces, Places.Of(target).Node).ToList();
+        Load.Set(
+            Op,
+            RepairPlan.OnlySource(health, replaces) is { } only
+                ? [target, only]
+                : [target, .. sources.Take(content.Layout.Needed)]
+        );
+        var order = OrderFor(target, OrderKind.Copy, found, sources) with
         {
             Replaces = replaces,
             Condition = new PlaceCondition(
@@ -78,17 +90,19 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     }
 
     /// <summary>
-    /// Returns the locations to read from, rotated per file, with the one being dropped last. Damaged stripes are
+    /// Returns the locations to read from, least busy first, with the one being dropped last. Damaged stripes are
     /// included, as their intact blocks help and their records show which stripes exist; damaged replicas only if none
     /// is intact.
     /// </summary>
-    /// <param name="reader">The reading node. Its own stripes come first, then data stripes.</param>
+    /// <param name="reader">The reading node. Its own stripes come first. Data stripes win a tie.</param>
     protected IEnumerable<FsId> SourcesOf(FileHealth health, FsId? leaves, string reader = "")
     {
         var sound = health
             .Good.Concat(health.Surplus)
             .OrderBy(place => place.Fs == leaves)
-            .ThenBy(place => (health.Layout.IsCoded && place.Node != reader, place.Stripe >= health.Layout.Needed))
+            .ThenBy(place =>
+                (health.Layout.IsCoded && place.Node != reader, Load.Of(place.Fs), place.Stripe >= health.Layout.Needed)
+            )
             .ThenBy(place => DeterministicRandom.Mix(item.File.Value * 31 + place.Fs.Value))
             .Select(place => place.Fs);
         return health.Layout.IsCoded || health.Good.IsEmpty

@@ -20,6 +20,9 @@ internal sealed record JobOptions(ulong Token, TimeSpan Lease, IReadOnlySet<FsId
 
     /// <summary>The max rate of each transfer, in bytes per second, or 0 for no limit.</summary>
     public ulong Bandwidth { get; init; }
+
+    /// <summary>The copies of all services, or null if the job runs on its own.</summary>
+    public CopyLoad? Load { get; init; }
 }
 
 /// <summary>The arguments from which a job's operation is constructed.</summary>
@@ -31,6 +34,9 @@ internal sealed record JobResult(OpId Op, Refusal? Failure) : IFinal, INoSeriali
 {
     /// <summary>The number of bytes written to disks.</summary>
     public ulong Bytes { get; init; }
+
+    /// <summary>Whether the file lacked copies, so that the bytes restored its redundancy.</summary>
+    public bool WasDegraded { get; init; }
 
     /// <summary>The remaining faults of the file's copies, or null if the job did not check them.</summary>
     public ImmutableArray<Finding>? Findings { get; init; }

@@ -31,6 +31,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     /// <summary>The initial check of the copies, or null for none. The indexes of stripes are always queried.</summary>
     public OrderKind? Examines { get; init; }
 
+    /// <summary>A filesystem that has probably lost its copy, which is looked for first.</summary>
+    public FsId? EmptiedFilesystem { get; init; }
+
     /// <summary>Whether the job repairs faults. If false, it only reports its findings.</summary>
     public bool Repairs { get; init; } = true;
 
@@ -55,16 +58,35 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             _checkedOpen = found.Record.Open;
 
             var health = AssessHealth(found.Record.Content);
-            var kind = _examination ?? (health.Layout.IsCoded ? OrderKind.Look : null);
-            var result =
-                kind is { } how && Unexamined(health.All, how) is { Count: > 0 } places
-                    ? await ExamineAsync(found, places, how)
-                    : await StepAsync(found, health);
+            WasDegraded |= health.State < FileState.Crowded;
+            IoClass = Repairs ? RepairPlan.ClassOf(health) : IoClass.Background;
+            var result = NextExamination(health) is var (places, kind)
+                ? await ExamineAsync(found, places, kind)
+                : await StepAsync(found, health);
             if (result is not null)
                 return result;
         }
 
         return Ended(new Refusal(Errno.TryAgain, "the file keeps changing"));
+    }
+
+    /// <summary>Returns the copies to check before the next step, or null if there are none.</summary>
+    private (List<FsId> Places, OrderKind Kind)? NextExamination(FileHealth health)
+    {
+        // A filesystem reports a missing copy until the master has had it verified.
+        var reported = health.All.Where(place => Item.Findings.Contains(new Finding(place.Fs, CopyFault.Missing)));
+        if (
+            _examination == OrderKind.Look
+            && Repairs
+            && Unexamined(reported, OrderKind.Verify) is { Count: > 0 } missing
+        )
+            return (missing, OrderKind.Verify);
+
+        var kind = _examination ?? OrderKind.Look;
+        var wanted = health.All.Where(place =>
+            _examination is not null || health.Layout.IsCoded || place.Fs == EmptiedFilesystem
+        );
+        return Unexamined(wanted, kind) is { Count: > 0 } places ? (places, kind) : null;
     }
 
     private FileHealth AssessHealth(Content content)
@@ -115,7 +137,9 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
             case RepairStep.Copy copy:
                 return AfterWrite(copy.Target, await CopyAsync(found, health, copy.Target, copy.Replaces));
             case RepairStep.Repair { Fs: var fs }:
-                var order = OrderFor(fs, OrderKind.Repair, found, [fs, .. SourcesOf(health, fs, Places.Of(fs).Node)]);
+                FsId[] places = [fs, .. SourcesOf(health, fs, Places.Of(fs).Node)];
+                Load.Set(Op, [.. places.Take(1 + content.Layout.Needed)]);
+                var order = OrderFor(fs, OrderKind.Repair, found, places);
                 return AfterWrite(fs, await RunOrderAsync(order, content.Size / (ulong)content.Layout.Needed));
             case RepairStep.Drop when Unexamined(health.Good, OrderKind.Verify) is { Count: > 0 } staying:
                 return await ExamineAsync(found, staying, OrderKind.Verify);
@@ -156,6 +180,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         var content = found.Record.Content;
         var node = SourcesOf(health, DrainedFilesystem).CountBy(fs => Places.Of(fs).Node).MaxBy(one => one.Value).Key;
         var sources = SourcesOf(health, DrainedFilesystem, node).ToList();
+        Load.Set(Op, [.. sources.Take(content.Layout.Needed), .. stripes.Select(stripe => stripe.Copy.Target)]);
         var order = OrderFor(sources[0], OrderKind.Rebuild, found, sources);
 
         var restore = SignedCapability.Peek(order.Capability)! with { Operation = CapabilityOperation.Restore };
@@ -228,6 +253,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
         return new RepairContext(health, found.Record.Content.Size, [.. candidates], Facts.Turn)
         {
             MoveOff = DrainedFilesystem,
+            LoadOf = Load.Of,
             Excluded = [.. _failedTargets, .. found.Entry.Unlinked],
         };
     }

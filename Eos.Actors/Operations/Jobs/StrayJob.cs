@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
@@ -22,7 +23,12 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
 
     protected override async Task<IFinal> RunAsync()
     {
-        if (Places.PresenceOf(fs) != Presence.Online)
+        // A drained filesystem serves no reads, but still lists and deletes its files.
+        if (
+            !ViewRules
+                .Filesystems(Facts.View(), [fs], Facts.Now, Facts.Settings.OfflineAfter)
+                .Any(one => one.Active == Activity.Online)
+        )
             return Facts.View().Filesystems.ContainsKey(fs)
                 ? Ended(new Refusal(Errno.NetworkUnreachable, $"filesystem {fs} is offline"))
                 : ResultWithTag("");
@@ -39,7 +45,7 @@ internal sealed class StrayJob(SourceItem item, FsId fs, JobStart start) : JobOp
             return ResultWithTag("");
         if (await FindAsync() is not { } found)
             return await ConcludeOrphanAsync(record);
-        if (!Repairs || !Facts.DeletionPause.Allows(DeletionKind.Cleanup))
+        if (!Repairs || Places.PresenceOf(fs) != Presence.Online || !Facts.DeletionPause.Allows(DeletionKind.Cleanup))
             return ResultWithTag(Finding.UnregisteredTag);
 
         var failure = await RepairAsync(found, record);

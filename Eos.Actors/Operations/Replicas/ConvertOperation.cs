@@ -35,6 +35,7 @@ public sealed class ConvertOperation(ConvertFile request, VirtualIdentity who, O
         if (full is not null)
             return Refuse(full, path);
 
+        IoClass = IoClass.Background;
         var (target, unopened) = await OpenConversionAsync(found, request.Layout, chosen, Call);
         if (unopened is not null)
             return unopened;

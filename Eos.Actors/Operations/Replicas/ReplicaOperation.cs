@@ -22,8 +22,8 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
     /// <summary>How long a command waits for its orders. Orders that take longer continue in the background.</summary>
     internal TimeSpan Timeout { get; init; } = facts.Settings.RequestDeadline / 2;
 
-    /// <summary>Whether transfers yield to user traffic, as those of background services do.</summary>
-    private protected virtual bool IsBackground => false;
+    /// <summary>The class in which sources and targets schedule the operation's transfers.</summary>
+    internal IoClass IoClass { get; set; } = IoClass.Repair;
 
     /// <summary>The max rate of each transfer of a service, in bytes per second, or 0 for no limit.</summary>
     private protected virtual ulong Bandwidth => 0;
@@ -73,7 +73,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             )
             {
                 Generation = file.Content.Generation,
-                IsBackground = IsBackground,
+                IoClass = IoClass,
                 Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
             }
         );
@@ -190,7 +190,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             IsConversion = true,
             IsSmall = content.Size <= Fst.Capability.SmallBytes && Facts.Format >= Levels.PacksFormat,
             Converts = file.Open,
-            IsBackground = IsBackground,
+            IoClass = IoClass,
             Generation = content.Generation,
         };
         return Facts.Sign(capability);

@@ -48,6 +48,9 @@ internal abstract class Balancer : IService
 
     public bool TakesBatches => true;
 
+    /// <summary>The max concurrent moves from one filesystem. A move gets its target only when one is free.</summary>
+    protected virtual int MaxMovesPerSource => int.MaxValue;
+
     public bool IsOn(ServiceContext facts) => facts.SpacesWith(Name).Any();
 
     public int MaxConcurrency(ServiceContext facts) =>
@@ -139,6 +142,7 @@ internal abstract class Balancer : IService
         )
         {
             LetsJobsFinish = true,
+            MaxConcurrency = MaxMovesPerSource,
         };
 
     private Job? Plan(BalanceSource giver, SourceItem item, ServiceContext facts)
@@ -156,6 +160,7 @@ internal abstract class Balancer : IService
             Ended = answer =>
             {
                 _unfinished--;
+                move.Job.Ended?.Invoke(answer);
                 if (JobResult.Of(answer).Bytes > 0)
                     _lastMove = _now;
                 else

@@ -23,6 +23,9 @@ internal abstract class DrainService : IService
     /// </summary>
     private const int QuietIntervals = 6;
 
+    /// <summary>The default number of jobs of a filesystem whose group is small, or has many other drains.</summary>
+    private const int MinJobs = 10;
+
     private static readonly TimeSpan StallsAfter = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<(FsId, Instant), Progress> _progress = [];
@@ -47,7 +50,8 @@ internal abstract class DrainService : IService
                 .ToList()
         )
             _progress.Remove(ended);
-        return running.ConvertAll(fs => SourceOf(fs.Heard, fs.Drain, facts));
+        var inGroup = running.CountBy(fs => fs.Heard.Report.Identity.Group).ToDictionary();
+        return running.ConvertAll(fs => SourceOf(fs.Heard, fs.Drain, inGroup[fs.Heard.Report.Identity.Group], facts));
     }
 
     public virtual Revision Revise(ServiceContext facts)
@@ -58,6 +62,10 @@ internal abstract class DrainService : IService
             .Where(fs => fs.Drain.IsRunning)
             .CountBy(fs => fs.Heard.Report.Identity.Node)
             .ToDictionary();
+        var perNode = facts.Limit("drain.max-fs-per-node") ?? int.MaxValue;
+
+        // A drain that started without getting jobs would stall and expire.
+        var maxDrains = Math.Min(ServiceRun.MaxPasses, CopyLimits.Total(facts) / MinJobs);
         foreach (var (heard, drain) in members)
         {
             var (id, node) = (heard.Report.Identity.Id, heard.Report.Identity.Node);
@@ -65,7 +73,7 @@ internal abstract class DrainService : IService
                 revision = Advance(revision, heard, drain, facts);
             else if (drain.State is not (DrainStatus.NoDrain or DrainStatus.Prepare or DrainStatus.Waiting))
                 continue;
-            else if (onNode.GetValueOrDefault(node) < facts.Number("drain.max-fs-per-node"))
+            else if (onNode.GetValueOrDefault(node) < perNode && onNode.Values.Sum() < maxDrains)
             {
                 onNode[node] = onNode.GetValueOrDefault(node) + 1;
                 revision = Begin(revision, heard, facts);
@@ -95,7 +103,7 @@ internal abstract class DrainService : IService
             .With(id, DrainStatus.TotalKey, fs.Report.Usage.Replicas);
     }
 
-    private Source SourceOf(ViewState.Heard heard, DrainStatus drain, ServiceContext facts)
+    private Source SourceOf(ViewState.Heard heard, DrainStatus drain, int drainsInGroup, ServiceContext facts)
     {
         var fs = heard.Report.Identity;
         if (!_progress.TryGetValue((fs.Id, drain.Started), out var progress))
@@ -112,7 +120,8 @@ internal abstract class DrainService : IService
         )
         {
             Size = facts.FilesOn(fs.Id),
-            MaxConcurrency = (int)facts.Number(fs.Space, "drainer.fs.ntx"),
+            MaxConcurrency = facts.Limit(fs.Space, "drainer.fs.ntx")
+                ?? Math.Max(MinJobs, CopyLimits.OfGroup(fs.Group, facts) / drainsInGroup),
             Ended = report => progress.Note(report, wasClosed),
         };
 
@@ -161,11 +170,10 @@ internal abstract class DrainService : IService
                 .With(id, DrainStatus.StateKey, DrainStatus.HasFailed)
                 .With(id, DrainStatus.FailedKey, progress.Failed);
 
-        var going = facts.Now - progress.Moved > StallsAfter ? DrainStatus.Stalling : DrainStatus.Draining;
-        var state =
-            !fs.IsGroupDraining && drain.TimeLeft(fs.Configured, facts.Now) < TimeSpan.Zero
-                ? DrainStatus.Expired
-                : going;
+        var idle = facts.Now - progress.Moved;
+        var period = DrainStatus.SecondsOf(fs.Configured, "drainperiod");
+        var going = idle > StallsAfter ? DrainStatus.Stalling : DrainStatus.Draining;
+        var state = !fs.IsGroupDraining && period > TimeSpan.Zero && idle > period ? DrainStatus.Expired : going;
         return state == drain.State ? revision : revision.With(id, DrainStatus.StateKey, state);
     }
 

@@ -14,7 +14,8 @@ internal sealed class FilesystemDrain : DrainService
 
     public override bool IsOn(ServiceContext facts) => true;
 
-    public override int MaxConcurrency(ServiceContext facts) => facts.Number("drain.max-thread-pool-size");
+    public override int MaxConcurrency(ServiceContext facts) =>
+        facts.Limit("drain.max-thread-pool-size") ?? CopyLimits.Total(facts);
 
     /// <summary>Also starts draining each disk that has had an error for its whole <c>graceperiod</c>.</summary>
     public override Revision Revise(ServiceContext facts)
@@ -40,7 +41,10 @@ internal sealed class FilesystemDrain : DrainService
         );
 
     protected override Job Plan(SourceItem item, FstProtocol.FsIdentity from, ServiceContext facts) =>
-        new($"move off filesystem {from.Id}", start => new RepairJob(item, start) { DrainedFilesystem = from.Id });
+        new($"move off filesystem {from.Id}", start => new RepairJob(item, start) { DrainedFilesystem = from.Id })
+        {
+            SharedLimits = CopyLimits.Of(item, facts, from.Id),
+        };
 
     protected override (int Count, TimeSpan After) Retries(string space, ServiceContext facts) =>
         (1, facts.Settings.Interval);

@@ -22,7 +22,7 @@ internal sealed class GroupDrain : DrainService
     public override bool IsOn(ServiceContext facts) => facts.SpacesWith(Switch).Any();
 
     public override int MaxConcurrency(ServiceContext facts) =>
-        (int)facts.SpacesWith(Switch).Sum(space => facts.Number(space, "groupdrainer.ntx"));
+        facts.SpacesWith(Switch).Sum(space => facts.Limit(space, "groupdrainer.ntx") ?? CopyLimits.Total(facts));
 
     /// <summary>Also marks a group as drained or failed once the drains of all its filesystems have ended.</summary>
     public override Revision Revise(ServiceContext facts)
@@ -72,6 +72,7 @@ internal sealed class GroupDrain : DrainService
         {
             SourceGroup = from.Group,
             Groups = targets,
+            IsDrain = true,
         });
     }
 

@@ -13,7 +13,7 @@ internal sealed class JobBatch(ImmutableArray<(string Name, int Most)> sharedLim
     /// <summary>The max number of jobs in a batch. Filesystems also count this many small files as one.</summary>
     public const int MaxJobs = 16;
 
-    /// <summary>No batch starts above this job count unless the service allows it: the master runs all jobs.</summary>
+    /// <summary>The max number of jobs that batches add to a service's limit: the master runs all jobs.</summary>
     public const int MaxPerService = 256;
 
     public ImmutableArray<(string Name, int Most)> SharedLimits => sharedLimits;

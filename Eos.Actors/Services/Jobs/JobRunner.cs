@@ -44,6 +44,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Dictionary<OpId, Action<IFinal>> _pending = [];
     private readonly Dictionary<string, byte[]> _storedStatus = [];
+    private readonly CopyLoad _load = new();
     private IActorRef _gateway = ActorRefs.Nobody;
     private HashSet<(FileId, FsId)> _reported = [];
     private ImmutableArray<ServiceRun> _runs = [];
@@ -87,6 +88,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         Receive<RunnerProtocol.ChangeJobs>(ChangeJobs);
         Receive<IFinal>(answer =>
         {
+            _load.Set(answer.Op, []);
             if (_pending.Remove(answer.Op, out var answered))
                 answered(answer);
         });
@@ -118,7 +120,10 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
     public OpId Run(IService service, string command, Func<JobStart, Operation> create, Action<IFinal> answered)
     {
         var op = _ops.Next();
-        var terms = new JobOptions(_token, _dependencies.Settings.OrderLease, CurrentContext.Places.Overdue);
+        var terms = new JobOptions(_token, _dependencies.Settings.OrderLease, CurrentContext.Places.Overdue)
+        {
+            Load = _load,
+        };
         _pending[op] = answered;
         if (_dependencies.Node.Holds())
             _gateway.Tell(

@@ -16,6 +16,10 @@ internal sealed record ServiceContext(
     ServiceSettings Settings
 )
 {
+    private readonly Lazy<Dictionary<string, int>> _groupSizes = new(() =>
+        Places.View.Filesystems.Values.CountBy(fs => fs.Report.Identity.Group).ToDictionary()
+    );
+
     public ViewState View => Places.View;
 
     public Instant Now => Places.Now;
@@ -34,6 +38,14 @@ internal sealed record ServiceContext(
         View.Configuration.Spaces.Keys.Where(space => View.Configuration.IsOn(space, key));
 
     public double Number(string space, string key) => SpaceKeys.NumberOf(View.Configuration, space, key);
+
+    /// <summary>Returns a limit that an operator has set, or null if it is <c>auto</c>.</summary>
+    public int? Limit(string key) => (int?)ServiceKeys.Number(Instance, key);
+
+    /// <inheritdoc cref="Limit(string)"/>
+    public int? Limit(string space, string key) => Number(space, key) is > 0 and var limit ? (int)limit : null;
+
+    public int GroupSize(string group) => _groupSizes.Value.GetValueOrDefault(group);
 
     /// <summary>Returns the number of replicas and stripes that a filesystem last reported.</summary>
     public ulong FilesOn(FsId fs) => View.Filesystems.GetValueOrDefault(fs)?.Report.Usage.Replicas ?? 0;

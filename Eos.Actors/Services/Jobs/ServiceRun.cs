@@ -19,7 +19,7 @@ internal sealed class ServiceRun(
 )
 {
     /// <summary>The max number of concurrent passes. Each one holds a page in memory.</summary>
-    private const int MaxPasses = 64;
+    public const int MaxPasses = 64;
 
     private const int MaxShown = 20;
 
@@ -56,6 +56,7 @@ internal sealed class ServiceRun(
                 Running = (ulong)_running.Count,
                 Jobs = [.. _running.Values.Take(MaxShown).Select(job => job.Note)],
                 Counts = counts
+                    .Concat(_statistics.ReadCopyRates(isRunning, host.Now))
                     .AggregateBy(count => count.Key, 0L, (sum, count) => sum + count.Value)
                     .ToImmutableSortedDictionary(),
             };
@@ -267,7 +268,7 @@ internal sealed class ServiceRun(
 
     private bool HasFreeSlot(Pass pass) =>
         _batches < _maxConcurrency
-        && _running.Count < Math.Max(_maxConcurrency, JobBatch.MaxPerService)
+        && _running.Count - _batches < JobBatch.MaxPerService
         && pass.Running < pass.Source.MaxConcurrency;
 
     private bool IsWithinSharedLimits(Job job) =>
@@ -362,7 +363,7 @@ internal sealed class ServiceRun(
         if (result.Failure is not { } failure)
         {
             pass.Report = report with { Done = report.Done + 1 };
-            _statistics.NoteDone(item.File, result.Bytes);
+            _statistics.NoteDone(item.File, result.Bytes, result.WasDegraded);
             return;
         }
 

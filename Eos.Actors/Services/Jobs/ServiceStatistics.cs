@@ -19,6 +19,8 @@ internal sealed class ServiceStatistics(ServiceStatus stored)
 
     private readonly Queue<(Instant At, ulong Seen, ulong Bytes)> _samples = new();
     private readonly Dictionary<FileId, (Instant Until, TimeSpan Pause)> _backoffs = [];
+    private readonly CopyRate _rebuilt = new(CopyRate.Rebuilt);
+    private readonly CopyRate _moved = new(CopyRate.Moved);
     private ServiceStatus _status = stored;
     private ulong _seen;
 
@@ -26,8 +28,10 @@ internal sealed class ServiceStatistics(ServiceStatus stored)
 
     public void NoteSeen() => _seen++;
 
-    public void NoteDone(FileId file, ulong bytes)
+    public void NoteDone(FileId file, ulong bytes, bool wasDegraded = false)
     {
+        if (bytes > 0)
+            (wasDegraded ? _rebuilt : _moved).Add(bytes);
         _backoffs.Remove(file);
         _status = _status with { Done = _status.Done + 1, Bytes = _status.Bytes + bytes, Failures = Without(file) };
     }
@@ -81,6 +85,9 @@ internal sealed class ServiceStatistics(ServiceStatus stored)
             ByteRate = Math.Round((_status.Bytes - bytes) / seconds),
         };
     }
+
+    public IEnumerable<KeyValuePair<string, long>> ReadCopyRates(bool isRunning, Instant now) =>
+        [.. _rebuilt.Sample(isRunning, now), .. _moved.Sample(isRunning, now)];
 
     private ImmutableArray<JobNote> Without(FileId file) => _status.Failures.RemoveAll(note => note.File == file.Value);
 }

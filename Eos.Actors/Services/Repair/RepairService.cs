@@ -16,6 +16,8 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     /// <summary>The poll interval for an empty source, such as a dead filesystem, which gets no new files.</summary>
     public static readonly TimeSpan QuietInterval = TimeSpan.FromMinutes(5);
 
+    private readonly EmptiedDisks _emptied = new();
+
     public string Name => RunnerProtocol.Repair;
 
     public bool BacksOff => true;
@@ -24,7 +26,7 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
 
     public bool IsOn(ServiceContext facts) => facts.IsOn("repair.status");
 
-    public int MaxConcurrency(ServiceContext facts) => facts.Number("repair.ntx");
+    public int MaxConcurrency(ServiceContext facts) => facts.Limit("repair.ntx") ?? CopyLimits.Total(facts);
 
     public IEnumerable<Source> Sources(ServiceContext facts)
     {
@@ -36,8 +38,14 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             {
                 QuietInterval = QuietInterval,
             },
-            new("findings", DegradedFiles.Damaged, interval, (item, _, _) => Examine(item)),
+            new("findings", DegradedFiles.Damaged, interval, (item, now, _) =>
+                Examine(item) with
+                {
+                    SharedLimits = CopyLimits.Of(item, now),
+                }
+            ),
             .. dead.Select(fs => OnDead(fs, isUrgent: true)),
+            .. _emptied.Sources(facts),
             new("incomplete", FileSource.Incomplete, incompleteInterval, (item, now, _) => Plan(item, now)),
             .. dead.Select(fs => OnDead(fs, isUrgent: false)),
             new("crowded", FileSource.Crowded, interval, (item, now, _) => Spread(item, now)),
@@ -98,7 +106,10 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
     public static Job Examine(SourceItem item, bool repairs = true, bool isBestEffort = false)
     {
         var isInDoubt = item.Job is null && item.Findings.All(found => found.Fault == CopyFault.Offline);
-        var kind = isInDoubt ? OrderKind.Look : OrderKind.Verify;
+
+        // A copy verifies its source, so reading the source beforehand would halve the rate of a rebuild.
+        var isMissing = item.Job is null && item.Findings.All(found => found.Fault == CopyFault.Missing);
+        var kind = isInDoubt || (isMissing && repairs && !isBestEffort) ? OrderKind.Look : OrderKind.Verify;
         return new Job(repairs ? "verify and repair" : "verify", start => new RepairJob(item, start)
         {
             Examines = kind,
@@ -118,7 +129,9 @@ internal sealed class RepairService(TimeSpan incompleteInterval) : IService
             return null;
         if (!NeedsWork(health))
             return null;
-        return item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);
+
+        var job = item.Findings.IsEmpty ? new Job("repair", start => new RepairJob(item, start)) : Examine(item);
+        return job with { SharedLimits = CopyLimits.Of(item, facts) };
     }
 
     /// <summary>Checks whether a repair can help. Unreadable files are left to <c>eos health</c>.</summary>

@@ -41,7 +41,10 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         var gate = parts.Gate(filesystem);
         _scanner = new Scanner(gate, new Restorer(gate, _peers), parts.Names, parts.Clock, (file, fault) =>
             filesystem.Tell(new ScanFound(file, fault))
-        );
+        )
+        {
+            StoresProgress = () => parts.Format() >= Levels.ScanProgressFormat,
+        };
         var log = Context.GetLogger();
 
         Receive<InstanceProtocol.Published>(published => _instance = published.State);
@@ -99,7 +102,7 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
         var number = SettingsLookup(_instance);
         if (!_isStartChecked)
         {
-            CheckAtStartAsync(isEnabled: number(ScanPlan.IntervalKey(ScanKind.Names)) > 0).PipeTo(Self);
+            CheckAtStartAsync(number).PipeTo(Self);
             return;
         }
 
@@ -114,11 +117,10 @@ internal sealed class ScanActor : ReceiveActor, IWithTimers
             StepAsync(number, terms.RecheckCount).PipeTo(Self);
     }
 
-    private async Task<StartChecked> CheckAtStartAsync(bool isEnabled)
+    private async Task<StartChecked> CheckAtStartAsync(Func<string, ulong> number)
     {
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (isEnabled)
-            await _scanner.CheckAtStartAsync(_stopped.Token);
+        await _scanner.CheckAtStartAsync(number, _stopped.Token);
         return new StartChecked();
     }
 
@@ -159,5 +161,6 @@ internal sealed record ScanDependencies(
     IScanNames Names,
     IActorRef Instance,
     IClock Clock,
-    TimeSpan Tick
+    TimeSpan Tick,
+    Func<int> Format
 );

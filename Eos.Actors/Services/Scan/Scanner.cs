@@ -35,7 +35,7 @@ internal sealed class Scanner(
     /// <summary>The max read rate, which accounts for the seek that even a short read costs.</summary>
     private const ulong MaxReadsPerSecond = 1000;
 
-    /// <summary>The number of files that the startup check covers, without throttling.</summary>
+    /// <summary>The number of files that the startup check covers, without a rate limit.</summary>
     private const int MaxFilesAtStart = 4096;
 
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(30);
@@ -43,11 +43,15 @@ internal sealed class Scanner(
 
     private readonly Dictionary<(bool, ulong), Pacer> _pacers = [];
     private readonly Dictionary<ScanKind, int> _lastPages = [];
+    private readonly DiskLane _lane = gate.Meter.Scheduler.For(IoClass.Background);
     private ScanPlan? _plan;
     private Instant _stored;
     private int _doubts;
 
     public FilesystemProtocol.ScanProgress Progress => new(_doubts, _plan?.IsRunning(ScanKind.Versions) == true);
+
+    /// <summary>Whether the instance's format allows storing the progress along with the position.</summary>
+    public Func<bool> StoresProgress { get; init; } = () => true;
 
     private string PositionFile => Path.Combine(gate.Disk.Root, ".eosscan");
 
@@ -55,9 +59,14 @@ internal sealed class Scanner(
     /// Checks that the first indexed files exist. If one is missing, starts comparing all versions, because the disk
     /// may have lost files or be an old copy.
     /// </summary>
-    public async Task CheckAtStartAsync(CancellationToken cancel)
+    /// <param name="number">Returns the value of a filesystem setting.</param>
+    public async Task CheckAtStartAsync(Func<string, ulong> number, CancellationToken cancel)
     {
-        _plan ??= Load();
+        _plan ??= await _lane.RunAsync(() => Load(), cancel);
+        PublishProgress(number);
+        if (number(ScanPlan.IntervalKey(ScanKind.Names)) == 0)
+            return;
+
         FileId? after = default(FileId);
         for (var pages = MaxFilesAtStart / PageFiles; pages > 0 && after is { } last && !Progress.IsComparing; pages--)
             after = await ScanPageAsync(ScanKind.Names, last, rate: 0, cancel);
@@ -72,10 +81,12 @@ internal sealed class Scanner(
             TimeSpan.FromSeconds(Math.Min(number(ScanPlan.IntervalKey(kind)), uint.MaxValue));
 
         var before = _plan;
-        _plan = (_plan ?? Load()).BeginDue(clock.Now, Interval);
+        _plan ??= await _lane.RunAsync(() => Load(), cancel);
+        _plan = _plan.BeginDue(clock.Now, Interval);
         if (doubts != _doubts)
             _plan = _plan.Begin(ScanKind.Versions, clock.Now);
         _doubts = doubts;
+        PublishProgress(number);
 
         var running = Enum.GetValues<ScanKind>()
             .Where(kind => _plan.IsRunning(kind) && (kind == ScanKind.Versions || Interval(kind) > TimeSpan.Zero))
@@ -84,14 +95,18 @@ internal sealed class Scanner(
         {
             var rate = kind >= ScanKind.Replicas ? number("scanrate") * 1_000_000 : number("scan_ns_rate");
             var after = await ScanPageAsync(kind, _plan.Passes[kind].After!.Value, rate, cancel);
-            _plan = _plan.Advance(kind, after);
+            _plan = after is null ? _plan.End(kind, clock.Now) : _plan.Advance(kind, after);
+            PublishProgress(number);
         }
 
         var hasTurned = running.Any(kind => !_plan.IsRunning(kind) || before?.IsRunning(kind) != true);
         if (hasTurned || (running.Count > 0 && clock.Now - _stored >= SaveInterval))
-            Store();
+            await _lane.RunAsync(() => Store(), cancel);
         return running.Count > 0;
     }
+
+    private void PublishProgress(Func<string, ulong> number) =>
+        gate.Meter.Scan = _plan!.ProgressOf(kind => number(ScanPlan.IntervalKey(kind)) > 0);
 
     /// <summary>Loads the plan and starts a name check, since the disk may have changed while offline.</summary>
     private ScanPlan Load()
@@ -106,7 +121,8 @@ internal sealed class Scanner(
         gate.Disk.CheckLabel();
         try
         {
-            gate.Disk.Volume.WriteFile(PositionFile, Encoding.ASCII.GetBytes(_plan!.Write()));
+            var text = _plan!.Write() + (StoresProgress() ? _plan.WriteProgress() : "");
+            gate.Disk.Volume.WriteFile(PositionFile, Encoding.ASCII.GetBytes(text));
             _stored = clock.Now;
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
@@ -124,7 +140,7 @@ internal sealed class Scanner(
         if (page.IsEmpty)
             return null;
 
-        var packed = gate.Disk.FindItems(page.Select(row => row.File)).SelectMany(run => run.Files).ToHashSet();
+        var packed = (await FindItemsAsync(page, cancel)).SelectMany(run => run.Files).ToHashSet();
         var ordinary = page.Where(row => !packed.Contains(row.File)).ToList();
         var (end, bad) = await ScanFilesAsync(kind, ordinary.Take(PageFiles), rate, cancel);
         end ??= ordinary.Count > PageFiles ? ordinary[PageFiles - 1].File : page[^1].File;
@@ -138,17 +154,21 @@ internal sealed class Scanner(
         );
         bad += (await ScanFilesAsync(kind, doubtful, rate, cancel)).Bad;
         _lastPages[kind] = done.Count;
+        _plan = _plan!.Count(kind, done.Count);
 
         if (kind < ScanKind.Replicas) // Bad files don't count toward the rate limit.
             await PacerOf(kind, rate).WentAsync(done.Count - bad, cancel);
-        if (kind == ScanKind.Names && bad > 0 && !_plan!.IsRunning(ScanKind.Versions))
+        if (kind == ScanKind.Names && bad > 0 && !_plan.IsRunning(ScanKind.Versions))
             _plan = _plan.Begin(ScanKind.Versions, clock.Now);
 
         // Don't wait for an empty page: the pass would never end while users create files.
         return hasMore || done.Count < page.Length ? end : null;
     }
 
-    /// <summary>Reads pack items in disk order, throttling once per read. Returns the items that may be bad.</summary>
+    private ValueTask<List<ItemRun>> FindItemsAsync(IEnumerable<Row> rows, CancellationToken cancel) =>
+        _lane.RunAsync(() => gate.Disk.FindItems(rows.Select(row => row.File)), cancel);
+
+    /// <summary>Reads pack items in disk order, many in each turn. Returns the items that may be bad.</summary>
     private async Task<List<Row>> FindSuspectItemsAsync(
         ScanKind kind,
         List<Row> rows,
@@ -157,17 +177,18 @@ internal sealed class Scanner(
     )
     {
         var records = new Dictionary<FileId, ReplicaRecord>();
-        foreach (var run in gate.Disk.FindItems(rows.Select(row => row.File)))
+        foreach (var run in await FindItemsAsync(rows, cancel))
         {
-            var began = Throttle.Now;
-            foreach (var item in run.Read())
-                if (
-                    kind < ScanKind.Replicas
-                    || !BelongsToPass(kind, item.Head)
-                    || await verifier.IsIntactAsync(item, cancel)
-                )
-                    records[item.Head.File] = item.Head;
-            await PauseAsync(kind, began, (ulong)run.Length, rate, cancel);
+            await _lane.RunAsync(
+                () =>
+                {
+                    foreach (var item in run.Read())
+                        if (kind < ScanKind.Replicas || !BelongsToPass(kind, item.Head) || verifier.IsIntact(item))
+                            records[item.Head.File] = item.Head;
+                },
+                cancel
+            );
+            await PauseAsync(kind, (ulong)run.Length, rate, cancel);
         }
 
         var wanted = rows.FindAll(row => BelongsToPass(kind, records.GetValueOrDefault(row.File)) || IsUnread(row));
@@ -191,7 +212,11 @@ internal sealed class Scanner(
         CancellationToken cancel
     )
     {
-        var wanted = rows.Where(row => BelongsToPass(kind, row.File)).ToList();
+        var wanted = new List<Row>();
+        foreach (var row in rows)
+            if (kind == ScanKind.Versions || await _lane.RunAsync(() => BelongsToPass(kind, row.File), cancel))
+                wanted.Add(row);
+
         var files = await LookUpAsync(wanted);
         var suspects = new List<Suspect>();
         var isWhole = kind >= ScanKind.Replicas;
@@ -203,12 +228,15 @@ internal sealed class Scanner(
             if (size > Capability.SmallBytes) // Don't delay findings behind a long read.
                 bad += await ReportAsync(suspects);
 
-            var began = Throttle.Now;
             var capability = CapabilityOf(row.Directory, file);
             if ((await verifier.CheckAsync(capability, isWhole, isWhole ? rate : 0, cancel)).Kind is { } fault)
-                suspects.Add(new Suspect(row, file, fault));
+            {
+                var lacksOnlyRecord =
+                    fault == ReplicaFault.Missing && await _lane.RunAsync(() => HasOnlyLostItsRecord(file), cancel);
+                suspects.Add(new Suspect(row, file, fault, lacksOnlyRecord));
+            }
             // The restorer has already throttled all but the first second's bytes.
-            await PauseAsync(kind, began, Math.Min(size, rate), rate, cancel);
+            await PauseAsync(kind, Math.Min(size, rate), rate, cancel);
             read += size;
             if (read >= PageBytes)
                 return (row.File, bad + await ReportAsync(suspects));
@@ -226,9 +254,9 @@ internal sealed class Scanner(
             && now.Content.Locations.Contains(gate.Id)
         );
         suspects.Clear();
-        foreach (var (row, file, fault) in bad)
+        foreach (var (row, file, fault, lacksOnlyRecord) in bad)
         {
-            if (fault == ReplicaFault.Missing && HasOnlyLostItsRecord(file)) // Can be repaired locally.
+            if (lacksOnlyRecord) // Can be repaired locally.
                 gate.FoundBad(new ChainGrant(CapabilityOf(row.Directory, file), "", 0), fault);
             else
                 onFault(file.Id, fault);
@@ -246,10 +274,9 @@ internal sealed class Scanner(
         return files;
     }
 
-    /// <summary>Pauses after a read, to yield to client I/O and to enforce the scan rate.</summary>
-    private async Task PauseAsync(ScanKind kind, long began, ulong bytes, ulong rate, CancellationToken cancel)
+    /// <summary>Pauses after a read, if an operator has limited the scan rate.</summary>
+    private async Task PauseAsync(ScanKind kind, ulong bytes, ulong rate, CancellationToken cancel)
     {
-        await gate.Meter.Throttle.YieldAsync(began, cancel);
         if (kind >= ScanKind.Replicas)
             await PacerOf(kind, rate).WentAsync((long)Math.Max(bytes, rate / MaxReadsPerSecond), cancel);
     }
@@ -267,7 +294,7 @@ internal sealed class Scanner(
     {
         try
         {
-            return kind == ScanKind.Versions || BelongsToPass(kind, gate.Disk.FindRecord(file));
+            return BelongsToPass(kind, gate.Disk.FindRecord(file));
         }
         catch (DiskFault fault) when (fault.Why != Errno.TryAgain)
         {
@@ -302,11 +329,12 @@ internal sealed class Scanner(
         )
         {
             Generation = file.Content.Generation,
+            IoClass = IoClass.Background,
         };
 
     private static CapabilityContent ContentOf(FileRecord file) =>
         new(file.Content.Layout, file.Content.Checksum, file.Content.Size, 0, 0, 0);
 
     /// <param name="File">The file record as it was before the contents were checked.</param>
-    private sealed record Suspect(Row Row, FileRecord File, ReplicaFault Fault);
+    private sealed record Suspect(Row Row, FileRecord File, ReplicaFault Fault, bool LacksOnlyRecord);
 }

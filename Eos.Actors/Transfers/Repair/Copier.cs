@@ -1,11 +1,20 @@
+using System.Buffers;
 using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Writes a replica or stripe built from other copies. Large background jobs yield to client I/O.</summary>
+/// <summary>Writes a replica or stripe built from other copies, in large steps.</summary>
 internal static class Copier
 {
+    /// <summary>The bytes written in one turn of the disk, which take longer than the seek before them.</summary>
+    public const int StepBytes = 2 << 20;
+
+    /// <summary>
+    /// Writes only fill the page cache. Regular syncs charge their disk time to the copy, and keep its last sync short.
+    /// </summary>
+    private const int StepsPerSync = 16;
+
     /// <summary>Stores the copy durably. A failure leaves nothing on disk.</summary>
     /// <param name="parts">The data in order, with the holes that the source reports.</param>
     /// <param name="finish">Creates the record for a size and checksum, or throws if they are wrong.</param>
@@ -18,68 +27,112 @@ internal static class Copier
     )
     {
         var capability = job.Grant.Capability;
-        OverwriteGuard.Check(gate, capability);
+        var lane = gate.Meter.Scheduler.For(capability);
 
-        // The first part lists the holes, which need no free space.
-        await using var source = parts.GetAsyncEnumerator();
-        var hasPart = await source.MoveNextAsync();
-        var stored = hasPart ? expected.Length - source.Current.Holes.BytesSavedIn(expected.Length) : 0;
-        using var upload = gate.Disk.BeginAnew(capability.File, capability.Open, stored, expected.Sum);
-        var at = 0L;
-        var inHole = 0;
-        var since = Throttle.Now;
-        for (; hasPart; hasPart = await source.MoveNextAsync())
+        // The first step lists the holes, which need no free space.
+        await using var steps = InStepsAsync(parts, expected.Length, job).GetAsyncEnumerator();
+        await steps.MoveNextAsync();
+        var stored = expected.Length - steps.Current.Holes.BytesSavedIn(expected.Length);
+        var upload = await lane.RunAsync(
+            () =>
+            {
+                OverwriteGuard.Check(gate, capability);
+                return gate.Disk.BeginAnew(capability.File, capability.Open, stored, expected.Sum);
+            },
+            job.Cancel
+        );
+        try
         {
-            var (part, holes) = source.Current;
-            job.Cancel.ThrowIfCancellationRequested();
-            if (holes.Runs.IsEmpty && inHole == 0)
-                upload.Write(part.Span, at);
-            else
-                inHole = WriteSparse(upload, part.Span, at, holes, inHole);
-            gate.Meter.Wrote(part.Length);
-            at += part.Length;
-            if (!capability.IsBackground || !job.IsLarge)
-                continue;
-            if (gate.Meter.Throttle.IsDue(since))
-                upload.Sync(); // Makes the pause reflect disk time, and spares client syncs a backlog.
-            since = await gate.Meter.Throttle.YieldAsync(since, job.Cancel);
+            var (size, sum) = await WriteAsync(gate, job, upload, steps);
+            var record = finish(size, sum);
+            if (job.Gather is { } gather)
+                await gather();
+            await lane.CompleteAsync(upload, record);
+            return record;
         }
-
-        if (inHole > 0)
-            upload.Write(new byte[inHole], at - inHole);
-        var record = finish((ulong)at, upload.Sum());
-        if (job.Gather is { } gather)
-            await gather();
-        await gate.Meter.Scheduler.For(capability).CompleteAsync(upload, record);
-        return record;
+        finally
+        {
+            await lane.CloseAsync(upload);
+        }
     }
 
-    /// <summary>Writes data, making a hole only once all its zeros have arrived, as parts end anywhere.</summary>
-    /// <param name="inHole">The number of unwritten zeros before the offset.</param>
-    /// <returns>The new number of unwritten zeros.</returns>
-    private static int WriteSparse(IResumableUpload to, ReadOnlySpan<byte> bytes, long at, BlockHoles holes, int inHole)
+    /// <summary>Writes the current step and all that follow.</summary>
+    private static async Task<(ulong Size, Checksum Sum)> WriteAsync(
+        IFilesystemGate gate,
+        RestoreJob job,
+        IResumableUpload upload,
+        IAsyncEnumerator<(ReadOnlyMemory<byte> Bytes, BlockHoles Holes)> steps
+    )
     {
-        while (!bytes.IsEmpty)
+        var lane = gate.Meter.Scheduler.For(job.Grant.Capability);
+        var at = 0L;
+        var writtenSteps = 0;
+        do
         {
-            var (block, inBlock) = Math.DivRem(at, BlockTable.UsualBlockSize);
-            var piece = bytes[..(int)Math.Min(bytes.Length, BlockTable.UsualBlockSize - inBlock)];
-            if (inHole == inBlock && holes.CountFrom(block) > 0 && !piece.ContainsAnyExcept((byte)0))
-                inHole += piece.Length;
-            else
-            {
-                if (inHole > 0)
-                    to.Write(new byte[inHole], at - inHole);
-                to.Write(piece, at);
-                inHole = 0;
-            }
+            var (bytes, holes) = steps.Current;
+            var hasData = await lane.RunAsync(() => WriteSparse(upload, bytes.Span, at, holes), job.Cancel);
+            gate.Meter.Wrote(bytes.Length);
+            at += bytes.Length;
+            if (hasData && ++writtenSteps % StepsPerSync == 0)
+                await lane.RunAsync(() => upload.Sync(), job.Cancel);
+        } while (await steps.MoveNextAsync());
 
-            at += piece.Length;
-            bytes = bytes[piece.Length..];
-            if (inHole < BlockTable.UsualBlockSize)
-                continue;
-            to.WriteHole(at - inHole);
-            inHole = 0;
+        return ((ulong)at, await lane.RunAsync(() => upload.Sum(), job.Cancel));
+    }
+
+    /// <summary>Regroups parts of any size into one or more steps, each of which begins at a block boundary.</summary>
+    private static async IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, BlockHoles Holes)> InStepsAsync(
+        IAsyncEnumerable<(ReadOnlyMemory<byte> Bytes, BlockHoles Holes)> parts,
+        ulong length,
+        RestoreJob job
+    )
+    {
+        var size = length <= BlockTable.UsualBlockSize ? BlockTable.UsualBlockSize : StepBytes;
+        using var owner = MemoryPool<byte>.Shared.Rent(size);
+        var step = owner.Memory[..size];
+        var holes = BlockHoles.None;
+        var filled = 0;
+        await foreach (var part in parts)
+        {
+            job.Cancel.ThrowIfCancellationRequested();
+            holes = part.Holes;
+            for (var rest = part.Bytes; !rest.IsEmpty; )
+            {
+                if (filled == size)
+                {
+                    yield return (step, holes);
+                    filled = 0;
+                }
+
+                var count = Math.Min(rest.Length, size - filled);
+                rest[..count].CopyTo(step[filled..]);
+                rest = rest[count..];
+                filled += count;
+            }
         }
-        return inHole;
+        yield return (step[..filled], holes);
+    }
+
+    /// <summary>Writes a step, and keeps the source's holes. Returns false if the step has nothing else.</summary>
+    private static bool WriteSparse(IResumableUpload to, ReadOnlySpan<byte> bytes, long at, BlockHoles holes)
+    {
+        const int Block = BlockTable.UsualBlockSize;
+        var written = 0;
+        var holeBytes = 0;
+        for (var start = 0; start + Block <= bytes.Length; start += Block)
+        {
+            if (holes.CountFrom((at + start) / Block) <= 0 || bytes.Slice(start, Block).ContainsAnyExcept((byte)0))
+                continue;
+
+            if (start > written)
+                to.Write(bytes[written..start], at + written);
+            to.WriteHole(at + start);
+            written = start + Block;
+            holeBytes += Block;
+        }
+
+        if (written < bytes.Length)
+            to.Write(bytes[written..], at + written);
+        return holeBytes < bytes.Length;
     }
 }

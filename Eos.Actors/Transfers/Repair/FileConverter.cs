@@ -38,30 +38,26 @@ internal sealed class FileConverter(IFilesystemGate gate, IPeers peers, Transfer
             null,
             CancellationToken.None
         );
-        await CopyAsync(source, target, from.Capability.IsBackground && job.IsLarge, job.Cancel);
+        await CopyAsync(source, target, job.Cancel);
         if (job.Gather is { } gather)
             await gather();
         var stored = await target.CloseAsync(CancellationToken.None);
         ThrowIfRefused(stored.Refusal);
     }
 
-    private async Task CopyAsync(IFileBytes source, FileWriter target, bool yields, CancellationToken cancel)
+    private static async Task CopyAsync(IFileBytes source, FileWriter target, CancellationToken cancel)
     {
         source.Expect(new ByteSpan(0, source.Length));
-        var since = Throttle.Now;
-        var buffer = ArrayPool<byte>.Shared.Rent(settings.BlockSize);
+        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(source.Length, Copier.StepBytes));
         try
         {
             for (var at = 0L; at < source.Length; )
             {
-                var max = (int)Math.Min(buffer.Length, source.Length - at);
-                var read = await source.ReadAsync(buffer.AsMemory(0, max), at, CancellationToken.None);
-                var bytes = new ReadOnlySequence<byte>(buffer.AsMemory(0, read));
-                ThrowIfRefused(await target.WriteAsync(at, bytes, CancellationToken.None));
-                at += read;
+                var step = buffer.AsMemory(0, (int)Math.Min(buffer.Length, source.Length - at));
+                await source.FillAsync(new ReadTarget(at, step), CancellationToken.None);
+                ThrowIfRefused(await target.WriteAsync(at, new ReadOnlySequence<byte>(step), CancellationToken.None));
+                at += step.Length;
                 cancel.ThrowIfCancellationRequested();
-                if (yields)
-                    since = await gate.Meter.Throttle.YieldAsync(since, cancel);
             }
         }
         finally

@@ -38,7 +38,7 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
         var scheduler = Context.System.Scheduler;
         _work = new RestoreWork(gate, peers, settings, transfers)
         {
-            Batcher = new SmallCopyBatcher(gate.Meter.Throttle, time => PauseAsync(scheduler, time)),
+            Batcher = new SmallCopyBatcher(time => PauseAsync(scheduler, time)),
         };
 
         Receive<FilesystemProtocol.FoundBad>(HandleFinding);

@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
@@ -17,27 +18,32 @@ internal sealed class RestoreQueue(int inFlight)
     private readonly LinkedList<RestoreJob> _readers = new();
     private readonly LinkedList<RestoreJob> _writers = new();
     private readonly HashSet<FileId> _written = [];
-    private int _reading;
-    private int _writing;
+    private readonly int[] _reading = new int[Enum.GetValues<IoClass>().Length];
+    private readonly int[] _writing = new int[Enum.GetValues<IoClass>().Length];
 
     public int Waiting => _readers.Count + _writers.Count;
 
-    /// <summary>Queues a job. Repairs go first, since the file is at risk and a user may be waiting.</summary>
+    /// <summary>Queues a job behind those that are at least as urgent.</summary>
     public void Add(RestoreJob job)
     {
-        if (job.Task == RestoreTask.Heal)
-            _writers.AddFirst(job);
+        var queue = Writes(job) ? _writers : _readers;
+        var previous = queue.Last;
+        while (previous is not null && ClassOf(previous.Value) > ClassOf(job))
+            previous = previous.Previous;
+
+        if (previous is null)
+            queue.AddFirst(job);
         else
-            (Writes(job) ? _writers : _readers).AddLast(job);
+            queue.AddAfter(previous, job);
     }
 
     /// <summary>Returns a job to start, or null. The job counts as running until <see cref="End"/>.</summary>
     public RestoreJob? Start()
     {
-        if (_reading < inFlight * LargeJobWeight && _readers.First is { Value: var reader })
+        if (_readers.First is { Value: var reader } && HasCapacityFor(reader))
         {
             _readers.RemoveFirst();
-            _reading += WeightOf(reader);
+            _reading[ClassOf(reader)] += WeightOf(reader);
             return reader;
         }
 
@@ -46,7 +52,7 @@ internal sealed class RestoreQueue(int inFlight)
             if (!_written.Add(next.Value.File))
                 continue;
             _writers.Remove(next);
-            _writing += WeightOf(next.Value);
+            _writing[ClassOf(next.Value)] += WeightOf(next.Value);
             return next.Value;
         }
 
@@ -57,17 +63,24 @@ internal sealed class RestoreQueue(int inFlight)
     {
         if (!Writes(job))
         {
-            _reading -= WeightOf(job);
+            _reading[ClassOf(job)] -= WeightOf(job);
             return;
         }
 
-        _writing -= WeightOf(job);
+        _writing[ClassOf(job)] -= WeightOf(job);
         _written.Remove(job.File);
     }
 
-    /// <summary>Checks the write limit. Repairs have extra capacity, since background work may be throttled.</summary>
-    private bool HasCapacityFor(RestoreJob writer) =>
-        _writing < (writer.Task == RestoreTask.Heal ? 2 : 1) * inFlight * LargeJobWeight;
+    /// <summary>Less urgent jobs get little of a busy disk, so they count only toward twice the limit.</summary>
+    private bool HasCapacityFor(RestoreJob job)
+    {
+        var running = Writes(job) ? _writing : _reading;
+        var limit = inFlight * LargeJobWeight;
+        return running.Take(ClassOf(job) + 1).Sum() < limit && running.Sum() < 2 * limit;
+    }
+
+    /// <summary>Returns the job's rank, most urgent first. Repairs that clients trigger have their class.</summary>
+    private static int ClassOf(RestoreJob job) => (int)job.Grant.Capability.IoClass;
 
     private static bool Writes(RestoreJob job) => job.Task is not (RestoreTask.Look or RestoreTask.Verify);
 

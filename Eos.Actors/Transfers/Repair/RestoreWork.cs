@@ -49,7 +49,7 @@ internal sealed class RestoreWork(
         {
             job.Cancel.ThrowIfCancellationRequested();
             if (job.Target is not null || job.Order?.Kind == OrderKind.Rebuild)
-                return new RestoreEnd(job, await RepairAndYieldAsync(job, null));
+                return new RestoreEnd(job, await RepairAsync(job, null));
 
             if (job.Task == RestoreTask.Correct)
                 return new RestoreEnd(job, RestoreOutcome.Corrected)
@@ -63,7 +63,7 @@ internal sealed class RestoreWork(
                 job.Rate,
                 job.Cancel
             );
-            return new RestoreEnd(job, await RepairAndYieldAsync(job, verdict.Kind)) { Verdict = verdict };
+            return new RestoreEnd(job, await RepairAsync(job, verdict.Kind)) { Verdict = verdict };
         }
         catch (Exception) when (job.Cancel.IsCancellationRequested)
         {
@@ -106,23 +106,12 @@ internal sealed class RestoreWork(
             _ => RestoreTask.Look,
         };
 
-    private async Task<RestoreOutcome> RepairAndYieldAsync(RestoreJob job, ReplicaFault? fault)
-    {
-        var capability = job.Grant.Capability;
-        if (!capability.IsBackground || job.IsLarge)
-            return await RepairAsync(job, fault);
-
-        SmallCopyBatcher.Group? group = null;
-        if (Batcher is { } gathering && capability.Content.Size <= Capability.SmallBytes)
-            job = job with { Gather = () => (group = gathering.Join()).Gathered };
-        var began = Throttle.Now;
-        var outcome = await RepairAsync(job, fault);
-        await (group?.YieldAsync() ?? gate.Meter.Throttle.YieldAsync(began, CancellationToken.None).AsTask());
-        return outcome;
-    }
-
     private async Task<RestoreOutcome> RepairAsync(RestoreJob job, ReplicaFault? fault)
     {
+        var isOfService = job.Order?.Lease > TimeSpan.Zero;
+        if (Batcher is not null && isOfService && job.Grant.Capability.Content.Size <= Capability.SmallBytes)
+            job = job with { Gather = Batcher.JoinAsync };
+
         switch (job.Task)
         {
             case RestoreTask.Look or RestoreTask.Verify:

@@ -1,69 +1,9 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Transfers;
-
-/// <summary>A task for one replica. The read capability specifies the expected contents.</summary>
-/// <param name="Replaces">For an attach: the filesystem that the new replica replaces.</param>
-/// <param name="Tries">The number of transient failures so far.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RestoreJob(RestoreTask Task, ChainGrant Grant, FsId? Replaces, int Tries = 0)
-{
-    /// <summary>For a verification: the values to adopt from the stored data.</summary>
-    public FstProtocol.Correction Corrects { get; init; }
-
-    /// <summary>For an attach: the zero-based index among the missing stripes.</summary>
-    public int Ordinal { get; init; }
-
-    /// <summary>For a verification: the max bytes per second, or 0 for no limit.</summary>
-    public ulong Rate { get; init; }
-
-    /// <summary>For a conversion: the write capability.</summary>
-    public ChainGrant? Target { get; init; }
-
-    /// <summary>The order that awaits the result, or null.</summary>
-    internal ReplicaOrder? Order { get; init; }
-
-    /// <summary>Canceled when the order is abandoned.</summary>
-    internal CancellationToken Cancel { get; init; }
-
-    /// <summary>If set, awaited before the copy is stored, for batching.</summary>
-    internal Func<Task>? Gather { get; init; }
-
-    public FileId File => Grant.Capability.File;
-
-    /// <summary>Whether the job creates a stripe rather than a replica.</summary>
-    public bool IsStripe => Grant.Capability.Content.Layout.IsCoded;
-
-    /// <summary>Whether data transfer dominates the job's time, rather than syncs and replies.</summary>
-    internal bool IsLarge => Grant.Capability.Content.Size is not < (4 << 20);
-}
-
-/// <summary>The kind of restore job. Append only.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RestoreTask
-{
-    /// <summary>Repairs a bad replica.</summary>
-    Heal = 1,
-
-    /// <summary>Adds a replica.</summary>
-    Attach = 2,
-
-    /// <summary>Checks that the replica exists.</summary>
-    Look = 3,
-
-    /// <summary>Verifies all of the replica's data.</summary>
-    Verify = 4,
-
-    /// <summary>Adopts the replica's actual size or checksum.</summary>
-    Correct = 5,
-
-    /// <summary>Converts the file to another layout.</summary>
-    Convert = 6,
-}
 
 /// <summary>
 /// Verifies a filesystem's replicas and rebuilds them from other filesystems. Expected failures throw
@@ -71,7 +11,6 @@ public enum RestoreTask
 /// </summary>
 internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 {
-    private const int BlockSize = 256 << 10;
     private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
     private readonly StripeMaker _stripes = new(gate, peers);
 
@@ -87,19 +26,30 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         CancellationToken cancel
     )
     {
+        var lane = LaneOf(capability);
         int? stripe = null;
+        IStoredBytes? stored = null;
         try
         {
-            using var stored = gate.Disk.Open(capability.File, capability.Open);
-            stripe = stored.Head.Stripe?.Index;
-            var fault = FaultOfRecord(stored, capability.Content);
-            if (fault == CopyFault.None && whole)
-                fault = await FaultOfBytesAsync(stored, rate, cancel);
-            return Verdict(fault) with
-            {
-                Length = (ulong)stored.Length,
-                HoleBytes = stored.Head.Blocks?.Holes.BytesSavedIn((ulong)stored.Length) ?? 0,
-            };
+            var result = await lane.RunAsync(
+                () =>
+                {
+                    stored = gate.Disk.Open(capability.File, capability.Open);
+                    stripe = stored.Head.Stripe?.Index;
+                    return Verdict(FaultOfRecord(stored, capability.Content)) with
+                    {
+                        Length = (ulong)stored.Length,
+                        HoleBytes = stored.Head.Blocks?.Holes.BytesSavedIn((ulong)stored.Length) ?? 0,
+                    };
+                },
+                cancel
+            );
+            if (result.Fault != CopyFault.None || !whole)
+                return result;
+
+            var sums = await BlockSums.ReadAsync(stored!, lane, gate.Meter, new Pacer(rate, Burst), cancel);
+            var record = await lane.RunAsync(() => stored!.Record, cancel);
+            return result with { Fault = Verdict(FaultOfSums(record, sums)).Fault };
         }
         catch (DiskFault fault) when (fault.Why == Errno.TryAgain)
         {
@@ -108,42 +58,62 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
         catch (DiskFault fault) when (fault.Why == Errno.NoEntry)
         {
             // After a metadata restore, a missing replica may be dropped, but not one newer than the metadata.
-            var isNewer = OverwriteGuard.Forbids(gate.Disk, capability);
+            var isNewer = await lane.RunAsync(() => OverwriteGuard.Forbids(gate.Disk, capability), cancel);
             return Verdict(isNewer ? CopyFault.NamespaceChecksum : CopyFault.Missing);
         }
         catch (DiskFault)
         {
             return Verdict(CopyFault.DiskChecksum);
         }
+        finally
+        {
+            stored?.Dispose();
+        }
 
         CopyCheckResult Verdict(CopyFault fault) =>
             new(capability.Content.Layout.IsCoded && fault > CopyFault.Missing ? CopyFault.Stripe : fault, stripe);
     }
 
-    /// <summary>Checks whether the data matches its own record.</summary>
-    public async Task<bool> IsIntactAsync(IStoredBytes stored, CancellationToken cancel) =>
-        (ulong)stored.Length == stored.Head.Size && await FaultOfBytesAsync(stored, 0, cancel) == CopyFault.None;
+    /// <summary>Checks whether a pack item matches its own record.</summary>
+    public bool IsIntact(IStoredBytes item)
+    {
+        using var buffer = MemoryPool<byte>.Shared.Rent((int)item.Length);
+        using var summer = new BlockSummer(item.Head.Checksum.Type);
+        var read = item.ReadUnchecked(buffer.Memory.Span, 0);
+        summer.Append(buffer.Memory.Span[..read]);
+        gate.Meter.Read(read);
+        return (ulong)read == item.Head.Size && FaultOfSums(item.Record, summer.Finish()) == CopyFault.None;
+    }
 
     /// <summary>Rewrites the record from the actual data. Returns the correction for the directory, or null.</summary>
     public async Task<FstProtocol.CorrectFile?> CorrectAsync(RestoreJob job, OpId op)
     {
         var capability = job.Grant.Capability;
         var wish = job.Corrects;
-        if (gate.Disk.FindRecord(job.File) is null && await ExamineAsync(capability, whole: false) is { } fault)
+        var lane = LaneOf(capability);
+        var known = await lane.RunAsync(() => gate.Disk.FindRecord(job.File));
+        if (known is null && await ExamineAsync(capability, whole: false) is { } fault)
             await MakeAsync(job, fault);
         ReplicaRecord record;
-        using (var stored = gate.Disk.Open(job.File, capability.Open))
+        using (var stored = await lane.RunAsync(() => gate.Disk.Open(job.File, capability.Open)))
         {
             var (sum, blocks) = await BlockSums.ReadAsync(
                 stored,
-                gate.Meter.Scheduler.For(IoClass.Background),
+                lane,
                 gate.Meter,
                 new Pacer(job.Rate, Burst),
                 default
             );
-            record = stored.Record with { Size = (ulong)stored.Length, Checksum = sum, Blocks = blocks };
+            record = await lane.RunAsync(() =>
+                stored.Record with
+                {
+                    Size = (ulong)stored.Length,
+                    Checksum = sum,
+                    Blocks = blocks,
+                }
+            );
         }
-        gate.Disk.Rewrite(record);
+        await lane.RunAsync(() => gate.Disk.Rewrite(record));
         if ((wish & (FstProtocol.Correction.Checksum | FstProtocol.Correction.Size)) == 0)
             return null;
         return new FstProtocol.CorrectFile(
@@ -162,22 +132,31 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     /// Fails with EIO and the last error if no source works, or with the disk's errno if the write fails.
     /// </summary>
     /// <param name="fault">The result of <see cref="ExamineAsync"/>.</param>
-    public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(gate, job, () =>
+    public Task MakeAsync(RestoreJob job, ReplicaFault? fault) => AttachAsync(gate, job, async () =>
         {
             var capability = job.Grant.Capability;
-            if (fault is not null && HasLeftover(capability))
-                gate.Disk.Discard(job.File, capability.Open);
-            else if (fault is not null && gate.Disk.IsUnsettled(job.File, capability.Open))
-                Settle(job.File, capability.Open);
-            return job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job);
+            if (fault is not null)
+                await LaneOf(capability).RunAsync(() => ClearEarlierAttempt(capability));
+            return await (job.IsStripe ? MakeStripeAsync(job) : FetchAsync(job));
         });
 
     /// <summary>Registers an existing local copy with the directory.</summary>
-    public Task AttachAsync(RestoreJob job) => AttachAsync(gate, job, () =>
-        {
-            using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
-            return Task.FromResult(stored.Record);
-        });
+    public Task AttachAsync(RestoreJob job) => AttachAsync(gate, job, async () => await LaneOf(job.Grant.Capability)
+                .RunAsync(() =>
+                {
+                    using var stored = gate.Disk.Open(job.File, job.Grant.Capability.Open);
+                    return stored.Record;
+                }));
+
+    private DiskLane LaneOf(Capability capability) => gate.Meter.Scheduler.For(capability);
+
+    private void ClearEarlierAttempt(Capability c)
+    {
+        if (HasLeftover(c))
+            gate.Disk.Discard(c.File, c.Open);
+        else if (gate.Disk.IsUnsettled(c.File, c.Open))
+            Settle(c.File, c.Open);
+    }
 
     /// <summary>Settles an open, since nothing can be stored under an unsettled one.</summary>
     private void Settle(FileId file, OpenId open)
@@ -226,7 +205,8 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     private async Task<ReplicaRecord> MakeStripeAsync(RestoreJob job)
     {
         var content = job.Grant.Capability.Content;
-        var stripe = await _stripes.MakeAsync(job, HasLeftover(job.Grant.Capability));
+        var hasLeftover = await LaneOf(job.Grant.Capability).RunAsync(() => HasLeftover(job.Grant.Capability));
+        var stripe = await _stripes.MakeAsync(job, hasLeftover);
         return stripe with { Size = content.Size ?? 0, Checksum = content.Checksum, Stripe = null };
     }
 
@@ -272,15 +252,17 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     /// <summary>Recreates a lost record if the local data has the namespace's checksum, or returns null.</summary>
     private async Task<ReplicaRecord?> RecoverLostRecordAsync(RestoreJob job)
     {
-        if (
-            job.Grant.Capability.Content.Checksum.Hex.Length == 0
-            || gate.Disk.OpenBare(job.File) is not var (file, written)
-        )
+        if (job.Grant.Capability.Content.Checksum.Hex.Length == 0)
             return null;
-        using var bytes = new BareBytes(file, written);
+
+        var lane = LaneOf(job.Grant.Capability);
+        if (await lane.RunAsync(() => gate.Disk.OpenBare(job.File)) is not var (file, written))
+            return null;
+        using var bytes = new BareBytes(file, written, lane);
         try
         {
-            return gate.Disk.FindRecord(job.File) is null ? await FetchAsync(job, bytes, gate.Id) : null;
+            var record = await lane.RunAsync(() => gate.Disk.FindRecord(job.File));
+            return record is null ? await FetchAsync(job, bytes, gate.Id) : null;
         }
         catch (PeerFault)
         {
@@ -296,7 +278,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             gate,
             job,
             (content.Size ?? 0, content.Checksum.Type),
-            PartsAsync(bytes, job.Cancel),
+            PartsAsync(bytes, content.Size ?? 0, job.Cancel),
             Finish
         );
 
@@ -327,10 +309,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
 
     private static async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync(
         IPeerBytes from,
+        ulong size,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(BlockSize);
+        var buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(size, Capability.SmallBytes, Copier.StepBytes));
         try
         {
             while (await from.ReadAsync(buffer, cancel) is var read and > 0)
@@ -352,18 +335,11 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
     }
 
     /// <summary>Verifies the file checksum and the block checksums, which exist even without a file checksum.</summary>
-    private async Task<CopyFault> FaultOfBytesAsync(IStoredBytes stored, ulong rate, CancellationToken cancel)
+    private static CopyFault FaultOfSums(ReplicaRecord record, (Checksum Whole, BlockTable Blocks) sums)
     {
-        var (sum, blocks) = await BlockSums.ReadAsync(
-            stored,
-            gate.Meter.Scheduler.For(IoClass.Background),
-            gate.Meter,
-            new Pacer(rate, Burst),
-            cancel
-        );
-        if (sum != stored.Record.Checksum)
+        if (sums.Whole != record.Checksum)
             return CopyFault.DiskChecksum;
-        return stored.Record.Blocks is { } known && known != blocks ? CopyFault.BlockChecksum : CopyFault.None;
+        return record.Blocks is { } known && known != sums.Blocks ? CopyFault.BlockChecksum : CopyFault.None;
     }
 }
 

@@ -9,21 +9,23 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGrant grant) : IPeerBytes
 {
-    private readonly IStoredBytes? _local = OpenLocal(gate.Disk, grant.Capability);
+    private readonly DiskLane _lane = gate.Meter.Scheduler.For(grant.Capability);
+    private IStoredBytes? _local;
+    private BlockHoles _holes = BlockHoles.None;
     private long _offset;
 
     public Instant Modified { get; private set; }
 
     public int? Stripe => null;
 
-    BlockHoles IPeerBytes.Holes => _local?.Head.Blocks?.Holes ?? BlockHoles.None;
+    BlockHoles IPeerBytes.Holes => _holes;
 
     public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
         var leftInFile = (long)(grant.Capability.Content.Size ?? 0) - _offset;
         var leftInBlock = BlockTable.UsualBlockSize - (_offset % BlockTable.UsualBlockSize);
         var block = into[..(int)Math.Min(into.Length, Math.Min(leftInFile, leftInBlock))];
-        if (!block.IsEmpty && !TryReadLocal(block.Span))
+        if (!block.IsEmpty && !await _lane.RunAsync(() => TryReadLocal(block.Span), cancel))
             await ReadRemoteAsync(block, cancel);
         _offset += block.Length;
         return block.Length;
@@ -31,22 +33,14 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
 
     public void Dispose() => _local?.Dispose();
 
-    private static IStoredBytes? OpenLocal(IDisk disk, Capability capability)
-    {
-        try
-        {
-            return disk.Open(capability.File, capability.Open);
-        }
-        catch (DiskFault)
-        {
-            return null; // The other replicas may have all blocks.
-        }
-    }
-
     private bool TryReadLocal(Span<byte> block)
     {
         try
         {
+            if (_offset == 0)
+                _local ??= gate.Disk.Open(grant.Capability.File, grant.Capability.Open);
+            _holes = _local?.Head.Blocks?.Holes ?? BlockHoles.None;
+
             // Without block checksums, damage can't be located.
             if (_local?.Head.Blocks is null || _local.Read(block, _offset) < block.Length)
                 return false;
@@ -55,7 +49,7 @@ internal sealed class SalvagedBytes(IFilesystemGate gate, IPeers peers, ChainGra
         }
         catch (DiskFault)
         {
-            return false;
+            return false; // Another replica may have the block.
         }
     }
 

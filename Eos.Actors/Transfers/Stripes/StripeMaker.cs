@@ -11,7 +11,7 @@ namespace Eos.Transfers;
 internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
 {
     /// <summary>The number of bytes of each stripe that are held in memory at a time.</summary>
-    private const int ChunkSize = 4 * StripeGeometry.CellSize;
+    private const int ChunkSize = 16 * StripeGeometry.CellSize;
 
     /// <summary>Creates the stripe and returns its record, which contains the stripe index.</summary>
     /// <param name="hasLeftover">
@@ -27,7 +27,8 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         var capability = job.Grant.Capability;
         var others = job.Grant.Others.Where(place => place.Place.Fs != gate.Id).ToList();
         var found = await Task.WhenAll(others.Select(FindAsync));
-        var (own, isUnread) = ReadOwnRecord(capability);
+        var lane = gate.Meter.Scheduler.For(capability);
+        var (own, isUnread) = await lane.RunAsync(() => ReadOwnRecord(capability), job.Cancel);
         var ownIndex = own?.Stripe?.Index;
         var index = StripeRules.Choose(
             new StripeChoiceInput(capability.Content.Layout.Stripes, gate.Id, [.. found], hasLeftover ? null : ownIndex)
@@ -38,12 +39,16 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
                 IsOwnUnreadable = isUnread,
             }
         );
-        if (hasLeftover && ownIndex == index && gate.Disk.FindRecord(capability.File)?.Open != capability.Open)
-            return own!;
+        if (hasLeftover && ownIndex == index)
+        {
+            var kept = await lane.RunAsync(() => gate.Disk.FindRecord(capability.File), job.Cancel);
+            if (kept?.Open != capability.Open)
+                return own!;
+        }
         if (own is not null && !capability.Locations.Contains(gate.Id) && (hasLeftover || ownIndex != index))
             await CheckOwnIsStrayAsync(capability);
         if (hasLeftover)
-            gate.Disk.Discard(capability.File, capability.Open);
+            await lane.RunAsync(() => gate.Disk.Discard(capability.File, capability.Open));
 
         var sources = others.Zip(found).Where(place => place.Second.Index is not null).Select(place => place.First);
         // The damaged local stripe is tried last. Its intact cells help where other stripes are damaged too.

@@ -78,7 +78,12 @@ internal static class StripeRebuild
         var job = new RestoreJob(RestoreTask.Attach, new(capability, "", -1), stripe.Replaces) { Cancel = cancel };
         return Restorer.AttachAsync(gate, job, async () =>
         {
-            if (gate.Disk.FindRecord(job.File) is not null || gate.Disk.IsUnsettled(job.File, capability.Open))
+            var lane = gate.Meter.Scheduler.For(capability);
+            var hasStripe = await lane.RunAsync(
+                () => gate.Disk.FindRecord(job.File) is not null || gate.Disk.IsUnsettled(job.File, capability.Open),
+                cancel
+            );
+            if (hasStripe)
                 throw new EosException(Errno.Exists, $"the filesystem already has a stripe of file {job.File}");
 
             var record = await StoreAsync(gate, job, body, modified);

@@ -70,8 +70,10 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         Assert.True(File.Exists(only));
     }
 
-    [Fact]
-    public async Task An_orphan_is_listed_until_a_command_deletes_it()
+    [Theory]
+    [InlineData("rw", "rw")]
+    [InlineData("drain", "empty")]
+    public async Task An_orphan_is_listed_until_a_command_deletes_it(string status, string result)
     {
         var space = await NewSpaceAsync("plain", 0);
         var file = await space.PutAsync("f");
@@ -89,6 +91,8 @@ public sealed class FsckTests(ServiceInstance instance) : ServiceTest(instance),
         await MustAsync("fsck config repair on");
 
         await SaysAsync($"fsid={space.Filesystems[0]} tag=\"orphans_n\" count=1 fxid={file.Id}", "fsck report -a -i");
+        await MustAsync($"fs config {space.Filesystems[0]} configstatus={status}");
+        await SaysAsync($"configstatus={result}", $"fs ls -m {space.Name}");
         Assert.Contains("of 0 orphans", await MustAsync("fsck clean_orphans --fsid 9999"));
         Assert.True(File.Exists(path));
         Assert.Contains("of 1 orphans\ninfo: 'eos service queue fsck'", await MustAsync("fsck clean_orphans"));

@@ -18,7 +18,7 @@ internal sealed class SimRestorer(SimServers world, SimFilesystem fs)
         SimProcess.Settings
     )
     {
-        Batcher = new SmallCopyBatcher(fs.Meter.Throttle, time => world.Loop.PauseAsync(time)),
+        Batcher = new SmallCopyBatcher(time => world.Loop.PauseAsync(time)),
     };
     private readonly ReplicaOrderTable _orders = new();
 

@@ -60,14 +60,20 @@ public sealed class OpenStateTests
     }
 
     [Theory]
-    [InlineData(1u, FstProtocol.Ownership.Keep)]
-    [InlineData(2u, FstProtocol.Ownership.Unknown)]
-    public void A_removed_open_file_keeps_only_its_committed_replicas(uint fs, FstProtocol.Ownership expected)
+    [InlineData(1u, 0, FstProtocol.Ownership.Keep)]
+    [InlineData(1u, 300, FstProtocol.Ownership.Drop)] // The mount has not renewed its hold.
+    [InlineData(2u, 0, FstProtocol.Ownership.Unknown)]
+    public void A_removed_open_file_keeps_only_its_committed_replicas(
+        uint fs,
+        int secondsLater,
+        FstProtocol.Ownership expected
+    )
     {
         Hold(A, HoldKind.Renew, Needs.Read);
         _eos.Must(h => new RemoveFile(h, F));
 
         var directory = new DirectoryId(Assert.IsType<Status>(_eos.Do(h => new Stat(h, D))).Entry.Id);
+        _eos.Now += TimeSpan.FromSeconds(secondsLater);
         var query = new FstProtocol.WhoOwns(directory, _eos.Head().Op, new(fs), [new(new(_file.Id), default)]);
         Assert.Equal(expected, Assert.Single(Assert.IsType<FstProtocol.Owned>(_eos.Tell(query)).Verdicts));
     }

@@ -2,6 +2,7 @@ using Eos.Api;
 using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
+using Eos.Operations;
 using Eos.Services;
 using Eos.Tests.Support;
 using Eos.Views;
@@ -64,11 +65,30 @@ public sealed class ViewPlanTests
         Assert.Equal(DrainStatus.Drained, Tick(TimeSpan.FromSeconds(1), findsNothing: true));
     }
 
+    [Fact]
+    public void A_drain_that_advances_expires_only_a_period_after_its_last_move()
+    {
+        Administer("fs", $"{First}", "configstatus=drain");
+        Tick(TimeSpan.Zero);
+        for (var i = 0; i < 4; i++)
+            Assert.Equal(DrainStatus.Draining, Tick(TimeSpan.FromHours(20), movesFile: true));
+
+        Assert.Equal(DrainStatus.Stalling, Tick(TimeSpan.FromHours(20)));
+        Assert.Equal(DrainStatus.Expired, Tick(TimeSpan.FromHours(5)));
+    }
+
+    private static SourceItem FileOnFirst()
+    {
+        var content = new Content(1, Checksum.None, LayoutId.Create(LayoutType.Plain, 1, ChecksumType.None), [First]);
+        var file = new FileRecord(new FileId(1), default, default!, 0, default!, content, null!);
+        return new SourceItem(file.Id, default, new Eos.Namespace.FileEntry("f", file));
+    }
+
     private void Administer(string noun, string name, string setting) =>
         Assert.IsType<Report>(_eos.Do(h => new Administer(h, noun, "config", [name, setting], NoOptions)));
 
     /// <summary>Advances the clock, runs one drain step and returns the drain state of the first filesystem.</summary>
-    private string Tick(TimeSpan later, uint openForWrite = 0, bool findsNothing = false)
+    private string Tick(TimeSpan later, uint openForWrite = 0, bool findsNothing = false, bool movesFile = false)
     {
         _eos.Now += later;
         Report(openForWrite);
@@ -77,6 +97,8 @@ public sealed class ViewPlanTests
         facts = facts with { OfflineSince = facts.OfflineSince.Add(First, _eos.Now) };
         foreach (var source in _drain.Sources(facts).Where(_ => findsNothing))
             source.Ended!(default);
+        foreach (var source in _drain.Sources(facts).Where(_ => movesFile))
+            source.Plan(FileOnFirst(), facts, new Tally([]))!.Ended!(new JobResult(default, null));
 
         var revision = _drain.Revise(facts);
         _eos.Instance.Answer(new InstanceProtocol.Change(_eos.HeadOfAnother().Op, _ => revision), _eos.Now);

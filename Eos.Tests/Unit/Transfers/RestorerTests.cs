@@ -77,7 +77,7 @@ public sealed class RestorerTests : IDisposable
         );
 
         Assert.Equal(Errno.NoSpace, full.Why);
-        Assert.Equal(9L * Block, gate.Meter.BytesWritten);
+        Assert.Equal(Copier.StepBytes, gate.Meter.BytesWritten);
         Assert.DoesNotContain(_medium.Names, name => name.Value?.Space >= Block);
 
         async IAsyncEnumerable<(ReadOnlyMemory<byte>, BlockHoles)> PartsAsync()

@@ -1,5 +1,5 @@
 import { session } from "./api.js";
-import { badge, bar, bytes, count, figure, h, hashOf, link, name, number, table, time } from "./dom.js";
+import { badge, bar, bytes, count, duration, figure, h, hashOf, link, name, number, table, time } from "./dom.js";
 import { graphs } from "./graphs.js";
 import { panel } from "./panels.js";
 
@@ -26,6 +26,12 @@ function health([summary, ...findings], atRisk) {
     const fileCount = (title, state, alarm) =>
         figure(title, number(summary[`files.${state}`]), summary[`files.${state}`] > 0 && alarm);
 
+    const progress = (title, work) =>
+        summary[`${work}.timeleft`] > 0 && [
+            figure(`${title} rate`, `${bytes(summary[`${work}.rate`])}/s`),
+            figure(`${title} time left`, duration(summary[`${work}.timeleft`])),
+        ];
+
     // Listing these files scans an index, so request the list only when files are at risk.
     if (endangered && !atRisk.firstChild)
         atRisk.append(panel({ title: "Files at risk", route: "health/files", draw: filesAtRisk, pause: 10_000 }));
@@ -46,6 +52,8 @@ function health([summary, ...findings], atRisk) {
             fileCount("Files lost", "lost", "fail"),
             fileCount("Files offline", "offline", "fail"),
             fileCount("Files degraded", "degraded", "warning"),
+            progress("Repair", "repair"),
+            progress("Drain", "drain"),
         ),
     ];
 }
