@@ -35,15 +35,19 @@ internal static class HealthVerbs
             var groups =
                 admin.Has("a") && section is "" or "all" or "placement" ? SpaceHealth.Groups(Facts.Places) : [];
             var advice = section is "" or "all" or "placement" ? GroupAdvice.Lines(admin.View) : [];
+            var progress = CopyProgress
+                .Of(report)
+                .Where(one => section is "" or "all" || section == one.Work)
+                .Select(one => one.Line);
             if (section is "" or "all")
                 return new Report(
                     Op,
                     [.. report.Records, .. groups],
-                    [.. report.Lines, .. advice, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
+                    [.. report.Lines, .. progress, .. advice, report.ToleranceLine, .. SiteVerbs.HealthLines(report)]
                 );
 
             report = report with { Problems = report.Problems.RemoveAll(problem => problem.Section != section) };
-            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, .. advice]);
+            return new Report(Op, [.. report.Records, .. groups], [.. report.Lines, .. progress, .. advice]);
         }
     }
 
