@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Pattern;
 using Eos.Admin;
-using Eos.Fst;
 using Eos.Gateway;
 using Eos.Instance;
 using Eos.Kernel;
@@ -35,18 +34,15 @@ internal sealed record JobRunnerDependencies(
 /// </summary>
 internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 {
-    /// <summary>The max number of damage reports remembered, so that repeated ones are stored only once.</summary>
-    private const int MaxReported = 100_000;
-
     private readonly JobRunnerDependencies _dependencies;
     private readonly ulong _token;
     private readonly ServiceStore _store;
+    private readonly DamageFindings _findings;
     private readonly OpSource _ops = OpSource.Fresh();
     private readonly Dictionary<OpId, Action<IFinal>> _pending = [];
     private readonly Dictionary<string, byte[]> _storedStatus = [];
     private readonly CopyLoad _load = new();
     private IActorRef _gateway = ActorRefs.Nobody;
-    private HashSet<(FileId, FsId)> _reported = [];
     private ImmutableArray<ServiceRun> _runs = [];
     private OfflineFilesystems? _offlineFilesystems;
     private ViewState? _view;
@@ -61,6 +57,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         var self = Self;
         _store = new ServiceStore(parts.Node.Rows, token, act => self.Tell(new RunInActor(act)));
         _store.Refused += Stop;
+        _findings = new DamageFindings(this, () => _store.WhenStored(() => WakeAll(DegradedFiles.Damaged)));
 
         Receive<RunInActor>(turn => turn.Act());
         Receive<ActorIdentity>(identity =>
@@ -144,15 +141,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
 
     public void Store(string index, byte[] key, byte[]? value) => _store.Set(index, key, value);
 
-    public void Record(SourceItem item, ImmutableArray<Finding> findings)
-    {
-        var gone = item.Findings.ExceptBy(findings.Select(found => found.Fs), known => known.Fs).ToList();
-        var fresh = findings.Except(item.Findings).ToList();
-        gone.ForEach(known => Store(ServiceRows.Findings, ServiceRows.Key(item.File, known.Fs), null));
-        fresh.ForEach(found => Store(ServiceRows.Findings, ServiceRows.Key(item.File, found.Fs), [(byte)found.Fault]));
-        if (gone.Count + fresh.Count > 0)
-            _store.WhenStored(() => WakeAll(DegradedFiles.Damaged));
-    }
+    public void Record(SourceItem item, ImmutableArray<Finding> findings) => _findings.Record(item, findings);
 
     public void Revise(Func<InstanceState, Revision> revise) =>
         _dependencies.Node.Instance.Tell(new InstanceProtocol.Change(_ops.Next(), revise), Self);
@@ -241,7 +230,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             return;
 
         CurrentContext = CreateContext(_view, _instance, _offlineFilesystems);
-        RecordReportedDamage(_view);
+        _findings.RecordReported(_view);
         var usable = CurrentContext
             .Places.PossiblyUnavailable.Select(CurrentContext.Places.Of)
             .Where(place => !place.IsWritable)
@@ -281,26 +270,6 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
             OfflineSince = away,
             DeletionPause = DeletionGate.Of(_dependencies.Node.System).PauseAt(places.Now),
         };
-    }
-
-    /// <summary>Records the damage that filesystems could not repair themselves as findings.</summary>
-    private void RecordReportedDamage(ViewState view)
-    {
-        var reported = new HashSet<(FileId, FsId)>();
-        foreach (var heard in view.NeedingAttention)
-        {
-            var fs = heard.Report.Identity.Id;
-            var damage = heard
-                .Report.Missing.Select(file => (file, CopyFault.Missing))
-                .Concat(heard.Report.Broken.Select(file => (file, CopyFault.DiskChecksum)));
-            foreach (var (file, fault) in damage.TakeWhile(_ => reported.Count < MaxReported))
-            {
-                if (reported.Add((file, fs)) && !_reported.Contains((file, fs)))
-                    Record(new SourceItem(file, default, null), [new Finding(fs, fault)]);
-            }
-        }
-
-        _reported = reported;
     }
 
     public void StoreStatus(ServiceStatus status)

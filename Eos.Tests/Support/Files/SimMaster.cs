@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Eos.Fst;
 using Eos.Instance;
 using Eos.Kernel;
 using Eos.Kv;
@@ -34,7 +33,7 @@ internal sealed class SimMaster : IJobHost
     private readonly OfflineFilesystems _absences;
     private readonly Dictionary<OpId, (SimJobContext Context, Action<IFinal> Answered)> _running = [];
     private readonly OwnOperationIds _ids;
-    private HashSet<(FileId, Finding)> _reported = [];
+    private readonly DamageFindings _findings;
     private bool _isDead;
 
     /// <summary>Resumes from the rows that earlier masters have stored.</summary>
@@ -53,6 +52,7 @@ internal sealed class SimMaster : IJobHost
                 .IndexedFileServices(Settings.Interval)
                 .Select(service => new ServiceRun(service, this, new(service.Name, "off"), PassesOf(service.Name))),
         ];
+        _findings = new(this, () => Array.ForEach(_runs, run => run.Wake(DegradedFiles.Damaged)));
         world.Loop.After(Settings.Tick, Tick);
     }
 
@@ -134,15 +134,7 @@ internal sealed class SimMaster : IJobHost
 
     public void StoreStatus(ServiceStatus status) { }
 
-    public void Record(SourceItem item, ImmutableArray<Finding> findings)
-    {
-        foreach (var known in item.Findings)
-            Store(ServiceRows.Findings, ServiceRows.Key(item.File, known.Fs), null);
-        foreach (var found in findings)
-            Store(ServiceRows.Findings, ServiceRows.Key(item.File, found.Fs), [(byte)found.Fault]);
-        if (!findings.SequenceEqual(item.Findings))
-            Array.ForEach(_runs, run => run.Wake(DegradedFiles.Damaged));
-    }
+    public void Record(SourceItem item, ImmutableArray<Finding> findings) => _findings.Record(item, findings);
 
     public void Revise(Func<InstanceState, Revision> revise) =>
         _world.Eos.Instance.Answer(new InstanceProtocol.Change(_world.Eos.HeadOfAnother().Op, revise), Now);
@@ -154,20 +146,6 @@ internal sealed class SimMaster : IJobHost
                 row => Encoding.UTF8.GetString(row.Key.Span).Split('/', 2)[1],
                 ServiceRows.Decode<PassRecord>
             );
-
-    private void TakeReportedDamage()
-    {
-        var reported = new HashSet<(FileId, Finding)>();
-        foreach (var (fs, heard) in CurrentContext.View.Filesystems)
-        {
-            reported.UnionWith(heard.Report.Missing.Select(file => (file, new Finding(fs, CopyFault.Missing))));
-            reported.UnionWith(heard.Report.Broken.Select(file => (file, new Finding(fs, CopyFault.DiskChecksum))));
-        }
-
-        foreach (var (file, finding) in reported.Except(_reported))
-            Record(new SourceItem(file, default, null), [finding]);
-        _reported = reported;
-    }
 
     private void End(IFinal answer)
     {
@@ -195,7 +173,7 @@ internal sealed class SimMaster : IJobHost
         {
             OfflineSince = away,
         };
-        TakeReportedDamage();
+        _findings.RecordReported(CurrentContext.View);
         foreach (var run in _runs)
         {
             run.ClearBackoffs();
