@@ -189,7 +189,7 @@ internal static class RepairPlan
             return chosen;
 
         var peers = SpreadingAsWell(q, chosen, wanted.Beside)
-            .Where(c => c.Fs == chosen || (Placement.Fits(c, wanted) && !c.IsAvoided))
+            .Where(c => c.Fs == chosen || (Placement.Fits(c, wanted) && !c.IsAvoided && !c.IsSuspect))
             .OrderByDescending(c => c.Usable)
             .ToList();
         var minFree = peers[peers.Count / 2].Usable * MinFreeRatio;

@@ -99,7 +99,7 @@ internal abstract class JobOperation(SourceItem item, JobStart start)
     {
         var sound = health
             .Good.Concat(health.Surplus)
-            .OrderBy(place => place.Fs == leaves)
+            .OrderBy(place => (place.IsSuspect, place.Fs == leaves))
             .ThenBy(place =>
                 (health.Layout.IsCoded && place.Node != reader, Load.Of(place.Fs), place.Stripe >= health.Layout.Needed)
             )

@@ -99,6 +99,7 @@ internal abstract class Balancer : IService
         var content = item.Entry!.File.Content;
         if (
             !target.Writable
+            || target.IsSuspect
             || target.Usable <= ShareOf(content)
             || content.Locations.Contains(target.Fs)
             || item.Entry.Unlinked.Contains(target.Fs)

@@ -15,7 +15,7 @@ internal sealed class GroupBalancer : Balancer
     protected override IEnumerable<BalanceSource> FindSources(string space, ServiceContext facts)
     {
         var levels = FillLevels.PlanGroups(facts.Places, space);
-        var groups = CandidatesOf(facts).Values.ToLookup(candidate => candidate.Group);
+        var groups = CandidatesOf(facts).Values.Where(fs => !fs.IsSuspect).ToLookup(fs => fs.Group);
         var smallest = facts.Number(space, "groupbalancer.min_file_size");
         var largest = facts.Number(space, "groupbalancer.max_file_size");
         return from fs in FillLevels.Members(facts.Places, space)

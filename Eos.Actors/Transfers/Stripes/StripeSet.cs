@@ -36,6 +36,9 @@ internal sealed class StripeSet : IDisposable
         _timeout = timeout;
         _onFailure = failed;
         _sources = [.. places.Select(place => new StripeSource(peers, gate, place))];
+        _late.UnionWith(
+            _sources.Select(source => source.Location).Where(l => l.Place.IsSuspect).Select(l => l.Position)
+        );
         _stripes = new Memory<byte>[_code.Total];
         _computed = [.. _stripes.Select(_ => Array.Empty<byte>())];
     }
