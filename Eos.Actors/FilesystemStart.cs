@@ -100,7 +100,8 @@ internal static class FilesystemStart
                 new ScanNames(rows, handles.Directories, identity.Id),
                 handles.Instance,
                 clock ?? SystemClock.Instance,
-                settings.ReportInterval
+                settings.ReportInterval,
+                handles.Format
             );
 
         ActorGate Gate(IActorRef filesystem) =>

@@ -85,9 +85,6 @@ public sealed record FilesystemState(
     ImmutableHashSet<FileId> Deleting
 )
 {
-    /// <summary>The default scan rate of CERN's EOS, in MB per second.</summary>
-    private const ulong DefaultScanRate = 100;
-
     public static readonly FilesystemState Empty = new(
         FilesystemMemory.Empty,
         new FstProtocol.FsHealth(FstProtocol.BootStatus.Booting, Errno.None, "booting"),
@@ -156,13 +153,13 @@ public sealed record FilesystemState(
     /// <summary>Whether the next run must sweep, due to a disk error or an unreliable replica count.</summary>
     internal bool NeedsSweep { get; init; }
 
-    /// <summary>The max rate of background reads, in bytes per second.</summary>
+    /// <summary>The max rate of background reads, in bytes per second, or 0 for no limit.</summary>
     internal ulong ScanRate =>
         1_000_000
         * (
             ulong.TryParse(Configured["scanrate"], NumberStyles.None, CultureInfo.InvariantCulture, out var rate)
                 ? rate
-                : DefaultScanRate
+                : 0
         );
 
     public bool Booted => Health.Boot == FstProtocol.BootStatus.Booted;

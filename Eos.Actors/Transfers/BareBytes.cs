@@ -4,7 +4,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>A repair source that reads local data whose replica record is lost. The repair verifies it.</summary>
-internal sealed class BareBytes(IByteSource file, Instant modified) : IPeerBytes
+internal sealed class BareBytes(IByteSource file, Instant modified, DiskLane lane) : IPeerBytes
 {
     private long _at;
 
@@ -12,11 +12,11 @@ internal sealed class BareBytes(IByteSource file, Instant modified) : IPeerBytes
 
     public int? Stripe => null;
 
-    public ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
+    public async ValueTask<int> ReadAsync(Memory<byte> into, CancellationToken cancel)
     {
-        var read = DiskFault.Guard(() => file.Read(into.Span, _at));
+        var read = await lane.RunAsync(() => DiskFault.Guard(() => file.Read(into.Span, _at)), cancel);
         _at += read;
-        return new(read);
+        return read;
     }
 
     public void Dispose() => file.Dispose();

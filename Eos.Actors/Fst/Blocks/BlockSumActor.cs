@@ -52,10 +52,10 @@ internal sealed class BlockSumActor : ReceiveActor
     {
         await Task.Yield(); // Keep disk I/O off the actor's thread.
         ulong all = 0;
-        using var folders = await _lane.RunAsync(() => _disk.Survey().GetEnumerator());
+        using var folders = await _lane.RunAsync(() => _disk.SurveyInSteps().GetEnumerator());
         while (await _lane.RunAsync(folders.MoveNext, _stopped.Token))
         {
-            foreach (var record in folders.Current.Kept.Where(record => record.Blocks is null))
+            foreach (var record in folders.Current?.Kept.Where(record => record.Blocks is null) ?? [])
             {
                 if (await SumAsync(record) is { } wrong)
                 {

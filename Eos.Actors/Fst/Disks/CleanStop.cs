@@ -34,14 +34,14 @@ internal sealed class CleanStop(FolderDisk disk)
     public void NoteSettled(FileId file, OpenId open) => _unsettled.TryRemove((file, open), out _);
 
     /// <summary>Passes a survey through lazily, and records the unsettled opens that it finds.</summary>
-    public IEnumerable<FoundFolder> TrackUnsettled(IEnumerable<FoundFolder> survey)
+    public IEnumerable<FoundFolder?> TrackUnsettled(IEnumerable<FoundFolder?> survey)
     {
         _includesEarlierRuns = false;
         foreach (var folder in survey)
         {
-            foreach (var record in folder.Complete)
+            foreach (var record in folder?.Complete ?? [])
                 _unsettled.TryAdd((record.File, record.Open), false);
-            foreach (var part in folder.Partial)
+            foreach (var part in folder?.Partial ?? [])
                 _unsettled.TryAdd((part.File, part.Open), false);
             yield return folder;
         }

@@ -123,6 +123,9 @@ public interface IDisk
     /// <summary>Lazily lists the mount's contents, one folder at a time. Concurrent calls may change them.</summary>
     IEnumerable<FoundFolder> Survey();
 
+    /// <summary>Like <see cref="Survey"/>, but also yields null after every few records that it has read.</summary>
+    internal IEnumerable<FoundFolder?> SurveyInSteps() => Survey();
+
     /// <summary>Moves a file whose owner cannot be determined to <c>.eosorphans</c>.</summary>
     void SetAside(string path);
 }

@@ -93,7 +93,7 @@ public sealed class FolderDisk : IDisk
     public IEnumerable<FoundFolder> Survey()
     {
         foreach (var number in Listing.ListFolders())
-            yield return Listing.Survey(number);
+            yield return Listing.Survey(number).Last()!;
     }
 
     (IByteSource Bytes, Instant Written)? IDisk.OpenBare(FileId file) => Guard(() => Reader.OpenBare(file));

@@ -7,6 +7,9 @@ namespace Eos.Fst;
 /// <summary>Lists the contents of a mount.</summary>
 internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
 {
+    /// <summary>The records that a survey reads in one turn of the disk. Each may cost a seek.</summary>
+    public const int RecordsPerStep = 8;
+
     /// <summary>Returns the folder numbers, in order.</summary>
     public List<ulong> ListFolders() => ListHexNames(disk.Root, areFolders: true);
 
@@ -40,7 +43,13 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
     }
 
     /// <summary>Classifies the contents of a folder. The result is empty if the folder does not exist.</summary>
-    public FoundFolder Survey(ulong number) => DiskFault.Guard(() => Survey(paths.Folder(number)));
+    /// <returns>Null after each step, and finally the result.</returns>
+    public IEnumerable<FoundFolder?> Survey(ulong number)
+    {
+        using var steps = Survey(paths.Folder(number)).GetEnumerator();
+        while (DiskFault.Guard(() => steps.MoveNext()))
+            yield return steps.Current;
+    }
 
     public IEnumerable<string> FilesIn(string folder) =>
         disk.Volume.List(folder).Where(entry => !entry.IsFolder).Select(entry => entry.Name);
@@ -56,7 +65,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
                 .ToList()
         );
 
-    private FoundFolder Survey(string folder)
+    private IEnumerable<FoundFolder?> Survey(string folder)
     {
         disk.CheckLabel();
         var kept = new List<ReplicaRecord>();
@@ -66,6 +75,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         var names = (disk.Volume.Exists(folder) ? FilesIn(folder) : [])
             .Where(name => !name.EndsWith(PagesSuffix, StringComparison.Ordinal)) // These are deleted with their data.
             .ToHashSet(StringComparer.Ordinal);
+        var records = 0;
         foreach (var name in names)
         {
             var path = Path.Combine(folder, name);
@@ -76,6 +86,8 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
                     (ofOpen ? complete : kept).Add(record);
                 else if (disk.Volume.Exists(path))
                     strange.Add(path);
+                if (++records % RecordsPerStep == 0)
+                    yield return null;
             }
             else if (TryParseAsPart(name, ReservationSuffix, out var held))
             {
@@ -95,7 +107,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
 
         // Uploads with saved progress may be resumed by their clients.
         partial.RemoveAll(upload => disk.Volume.Exists(paths.ProgressPath(upload.File, upload.Open)));
-        return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
+        yield return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
     }
 
     /// <summary>Checks for a file's record, also on disk, as a listing can miss one being renamed.</summary>

@@ -203,7 +203,10 @@ internal sealed class PackedDisk : IDisk, IDisposable
         _folder.Rewrite(record);
     }
 
-    public IEnumerable<FoundFolder> Survey() => _folder.CleanStop.TrackUnsettled(PackedSurvey.Of(_folder, _items));
+    public IEnumerable<FoundFolder> Survey() => SurveyInSteps().OfType<FoundFolder>();
+
+    public IEnumerable<FoundFolder?> SurveyInSteps() =>
+        _folder.CleanStop.TrackUnsettled(PackedSurvey.Of(_folder, _items));
 
     public void SetAside(string path) => _folder.SetAside(path);
 

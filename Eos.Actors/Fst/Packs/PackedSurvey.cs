@@ -6,7 +6,8 @@ namespace Eos.Fst;
 internal static class PackedSurvey
 {
     /// <summary>Lazily lists the folders. All versions of a file come together, to reveal conflicts.</summary>
-    public static IEnumerable<FoundFolder> Of(FolderDisk folders, PackReader packs)
+    /// <returns>The folders, with null after each step within one.</returns>
+    public static IEnumerable<FoundFolder?> Of(FolderDisk folders, PackReader packs)
     {
         var unsettled = DiskFault.Guard(packs.ListUnsettled).ToLookup(FolderNumberOf);
         var numbers = new SortedSet<ulong>([.. folders.Listing.ListFolders(), .. unsettled.Select(group => group.Key)]);
@@ -19,9 +20,17 @@ internal static class PackedSurvey
             numbers.Remove(number);
             var kept = new List<ReplicaRecord>();
             for (; hasItem && FolderNumberOf(items.Current) == number; hasItem = items.MoveNext())
+            {
                 kept.Add(items.Current);
+                if (kept.Count % FolderListing.RecordsPerStep == 0)
+                    yield return null;
+            }
 
-            var found = folders.Listing.Survey(number);
+            using var steps = folders.Listing.Survey(number).GetEnumerator();
+            while (steps.MoveNext() && steps.Current is null)
+                yield return null;
+
+            var found = steps.Current!;
             var waiting = unsettled[number].Where(record => IsUnsettled(packs, record.File, record.Open));
             yield return found with
             {

@@ -55,7 +55,7 @@ public static class ReplicaRules
     /// </summary>
     internal static Decision FenceAttachments(DirectoryState s, FstProtocol.WhoOwns q, Facts facts)
     {
-        var answer = DeletionRules.WhoOwns(s, q, facts.DeletionPause);
+        var answer = DeletionRules.WhoOwns(s, q, facts.DeletionPause, facts.Now);
         if (
             answer.Reply is not FstProtocol.Owned { Verdicts: [FstProtocol.Ownership.Unknown] }
             || s.Entries.FileOf(q.Replicas[0].File) is not { } entry

@@ -53,9 +53,10 @@ public static class DeletionRules
     /// Decides which of the replicas that a filesystem found to keep. Only replicas recorded as unlinked are dropped,
     /// so a lost journal never causes stored data to be deleted.
     /// </summary>
-    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) => WhoOwns(s, q, DeletionPause.None);
+    public static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q) =>
+        WhoOwns(s, q, DeletionPause.None, Instant.Epoch);
 
-    internal static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q, DeletionPause pause)
+    internal static Decision WhoOwns(DirectoryState s, FstProtocol.WhoOwns q, DeletionPause pause, Instant now)
     {
         var unlinked = s.Unlinked.GetValueOrDefault(q.Fs) ?? [];
         var owned = s.Entries.WithReplicaOn(q.Fs, q.Replicas.Select(replica => replica.File));
@@ -80,7 +81,7 @@ public static class DeletionRules
             if (owned.Contains(file) || leaving.Contains(file))
                 return FstProtocol.Ownership.Keep;
             if (unlinked.Contains(file)) // A mount may still have the removed file open.
-                return s.Kept.ContainsKey(file) ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.Drop;
+                return s.Kept.GetValueOrDefault(file) > now ? FstProtocol.Ownership.Keep : FstProtocol.Ownership.Drop;
             if (s.Away.Contains(file)) // The file has moved to another directory.
                 return FstProtocol.Ownership.Keep;
             if (s.Life == Life.Unborn)
