@@ -27,9 +27,6 @@ internal sealed record ValueRule(string Description, Func<string, bool> Allows)
             ? n
             : null;
 
-    /// <summary>Also allows <c>auto</c>, for a limit whose default depends on the number of disks.</summary>
-    public ValueRule OrAuto() => this with { Allows = text => text == "auto" || Allows(text) };
-
     public Refusal? Check(string key, string value) =>
         Allows(value) ? null : new Refusal(Errno.Invalid, $"'{key}' must be {Description}, not '{value}'");
 }
@@ -47,10 +44,10 @@ internal static class ServiceKeys
     {
         ["repair.status"] = ("on", ValueRule.Switch),
         ["repair.grace"] = ("", ValueRule.Integer(0)),
-        ["repair.ntx"] = ("auto", ValueRule.Integer(1, 5000).OrAuto()),
+        ["repair.ntx"] = ("0", ValueRule.Integer(0, 5000)),
         ["repair.rate"] = ("0", ValueRule.Integer(0)),
-        ["drain.max-fs-per-node"] = ("auto", ValueRule.Integer(1).OrAuto()),
-        ["drain.max-thread-pool-size"] = ("auto", ValueRule.Integer(1, 5000).OrAuto()),
+        ["drain.max-fs-per-node"] = ("0", ValueRule.Integer(0)),
+        ["drain.max-thread-pool-size"] = ("0", ValueRule.Integer(0, 5000)),
         ["drain.rate"] = ("0", ValueRule.Integer(0)),
         ["groupdrain.rate"] = ("0", ValueRule.Integer(0)),
         ["converter.status"] = ("off", ValueRule.Switch),

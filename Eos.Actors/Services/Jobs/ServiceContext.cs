@@ -39,8 +39,8 @@ internal sealed record ServiceContext(
 
     public double Number(string space, string key) => SpaceKeys.NumberOf(View.Configuration, space, key);
 
-    /// <summary>Returns a limit that an operator has set, or null if it is <c>auto</c>.</summary>
-    public int? Limit(string key) => (int?)ServiceKeys.Number(Instance, key);
+    /// <summary>Returns a limit that an operator has set, or null for 0, which follows the number of disks.</summary>
+    public int? Limit(string key) => Number(key) is > 0 and var limit ? limit : null;
 
     /// <inheritdoc cref="Limit(string)"/>
     public int? Limit(string space, string key) => Number(space, key) is > 0 and var limit ? (int)limit : null;
