@@ -104,7 +104,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         TransferStep.Run(
             ExpectsPartList
                 ? JoinAsync(source, cancel)
-                : ReceiveAllAsync(source, bytes => StoreAsync(bytes, cancel), cancel)
+                : IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, bytes => StoreAsync(bytes, cancel), cancel)
         );
 
     /// <summary>Verifies the announced values and all copies, commits, and waits for the directory to accept.</summary>
@@ -184,40 +184,13 @@ public sealed partial class FileWriter : IAsyncDisposable
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
         var join = new PartJoin(_dependencies, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
-        await ReceiveAllAsync(source, join.AddToListAsync, cancel);
+        await IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, join.AddToListAsync, cancel);
         if (_next is not null && _grant.Capability.IsJoin)
             await _next.SendAllAsync(join.List, cancel);
         foreach (var part in join.Parse())
             await (
                 _grant.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
             );
-    }
-
-    private async Task ReceiveAllAsync(
-        PipeReader source,
-        Func<ReadOnlySequence<byte>, Task> take,
-        CancellationToken cancel
-    )
-    {
-        using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
-        while (true)
-        {
-            var read = await bytes.ReadAsync();
-            try
-            {
-                await take(read.Buffer);
-            }
-            finally
-            {
-                // Advance even after a failure: the server drains the rest, so that the client can read the error.
-                bytes.AdvanceTo(read.Buffer.End);
-            }
-
-            if (read.IsCompleted)
-                return;
-            if (read.IsCanceled)
-                throw new OperationCanceledException("the upload was cancelled", cancel);
-        }
     }
 
     private async Task StoreAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)

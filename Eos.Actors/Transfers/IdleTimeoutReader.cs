@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Eos.Kernel;
 
@@ -24,6 +25,35 @@ internal sealed class IdleTimeoutReader(PipeReader bytes, TimeSpan timeout, Canc
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw new EosException(Errno.TimedOut, $"the client has sent nothing for {timeout.TotalSeconds:0} s");
+        }
+    }
+
+    /// <summary>Passes all data of a source on, as it arrives.</summary>
+    public static async Task ReadAllAsync(
+        PipeReader source,
+        TimeSpan timeout,
+        Func<ReadOnlySequence<byte>, Task> take,
+        CancellationToken cancel
+    )
+    {
+        using var reader = new IdleTimeoutReader(source, timeout, cancel);
+        while (true)
+        {
+            var read = await reader.ReadAsync();
+            try
+            {
+                await take(read.Buffer);
+            }
+            finally
+            {
+                // Advance even after a failure: the server drains the rest, so that the client can read the error.
+                source.AdvanceTo(read.Buffer.End);
+            }
+
+            if (read.IsCompleted)
+                return;
+            if (read.IsCanceled)
+                throw new OperationCanceledException("the transfer was cancelled", cancel);
         }
     }
 

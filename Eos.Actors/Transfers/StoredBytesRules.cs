@@ -30,6 +30,22 @@ internal static class StoredBytesRules
             : null;
     }
 
+    /// <summary>Builds the record of a file that is not read from a local replica.</summary>
+    public static ReplicaRecord RecordOf(Capability c, Instant modified) =>
+        new(
+            c.File,
+            c.Directory,
+            c.Open,
+            c.Content.Size ?? 0,
+            c.Content.Checksum,
+            c.Content.Layout,
+            modified,
+            c.Grant.Uid
+        )
+        {
+            Generation = c.Generation,
+        };
+
     private static string? FindStripeMismatch(ReplicaRecord record, CapabilityContent content)
     {
         if (record.Stripe is not { } stripe || stripe.Index >= content.Layout.Stripes)

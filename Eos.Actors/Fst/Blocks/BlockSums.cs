@@ -26,7 +26,7 @@ internal static class BlockSums
                 meter.Read(read);
                 await pacer.WentAsync(read, cancel);
             }
-            return summer.Finish();
+            return await lane.Express.RunAsync(summer.Finish, cancel);
         }
         finally
         {

@@ -294,7 +294,7 @@ internal sealed class ReplicaReader : IFileBytes
             try
             {
                 using var response = await _peers.StatAsync(other, cancel);
-                return new(other, RecordOf(response));
+                return new(other, StoredBytesRules.RecordOf(_grant.Capability, response.Modified));
             }
             catch (PeerFault)
             {
@@ -366,25 +366,6 @@ internal sealed class ReplicaReader : IFileBytes
     {
         var left = Math.Min(Length - at, BlockTable.UsualBlockSize - (at % BlockTable.UsualBlockSize));
         return into[..(int)Math.Min(into.Length, left)];
-    }
-
-    /// <summary>Builds a record from the capability and the remote server's modification time.</summary>
-    private ReplicaRecord RecordOf(IPeerBytes bytes)
-    {
-        var c = _grant.Capability;
-        return new ReplicaRecord(
-            c.File,
-            c.Directory,
-            c.Open,
-            c.Content.Size ?? 0,
-            c.Content.Checksum,
-            c.Content.Layout,
-            bytes.Modified,
-            c.Grant.Uid
-        )
-        {
-            Generation = c.Generation,
-        };
     }
 
     private void CloseRemote()

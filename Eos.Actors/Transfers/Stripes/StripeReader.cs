@@ -39,19 +39,7 @@ internal sealed class StripeReader : IFileBytes
         _capability = capability;
         _geometry = StripeGeometry.Of(capability.Content.Layout, capability.Content.Size ?? 0);
         _cells = new CellReader(_geometry, _set, createSet);
-        Record = new ReplicaRecord(
-            capability.File,
-            capability.Directory,
-            capability.Open,
-            capability.Content.Size ?? 0,
-            capability.Content.Checksum,
-            capability.Content.Layout,
-            capability.Modified ?? Instant.Epoch,
-            capability.Grant.Uid
-        )
-        {
-            Generation = capability.Generation,
-        };
+        Record = StoredBytesRules.RecordOf(capability, capability.Modified ?? Instant.Epoch);
     }
 
     public ReplicaRecord Record { get; private set; }

@@ -199,27 +199,15 @@ public sealed class FileUpdater : IAsyncDisposable
 
     private Instant Modified => _grant.Capability.Modified ?? _began;
 
-    private async Task ReceiveAllAsync(long at, PipeReader source, CancellationToken cancel)
+    private Task ReceiveAllAsync(long at, PipeReader source, CancellationToken cancel)
     {
-        using var bytes = new IdleTimeoutReader(source, WaitTimeout, cancel);
-        while (true)
-        {
-            var read = await bytes.ReadAsync();
-            try
-            {
-                await StoreAsync(at, read.Buffer, cancel);
-                at += read.Buffer.Length;
-            }
-            finally
-            {
-                bytes.AdvanceTo(read.Buffer.End);
-            }
-
-            if (read.IsCompleted)
-                return;
-            if (read.IsCanceled)
-                throw new OperationCanceledException("the update was cancelled", cancel);
-        }
+        var offset = at - Received;
+        return IdleTimeoutReader.ReadAllAsync(
+            source,
+            WaitTimeout,
+            bytes => StoreAsync(offset + Received, bytes, cancel),
+            cancel
+        );
     }
 
     private async Task CommitAndContinueAsync(CancellationToken cancel)

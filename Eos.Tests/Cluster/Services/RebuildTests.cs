@@ -51,10 +51,9 @@ public sealed class RebuildTests(ServiceInstance instance) : ServiceTest(instanc
     [Fact]
     public async Task The_balancer_moves_two_files_for_each_disk_of_a_node()
     {
-        var space = await NewSpaceAsync("plain", 0, 0);
-        await MustAsync($"space config {space.Name} space.scheduler.type=rr");
+        var space = await NewSpaceAsync("replica", 0, 1);
         await space.PutManyAsync(16, 200_000);
-        var targets = (await space.AddAsync(0, [1, 1])).Select(Instance.VolumeOf).ToList();
+        var targets = (await space.AddAsync(0, [0, 1])).Select(Instance.VolumeOf).ToList();
         targets.ForEach(volume => volume.Writable.Reset());
         await MustAsync($"space config {space.Name} space.balancer.threshold=1");
         await MustAsync($"space config {space.Name} space.balancer.update.interval=1");

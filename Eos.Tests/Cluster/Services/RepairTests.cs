@@ -281,7 +281,7 @@ public sealed class RepairTests(ServiceInstance instance) : ServiceTest(instance
     }
 
     [Theory]
-    [InlineData("repair ntx=0", "'ntx' must be a number from 1 to 5000, not '0'")]
+    [InlineData("repair ntx=5001", "'ntx' must be a number from 0 to 5000, not '5001'")]
     [InlineData("repair status=maybe", "'status' must be on or off")]
     [InlineData("repair speed=1", "'speed' is not a key of repair; valid keys: status, grace")]
     [InlineData("repair off", "'off' is not of the form KEY=VALUE")]
