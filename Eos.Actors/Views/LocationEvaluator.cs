@@ -53,6 +53,15 @@ internal sealed record LocationEvaluator(ViewState View, Instant Now, TimeSpan O
         };
     }
 
+    /// <summary>Works like <see cref="Of"/>, but a hung disk is away, since a job would wait for it in vain.</summary>
+    public CopyLocation ForJob(FsId fs)
+    {
+        var place = Of(fs);
+        var isHung =
+            place.Presence == Presence.Online && View.Filesystems[fs].Report.Health.Suspicion == Suspicion.Hung;
+        return isHung ? place with { Presence = Presence.Away, IsWritable = false } : place;
+    }
+
     /// <param name="findings">The known faults of the file's replicas or stripes.</param>
     public FileHealth Evaluate(Content content, params IReadOnlyCollection<Finding> findings) =>
         WithBetterLocations(

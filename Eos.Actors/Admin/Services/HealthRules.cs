@@ -156,7 +156,9 @@ internal static class HealthRules
                 HealthLevel.Warning,
                 "nodes",
                 $"{FormatSubject("filesystem", away[false])} offline",
-                hasRepair ? "Start the node; otherwise the repair begins after the grace time." : NoRepairAdvice
+                hasRepair
+                    ? "Start the node or check the disk; otherwise the repair begins after the grace time."
+                    : NoRepairAdvice
             );
     }
 

@@ -93,7 +93,7 @@ internal sealed class RepairJob(SourceItem item, JobStart start) : JobOperation(
     {
         var places = Places;
         return places.WithBetterLocations(
-            ReplicaHealth.Classify(content, [.. content.Locations.Select(fs => WithVerdict(places.Of(fs)))])
+            ReplicaHealth.Classify(content, [.. content.Locations.Select(fs => WithVerdict(places.ForJob(fs)))])
         );
 
         CopyLocation WithVerdict(CopyLocation place) =>

@@ -35,6 +35,27 @@ public sealed class SuspectDiskTests(ServiceInstance instance) : ServiceTest(ins
     }
 
     [Fact]
+    public async Task The_stripes_of_a_hung_disk_are_drained_without_it()
+    {
+        var space = await NewSpaceAsync("rs:2+1", 0, 1, 2);
+        await space.PutManyAsync(3, 100_000);
+        await space.AddAsync(0, [3]);
+        var sick = space.Filesystems[0];
+        Inject(Instance.VolumeOf(sick), "everything");
+        await SaysAsync($" id={sick} .*stat.suspect=hung ", "fs ls -m");
+
+        await MustAsync($"fs config {sick} configstatus=drain");
+        await Eventually.Is(
+            () => space.RecordsAsync(),
+            files => files.All(file => !file.Content.Locations.Contains(sick)),
+            "the stripes have moved"
+        );
+        await space.VerifyContentsAsync();
+        Inject(Instance.VolumeOf(sick), "nothing");
+        await SaysAsync(Healthy, "health");
+    }
+
+    [Fact]
     public async Task The_status_shows_the_progress_of_a_scan_and_its_last_full_pass()
     {
         var space = await NewSpaceAsync("plain", 0);
