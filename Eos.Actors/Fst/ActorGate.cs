@@ -31,7 +31,7 @@ public sealed class ActorGate(
 
     public async Task<TransferId> BeginAsync(Capability capability, CancellationToken cancel)
     {
-        meter.Scheduler.For(capability).ThrowIfFull(id);
+        meter.Scheduler.Admit(id, capability);
         return await AskAsync(new Begin(capability), answerTimeout, cancel) switch
         {
             Begun begun => begun.Transfer,

@@ -122,7 +122,7 @@ public sealed class FileReader : IAsyncDisposable
         if (max == 0)
             return default;
         var began = Stopwatch.GetTimestamp();
-        var read = await TransferStep.Run(_replica.ReadAsync(into[..max], at, cancel).AsTask());
+        var read = await TransferStep.Run(ReadBytesAsync(into[..max], at, cancel).AsTask());
         await CountAsync(at, read.Value, began, cancel);
         return read;
     }
@@ -134,7 +134,10 @@ public sealed class FileReader : IAsyncDisposable
     internal async Task<TransferRefusal?> ReadVectorAsync(IReadOnlyList<ReadTarget> ranges, CancellationToken cancel)
     {
         var began = Stopwatch.GetTimestamp();
-        if (await TransferStep.Run(_replica.ReadVectorAsync(ranges, cancel)) is { } error)
+        if (
+            await TransferStep.Run(RetryWhileBusyAsync(() => _replica.ReadVectorAsync(ranges, cancel), cancel)) is
+            { } error
+        )
             return error;
 
         foreach (var range in ranges)
@@ -161,6 +164,30 @@ public sealed class FileReader : IAsyncDisposable
         await _replica.DisposeAsync();
         if (_transfer is { } begun)
             _gate.End(begun);
+    }
+
+    private async ValueTask<int> ReadBytesAsync(Memory<byte> into, long at, CancellationToken cancel)
+    {
+        var read = 0;
+        await RetryWhileBusyAsync(async () => read = await _replica.ReadAsync(into, at, cancel), cancel);
+        return read;
+    }
+
+    /// <summary>Waits for the disks of other servers, since a client cannot be told to wait within a read.</summary>
+    private static async Task RetryWhileBusyAsync(Func<Task> read, CancellationToken cancel)
+    {
+        for (var retries = new DiskBusyRetries(); ; await retries.WaitAsync(cancel))
+        {
+            try
+            {
+                await read();
+                return;
+            }
+            catch (EosException busy) when (retries.Covers(busy.Why, busy.Message))
+            {
+                // Try again after a pause.
+            }
+        }
     }
 
     /// <summary>Records a read, and waits if it exceeds a bandwidth limit.</summary>
@@ -215,7 +242,7 @@ public sealed class FileReader : IAsyncDisposable
             while (at <= part.Last)
             {
                 var max = (int)Math.Min(part.Last + 1 - at, buffer.Length);
-                var read = await _replica.ReadAsync(buffer.AsMemory(0, max), at, cancel);
+                var read = await ReadBytesAsync(buffer.AsMemory(0, max), at, cancel);
                 foreach (var sum in sums)
                     sum.Append(buffer.AsSpan(0, read));
                 _gate.Meter.Read(read);
@@ -245,7 +272,7 @@ public sealed class FileReader : IAsyncDisposable
         {
             var memory = to.GetMemory((int)Math.Min(left, _settings.BlockSize));
             var began = Stopwatch.GetTimestamp();
-            var read = await _replica.ReadAsync(memory[..(int)Math.Min(left, memory.Length)], at, cancel);
+            var read = await ReadBytesAsync(memory[..(int)Math.Min(left, memory.Length)], at, cancel);
             await _admission.MovedAsync(isWrite: false, at, read, began, cancel);
             sum?.Append(memory.Span[..read]);
             at += read;

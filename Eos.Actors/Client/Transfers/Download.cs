@@ -22,7 +22,7 @@ internal sealed class Download(
     private int _triesLeft = client.Link.Transfer.Tries - 1;
     private TransferFault? _lastFault;
     private Redirect? _first;
-    private int _busySecondsLeft = 30;
+    private readonly DiskBusyRetries _busy = new();
     private ResponseBody? _body;
     private ChecksumStream? _sum;
     private Checksum _expected = Checksum.None;
@@ -78,12 +78,11 @@ internal sealed class Download(
                 Received += read;
                 return read;
             }
-            catch (TransferFault busy) when (DiskBusy.Matches(busy.Why, busy.Message) && _busySecondsLeft > 0)
+            catch (TransferFault busy) when (_busy.Covers(busy.Why, busy.Message))
             {
                 // The server has already tried the other replicas.
                 Disconnect();
-                _busySecondsLeft--;
-                await TransferBackoff.DelayAsync(TimeSpan.FromSeconds(1), cancel);
+                await _busy.WaitAsync(cancel);
             }
             catch (TransferFault fault)
             {

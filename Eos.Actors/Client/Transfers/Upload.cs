@@ -45,6 +45,7 @@ internal sealed class Upload(
     )
     {
         var pause = new TransferBackoff(settings);
+        var busy = new DiskBusyRetries();
         for (var left = settings.Tries - 1; ; left--)
         {
             var avoided = suspects.Current;
@@ -82,6 +83,13 @@ internal sealed class Upload(
                     wanted.StoreHere?.Invoke(redirect, source)
                     ?? transfer.PutAsync(redirect, source, length, progress, cancel)
                 );
+            }
+            catch (TransferFault fault) when (source.CanRewind && busy.Covers(fault.Why, fault.Message))
+            {
+                left++; // A busy disk has not failed.
+                source.Rewind();
+                progress?.Report(0);
+                await busy.WaitAsync(cancel);
             }
             catch (TransferFault fault)
             {

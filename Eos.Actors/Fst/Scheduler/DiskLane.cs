@@ -63,13 +63,6 @@ internal readonly record struct DiskLane(DiskScheduler Scheduler, DiskCaller Cal
     /// <summary>Disposes an upload, update or draft, which may delete files.</summary>
     public ValueTask CloseAsync(IDisposable? file) => file is null ? default : Express.RunAsync(file.Dispose);
 
-    /// <summary>Throws EAGAIN if the disk has no room for another transfer of this caller.</summary>
-    public void ThrowIfFull(FsId fs)
-    {
-        if (IsFull)
-            throw DiskBusy.CreateError(fs);
-    }
-
     private static Func<bool> WithResult(Action call) =>
         () =>
         {

@@ -45,16 +45,16 @@ internal sealed class DiskQueue(DiskSchedulerSettings settings)
     /// </summary>
     public bool IsFullFor(DiskCaller caller, TimeSpan now)
     {
-        if (Count >= 2 * settings.MaxQueued)
-            return true;
-        if (
-            !HasSlotFor(caller, now)
-            && Timing.Running.All(call => call.Caller == Express || now - call.StartedAt > StallTimeout)
-        )
+        if (Count >= 2 * settings.MaxQueued || IsStalledFor(caller, now))
             return true;
         return Count >= settings.MaxQueued
             && QueueOf(caller).CountOf(caller) * _classes.Sum(queue => queue.Callers) >= settings.MaxQueued;
     }
+
+    /// <summary>Checks whether all slots that the caller could use are taken by calls that hang.</summary>
+    public bool IsStalledFor(DiskCaller caller, TimeSpan now) =>
+        !HasSlotFor(caller, now)
+        && Timing.Running.All(call => call.Caller == Express || now - call.StartedAt > StallTimeout);
 
     /// <summary>Starts the call and returns true if nothing is in its way; otherwise queues it.</summary>
     public bool StartOrAdd(DiskCall call, TimeSpan now)

@@ -52,6 +52,24 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
             ? new(this, DiskCaller.ForUser(capability.Grant.Uid, capability.Client?.Host))
             : For(capability.IoClass);
 
+    /// <summary>
+    /// Throws EAGAIN if the disk cannot take a transfer. A long queue refuses only reads and new uploads. Refusing the
+    /// rest of an admitted write would cost it a copy, and the node's own work has its own limits.
+    /// </summary>
+    public void Admit(FsId fs, Capability transfer)
+    {
+        var isNewUpload =
+            transfer is { Operation: CapabilityOperation.Write, Updates: null, Places: [var head, ..] }
+            && head.Fs == fs;
+        var mayWait =
+            transfer.IoClass == IoClass.Client
+            && (isNewUpload || transfer.HasDraft || transfer.Operation == CapabilityOperation.Read);
+        var caller = For(transfer).Caller;
+        lock (_lock)
+            if (mayWait ? _queue.IsFullFor(caller, Now) : _queue.IsStalledFor(caller, Now))
+                throw DiskBusy.CreateError(fs);
+    }
+
     public bool IsFullFor(DiskCaller caller)
     {
         lock (_lock)
@@ -138,7 +156,8 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
 
     /// <summary>Checks for an error of the operating system that blames the disk.</summary>
     private static bool IsDeviceError(Exception? error) =>
-        error?.GetBaseException() is IOException { HResult: (int)Errno.InputOutput or CorruptFileSystem };
+        error is IOException { HResult: (int)Errno.InputOutput or CorruptFileSystem }
+        || (error is not null && IsDeviceError(error.InnerException));
 
     private sealed class Call<T>(DiskScheduler scheduler, DiskCaller caller, Func<T> work)
         : DiskCall(caller),

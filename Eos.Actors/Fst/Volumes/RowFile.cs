@@ -119,7 +119,11 @@ internal sealed class SqliteRowFile(SqliteFile file) : IRowFile
                 _ => Errno.InputOutput,
             };
             var isDamage = failure.IsDamage || (failure.Code & 0xff) == SqlError;
-            throw new DiskFault(why, failure.Message, failure) { IsDamage = isDamage };
+            throw new DiskFault(why, failure.Message, failure)
+            {
+                IsDamage = isDamage,
+                HResult = isDamage ? 0 : (int)why,
+            };
         }
     }
 }

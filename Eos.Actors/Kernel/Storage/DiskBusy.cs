@@ -11,3 +11,18 @@ internal static class DiskBusy
     public static bool Matches(Errno why, string text) =>
         why == Errno.TryAgain && text.Contains(Reason, StringComparison.Ordinal);
 }
+
+/// <summary>Paces the retries of one step that busy disks refuse: once a second, for half a minute.</summary>
+internal sealed class DiskBusyRetries
+{
+    private int _left = 30;
+
+    public bool Covers(Errno why, string text) => _left > 0 && DiskBusy.Matches(why, text);
+
+    public async Task WaitAsync(CancellationToken cancel)
+    {
+        _left--;
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        await timer.WaitForNextTickAsync(cancel);
+    }
+}

@@ -70,7 +70,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         var gate = dependencies.Server.Find(capability!.Places[0].Fs)
             ?? throw new EosException(Errno.AccessDenied, "the capability is for filesystems of another node");
         var lane = gate.Meter.Scheduler.For(capability);
-        lane.ThrowIfFull(gate.Id);
+        lane.Scheduler.Admit(gate.Id, capability);
         var name = Draft.NameOf(capability.Open);
         if (!_inUse.TryAdd(name, true))
             throw new EosException(Errno.TryAgain, "changes from an earlier connection are still being committed");

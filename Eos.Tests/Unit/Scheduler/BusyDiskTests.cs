@@ -79,11 +79,55 @@ public sealed class BusyDiskTests
     {
         using var files = new StripedFiles("raid6");
         var capability = await files.StoreAsync(Bytes);
-        foreach (var gate in files.Gates.Take(3))
+        foreach (var gate in files.Gates)
             gate.Admission = _ => DiskBusy.CreateError(gate.Id);
 
         var refusal = (await files.ReadAsync(capability, 0, 0, Bytes.Length)).Refusal!;
         Assert.True(DiskBusy.Matches(refusal.Why, refusal.Text), refusal.Text);
+    }
+
+    [Fact]
+    public async Task An_open_file_waits_for_stripes_on_busy_disks()
+    {
+        using var files = new StripedFiles("raid6");
+        var capability = await files.StoreAsync(Bytes);
+        foreach (var gate in files.Gates.Skip(1))
+            RefuseFirst(2, gate);
+
+        Assert.Equal(Bytes, (await files.ReadAsync(capability, 0, 0, Bytes.Length)).Value);
+    }
+
+    [Fact]
+    public async Task The_client_waits_for_busy_disks_without_using_up_its_tries()
+    {
+        await using var ports = await DataPorts.StartAsync(2);
+        ports.Transfer = new(
+            1,
+            TimeSpan.FromMilliseconds(1),
+            TimeSpan.FromSeconds(60),
+            TimeSpan.FromMinutes(5),
+            1 << 20
+        );
+        RefuseFirst(1, ports.Ports[0].Gate);
+        await ports.Client().PutAsync("/eos/dev/f", new MemoryStream(Bytes));
+
+        foreach (var port in ports.Ports)
+            RefuseFirst(1, port.Gate);
+        using var read = new MemoryStream();
+        await ports.Client().GetAsync("/eos/dev/f", read);
+        Assert.Equal(Bytes, read.ToArray());
+    }
+
+    [Fact]
+    public async Task A_long_queue_refuses_a_new_upload_but_not_its_further_copies()
+    {
+        using var files = new StripedFiles("raid6");
+        var upload = files.ToWrite();
+        var disk = new DiskScheduler(new(MaxQueued: 2));
+        await using var hung = new HungDisk(disk);
+
+        Assert.Throws<EosException>(() => disk.Admit(upload.Places[0].Fs, upload));
+        disk.Admit(upload.Places[1].Fs, upload);
     }
 
     [Fact]
@@ -107,6 +151,9 @@ public sealed class BusyDiskTests
         Assert.Equal(Bytes[..(10 * Block)], read[..at]);
         Assert.Equal(1UL + 3 + 1, lane.Scheduler.Activity.Calls);
     }
+
+    private static void RefuseFirst(int count, FakeFilesystemGate gate) =>
+        gate.Admission = _ => Interlocked.Decrement(ref count) >= 0 ? DiskBusy.CreateError(gate.Id) : null;
 
     private sealed class SlowClock : TimeProvider
     {
