@@ -85,6 +85,8 @@ public sealed class FilesystemMeter
 
     internal DiskScheduler Scheduler { get; init; } = new(new DiskSchedulerSettings());
 
+    internal HangSignal Hang { get; } = new();
+
     internal ScanProgress Scan { get; set; } = ScanProgress.None;
 
     internal StripeIndexCache StripeIndexes { get; } = new();

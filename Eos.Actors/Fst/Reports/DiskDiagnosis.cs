@@ -50,6 +50,9 @@ internal sealed class DiskDiagnosis
 
     public bool WantsProbe { get; private set; }
 
+    /// <summary>Whether the disk hangs now. Its suspicion lasts until it has recovered.</summary>
+    public bool IsHung => _stalledSamples >= HungSamples;
+
     /// <summary>Whether the disk has hung for so long that its files should be repaired elsewhere.</summary>
     public bool IsOffline => _stalledSamples >= OfflineSamples;
 
@@ -75,7 +78,7 @@ internal sealed class DiskDiagnosis
         if (probe is not null)
             AddProbe(probe);
         _stalledSamples = isStalled && probe is null ? _stalledSamples + 1 : 0;
-        if (_stalledSamples >= HungSamples)
+        if (IsHung)
             Suspect(Suspicion.Hung);
 
         if (!WantsProbe)

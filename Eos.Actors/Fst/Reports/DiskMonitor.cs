@@ -60,6 +60,7 @@ internal sealed class DiskMonitor(object node, FsId id, IDisk disk, FilesystemMe
         if (result is not null)
             _examination = null;
         _diagnosis.Add(Activity, result);
+        meter.Hang.Set(_diagnosis.IsHung);
         if (Suspicion != before.Suspicion)
             log.Info("filesystem {0} reports suspect={1}", id, Suspicion.Name());
         _isHealthy = mayProbe && Suspicion == Suspicion.None;

@@ -111,7 +111,9 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
                 if (!_queue.Remove(call))
                     return;
             StartWaitingCalls();
-            call.Done.SetCanceled(cancel);
+
+            // An actor may be cancelling, and the caller's cleanup may block on the disk.
+            ThreadPool.UnsafeQueueUserWorkItem(done => done.SetCanceled(cancel), call.Done, preferLocal: false);
         });
         return await call.Done.Task;
     }

@@ -232,7 +232,7 @@ internal sealed class JobRunner : ReceiveActor, IWithTimers, IJobHost
         CurrentContext = CreateContext(_view, _instance, _offlineFilesystems);
         _findings.RecordReported(_view);
         var usable = CurrentContext
-            .Places.PossiblyUnavailable.Select(CurrentContext.Places.Of)
+            .Places.PossiblyUnavailable.Select(CurrentContext.Places.ForJob)
             .Where(place => !place.IsWritable)
             .Aggregate(_view.Filesystems.Count, (sum, place) => HashCode.Combine(sum, place.Fs, place.Presence));
         foreach (var run in _runs)

@@ -66,6 +66,11 @@ public sealed class RestoreActor : ReceiveActor, IWithTimers
             )
         );
         Receive<FstProtocol.ConvertFile>(x => Submit(_work.JobOf(RestoreTask.Convert, x.Source, x.Target)));
+        // Senders repeat their orders, so this also ends the wait for those that have begun.
+        Receive<ReplicaOrder>(
+            _ => gate.Meter.Hang.Token.IsCancellationRequested,
+            order => Sender.Tell(OrderResult.Of(order, Errno.TryAgain, "its disk does not respond"))
+        );
         Receive<ReplicaOrder>(HandleOrder);
         Receive<CheckLeases>(_ => ExpireOrders());
         Receive<RestoreEnd>(OnEnded);

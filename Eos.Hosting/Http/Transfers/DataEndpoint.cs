@@ -120,8 +120,13 @@ internal sealed class DataEndpoint(
         // Servers after the head receive data at the client's rate, which the head already checks.
         if (admission.Grant.Position > 0)
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
+        await using var watch = DisconnectOnHang(http, admission);
         return await _uploads.RunAsync(http, admission.Grant);
     }
+
+    /// <summary>Closes an upload's connection if its disk hangs, so that the client retries on another disk.</summary>
+    public static CancellationTokenRegistration DisconnectOnHang(HttpContext http, Admission to) =>
+        to.Gate.Meter.Hang.Token.Register(http.Abort);
 
     /// <summary>Pins a stripe until the reading server closes the connection or this server stops.</summary>
     private static async Task HoldAsync(HttpContext http, Admission at)

@@ -70,6 +70,7 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
         var (admission, refusal) = transfers.AdmitWrite(to.Capability);
         Check(refusal, to);
         var size = (int)Math.Clamp(admission!.Grant.Capability.Content.Size ?? BufferSize, 1, BufferSize);
+        await using var watch = DataEndpoint.DisconnectOnHang(http, admission);
         (var file, refusal) = await transfers.WriteAsync(
             admission,
             grant => endpoint.TakeShare(http, grant),

@@ -42,8 +42,8 @@ public sealed class SuspectDiskTests(ServiceInstance instance) : ServiceTest(ins
         await space.AddAsync(0, [3]);
         var sick = space.Filesystems[0];
         Inject(Instance.VolumeOf(sick), "everything");
-        await SaysAsync($" id={sick} .*stat.suspect=hung ", "fs ls -m");
 
+        // The first jobs start before the disk is suspect.
         await MustAsync($"fs config {sick} configstatus=drain");
         await Eventually.Is(
             () => space.RecordsAsync(),

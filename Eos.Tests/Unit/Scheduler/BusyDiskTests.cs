@@ -130,6 +130,23 @@ public sealed class BusyDiskTests
         disk.Admit(upload.Places[1].Fs, upload);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task An_upload_moves_to_other_disks_when_one_of_its_own_hangs(int port)
+    {
+        await using var ports = await DataPorts.StartAsync(3);
+        var gate = ports.Ports[port].Gate;
+        await using var hung = new HungDisk(gate.Meter.Scheduler);
+        var upload = ports.Client().PutAsync("/eos/dev/f", new MemoryStream(Bytes));
+        await Eventually.True(() => !gate.Running.IsEmpty, "the upload reaches the disk");
+
+        gate.Meter.Hang.Set(true);
+
+        await upload;
+        Assert.Equal(Bytes.Length, ports.Ports[2].Gate.Meter.BytesWritten);
+    }
+
     [Fact]
     public async Task A_stream_on_a_slow_disk_takes_one_turn_per_mebibyte_and_stops_at_a_bad_block()
     {
