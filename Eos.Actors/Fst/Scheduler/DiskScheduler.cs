@@ -165,6 +165,8 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
         : DiskCall(caller),
             IThreadPoolWorkItem
     {
+        /// <summary>Carries the caller's trace to the thread that runs the call.</summary>
+        private readonly ExecutionContext? _context = ExecutionContext.Capture();
         private T _result = default!;
         private Exception? _error;
 
@@ -179,7 +181,10 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
             try
             {
                 using var blocking = IsInline ? default : WorkQueue.EnterBlockingSection();
-                _result = work();
+                if (IsInline || _context is null)
+                    Run();
+                else
+                    ExecutionContext.Run(_context, static call => ((Call<T>)call!).Run(), this);
             }
             catch (Exception error)
             {
@@ -195,6 +200,8 @@ internal sealed class DiskScheduler(DiskSchedulerSettings settings, IDiskThreads
             else
                 ThreadPool.UnsafeQueueUserWorkItem(static call => call.Complete(), this, preferLocal: false);
         }
+
+        private void Run() => _result = work();
 
         private void Complete()
         {

@@ -53,6 +53,14 @@ public sealed class DiskSchedulerTests
     }
 
     [Fact]
+    public async Task A_call_on_another_thread_belongs_to_the_trace_of_its_caller()
+    {
+        using var span = new System.Diagnostics.Activity("upload");
+        span.Start();
+        Assert.Same(span, await _disk.For(IoClass.Repair).Start(() => System.Diagnostics.Activity.Current));
+    }
+
+    [Fact]
     public async Task Only_device_errors_count_against_the_disk()
     {
         DiskFault[] faults =
