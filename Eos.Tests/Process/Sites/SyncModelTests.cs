@@ -216,24 +216,36 @@ public sealed class SyncModelTests(OneNode one) : S3Test(one)
             .ToDictionary(path => path[(top.Length + 1)..], File.ReadAllText);
 
     /// <summary>Reads all objects. The SDK compares each with its ETag.</summary>
-    private async Task<Dictionary<string, string>> ReadBucketAsync(string bucket)
-    {
-        var files = new Dictionary<string, string>();
-        foreach (var key in await Ann.KeysAsync(bucket))
-            files[key] = await Ann.ReadAsync(bucket, key);
-        return files;
-    }
+    private Task<Dictionary<string, string>> ReadBucketAsync(string bucket) =>
+        ReadAllAsync(async () => await Ann.KeysAsync(bucket), key => Ann.ReadAsync(bucket, key));
 
-    private async Task<Dictionary<string, string>> ReadDirectoryAsync(string top)
+    private Task<Dictionary<string, string>> ReadDirectoryAsync(string top) =>
+        ReadAllAsync(
+            async () =>
+            {
+                var found = await Node.CliAsync("find", "-f", top);
+                var paths = found.Code == (int)Errno.NoEntry ? "" : found.MustBe(Errno.None, "").Output;
+                return paths
+                    .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                    .Select(path => path[(top.Length + 1)..]);
+            },
+            name => MustAsync("cat", $"{top}/{name}")
+        );
+
+    /// <summary>A removal that an interrupted sync has sent may take effect between the listing and a read.</summary>
+    private static async Task<Dictionary<string, string>> ReadAllAsync(
+        Func<Task<IEnumerable<string>>> list,
+        Func<string, Task<string>> read
+    )
     {
         var files = new Dictionary<string, string>();
-        var found = await Node.CliAsync("find", "-f", top);
-        foreach (
-            var path in found.Code == (int)Errno.NoEntry
-                ? []
-                : found.MustBe(Errno.None, "").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-        )
-            files[path[(top.Length + 1)..]] = await MustAsync("cat", path);
+        foreach (var name in await list())
+        {
+            var reading = read(name);
+            await reading.WhenEndedAsync();
+            if (reading.IsCompletedSuccessfully || (await list()).Contains(name))
+                files[name] = await reading;
+        }
         return files;
     }
 }
