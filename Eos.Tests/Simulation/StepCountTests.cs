@@ -8,9 +8,8 @@ using static Eos.Raft.RaftProtocol;
 namespace Eos.Tests.Simulation;
 
 /// <summary>
-/// Holds the exact cost of small requests, in simulated time. The gateway is on a node of its own, and has its path
-/// cached. Messages are those to and from the gateway, and syncs those of the filesystems. Each commit adds the cost
-/// of one Raft entry.
+/// Holds the exact cost of small requests with the settings of <see cref="FirstDay"/>. The gateway is on a node of its
+/// own, and has its path cached.
 /// </summary>
 public class StepCountTests
 {
@@ -22,14 +21,14 @@ public class StepCountTests
     [InlineData("new")]
     [InlineData("f")]
     public void A_PUT_stores_the_replicas_and_commits(string name) =>
-        Check(new(Messages: 6, RoundTrips: 2, Commits: 1, Syncs: 2), world => RunAsync(world, world.Put(name, "x")));
+        Check(new(Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2), world => RunAsync(world, world.Put(name, "x", FirstDay.User)));
 
     [Fact]
     public void An_S3_PUT_needs_no_step_for_its_bucket() =>
-        Check(new(Messages: 6, RoundTrips: 2, Commits: 1, Syncs: 2), world =>
+        Check(new(Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2), world =>
         {
-            var bucket = BucketOf(world);
-            var put = world.Put("new", "x") with
+            var bucket = world.Home();
+            var put = world.Put("new", "x", FirstDay.User) with
             {
                 OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
                 Bucket = new(InlineWorld.Folder, bucket.Id, CachedBucket.DigestOf(bucket)),
@@ -38,30 +37,11 @@ public class StepCountTests
         });
 
     [Fact]
-    public void A_quota_adds_a_query_but_no_round_trip() =>
-        Check(
-            new(Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2),
-            world => RunAsync(world, world.Put("new", "x", uid: 1001)),
-            world =>
-            {
-                var call = new Namespace.DirectoryProtocol.Call(world.Eos.Head().Op, 0, Identity.Caller.Root);
-                var user = new Namespace.QuotaSubject(Namespace.QuotaKind.User, 1001);
-                world.Eos.Tell(
-                    new Namespace.QuotaProtocol.SetQuota(BucketOf(world).Id, call, user, 1 << 20, null, false)
-                    {
-                        Enforces = true,
-                    }
-                );
-                world.Eos.ClearPathCache();
-            }
-        );
-
-    [Fact]
     public void An_S3_GET_looks_up_the_key_and_reads_one_replica() =>
         Check(new(Messages: 4, RoundTrips: 2, Commits: 0, Syncs: 0), async world =>
         {
-            var key = new KeyAddress(InlineWorld.Folder, BucketOf(world).Id, "f");
-            var find = new KeyProtocol.FindKey(world.Eos.Head(), key, "")
+            var key = new KeyAddress(InlineWorld.Folder, world.Home().Id, "f");
+            var find = new KeyProtocol.FindKey(world.Eos.Head(FirstDay.User), key, "")
             {
                 WantsBucket = true,
                 Opens = true,
@@ -76,7 +56,7 @@ public class StepCountTests
     public void A_mkdir_waits_for_one_commit() =>
         Check(new(Messages: 4, RoundTrips: 1, Commits: 2, Syncs: 0), async world =>
         {
-            await RunAsync(world, new MakeDirectory(world.Eos.Head(), $"{InlineWorld.Folder}/sub", false, null));
+            await RunAsync(world, new MakeDirectory(world.Eos.Head(FirstDay.User), $"{InlineWorld.Folder}/sub", false, null));
             await world.PauseAsync(TimeSpan.FromMilliseconds(2));
         });
 
@@ -84,14 +64,14 @@ public class StepCountTests
     [Fact]
     public void A_remove_waits_for_one_commit() =>
         Check(new(Messages: 2, RoundTrips: 1, Commits: 1, Syncs: 0), world =>
-            RunAsync(world, new RemoveFile(world.Eos.Head(), File))
+            RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), File))
         );
 
     /// <remarks>The file is looked up after its creation, and again for the ticket of its upload.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
-        Check(new(Messages: 12, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
-            await RunAsync(world, await world.CreateByMountAsync("new", "x"))
+        Check(new(Messages: 16, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
+            await RunAsync(world, await world.CreateByMountAsync("new", "x", FirstDay.User))
         );
 
     [Fact]
@@ -122,38 +102,15 @@ public class StepCountTests
             ];
     }
 
-    private static DirectoryRecord BucketOf(InlineWorld world) =>
-        Assert.IsType<DirectoryInformation>(world.Servers.Ask(h => new Inform(h, InlineWorld.Folder))).Directory;
-
     private static async Task RunAsync(InlineWorld world, IRequest request) =>
         Assert.True(await world.Gateway.RunAsync(request) is Status or Done);
 
     /// <summary>Counts the steps of a request that follows an upload, and so carries its orders to keep.</summary>
-    private static void Check(Steps expected, Func<InlineWorld, Task> request, Action<InlineWorld>? prepare = null) =>
-        InlineWorld.Run(async world =>
+    private static void Check(Steps expected, Func<InlineWorld, Task> request) =>
+        FirstDay.Run(async world =>
         {
-            prepare?.Invoke(world);
-            await RunAsync(world, world.Put("f", "old"));
-            var before = Count(world);
-            await request(world);
-            var after = Count(world);
-
-            Assert.Equal(
-                expected,
-                new(
-                    after.Messages - before.Messages,
-                    after.RoundTrips - before.RoundTrips,
-                    after.Commits - before.Commits,
-                    after.Syncs - before.Syncs
-                )
-            );
+            await RunAsync(world, world.Put("f", "old", FirstDay.User));
+            var count = await world.CountAsync(() => request(world));
+            Assert.Equal(expected, new(count.Messages, count.RoundTrips, count.Commits, count.Syncs));
         });
-
-    private static Steps Count(InlineWorld world) =>
-        new(
-            world.Gateway.Messages,
-            world.Gateway.RoundTrips,
-            world.Eos.Commits,
-            world.Servers.Nodes.Sum(node => node.Disk.Syncs)
-        );
 }

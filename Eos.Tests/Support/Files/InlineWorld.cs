@@ -55,16 +55,16 @@ internal sealed class InlineWorld
         };
 
     /// <summary>Creates an empty file as a mount does, and returns the upload of its first data.</summary>
-    public async Task<OpenWrite> CreateByMountAsync(string name, string text)
+    public async Task<OpenWrite> CreateByMountAsync(string name, string text, uint uid = 0)
     {
-        var create = new TouchFile(Eos.Head(), $"{Folder}/{name}", Placed: false, Truncate: false)
+        var create = new TouchFile(Eos.Head(uid), $"{Folder}/{name}", Placed: false, Truncate: false)
         {
             NewMode = 0x1a4,
             WantsStatus = true,
             Opens = MountProtocol.Rights.Write,
         };
         var held = Assert.IsType<HoldProtocol.FileHeld>(await Gateway.RunAsync(create));
-        var (file, put) = (new FileId(held.Entry.Id), Put(name, text));
+        var (file, put) = (new FileId(held.Entry.Id), Put(name, text, uid));
         return put with
         {
             Head = put.Head with { Open = new OpenHandle(held.Ticket, file) { IsFirstUpload = true } },

@@ -49,6 +49,8 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
     /// <summary>The number of files and folders that were synced.</summary>
     public int Syncs { get; set; }
 
+    public long BytesWritten { get; set; }
+
     public IReadOnlyDictionary<string, SimInode?> Names => _names;
 
     /// <summary>Whether all name changes of replicas are durable, so that a power cut would not undo them.</summary>

@@ -45,6 +45,7 @@ internal sealed class SimGateway(SimServers world) : IOperationContext
     /// <returns>The response, or null if there was none in time.</returns>
     public async Task<IFinal?> RunAsync(IRequest request)
     {
+        world.Requests++;
         var running = world.Eos.OperationOf(request).RunAsync(this);
         await Task.WhenAny(running, world.Loop.PauseAsync(Deadline));
         return running.IsCompleted && !IsDead ? await running : null;

@@ -77,6 +77,9 @@ internal sealed class SimServers
     /// <summary>The error that a transfer gets when data is lost.</summary>
     public Errno Loss { get; set; } = Errno.Communication;
 
+    /// <summary>The number of requests that gateways have received.</summary>
+    public int Requests { get; set; }
+
     public SimNode this[FsId fs] => Nodes[(int)fs.Value - 1];
 
     public Guid NewSession() => new(++_sessions, 0, 0, new byte[8]);
@@ -109,6 +112,7 @@ internal sealed class SimServers
     /// <summary>Sends a request to the gateway and forwards the resulting orders to the filesystems.</summary>
     public IFinal Ask(Func<Head, IRequest> request, uint uid = 0)
     {
+        Requests++;
         var answer = Eos.Do(request, uid);
         var orders = Eos.Ordered.ToList();
         Eos.Ordered.Clear();

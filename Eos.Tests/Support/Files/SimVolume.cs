@@ -240,6 +240,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         private void Put(ReadOnlyMemory<byte> bytes, long at)
         {
             inode.Write(bytes.Span, at);
+            disk.BytesWritten += bytes.Length;
             inode.Changed = disk.Now;
             disk.Changes++;
         }
