@@ -168,6 +168,9 @@ public sealed record DirectoryRecord(
     /// <summary>Whether this is the root of a tree that covers the instance, whose <c>proc</c> is left out.</summary>
     internal bool HoldsProc { get; init; }
 
+    /// <inheritdoc cref="TreeSnapshotExclusion"/>
+    internal TreeSnapshotExclusion Exclusion { get; init; }
+
     /// <summary>
     /// The mark of the tree whose snapshots may show this directory, or 0. Unlike <see cref="Tree"/>, it stays when
     /// the directory goes to the recycle bin.

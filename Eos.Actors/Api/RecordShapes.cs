@@ -116,6 +116,8 @@ public static class RecordShapes
             w.Text(43, v.Mirrored);
             w.UInt(44, v.Snapshots.Value);
             w.Flag(45, v.HoldsProc);
+            w.UInt(50, v.Exclusion.After);
+            w.UInt(51, v.Exclusion.Until);
         },
         r => new DirectoryRecord(
             new DirectoryId(r.UInt(1)),
@@ -133,6 +135,7 @@ public static class RecordShapes
             Mirrored = r.Text(43),
             Snapshots = new DirectoryId(r.UInt(44)),
             HoldsProc = r.Flag(45),
+            Exclusion = new(r.UInt(50), r.UInt(51)),
         }
     );
 

@@ -81,6 +81,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with snapshots of trees, and with a tree that is the whole instance.</summary>
     public const int SnapshotsFormat = 6;
 
+    /// <summary>The first format with paused schedules, excluded directories and allowances of history.</summary>
+    public const int SnapshotSpaceFormat = 7;
+
     /// <summary>The first format with public access blocks of buckets.</summary>
     public const int PublicAccessBlockFormat = 7;
 

@@ -34,11 +34,13 @@ internal static class TreeRules
             {
                 Tree = parent.Tree,
                 Snapshots = parent.Snapshots,
+                Exclusion = parent.Exclusion.ForChild(),
             }
             : seed with
             {
                 Tree = default,
                 Snapshots = default,
+                Exclusion = default,
             };
 
     /// <summary>Returns the feed rows that are stored with the last event of a decision.</summary>
