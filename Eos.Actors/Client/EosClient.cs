@@ -76,6 +76,8 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
 
     internal SuspectFilesystems Suspects => _suspects.Value;
 
+    private ImmutableArray<Api.Anchor> Anchors { get; init; } = [];
+
     private bool SkipsWorkflows { get; init; }
 
     private Func<Claim, Claim> Prove { get; init; } = c => c;
@@ -104,6 +106,9 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     /// Returns a copy of this client whose removals raise no workflow events if the user is a sudoer.
     /// </summary>
     public EosClient WithoutWorkflows() => new(this, link, claim, timeout) { SkipsWorkflows = true };
+
+    /// <summary>Returns a copy of this client whose requests have these anchors.</summary>
+    internal EosClient At(params Api.Anchor[] anchors) => new(this, link, claim, timeout) { Anchors = [.. anchors] };
 
     /// <summary>Returns a copy of this client that waits indefinitely for responses.</summary>
     public EosClient WithoutTimeout() => new(this, link, claim, timeout: null);
@@ -310,7 +315,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         try
         {
             var proved = await ProveAsync(either);
-            var asked = request(new Head(op, op.Number, proved));
+            var asked = request(new Head(op, op.Number, proved) { Anchors = Anchors });
             using var span = Traces.BeginStep("gateway")?.SetTag("eos.request", asked.GetType().Name);
             await foreach (var reply in RequestRetries.SendAsync(this, asked, request, either))
             {

@@ -122,6 +122,7 @@ internal sealed class AuditTrail(IActorRef? log)
             ),
             Administer { Noun: "recycle", Verb: "restore" } command => OfCommand("RESTORE", command),
             Administer { Noun: "recycle" or "file", Verb: "purge" } command => OfCommand("PURGE", command),
+            Administer { Noun: "snapshot", Verb: "apply" } command => OfCommand("RESTORE", command),
             Administer { Noun: "file", Verb: "grab" } command => OfCommand("RESTORE", command),
             List { After.Length: 0 } => Of(AuditRecord.List),
             ChangeMode change => Of("CHMOD", ("mode", Convert.ToString(change.Mode, 8))),

@@ -38,7 +38,13 @@ internal static class TreeSnapshotVerbs
             AdminVerdict.Run(facts => new TreeSnapshotHistoryOperation(f, facts))
         ),
         new(Noun, "mkdir", AdminRight.Everybody, f =>
-            AdminVerdict.Run(facts => new RestoreDirectoryOperation(f.Request.Head, f.Word(0), f.Word(1), f.Who, facts))
+            AdminVerdict.Run(facts => new RestoreDirectoryOperation(f.Request, f.Who, facts))
+        ),
+        new(Noun, "compare", AdminRight.Everybody, f =>
+            AdminVerdict.Run(facts => new RestoreComparisonOperation(f.Request, f.Who, facts))
+        ),
+        new(Noun, "apply", AdminRight.Everybody, f =>
+            AdminVerdict.Run(facts => new RestoreStepOperation(f.Request, f.Who, facts))
         ),
     ];
 

@@ -27,6 +27,9 @@ internal sealed class PathContext(VirtualIdentity who, int publicAccessLevel)
     public TokenScope? TokenPaths { get; private set; } =
         who.Caller.Token is { } token ? new TokenScope(token.Paths, token.Tree) : null;
 
+    /// <summary>The path of <c>proc</c> with a final slash, once a walk has passed a tree that leaves it out.</summary>
+    public string? Proc { get; private set; }
+
     /// <summary>The buckets with a policy on the paths resolved so far, or null if there are none.</summary>
     public IEnumerable<(EosPath Path, BucketPolicy Policy)>? Buckets => _buckets?.Values;
 
@@ -40,9 +43,18 @@ internal sealed class PathContext(VirtualIdentity who, int publicAccessLevel)
     /// <summary>Checks whether a directory's record must be read first, because it may have a policy.</summary>
     public bool NeedsPolicyOf(DirectoryId directory) => NeedsPolicies && directory != _lastAdded;
 
+    /// <summary>Checks whether a walk must add a directory, because it limits the paths below it.</summary>
+    public bool IsLimiting(DirectoryRecord directory) =>
+        IsAboveProc(directory) || directory.Attributes.ContainsKey(BucketPolicy.Key);
+
+    private bool IsAboveProc(DirectoryRecord directory) =>
+        directory.HoldsProc && TokenPaths is not null && Proc is null;
+
     public void AddDirectory(EosPath path, DirectoryRecord directory)
     {
         _lastAdded = directory.Id;
+        if (IsAboveProc(directory))
+            Proc = $"{path}/proc/";
         if (NeedsPolicies && BucketPolicy.Of(directory) is { } policy)
             (_buckets ??= [])[$"{path}"] = (path, policy);
     }

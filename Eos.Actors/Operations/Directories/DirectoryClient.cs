@@ -340,7 +340,7 @@ public class DirectoryClient
         var paths = _session.Paths;
         return node =>
         {
-            if (node.Self is { } self && self.Attributes.ContainsKey(BucketPolicy.Key))
+            if (node.Self is { } self && paths.IsLimiting(self))
                 paths.AddDirectory(RealPathOf(node), self);
             if (paths.IsUnrestricted)
                 return null;

@@ -77,7 +77,7 @@ internal sealed class PathWalker(DirectorySession session)
                 continue;
             }
             await session.LearnLinkAsync(point.Record);
-            if (point.Record.Attributes.ContainsKey(BucketPolicy.Key))
+            if (session.Paths.IsLimiting(point.Record))
                 session.Paths.AddDirectory(way.Above(depth), point.Record);
             var inSnapshot = point.Record.InSnapshot is null ? null : point.Entry as ChildEntry;
             if (inSnapshot is not null)

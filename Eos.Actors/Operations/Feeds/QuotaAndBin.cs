@@ -26,11 +26,7 @@ internal sealed class QuotaAndBinWriter(OperationFacts facts, IOperationContext 
 
         await SetAsync(RecycleBin.Key, wanted.HasBin ? $"{RecycleBin.Root(Facts.Settings.Instance)}/" : null);
         await SetAsync(QuotaRules.EnforceKey, wanted.IsEnforced ? "1" : null);
-        if (wanted.Limits is not null)
-            await SetLimitsAsync(old, wanted.Limits.ToDictionary());
-        else if (old.Self.IsQuotaNode)
-            await ChangeAsync(call => new QuotaProtocol.EndQuotaNode(directory, call));
-        Facts.Cache.Forget(directory);
+        await ApplyLimitsAsync(old, wanted.Limits);
         return true;
 
         Task SetAsync(string key, string? value) =>
@@ -44,6 +40,22 @@ internal sealed class QuotaAndBinWriter(OperationFacts facts, IOperationContext 
                     value is null ? [key] : [],
                     OnlyNew: false
                 ));
+    }
+
+    /// <param name="limits">Null to end the quota node.</param>
+    public async Task ApplyLimitsAsync(DirectoryId directory, KeyValuePair<QuotaSubject, QuotaLimit>[]? limits)
+    {
+        if (await AskAsync(new QuotaProtocol.ReadQuota(directory, Facts.NewOp())) is QuotaProtocol.QuotaRead old)
+            await ApplyLimitsAsync(old, limits);
+    }
+
+    private async Task ApplyLimitsAsync(QuotaProtocol.QuotaRead old, KeyValuePair<QuotaSubject, QuotaLimit>[]? limits)
+    {
+        if (limits is not null)
+            await SetLimitsAsync(old, limits.ToDictionary());
+        else if (old.Self.IsQuotaNode)
+            await ChangeAsync(call => new QuotaProtocol.EndQuotaNode(old.Directory, call));
+        Facts.Cache.Forget(old.Directory);
     }
 
     private async Task SetLimitsAsync(QuotaProtocol.QuotaRead old, Dictionary<QuotaSubject, QuotaLimit> limits)

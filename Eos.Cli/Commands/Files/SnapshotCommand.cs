@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Eos.Cli.Copying;
 using Eos.Cli.Render;
 using Eos.Client;
 using Eos.Kernel;
@@ -48,7 +47,7 @@ internal static class SnapshotCommand
                 [Path()],
                 new Option<bool>("--all") { Description = "Also list the snapshots in which nothing differs." }
             ),
-            Restore(session),
+            SnapshotRestoreCommand.Build(session, Path(), Name()),
         };
 
     private static Argument<string> Name() => new("name") { Description = "The name of the snapshot." };
@@ -194,35 +193,5 @@ internal static class SnapshotCommand
             progress.ShowWaiting($"marking the directories of {path}");
             await Task.Delay(PollInterval, cancel);
         }
-    }
-
-    private static Command Restore(Session session)
-    {
-        var (path, name) = (Path(), Name());
-        var to = new Option<string>("--to")
-        {
-            Description = "The path of the copy (default: the original path).",
-            HelpName = "path",
-        };
-        var force = new Option<bool>("--force") { Description = "Overwrite files that have changed since." };
-        var command = new Command(
-            "restore",
-            "Copy a file or directory back from a snapshot, with its metadata and ACLs. Nothing is deleted."
-        )
-        {
-            path,
-            name,
-            to,
-            force,
-        };
-        command.SetAction(
-            (parsed, cancel) =>
-                new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
-                    session.Path(parsed.GetValue(path)!),
-                    parsed.GetValue(name)!,
-                    parsed.GetValue(to) is { } target ? session.Path(target) : null
-                )
-        );
-        return command;
     }
 }

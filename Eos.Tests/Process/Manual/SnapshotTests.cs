@@ -136,29 +136,15 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("restic")]
-    public async Task The_backup_guide_and_the_runbook_bring_encrypted_files_back()
+    public async Task The_backup_guide_copies_a_snapshot_with_restic()
     {
         await site.FollowAsync(Guide.FirstDay, "Work as a user", "ann");
-        await site.RunAsync("echo secret >/etc/restic-password; admin snapshot create /eos/dev monday");
+        await site.RunAsync("echo secret >/etc/restic-password");
         await site.FollowAsync(Guide.Backup, "Copy a snapshot with restic");
         await site.RunAsync(
             """
             on host1 restic -r /srv/restic -p /etc/restic-password dump latest /mnt/nightly/home/ann/notes.txt >dumped
             is 'notes of ann' "$(<dumped)"
-            as ann sh -ec 'echo encrypted | dd of=eos/notes.txt conv=notrunc; echo pay >eos/ransom'
-            """
-        );
-        Assert.Contains(
-            "monday",
-            await site.FollowAsync(Guide.Runbook, "Files were deleted or encrypted"),
-            StringComparison.Ordinal
-        );
-        await site.FollowAsync(Guide.Runbook, "Restore the files");
-        await site.RunAsync(
-            """
-            is 'notes of ann' "$(admin cat /eos/dev/home/ann/notes.txt)"
-            has ' ann ' "$(admin ls -l /eos/dev/home/ann/notes.txt)"
-            admin snapshot rm /eos/dev monday
             """
         );
     }

@@ -36,6 +36,16 @@ public sealed class MirrorBackupTests : IAsyncLifetime
             soon has private b cat $M/bob/diary; soon has text b cat $M/ann/link; soon has notes b cat $M/ann/gone
             soon has state=in-sync b mirror status -m; b snapshot create /eos/b good --lock 1d
             has 'name=good .* synced=2' b snapshot ls -m; lacks binned b find /eos/b/proc
+            put a $H/ann/d/thesis evil; put a $H/ann/ransom pay; a rm $H/ann/link
+            """
+        );
+        await _sites.FollowAsync(Guide.Runbook, "Get files back from a mirror");
+        await _sites.RunAsync(
+            """
+            H=/eos/a/home M=/eos/b/home
+            is text "$(a -r ann ann cat $H/ann/link)"; has ' ann ' a ls -l $H/ann/d/thesis; lacks ransom a ls $H/ann
+            is text "$(b -r ann ann cat /eos/restored/ann/link)"
+            fails errc=13 b -r bob bob cat /eos/restored/ann/link
 
             for path in ann/d/thesis bob/diary; do put a $H/$path encrypted; done; a rm $H/ann/gone; a rm $H/ann/link
             a -r ann ann mv $H/ann/d /eos/a/teams/physics/d

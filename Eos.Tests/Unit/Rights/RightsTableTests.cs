@@ -49,6 +49,8 @@ public sealed class RightsTableTests
         ["share ls"] = "their own and those with them; `--all` requires root or a sudoer",
         ["share open"] = "for their own entries, after a login",
         ["share rm"] = "same as `share add`",
+        ["snapshot apply"] = "a step of `snapshot restore --exact`; within the caller's rights",
+        ["snapshot compare"] = "a step of `snapshot restore`; same as `ls`",
         ["snapshot history"] = "lists what the caller may read; see [Snapshots](snapshots.md#permissions)",
         ["snapshot mkdir"] = "a step of `snapshot restore`; same as `mkdir`, and must read the source",
         ["token"] = "requires ownership of the path or the `t` flag; not with a token",

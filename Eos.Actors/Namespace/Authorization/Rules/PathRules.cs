@@ -25,10 +25,19 @@ internal static class PathRules
             return null;
         if (context.Who.Scopes is { } scopes)
             return CheckActivities(scopes, action, $"{path}") ?? CheckMove(context.Who, scopes, action, $"{path}");
-        return context.TokenPaths is not { } paths || Covers(paths, action.Extent, path)
-            ? null
-            : Deny("the token is not valid for this path");
+        if (context.TokenPaths is not { } paths)
+            return null;
+        if (!Covers(paths, action.Extent, path))
+            return Deny("the token is not valid for this path");
+        return context.Proc is { } proc && IsClosed(paths, proc, action.Extent, $"{path}")
+            ? Deny($"a token for the whole instance does not open {proc}")
+            : null;
     }
+
+    /// <summary>Closes the recycle bins and the preserved files to a token that does not name them.</summary>
+    private static bool IsClosed(TokenScope paths, string proc, PathExtent extent, string path) =>
+        (extent == PathExtent.Entry ? path : $"{path}/").StartsWith(proc, StringComparison.Ordinal)
+        && !paths.Paths.Any(given => given.StartsWith(proc, StringComparison.Ordinal));
 
     private static bool Covers(TokenScope paths, PathExtent extent, EosPath path) =>
         extent switch

@@ -12,7 +12,7 @@ namespace Eos.Operations;
 /// more access: the snapshot's, those of the file that it replaces, or private ones.
 /// </summary>
 internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
-    : DirectoryClient(head with { Anchors = [] }, who, facts, context)
+    : DirectoryClient(head, who, facts, context)
 {
     private const uint GroupAndOthers = 0x3f;
 
@@ -58,6 +58,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             Mode = file.Mode & ~GroupAndOthers,
             Attributes = WithoutAcls(file.Attributes, NoOptions).SetItem(PosixRules.Key, PosixRules.Posix),
         };
+        var comparison = new AccessComparison(Caller, Facts);
         FileRecord?[] candidates =
         [
             file,
@@ -74,19 +75,24 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
                     ),
                 },
             closed,
+            // The original has been given to another user. Its copy gets the old owner, but no permissions.
+            existing is null
+            && comparison.IsNoWider(new(way, found.Self, closed), [source with { File = file }])
+                ? closed with
+                {
+                    Mode = 0,
+                }
+                : null,
             closed with
             {
                 Owner = OwnershipRules.OwnerOfNew(Caller, found.Self),
             },
         ];
         AccessSite[] earlier = existing is null ? [source] : [source, new(way, found.Self, existing)];
-        var comparison = new AccessComparison(Caller, Facts);
-        if (
-            candidates.FirstOrDefault(one =>
-                one is not null && comparison.IsNoWider(new(way, found.Self, one), earlier)
-            )
-            is not { } chosen
-        )
+        var chosen = candidates.FirstOrDefault(one =>
+            one is not null && comparison.IsNoWider(new(way, found.Self, one), earlier)
+        );
+        if (chosen is null)
             return (null, WideningError);
 
         var setIds =
@@ -149,13 +155,29 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             ? chosen
             : Refuse(WideningError, target);
 
-        // Root also restores the policies, but neither quota, shares nor notifications.
+        // Root also restores the policies, but neither shares nor notifications. The quota is set separately.
         bool IsCopied(string key) =>
             RestoredProperties.IsRestored(key)
             || (
                 Caller.IsRoot
-                && key is not (AttributeKeys.ShareOwner or QuotaRules.EnforceKey or ObjectAttributes.Notifications)
+                && key
+                    is not (
+                        AttributeKeys.ShareOwner
+                        or QuotaRules.EnforceKey
+                        or PastQuota.Key
+                        or ObjectAttributes.Notifications
+                    )
             );
+    }
+
+    /// <summary>Checks whether the directories above a target let more users reach an entry than those of that time.</summary>
+    public async Task<bool> HasWiderPathAsync(string sourcePath, EosPath target)
+    {
+        var (source, _) = await ReadSourceAsync(sourcePath);
+        if (source is null)
+            return false;
+        var way = await ReadWayAsync(target);
+        return !new AccessComparison(Caller, Facts).IsNoWider(source with { Way = way }, [source]);
     }
 
     private static bool IsSetByAdministrator(string key) => key is EntryAcl.SysKey or EntryAcl.EvaluateKey;

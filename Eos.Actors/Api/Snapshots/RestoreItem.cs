@@ -1,0 +1,121 @@
+using System.Globalization;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Api;
+
+/// <summary>What an exact restore does with an entry. The names are sent in requests.</summary>
+internal enum RestoreAction
+{
+    None,
+
+    /// <summary>Gives the owner the permissions that reading a file, or filling a directory, needs.</summary>
+    Unlock,
+
+    /// <summary>Creates a directory, symbolic link or special file.</summary>
+    Create,
+
+    /// <summary>Publishes a copy of the file that the client has staged.</summary>
+    Copy,
+
+    /// <summary>Makes the name a hard link to a file that is already restored.</summary>
+    Link,
+
+    /// <summary>Restores the properties of an entry whose contents stay.</summary>
+    Update,
+
+    /// <summary>Moves a newer entry to the recycle bin, or sets it aside.</summary>
+    Remove,
+
+    /// <summary>Deletes the staged file of an interrupted restore.</summary>
+    Discard,
+
+    /// <summary>Leaves an entry that the snapshot does not cover.</summary>
+    Keep,
+
+    /// <summary>Leaves an S3 version, whose directory must stay too.</summary>
+    KeepVersion,
+
+    /// <summary>Leaves an entry that the caller cannot restore.</summary>
+    Skip,
+}
+
+/// <summary>One row of the comparison of a directory with its state in a snapshot.</summary>
+internal sealed record RestoreItem(string Name, RestoreAction Action)
+{
+    public const string StagedPrefix = HiddenNames.Atomic + "restore.";
+
+    /// <summary>The prefix of a newer entry for which there was no recycle bin.</summary>
+    public const string AsidePrefix = ".eos-newer.";
+
+    /// <summary>The inode number in the snapshot, or 0 if the entry is newer.</summary>
+    public ulong Past { get; init; }
+
+    /// <summary>Today's inode number, or 0 if the entry is missing.</summary>
+    public ulong Live { get; init; }
+
+    public bool IsDirectory { get; init; }
+
+    /// <summary>Whether the file had several names.</summary>
+    public bool IsLinked { get; init; }
+
+    /// <summary>Whether the entry is in a bucket with S3 versions.</summary>
+    public bool IsVersioned { get; init; }
+
+    /// <summary>Whether this is a directory of the caller that must be unlocked before its entries change.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>Whether the action gives somebody more access than today.</summary>
+    public bool Widens { get; init; }
+
+    public ulong Size { get; init; }
+
+    /// <inheritdoc cref="Api.Holes"/>
+    public string Holes { get; init; } = "";
+
+    /// <summary>The properties that change, apart from a directory's time.</summary>
+    public string Changes { get; init; } = "";
+
+    /// <summary>What cannot be restored, or empty.</summary>
+    public string Warning { get; init; } = "";
+
+    /// <summary>What stays on purpose, such as a share, or empty.</summary>
+    public string Note { get; init; } = "";
+
+    public static RestoreItem Parse(AdminRecord record)
+    {
+        return new(record["name"]!, Enum.Parse<RestoreAction>(record["action"]!))
+        {
+            Past = Number("past"),
+            Live = Number("live"),
+            IsDirectory = Number("directory") != 0,
+            IsLinked = Number("linked") != 0,
+            IsVersioned = Number("versioned") != 0,
+            IsReadOnly = Number("readonly") != 0,
+            Widens = Number("widens") != 0,
+            Size = Number("size"),
+            Holes = record["holes"]!,
+            Changes = record["changes"]!,
+            Warning = record["warning"]!,
+            Note = record["note"]!,
+        };
+
+        ulong Number(string key) => ulong.Parse(record[key]!, CultureInfo.InvariantCulture);
+    }
+
+    public AdminRecord ToRecord() =>
+        AdminRecord
+            .Empty.Add("name", Name)
+            .Add("action", $"{Action}")
+            .Add("past", Past)
+            .Add("live", Live)
+            .Add("directory", Convert.ToUInt64(IsDirectory))
+            .Add("linked", Convert.ToUInt64(IsLinked))
+            .Add("versioned", Convert.ToUInt64(IsVersioned))
+            .Add("readonly", Convert.ToUInt64(IsReadOnly))
+            .Add("widens", Convert.ToUInt64(Widens))
+            .Add("size", Size)
+            .Add("holes", Holes)
+            .Add("changes", Changes)
+            .Add("warning", Warning)
+            .Add("note", Note);
+}

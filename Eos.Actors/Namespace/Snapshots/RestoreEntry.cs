@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Wire;
+using static Eos.Namespace.DirectoryProtocol;
+using static Eos.Namespace.DirectoryWire;
+
+namespace Eos.Namespace;
+
+/// <summary>
+/// Sets all properties of a file in one commit, or those of the directory if the name is empty. The gateway has limited
+/// them to what the caller may set. Requires format 7.
+/// </summary>
+/// <param name="Properties">The owner, mode and time, and the attributes to set.</param>
+internal sealed record RestoreEntry(DirectoryId Directory, Call Call, string Name, FileImport Properties) : ICommand
+{
+    public static Manifest Manifest =>
+        Command<RestoreEntry>(
+            "dir.restore-entry",
+            (m, w) =>
+            {
+                w.Text(3, m.Name);
+                w.Part(4, FileImport.Codec, m.Properties);
+                w.UInt(5, m.SetIds);
+                w.Strings(6, m.Removed);
+                w.Text(7, m.Holes);
+                w.Text(8, m.Contents);
+                w.Text(9, m.NewName);
+                w.UInt(10, m.Replaces.Value);
+                w.Part(11, HandoverWire.Displaced, m.Displaces);
+            },
+            r => new RestoreEntry(To(r), CallOf(r), r.Text(3), r.Part(4, FileImport.Codec))
+            {
+                SetIds = r.UInt32(5),
+                Removed = r.Strings(6),
+                Holes = r.Text(7),
+                Contents = r.Text(8),
+                NewName = r.Text(9),
+                Replaces = new(r.UInt(10)),
+                Displaces = r.OptionalPart(11, HandoverWire.Displaced),
+            }
+        );
+
+    public uint SetIds { get; init; }
+
+    /// <summary>The attributes to remove.</summary>
+    public ImmutableArray<string> Removed { get; init; } = [];
+
+    public string Holes { get; init; } = "";
+
+    /// <summary>The expected <see cref="ContentsOf"/>, so that nobody's own data gets another's properties.</summary>
+    public string Contents { get; init; } = "";
+
+    /// <summary>The name that a staged file gets, or empty if the name stays.</summary>
+    public string NewName { get; init; } = "";
+
+    /// <summary>The file that has the new name, or 0 if the name must be free.</summary>
+    public FileId Replaces { get; init; }
+
+    public Displacement? Displaces { get; init; }
+
+    LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.ForAccess;
+
+    /// <summary>Identifies a file's contents. Unlike a time or a checksum, a user cannot forge this.</summary>
+    public static string ContentsOf(FileRecord file) => $"{file.Id}.{file.Content.Generation}.{file.Content.Size}";
+
+    IEnumerable<string> ICommand.NamesIn(DirectoryState directory) => NewName.Length > 0 ? [Name, NewName] : [Name];
+
+    Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+        Name.Length == 0 ? RestoreDirectory(directory, facts) : RestoreFile(directory, facts);
+
+    private Decision RestoreDirectory(DirectoryState s, Facts facts)
+    {
+        if (this.Authorize(s, facts, EntryAction.ChangeMode) is { } denied)
+            return this.Refuse(denied);
+
+        var stamp = this.StampAt(facts);
+        var owner = Properties.Owner ?? s.Self!.Owner;
+        return new(
+            [
+                new OwnerChanged(stamp, "", owner),
+                new ModeChanged(stamp, "", Properties.Mode) { SetIds = SetIds },
+                new AttributesChanged(stamp, "", Properties.Attributes, Removed),
+                new PosixProtocol.TimesSet(stamp, "", null, Properties.Modified),
+            ],
+            this.Done(),
+            OwnershipRules.InformParent(s, this, owner, Properties.Mode)
+        );
+    }
+
+    private Decision RestoreFile(DirectoryState s, Facts facts)
+    {
+        if (s.Entries.Find(Name) is not FileEntry { File: var file } entry || ContentsOf(file) != Contents)
+            return this.Refuse(Errno.Stale, "was changed during the restore");
+
+        var restored = file with
+        {
+            Owner = Properties.Owner ?? file.Owner,
+            Mode = Properties.Mode,
+            SetIds = SetIds,
+            Times = file.Times with { Changed = facts.Now, Modified = Properties.Modified },
+            Attributes = file.Attributes.RemoveRange(Removed).SetItems(Properties.Attributes),
+            Holes = Holes,
+        };
+        var made = new FileMade(this.StampAt(facts), Name, restored);
+        if (NewName.Length > 0)
+            return Publish(s, made, facts);
+
+        var denied = this.Authorize(s, facts, EntryAction.ChangeMode, entry);
+        if (file.Times.Modified != Properties.Modified)
+            denied ??= this.Authorize(s, facts, EntryAction.KeepOpen, entry);
+        return denied is null ? Decision.Accept(made, this.Done()) : this.Refuse(denied);
+    }
+
+    private Decision Publish(DirectoryState s, FileMade made, Facts facts)
+    {
+        var old = s.Entries.Find(NewName);
+        if (old is ChildEntry || ((old as FileEntry)?.File.Id ?? default) != Replaces)
+            return this.Refuse(Errno.Stale, "was changed during the restore");
+
+        var isVersion = old is FileEntry replaced && KeyHistory.NameToKeep(s, replaced, Displaces?.Bucket) is not null;
+        var replace = isVersion ? EntryAction.Replace.KeepingData : EntryAction.Replace;
+        if (this.Authorize(s, facts, old is null ? EntryAction.Create : replace, old) is { } denied)
+            return this.Refuse(denied);
+
+        var (leaves, effects) = HandoverRules.Displaced(s, old, Displaces, Call.Op, s.Entries.Find(Name)!, facts);
+        if (old is not null && leaves is null && !isVersion)
+            return this.Refuse(Errno.Exists, "its newer contents cannot be kept; move it away");
+
+        var renamed = new EntryRenamed(made.Stamp, Name, NewName) { Leaves = leaves };
+        var decision = new Decision([made, renamed], this.Done(), [.. effects]);
+        return KeyHistory.Keep(s, NewName, decision, Displaces?.Bucket) with { Until = leaves?.Number };
+    }
+}

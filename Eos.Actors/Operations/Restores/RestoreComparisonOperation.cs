@@ -1,0 +1,271 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Implements <c>snapshot compare TARGET SOURCE</c>, which returns the <see cref="RestoreItem"/>s of one entry and
+/// changes nothing. With <c>--after NAME</c> it compares a page of two directories, of which one path may be empty, and
+/// a line has the name to continue after. With <c>--access</c> a line names the permissions that differ.
+/// </summary>
+internal sealed class RestoreComparisonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
+    : RestoreOperation(request.Head, who, facts)
+{
+    private const int PageLength = 200,
+        MaxPageCharacters = 40_000,
+        MaxNamedShares = 20;
+
+    /// <summary>The shares that the caller may list.</summary>
+    private ILookup<SharedEntry, Share> Shares =>
+        field ??= ShareTable
+            .Of(Facts.Instance())
+            .All.Where(share => Caller.IsRoot || share.Owner == Who.Uid)
+            .ToLookup(share => share.Entry);
+
+    protected override async Task<IFinal> RunStepAsync()
+    {
+        if (request.Arguments is not [var targetText, var sourceText])
+            return Refuse(Errno.Invalid, "snapshot compare: needs a target and a source");
+
+        var after = request.Options.GetValueOrDefault("after");
+        var target = after is not null && targetText.Length == 0 ? null : Require(await ParseAsync(targetText));
+        var source = after is not null && sourceText.Length == 0 ? null : Require(await ParseAsync(sourceText));
+        if (after is null && request.Options.TryGetValue("access", out var kind))
+            return new Report(Op, [], [await CompareAccessAsync(target!, source!, isCopy: kind == "copy")]);
+
+        RequireExactRestores();
+        if (after is not null)
+            return await ComparePageAsync(target, source, after);
+
+        var items = await CompareAsync(target!.Name, target, source);
+        if (await new RestorePlanner(request.Head, Who, Facts, Context).HasWiderPathAsync(sourceText, target))
+            items[^1] = items[^1] with { Widens = true };
+        return new Report(Op, [.. items.Select(item => item.ToRecord())], []);
+    }
+
+    /// <param name="isCopy">Whether the target is elsewhere, where it has no quota and belongs to its creator.</param>
+    private async Task<string> CompareAccessAsync(EosPath target, EosPath source, bool isCopy)
+    {
+        var past = await ReadPastAsync(source);
+        var live = await ReadLiveAsync(target, (await LookUpAsync(target)).Found) ?? throw StaleError(target);
+        var isOwnCopy = isCopy && !Caller.IsRoot;
+        past = past.With(isOwnCopy ? live.Owner : past.Owner, past.Mode, past.SetIds, live.Modified, past.Attributes);
+        if (isCopy || !Caller.IsRoot || live.Directory.IsQuotaNode)
+            past = past with { Quota = live.Quota };
+        return Properties.Describe(live, past, key =>
+            PosixAcl.IsKey(key)
+            || key is EntryAcl.UserKey or EntryAcl.OwnerKey
+            || (key == EntryAcl.SysKey && !isOwnCopy)
+        );
+    }
+
+    private async Task<Report> ComparePageAsync(EosPath? target, EosPath? source, string after)
+    {
+        var live = await ReadPageAsync(target, after);
+        var past = await ReadPageAsync(source, after);
+        var last = new[] { live, past }
+            .Where(page => page is { More: true })
+            .Select(page => page!.Entries[^1].Name)
+            .Min(NameOrder.Instance);
+        var today = (live?.Entries ?? []).ToDictionary(entry => entry.Name);
+        var then = (past?.Entries ?? []).ToDictionary(entry => entry.Name);
+
+        var records = ImmutableArray.CreateBuilder<AdminRecord>();
+        var characters = 0;
+        foreach (var name in today.Keys.Union(then.Keys).Order(NameOrder.Instance))
+        {
+            foreach (var record in (await CompareNameAsync(name)).Select(item => item.ToRecord()))
+            {
+                records.Add(record);
+                characters += record.Pairs.Sum(pair => pair.Key.Length + pair.Value.Length);
+            }
+            if (name == last || characters > MaxPageCharacters)
+                return new(Op, records.ToImmutable(), [name]);
+        }
+        return new(Op, records.ToImmutable(), []);
+
+        async Task<RestoreItem[]> CompareNameAsync(string name)
+        {
+            var entry = today.GetValueOrDefault(name);
+            if (entry is not null && !TreeRules.IsMember(live!.Self, name))
+                return CompareHidden(entry, isInNewer: past is null);
+            if (
+                then.GetValueOrDefault(name) is FileEntry old
+                && entry is FileEntry file
+                && IsUnchanged(live!.Self, old.File, file.File)
+            )
+                return [];
+
+            Context.NoteProgress();
+            return await CompareAsync(name, target?.Child(name), then.ContainsKey(name) ? source!.Child(name) : null);
+        }
+    }
+
+    private static RestoreItem[] CompareHidden(DirectoryEntry entry, bool isInNewer)
+    {
+        if (entry is FileEntry staged && entry.Name.StartsWith(RestoreItem.StagedPrefix, StringComparison.Ordinal))
+            return [new(entry.Name, RestoreAction.Discard) { Live = staged.File.Inode }];
+        return isInNewer && EntryRoles.OfName(entry.Name).IsObjectHistory()
+            ? [new(entry.Name, RestoreAction.KeepVersion)]
+            : [];
+    }
+
+    /// <summary>Recognizes the common case from the listings alone.</summary>
+    private bool IsUnchanged(DirectoryRecord directory, FileRecord past, FileRecord live) =>
+        live is { IsHardLink: false, ShareId: null }
+        && SharedNames.CountIn(past) <= 1
+        && Properties.HasSameContents(past, live)
+        && Properties.Describe(new(directory, live), new(directory, past)).Length == 0;
+
+    private async Task<DirectoryProtocol.Page?> ReadPageAsync(EosPath? path, string after)
+    {
+        if (path is null)
+            return null;
+        var (place, reply) = Require(
+            await AskAtAsync(path, directory => new DirectoryProtocol.ReadPage(
+                directory,
+                Facts.NewOp(),
+                after,
+                PageLength
+            ))
+        );
+        RequireNoLinks(path, place.Path);
+        var page = reply as DirectoryProtocol.Page ?? throw StaleError(path);
+        Demand(EntryAction.List, path, page.Self);
+        return page;
+    }
+
+    /// <param name="target">Null if the directory is missing today.</param>
+    /// <param name="source">Null if the snapshot has no such name.</param>
+    private async Task<RestoreItem[]> CompareAsync(string name, EosPath? target, EosPath? source)
+    {
+        var (parent, found) = target is null ? default : await LookUpAsync(target);
+        var live = target is null ? null : await ReadLiveAsync(target, found);
+        var past = source is null ? null : await ReadPastAsync(source);
+        if (
+            (past?.Directory.Exclusion.IsActive ?? false)
+            || (live is { IsDirectory: true } ? live.Directory : parent?.Record) is { Exclusion.IsActive: true }
+        )
+            return [new(name, RestoreAction.Keep) { Note = "is left out of snapshots, and stays as it is" }];
+        if (past is null)
+            return live is null ? [] : [PlanRemoval(target!, parent!, live)];
+
+        var isOtherKind = live is not null && live.IsDirectory != past.IsDirectory;
+        var item = new RestoreItem(name, RestoreAction.None)
+        {
+            Past = past.Inode,
+            Live = isOtherKind ? 0 : live?.Inode ?? 0,
+            IsDirectory = past.IsDirectory,
+        };
+        var isClosed =
+            !MayRead(source!, past) || (live is { IsDirectory: true } && !isOtherKind && !MayRead(target!, live));
+        if (isClosed)
+            return live is not null && IsLocked(past, live)
+                ? [item with { Action = RestoreAction.Unlock }]
+                : [item with { Action = RestoreAction.Skip, Warning = "is skipped, because you cannot read it" }];
+
+        var same = isOtherKind ? null : live;
+        item = PlanRestore(item, past, same, parent?.Record ?? past.Directory with { InSnapshot = null });
+        item = await AddSharesAsync(item, source!, past, same);
+        return isOtherKind ? [PlanRemoval(target!, parent!, live!), item] : [item];
+    }
+
+    private RestoreItem PlanRemoval(EosPath target, KnownPlace parent, EntryState live)
+    {
+        var name = target.Name;
+        if (live is { IsDirectory: true, Directory.IsQuotaNode: true })
+            return new(name, RestoreAction.Keep) { Note = "is newer, but stays because it has its own quota" };
+        if (name.StartsWith(RestoreItem.AsidePrefix, StringComparison.Ordinal) && !UsesBin(target, parent.Record))
+            return new(name, RestoreAction.Keep) { Note = "is set aside; delete it when you no longer need it" };
+
+        // An unreadable entry may be a renamed one, which the caller could not bring back.
+        if (!MayRead(target, live) && live.File?.Owner.Uid != Caller.Uid)
+            return new(name, RestoreAction.Skip) { Warning = "is newer, but stays because you cannot read it" };
+
+        return new(name, RestoreAction.Remove)
+        {
+            Live = live.Inode,
+            IsDirectory = live.IsDirectory,
+            IsVersioned = parent.Bucket is not null,
+        };
+    }
+
+    private RestoreItem PlanRestore(RestoreItem item, EntryState past, EntryState? live, DirectoryRecord parent)
+    {
+        var stays = live is not null && (past.File is null || Properties.HasSameContents(past.File, live.File!));
+        var wanted = stays ? Properties.ForExisting(past, live!) : Properties.ForNew(past, parent, item.Name);
+        var changes = live is null ? "" : Properties.Describe(live, wanted);
+        var action = (stays, past.File) switch
+        {
+            (true, _) when changes.Length == 0 && live!.Modified == wanted.Modified => RestoreAction.None,
+            (true, _) => RestoreAction.Update,
+            (_, { IsLink: false, Special.Type: 0 }) => RestoreAction.Copy,
+            _ => RestoreAction.Create,
+        };
+
+        // The original may have been closed before it was renamed or removed.
+        var later = past.File is { } file
+            ? file.InSnapshot!.Files.Select(record => past with { File = record })
+            : past.Directory.InSnapshot!.Directories.Select(record => past with { Directory = record });
+        EntryState?[] others = [live, stays ? null : past, .. later];
+        var missing = Properties.Describe(wanted, Caller.IsRoot ? past : past with { Quota = wanted.Quota });
+        return item with
+        {
+            Action = action,
+            IsLinked = past.File is not null && SharedNames.CountIn(past.File) > 1,
+            IsReadOnly =
+                !Caller.IsRoot && live?.Owner.Uid == Caller.Uid && (live.Mode & wanted.Mode & OwnerBits) != OwnerBits,
+            Widens =
+                (!stays || changes.Length > 0)
+                && others.Any(other => other is not null && Properties.IsWider(wanted, other)),
+            Size = past.File?.Content.Size ?? 0,
+            Holes = past.File?.Holes ?? "",
+            Changes = changes,
+            Warning = missing.Length > 0 ? $"not restored: {missing}" : "",
+        };
+    }
+
+    /// <summary>Names the shares of that time that have ended, and those that the entry has got since.</summary>
+    private async Task<RestoreItem> AddSharesAsync(RestoreItem item, EosPath source, EntryState past, EntryState? live)
+    {
+        if (Shares.Count == 0)
+            return item;
+
+        var time = OpenSnapshot(source, past.Directory).Snapshot.CreatedAt;
+        var then = past.IsDirectory
+            ? TreeSnapshotIds.Real(past.Directory.Id).Value
+            : await ReadShareIdAsync(source, past);
+        var today = past.IsDirectory ? live?.Inode : live?.File!.ShareId;
+        if (item.Action == RestoreAction.Copy && today != then)
+            today = null;
+
+        var earlier = SharesOf(then)
+            .Where(share => share.Created <= time && (share.Expires == 0 || share.Expires > time))
+            .ToList();
+        var current = SharesOf(today).Where(share => !share.HasExpired(Facts.Now)).ToList();
+        var notes = earlier
+            .Except(current)
+            .Select(share => $"{NameOf(share)} has ended, and is not revived")
+            .Concat(current.Except(earlier).Select(share => $"{NameOf(share)} is newer, and stays"))
+            .ToList();
+        return item with
+        {
+            Note = string.Join("; ", notes.Take(MaxNamedShares)) + (notes.Count > MaxNamedShares ? "; and more" : ""),
+            Widens = item.Widens || (past.IsDirectory && current.Except(earlier).Any()),
+        };
+
+        IEnumerable<Share> SharesOf(ulong? id) => id is null ? [] : Shares[new(!past.IsDirectory, id.Value)];
+
+        string NameOf(Share share) =>
+            share.Kind switch
+            {
+                ShareKind.User => $"the share {share.Id} with {Facts.Users().User(share.With)}",
+                ShareKind.Team => $"the share {share.Id} with {Facts.Users().Group(share.With)}",
+                _ => $"the link {share.Id}",
+            };
+    }
+}

@@ -1,0 +1,193 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// The base of the steps of <c>snapshot restore</c>. Users may change the tree meanwhile, so no step follows a symbolic
+/// link, and the client anchors the directories at both ends. The helpers throw <see cref="EosException"/>.
+/// </summary>
+internal abstract class RestoreOperation(Head head, VirtualIdentity who, OperationFacts facts)
+    : RecycleOperation(head, who, facts)
+{
+    protected const uint OwnerBits = 0x1c0,
+        OwnerRead = 0x100;
+
+    protected ExactProperties Properties => new(Caller, Facts);
+
+    protected static T Require<T>(Result<T> result) => result.End is { } end ? throw ErrorOf(end) : result.Value;
+
+    protected static EosException ErrorOf(IFinal end) =>
+        (end as Refused)?.Refusal.ToException() ?? new(Errno.Stale, "is in use, or its directory does not respond");
+
+    protected static EosException StaleError(EosPath path) =>
+        new(Errno.Stale, $"{path}: was changed during the restore");
+
+    protected sealed override async Task<IFinal> RunAsync()
+    {
+        try
+        {
+            return await RunStepAsync();
+        }
+        catch (EosException error)
+        {
+            return Refuse(new Refusal(error.Why, error.Message) { Reason = error.Reason });
+        }
+    }
+
+    protected abstract Task<IFinal> RunStepAsync();
+
+    protected void RequireExactRestores()
+    {
+        if (Facts.Format < Levels.ExactRestoreFormat)
+            throw new EosException(Errno.NotSupported, "--exact needs 'eos upgrade finish' first");
+        if (Caller is not { Token: null, Grant: null, IsLent: false } || Who.Link is not null)
+            throw new EosException(Errno.NotPermitted, "--exact needs a login; a token or link does not allow it");
+    }
+
+    protected void Demand(EntryAction action, EosPath path, DirectoryRecord? directory, DirectoryEntry? entry = null)
+    {
+        if (Authorize(action, path, directory, entry) is { } denied)
+            throw denied.At(path).ToException();
+    }
+
+    protected bool MayRead(EosPath path, EntryState state) =>
+        Authorize(EntryAction.Enter, path, state.Directory, state.Entry) is null
+        && Authorize(
+            state.IsDirectory ? EntryAction.List : EntryAction.Read.WithoutLocks,
+            path,
+            state.Directory,
+            state.Entry
+        )
+            is null;
+
+    /// <summary>Checks whether the caller could read an own entry then, and has closed it with its mode since.</summary>
+    protected bool IsLocked(EntryState past, EntryState live)
+    {
+        var needed = past.IsDirectory ? OwnerRead | (uint)UnixFileMode.UserExecute : OwnerRead;
+        return past.IsDirectory == live.IsDirectory
+            && (past.Owner.Uid, live.Owner.Uid) == (Caller.Uid, Caller.Uid)
+            && (past.Mode & needed) == needed
+            && (live.Mode & needed) != needed;
+    }
+
+    /// <summary>Checks whether newer entries go to the bin. Only root may use it where it is not turned on.</summary>
+    protected bool UsesBin(EosPath path, DirectoryRecord directory) =>
+        Caller.IsRoot || PlanRemoval(new Removal.OfFile(path, directory)) is EntryFate.Recycle;
+
+    /// <summary>Looks up a name in a directory that the caller may enter.</summary>
+    protected async Task<(KnownPlace Parent, DirectoryProtocol.Found Found)> LookUpAsync(EosPath path)
+    {
+        if (path.IsRoot)
+            throw new EosException(Errno.Invalid, "/: cannot be restored");
+        var (place, reply) = Require(await AskAtAsync(path.Parent, directory => Lookup(directory, path.Name)));
+        RequireNoLinks(path.Parent, place.Path);
+        var found = reply as DirectoryProtocol.Found ?? throw StaleError(path);
+        Demand(EntryAction.Enter, path, found.Self, found.Entry);
+        return (new(place, found.Self), found);
+    }
+
+    /// <summary>Returns today's state of the entry that a lookup has found, or null if there is none.</summary>
+    protected async Task<EntryState?> ReadLiveAsync(EosPath path, DirectoryProtocol.Found found)
+    {
+        switch (found.Entry)
+        {
+            case ChildEntry child:
+                Learn(found.Directory, child);
+                var record = await ReadRecordAsync(child.Id);
+                return new(record, null) { Quota = record.IsQuotaNode ? await ReadQuotaAsync(child.Id) : "" };
+            case FileEntry { File: { IsHardLink: true } link }:
+                var home = await Shared.FindAsync(found.Directory, link.Link) ?? throw StaleError(path);
+                return new(await ReadRecordAsync(home.Directory), home.File.File) { StoredName = home.File.Name };
+            case FileEntry file:
+                return new(found.Self, file.File) { StoredName = file.Name };
+            default:
+                return null;
+        }
+
+        async Task<DirectoryRecord> ReadRecordAsync(DirectoryId id) =>
+            (await AskAsync(Lookup(id, "")) as DirectoryProtocol.Found)?.Self ?? throw StaleError(path);
+    }
+
+    /// <summary>Returns the state of an entry in a snapshot, which the caller may be unable to read.</summary>
+    protected async Task<EntryState> ReadPastAsync(EosPath source)
+    {
+        var found = Require(await StatEntryAsync(source));
+        RequireNoLinks(source, found.Path);
+        var shown = (found as FoundFile)?.Above ?? ((FoundDirectory)found).Record;
+        var reader = OpenSnapshot(source, shown).Reader;
+        if (found is FoundFile file)
+            return new(shown, file.Record);
+
+        // Readers are shown today's bucket policy, and no quota.
+        var id = TreeSnapshotIds.Real(shown.Id);
+        var past = await reader.ReadDirectoryAsync(await reader.LookupLiveAsync(id, "")) ?? throw StaleError(source);
+        var attributes = past.Record.Attributes;
+        return new(shown with { Attributes = attributes }, null)
+        {
+            Quota = past.Record.IsQuotaNode
+                ? attributes.GetValueOrDefault(PastQuota.Key) ?? await ReadQuotaAsync(id)
+                : "",
+        };
+    }
+
+    /// <summary>Returns the id by which shares named a file in a snapshot, or null if it had none.</summary>
+    protected async Task<ulong?> ReadShareIdAsync(EosPath source, EntryState past)
+    {
+        var reader = OpenSnapshot(source, past.Directory).Reader;
+        return (await reader.FindAsync(TreeSnapshotIds.Real(past.Directory.Id), source.Name) as FileEntry)
+            ?.File
+            .ShareId;
+    }
+
+    protected (TreeSnapshot Snapshot, TreeSnapshotReader Reader) OpenSnapshot(EosPath source, DirectoryRecord shown)
+    {
+        var slot = TreeSnapshotIds.SlotOf(shown.Id.Value);
+        return
+            shown.InSnapshot is { Mark: var mark }
+            && Facts.Snapshots[mark] is { } tree
+            && tree.Snapshots.FirstOrDefault(one => one.Slot == slot) is { } snapshot
+            ? (snapshot, new(mark, new(tree.Top), snapshot.Epoch, Facts, Context))
+            : throw new EosException(Errno.Invalid, $"{source}: is not in a snapshot");
+    }
+
+    /// <summary>Creates a directory that its owner can fill, whatever its mode will be.</summary>
+    protected async Task<DirectoryId> MakeDirectoryAsync(EosPath path, DirectoryRecord parent, EntryState wanted)
+    {
+        Demand(EntryAction.CreateDirectory, path, parent);
+        var id = new DirectoryId(await Context.NextNumberAsync(IdProtocol.Counter.Directory));
+        var template = wanted.WithMode(wanted.Mode | OwnerBits).Directory;
+        var reply = await Facts.OwnIds.UseAsync(Caller.Root with { Links = Caller.Links }, call =>
+            AskAsync(new DirectoryProtocol.MakeChild(parent.Id, call, path.Name, id, null) { Template = template })
+        );
+        if (reply is not DirectoryProtocol.ChildMade { Seed: var seed })
+            throw RefusalOf(reply, $"{path}").ToException();
+
+        await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(id, call, seed));
+        Learn(parent.Id, new(path.Name, seed));
+        if (wanted.Quota is { Length: > 0 } quota)
+            await SetQuotaAsync(id, quota);
+        return id;
+    }
+
+    protected Task SetQuotaAsync(DirectoryId directory, string quota) =>
+        new QuotaAndBinWriter(Facts, Context).ApplyLimitsAsync(
+            directory,
+            quota.Length > 0 ? PastQuota.Parse(quota) : null
+        );
+
+    protected static void RequireNoLinks(EosPath path, EosPath real)
+    {
+        if ($"{real}" != $"{path}")
+            throw new EosException(Errno.Loop, $"{path}: a restore does not follow symbolic links");
+    }
+
+    private async Task<string?> ReadQuotaAsync(DirectoryId directory) =>
+        await AskAsync(new QuotaProtocol.ReadQuota(directory, Facts.NewOp()))
+            is QuotaProtocol.QuotaRead { Self.IsQuotaNode: true } read
+            ? PastQuota.Format(read.Book)
+            : null;
+}

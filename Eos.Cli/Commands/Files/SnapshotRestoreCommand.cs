@@ -1,0 +1,63 @@
+using System.CommandLine;
+using Eos.Cli.Copying;
+using Eos.Kernel;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>The <c>snapshot restore</c> command.</summary>
+internal static class SnapshotRestoreCommand
+{
+    public static Command Build(Session session, Argument<string> path, Argument<string> name)
+    {
+        var to = new Option<string>("--to")
+        {
+            Description = "The path of the copy (default: the original path).",
+            HelpName = "path",
+        };
+        var force = new Option<bool>("--force") { Description = "Overwrite files that have changed since." };
+        var exact = new Option<bool>("--exact")
+        {
+            Description = "Make the path as it was, even if that widens access. What is newer goes to the recycle bin.",
+        };
+        var dryRun = new Option<bool>("--dry-run") { Description = "With --exact, only show the plan." };
+        var yes = new Option<bool>("--yes") { Description = "With --exact, do not ask for confirmation." };
+        var command = new Command(
+            "restore",
+            "Copy a file or directory back from a snapshot, with its metadata and ACLs. Only --exact removes anything."
+        )
+        {
+            path,
+            name,
+            to,
+            force,
+            exact,
+            dryRun,
+            yes,
+        };
+        command.SetAction(
+            (parsed, cancel) =>
+            {
+                var original = session.Path(parsed.GetValue(path)!);
+                var snapshot = parsed.GetValue(name)!;
+                var copy = parsed.GetValue(to) is { } target ? session.Path(target) : null;
+                if (!parsed.GetValue(exact))
+                    return parsed.GetValue(dryRun) || parsed.GetValue(yes)
+                        ? throw new EosException(Errno.Invalid, "--dry-run and --yes need --exact")
+                        : new SnapshotRestore(session, parsed.GetValue(force), cancel).RunAsync(
+                            original,
+                            snapshot,
+                            copy
+                        );
+                if (copy is not null)
+                    throw new EosException(Errno.Invalid, "--exact restores in place, so it cannot be used with --to");
+
+                return new ExactRestore(session, new RestoreCopier(), cancel)
+                {
+                    IsDryRun = parsed.GetValue(dryRun),
+                    IsConfirmed = parsed.GetValue(yes),
+                }.RunAsync(original, snapshot);
+            }
+        );
+        return command;
+    }
+}

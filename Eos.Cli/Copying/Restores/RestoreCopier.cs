@@ -1,0 +1,45 @@
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Cli.Copying;
+
+/// <summary>Transfers the data of an exact restore.</summary>
+internal interface IRestoreCopier
+{
+    int MaxConcurrency { get; }
+
+    /// <summary>Copies a file from the snapshot to a new, private file, and returns the id of that.</summary>
+    Task<FileId> StageAsync(EosClient client, RestoreNode file, string path, CancellationToken cancel);
+}
+
+internal sealed class RestoreCopier : IRestoreCopier
+{
+    private const uint PrivateMode = 0x180;
+
+    public int MaxConcurrency => 8;
+
+    public static PutOptions OptionsFor(RestoreNode file, ulong size) =>
+        new(size, Overwrite: false)
+        {
+            Import = new(null, PrivateMode, SystemClock.Instance.Now, NoOptions),
+            Supersedes = file.Item.Name,
+        };
+
+    public async Task<FileId> StageAsync(EosClient client, RestoreNode file, string path, CancellationToken cancel)
+    {
+        await using var data = await client.OpenReadAsync(file.Source, cancel);
+        if (file.Item.Holes.Length == 0)
+            return (await client.PutAsync(path, data, OptionsFor(file, file.Item.Size), cancel: cancel)).File;
+
+        // Only an update can leave holes. Its open would follow a link that another user has put at the path.
+        var empty = await client.PutAsync(path, Stream.Null, OptionsFor(file, 0), cancel: cancel);
+        var opened = await client.OpenUpdateAsync(path, cancel);
+        if (opened.File != empty.File)
+            throw new EosException(Errno.Stale, $"{path}: was replaced");
+
+        await SparseCopy.RunAsync(client, data, file.Item.Holes, opened, cancel);
+        return empty.File;
+    }
+}

@@ -1,0 +1,135 @@
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+
+namespace Eos.Cli.Copying;
+
+/// <summary>An entry of a <see cref="RestorePlan"/>.</summary>
+internal sealed class RestoreNode(RestoreNode? parent, RestoreItem item, string target, string source)
+{
+    public RestoreNode? Parent => parent;
+
+    public string Target => target;
+
+    public string Source => source;
+
+    public RestoreItem Item { get; set; } = item;
+
+    /// <summary>The entries of a directory that differ, contain differences, or have hard links.</summary>
+    public List<RestoreNode> Children { get; } = [];
+
+    /// <summary>The name of the same file that a <see cref="RestoreAction.Link"/> links to.</summary>
+    public RestoreNode? Original { get; set; }
+
+    public bool HasFailed { get; set; }
+
+    public bool IsStep =>
+        Item.Action
+            is not (RestoreAction.None or RestoreAction.Keep or RestoreAction.KeepVersion or RestoreAction.Skip);
+
+    /// <summary>Pins the paths of a directory to the directories that were compared.</summary>
+    public Anchor[] Anchors => [new(target, Item.Live, IsFile: false), new(source, Item.Past, IsFile: false)];
+
+    /// <summary>Returns this entry and all below it, each directory before its entries.</summary>
+    public IEnumerable<RestoreNode> Walk() => Children.SelectMany(child => child.Walk()).Prepend(this);
+}
+
+/// <summary>Compares a tree with its state in a snapshot, and collects the steps of an exact restore.</summary>
+internal sealed class RestorePlan(EosClient client, Action<string> showProgress, CancellationToken cancel)
+{
+    private int _directories;
+
+    /// <summary>Returns the entries of the plan, each directory before its entries.</summary>
+    public async Task<List<RestoreNode>> BuildAsync(string target, string source)
+    {
+        var path = target[..target.LastIndexOf('/')];
+        var directory = await SnapshotRestore.LookAsync(client, path, cancel)
+            ?? throw new EosException(Errno.NoEntry, $"{path}: no longer exists; restore that directory instead");
+        var above = new RestoreNode(null, new("", RestoreAction.None) { Live = directory.Id }, path, "");
+        var report = await client
+            .At(above.Anchors)
+            .AdministerAsync("snapshot", "compare", [target, source], null, cancel);
+        foreach (var item in report.Records.Select(RestoreItem.Parse))
+            await AddAsync(new(above, item, target, source));
+
+        List<RestoreNode> nodes = [.. above.Walk().Skip(1)];
+        foreach (var names in nodes.Where(node => node.Item.IsLinked).GroupBy(node => node.Item.Past))
+            PlanLinks([.. names]);
+        return nodes;
+    }
+
+    /// <summary>Restores a file under one of its names, preferably an intact one, and links the others to it.</summary>
+    private static void PlanLinks(List<RestoreNode> names)
+    {
+        var intact = names.Find(name => name.Item.Action is RestoreAction.None or RestoreAction.Update);
+        var original = intact ?? names[0];
+        foreach (var name in names.Where(name => name != original))
+        {
+            name.Original = original;
+            name.Item = name.Item with
+            {
+                Action = name.Item.Live == intact?.Item.Live ? RestoreAction.None : RestoreAction.Link,
+            };
+        }
+    }
+
+    /// <summary>Removes a newer directory as a whole, unless something in it must stay.</summary>
+    private static void PlanRemoval(RestoreNode directory)
+    {
+        var isVersioned = directory.Item.IsVersioned;
+        var stays = directory
+            .Walk()
+            .Any(node =>
+                node.Item.Action is RestoreAction.Keep or RestoreAction.Skip || (isVersioned && !node.Item.IsDirectory)
+            );
+        if (stays)
+            directory.Item = directory.Item with { Action = RestoreAction.None };
+        else if (!isVersioned)
+            directory.Children.Clear();
+    }
+
+    private async Task AddAsync(RestoreNode node)
+    {
+        if (node.Item is { IsDirectory: true, Action: not (RestoreAction.Skip or RestoreAction.Unlock) })
+        {
+            showProgress($"comparing: {++_directories} directories");
+            try
+            {
+                await AddEntriesAsync(node);
+            }
+            catch (EosException error) when (error.Why != Errno.NoNetwork)
+            {
+                node.Children.Clear();
+                node.Item = node.Item with { Action = RestoreAction.Skip, Warning = $"is skipped: {error.Message}" };
+            }
+            if (node.Item.Action == RestoreAction.Remove)
+                PlanRemoval(node);
+        }
+
+        if (
+            node.Children.Count > 0
+            || node.Item is not { Action: RestoreAction.None, IsLinked: false, Note: "", Warning: "" }
+        )
+            node.Parent!.Children.Add(node);
+    }
+
+    private async Task AddEntriesAsync(RestoreNode directory)
+    {
+        string[] paths =
+        [
+            directory.Item.Live == 0 ? "" : directory.Target,
+            directory.Item.Past == 0 ? "" : directory.Source,
+        ];
+        for (var after = ""; after is not null; )
+        {
+            var page = await client
+                .At(directory.Anchors)
+                .AdministerAsync("snapshot", "compare", paths, [new("after", after)], cancel);
+            foreach (var item in page.Records.Select(RestoreItem.Parse))
+                await AddAsync(
+                    new(directory, item, $"{directory.Target}/{item.Name}", $"{directory.Source}/{item.Name}")
+                );
+            after = page.Lines.FirstOrDefault();
+        }
+    }
+}
