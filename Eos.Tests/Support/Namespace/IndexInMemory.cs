@@ -27,6 +27,9 @@ public sealed class IndexInMemory(InstanceInMemory instance)
     /// <summary>The number of undo rows, references and notes of all trees.</summary>
     public int UndoCount => instance.Rows.Under("h"u8.ToArray()).Count();
 
+    /// <summary>The number of reads so far.</summary>
+    public int Scans { get; private set; }
+
     /// <summary>The changes that were appended to any feed.</summary>
     internal List<FeedRow> Feed { get; } = [];
 
@@ -58,6 +61,9 @@ public sealed class IndexInMemory(InstanceInMemory instance)
         }
     }
 
-    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max) =>
-        (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max)
+    {
+        Scans++;
+        return (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+    }
 }
