@@ -122,11 +122,7 @@ internal static class FilesystemStart
     {
         var traffic = handles.Traffic;
         folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
-        return new PackedDisk(
-            folder,
-            () => handles.Format() >= Levels.PacksFormat ? settings.ItemBytes : 0,
-            PackLimits.Default
-        )
+        return new PackedDisk(folder, () => settings.ItemBytesAt(handles.Format()), PackLimits.Default)
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
             ChecksumsIndex = () => handles.Format() >= Levels.VerifiedMetadata,

@@ -28,6 +28,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with packs, and with opens that are stored together with their commits.</summary>
     public const int PacksFormat = 4;
 
+    /// <summary>The first format in which an item of a pack can have more than one block.</summary>
+    public const int LargeItemsFormat = 7;
+
     /// <summary>The first format in which a file's hard links may be in different directories.</summary>
     public const int CrossDirectoryLinksFormat = 4;
 

@@ -14,7 +14,7 @@ internal sealed class PackFiles(FolderDisk disk)
     private const int MaxOpen = 8;
     private const int MaxBadPages = 16;
     private const int MaxReadAttempts = 8;
-    private const int ScanWindowSize = 1 << 20;
+    private const int ScanWindowSize = 4 << 20;
 
     private readonly Lock _lock = new();
     private readonly SortedList<uint, ulong> _tags = [];
@@ -204,7 +204,23 @@ internal sealed class PackFiles(FolderDisk disk)
         }
     }
 
-    private static int Fill(IVolumeFile file, Span<byte> into, long offset)
+    /// <summary>Opens a handle that the caller owns. Returns null if the pack was removed.</summary>
+    public IVolumeFile? OpenHandle(uint number)
+    {
+        try
+        {
+            return Find(number) is { } pack && Volume.Exists(PathOf(pack))
+                ? Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read)
+                : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null; // A compaction has just removed it.
+        }
+    }
+
+    /// <summary>Reads until the buffer is full or the file ends, and returns the number of bytes read.</summary>
+    public static int Fill(IByteSource file, Span<byte> into, long offset)
     {
         var done = 0;
         while (done < into.Length && file.Read(into[done..], offset + done) is > 0 and var read)
@@ -254,14 +270,14 @@ internal sealed class PackFiles(FolderDisk disk)
         {
             if (_open.TryGetValue(number, out var file))
                 return file;
-            if (Find(number) is not { } pack || !Volume.Exists(PathOf(pack)))
+            if (OpenHandle(number) is not { } opened)
                 return null;
             if (_open.Count == MaxOpen)
             {
                 _open.GetAt(0).Value.Dispose();
                 _open.RemoveAt(0);
             }
-            return _open[number] = Volume.Open(PathOf(pack), FileMode.Open, FileAccess.Read);
+            return _open[number] = opened;
         }
     }
 }

@@ -31,8 +31,8 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
 {
     public const int PrefixSize = 28;
 
-    /// <summary>The max data size of an item: one block.</summary>
-    public const int MaxBytes = BlockTable.UsualBlockSize;
+    /// <summary>The max data size of an item. Before <see cref="Levels.LargeItemsFormat"/> it is one block.</summary>
+    public const int MaxBytes = 1 << 20;
 
     public const int MaxLength = PrefixSize + ushort.MaxValue + MaxBytes;
 
@@ -63,7 +63,8 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
 
     public ItemPlace PlaceAt(uint pack, long offset) => new(pack, (int)offset, Head.Length, Bytes.Length);
 
-    public void Write(Span<byte> into, ulong tag, long offset)
+    /// <summary>Writes the prefix and the header. The data must follow them.</summary>
+    public void WriteHead(Span<byte> into, ulong tag, long offset)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(into, tag);
         into[8] = Version;
@@ -73,7 +74,6 @@ internal sealed record PackFrame(FrameKind Kind, FileId File, byte[] Head, ReadO
         BinaryPrimitives.WriteUInt64LittleEndian(into[16..], File.Value);
         BinaryPrimitives.WriteUInt32LittleEndian(into[ChecksumOffset..], Sum(offset, into[..ChecksumOffset], Head));
         Head.CopyTo(into[PrefixSize..]);
-        Bytes.Span.CopyTo(into[(PrefixSize + Head.Length)..]);
     }
 
     /// <summary>Parses a frame. Returns null if there is none, or its prefix or header is corrupt.</summary>

@@ -44,8 +44,8 @@ internal sealed class PackLog
 
     public PackFiles Files { get; }
 
-    /// <inheritdoc cref="PackWriter.HasReservedSpace"/>
-    public bool HasReservedSpace => _writer.HasReservedSpace;
+    /// <inheritdoc cref="PackWriter.ReservedBytes"/>
+    public long ReservedBytes => _writer.ReservedBytes;
 
     /// <summary>Whether all files are closed and no work is pending.</summary>
     public bool IsIdle => Volatile.Read(ref _index) is null;

@@ -5,18 +5,21 @@ namespace Eos.Fst;
 /// <summary>Finds and reads the items of a disk. An item with a corrupt header counts as missing.</summary>
 internal sealed class PackReader(PackLog log)
 {
-    /// <summary>Opens the file's committed item, or returns null.</summary>
+    /// <summary>Loads all of the file's committed item, or returns null.</summary>
     public PackedItem? Open(FileId file) => ReadFollowingMoves(file, place => Read(file, place, place.Length));
 
+    /// <summary>Opens the file's committed item, or returns null.</summary>
+    public IStoredBytes? OpenForReading(FileId file) => ReadFollowingMoves(file, place => OpenAt(file, place));
+
     /// <summary>Opens the committed or unsettled item of the given open, or returns null.</summary>
-    public PackedItem? Open(FileId file, OpenId open)
+    public IStoredBytes? OpenForReading(FileId file, OpenId open)
     {
         var unsettled = FindUnsettled(file, open); // Check this first, as the item may be committed meanwhile.
-        var kept = Open(file);
+        var kept = OpenForReading(file);
         if (kept?.Record.Open == open)
             return kept;
         kept?.Dispose();
-        return unsettled is null ? null : Read(file, unsettled.Place, unsettled.Place.Length);
+        return unsettled is null ? null : OpenAt(file, unsettled.Place);
     }
 
     public PackedItem? Open(UnsettledItem item) => Read(item.File, item.Place, item.Place.Length);
@@ -71,6 +74,15 @@ internal sealed class PackReader(PackLog log)
                 return found;
         }
         return null;
+    }
+
+    private IStoredBytes? OpenAt(FileId file, ItemPlace place)
+    {
+        if (place.Size < LargeItem.MinBytes)
+            return Read(file, place, place.Length);
+        return ReadRecord(file, place) is { } record && log.Files.OpenHandle(place.Pack) is { } pack
+            ? new LargeItem(record, pack, place.Offset + place.Length - place.Size, place.Size)
+            : null;
     }
 
     private PackedItem? Read(FileId file, ItemPlace place, int length) => log.Files.ReadItem(file, place, length);

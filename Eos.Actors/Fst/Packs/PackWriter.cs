@@ -22,8 +22,8 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     /// <summary>The number of the pack open for appends, or null if the next batch starts a new one.</summary>
     public uint? Current => _pack?.Number;
 
-    /// <summary>Whether the next item is likely to fit in the reserved space. Any thread may read this.</summary>
-    public bool HasReservedSpace => Volatile.Read(ref _reserved) - Volatile.Read(ref _end) > limits.MarkerReserve;
+    /// <summary>The reserved bytes that the next items can use. Any thread may read this.</summary>
+    public long ReservedBytes => Volatile.Read(ref _reserved) - Volatile.Read(ref _end) - limits.MarkerReserve;
 
     /// <summary>Reserves space or throws ENOSPC. Items must leave the headroom and space for markers.</summary>
     public void ReserveSpace(IReadOnlyList<PackFrame> frames)
@@ -64,19 +64,11 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
     /// <summary>Writes the frames and syncs them to stable storage.</summary>
     public void Append(IReadOnlyList<PackFrame> frames)
     {
-        var pack = _pack!.Value;
         var length = LengthOf(frames);
-        var buffer = ArrayPool<byte>.Shared.Rent(length);
+        var buffer = ArrayPool<byte>.Shared.Rent(length - frames.Where(IsLarge).Sum(frame => frame.Bytes.Length));
         try
         {
-            var at = 0;
-            foreach (var frame in frames)
-            {
-                frame.Write(buffer.AsSpan(at), pack.Tag, _end + at);
-                at += frame.Length;
-            }
-            buffer.AsSpan(at..length).Clear();
-            _file!.Write(buffer.AsSpan(0, length), _end);
+            _file!.Write(Encode(frames, buffer, length), _end);
             _file.Sync();
             disk.CheckLabel();
         }
@@ -123,6 +115,33 @@ internal sealed class PackWriter(FolderDisk disk, PackFiles files, PackLimits li
 
     private static int LengthOf(IReadOnlyList<PackFrame> frames) =>
         (frames.Sum(frame => frame.Length) + PageSize - 1) / PageSize * PageSize;
+
+    private static bool IsLarge(PackFrame frame) => frame.Bytes.Length >= LargeItem.MinBytes;
+
+    /// <summary>Returns the pieces of a batch. All but the data of large items is copied into the buffer.</summary>
+    private List<ReadOnlyMemory<byte>> Encode(IReadOnlyList<PackFrame> frames, Memory<byte> buffer, int length)
+    {
+        var pieces = new List<ReadOnlyMemory<byte>>();
+        var (inBatch, filled) = (0, 0);
+        foreach (var frame in frames)
+        {
+            frame.WriteHead(buffer.Span[filled..], _pack!.Value.Tag, _end + inBatch);
+            inBatch += frame.Length;
+            filled += frame.Length - frame.Bytes.Length;
+            if (IsLarge(frame))
+            {
+                pieces.AddRange(buffer[..filled], frame.Bytes);
+                buffer = buffer[filled..];
+                filled = 0;
+                continue;
+            }
+            frame.Bytes.CopyTo(buffer[filled..]);
+            filled += frame.Bytes.Length;
+        }
+        buffer.Span.Slice(filled, length - inBatch).Clear();
+        pieces.Add(buffer[..(filled + length - inBatch)]);
+        return pieces;
+    }
 
     private IVolumeFile Open()
     {

@@ -148,21 +148,21 @@ internal sealed class PackedDisk : IDisk, IDisposable
         });
 
     public IStoredBytes Open(FileId file, OpenId open) =>
-        DiskFault.Guard(() => _items.Open(file, open)) ?? _folder.Open(file, open);
+        DiskFault.Guard(() => _items.OpenForReading(file, open)) ?? _folder.Open(file, open);
 
     public IStoredBytes? OpenNewer(FileId file, uint generation)
     {
-        var item = DiskFault.Guard(() => _items.Open(file));
+        var item = DiskFault.Guard(() => _items.OpenForReading(file));
         if (item?.Record.Generation > generation)
             return item;
         item?.Dispose();
         return _folder.OpenNewer(file, generation);
     }
 
-    /// <remarks>Opening an item reads all of it, so this opens it only once.</remarks>
+    /// <remarks>Opening a small item reads all of it, so this opens it only once.</remarks>
     IStoredBytes IDisk.OpenCurrent(FileId file, OpenId open, uint generation)
     {
-        var item = DiskFault.Guard(() => _items.Open(file));
+        var item = DiskFault.Guard(() => _items.OpenForReading(file));
         if (item?.Record.Generation > generation)
             return item;
         var newer = _folder.OpenNewer(file, generation);
@@ -268,10 +268,12 @@ internal sealed class PackedDisk : IDisk, IDisposable
             var max = _itemBytes();
             if (max == 0 || reserve > (ulong)max || _folder.Writer.HasFilesOf(file, open))
                 return beginFile();
-            if (!_log.HasReservedSpace)
+            if (_log.ReservedBytes <= (long)reserve)
                 _folder.FreeSpace.Reserve(() => reserve, () => { });
             return _uploading.TryAdd((file, open), true)
-                ? new PackedUpload(_log, max, sum, beginFile, () => _uploading.TryRemove((file, open), out _))
+                ? new PackedUpload(_log, max, (int)reserve, sum, beginFile, () =>
+                    _uploading.TryRemove((file, open), out _)
+                )
                 : throw AlreadyWritingError(open);
         });
 

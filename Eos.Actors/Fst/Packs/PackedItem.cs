@@ -18,8 +18,7 @@ internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> byte
     /// <summary>The item's data, unverified.</summary>
     public ReadOnlySpan<byte> Bytes => _isClosed ? throw new ObjectDisposedException(nameof(PackedItem)) : bytes.Span;
 
-    public bool IsIntact =>
-        _isIntact ??= (ulong)Length == record.Size && (Length == 0 || record.Blocks?.Matches(0, Bytes) == true);
+    public bool IsIntact => _isIntact ??= (ulong)Length == record.Size && BlocksMatch();
 
     /// <summary>Returns the frame's item, or null if the frame has no valid record.</summary>
     public static PackedItem? From(PackFrame frame, byte[]? rented = null) =>
@@ -48,5 +47,14 @@ internal sealed class PackedItem(ReplicaRecord record, ReadOnlyMemory<byte> byte
         _isClosed = true;
         if (Interlocked.Exchange(ref _rented, null) is { } buffer)
             ArrayPool<byte>.Shared.Return(buffer);
+    }
+
+    private bool BlocksMatch()
+    {
+        const int size = BlockTable.UsualBlockSize;
+        for (var at = 0; at < bytes.Length; at += size)
+            if (record.Blocks?.Matches(at / size, Bytes.Slice(at, Math.Min(size, bytes.Length - at))) != true)
+                return false;
+        return true;
     }
 }

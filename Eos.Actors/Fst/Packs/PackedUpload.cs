@@ -8,16 +8,19 @@ namespace Eos.Fst;
 /// must reach the disk earlier, it continues as a separate file.
 /// </summary>
 /// <param name="max">The max size of an item, in bytes.</param>
+/// <param name="expected">The declared size. Without one, at most a block is buffered.</param>
 /// <param name="beginFile">Starts the upload to a separate file.</param>
 /// <param name="ended">Called on disposal.</param>
 internal sealed class PackedUpload(
     PackLog log,
     int max,
+    int expected,
     ChecksumType sum,
     Func<IResumableUpload> beginFile,
     Action ended
 ) : IResumableUpload
 {
+    private readonly int _max = Math.Min(max, Math.Max(expected, BlockTable.UsualBlockSize));
     private byte[] _bytes = [];
     private int _length;
     private IResumableUpload? _file;
@@ -29,7 +32,7 @@ internal sealed class PackedUpload(
 
     public void Write(ReadOnlySpan<byte> bytes, long offset)
     {
-        if (_file is not null || _failure is not null || offset + bytes.Length > max)
+        if (_file is not null || _failure is not null || offset + bytes.Length > _max)
         {
             AsFile().Write(bytes, offset);
             return;
@@ -40,7 +43,7 @@ internal sealed class PackedUpload(
             );
         if (_length + bytes.Length > _bytes.Length)
         {
-            var larger = ArrayPool<byte>.Shared.Rent(_length + bytes.Length);
+            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(expected, _length + bytes.Length));
             _bytes.AsSpan(0, _length).CopyTo(larger);
             Release();
             _bytes = larger;

@@ -90,7 +90,7 @@ public sealed class PackServiceTests(ServiceInstance instance) : ServiceTest(ins
         const int Files = 160;
         var space = await NewPackedSpaceAsync("plain", [.. Enumerable.Range(0, copies)]);
         await space.FillAsync(Files);
-        await space.PutAsync("large", 70_000);
+        await space.PutAsync("large", 1_100_000);
         await SetAsync("convert config set status=", "on", "off");
         await SetAsync("convert config set max-thread-pool-size=", "1", "100");
 

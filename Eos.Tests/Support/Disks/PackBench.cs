@@ -13,6 +13,8 @@ internal sealed class PackBench : IDisposable
 
     public PackLimits Limits { get; init; } = new(64 << 10);
 
+    public int ItemBytes { get; init; } = 64 << 10;
+
     public IVolume Volume { get; set; } = new Unsynced();
 
     public bool ChecksumsIndex { get; set; } = true;
@@ -38,7 +40,7 @@ internal sealed class PackBench : IDisposable
     public void Attach()
     {
         Stop();
-        _disk = new PackedDisk(new FolderDisk(_folder.Path) { Volume = Volume }, () => 64 << 10, Limits)
+        _disk = new PackedDisk(new FolderDisk(_folder.Path) { Volume = Volume }, () => ItemBytes, Limits)
         {
             ChecksumsIndex = () => ChecksumsIndex,
         };
@@ -53,7 +55,7 @@ internal sealed class PackBench : IDisposable
         var open = new OpenId(new OpId(default, ++_opens));
         var file = replaced ?? new FileId(_opens);
         var bytes = HttpFiles.Bytes((int)_opens, size);
-        using (var upload = Disk.Begin(file, open, 0, ChecksumType.Adler32))
+        using (var upload = Disk.Begin(file, open, (ulong)size, ChecksumType.Adler32))
         {
             upload.Write(bytes, 0);
             upload.Complete(new(file, default, open, (ulong)size, upload.Sum(), default, default, 0));
@@ -131,7 +133,8 @@ internal sealed class PackBench : IDisposable
         var (open, bytes) = _files[file];
         using var stored = Disk.Open(file, open);
         var read = new byte[stored.Length];
-        stored.Read(read, 0);
+        for (var at = 0; at < read.Length; )
+            at += stored.Read(read.AsSpan(at), at);
         Assert.Equal(bytes, read);
     }
 
