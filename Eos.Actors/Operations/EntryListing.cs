@@ -37,7 +37,7 @@ internal static class EntryListing
             Target = file.Link,
             IsOnTape = file.IsOnTape(),
             Origin = file.Origin,
-            OtherLinks = (ulong)Math.Max(0, SharedNames.CountIn(file) - 1),
+            OtherLinks = (ulong)Math.Max(0, (file.InSnapshot?.Links ?? SharedNames.CountIn(file)) - 1),
             IsSpread = SharedNames.HasRemoteLinks(file),
             IsDelegated = file.Opened?.Delegation is not null,
             Accessed = file.Accessed,

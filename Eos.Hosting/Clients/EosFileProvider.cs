@@ -8,10 +8,10 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Provides the files under a directory to code that needs an <see cref="IFileProvider"/>. It hides versions,
-/// unfinished uploads, inaccessible files and symbolic links that leave the directory. Its methods block until a node
-/// responds, and throw <see cref="EosException"/> if none does or access to the directory is denied. To serve files,
-/// prefer <see cref="EosEndpointExtensions.MapEosFiles"/>, which blocks no thread.
+/// Provides the files under a directory to code that needs an <see cref="IFileProvider"/>. It hides snapshots, the
+/// recycle bin, versions, unfinished uploads, inaccessible files and symbolic links that leave the directory.
+/// Its methods block until a node responds, and throw <see cref="EosException"/> if none does or access to the
+/// directory is denied. To serve files, prefer <see cref="EosEndpointExtensions.MapEosFiles"/>, which blocks no thread.
 /// </summary>
 public sealed class EosFileProvider : IFileProvider
 {

@@ -6,8 +6,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Hosting;
 
 /// <summary>
-/// Finds the files that an application serves from a directory. It hides versions, unfinished uploads, inaccessible
-/// files and symbolic links that leave the directory.
+/// Finds the files that an application serves from a directory. It hides snapshots, the recycle bin, versions,
+/// unfinished uploads, inaccessible files and symbolic links that leave the directory.
 /// </summary>
 /// <param name="root">The absolute path of the directory.</param>
 internal sealed class ServedDirectory(EosClient client, string root)
@@ -67,11 +67,26 @@ internal sealed class ServedDirectory(EosClient client, string root)
                 return false;
             real = (await StatAsync(found.Path[..(found.Path.LastIndexOf('/') + 1)], cancel)).RealPath;
         }
-        return IsBelow(real, _root) || IsBelow(real, (await StatAsync($"{_root}/", cancel)).RealPath);
+        return IsServed(found.Entry, real, _root)
+            || IsServed(found.Entry, real, (await StatAsync($"{_root}/", cancel)).RealPath);
     }
 
     private Task<Status> StatAsync(string path, CancellationToken cancel) =>
         client.AskAsync<Status>(head => new Stat(head, path) { IsOfStored = true }, cancel);
+
+    /// <summary>Deleted files are served only if the application has chosen a root among them.</summary>
+    private static bool IsServed(Entry entry, string path, string root)
+    {
+        if (!IsBelow(path, root) || (IsInProc(path) && !IsInProc(root)))
+            return false;
+
+        // An ordinary directory can be named .snap too.
+        var isInSnapshot = TreeSnapshotIds.IsVirtual(entry.Id) || TreeSnapshotIds.IsVirtual(entry.Origin.Value);
+        return !isInSnapshot
+            || !path[root.TrimEnd('/').Length..].Split('/').Contains(TreeSnapshotSettings.DirectoryName);
+    }
+
+    private static bool IsInProc(string path) => path.Split('/') is ["", "eos", _, "proc", ..];
 
     private static bool IsBelow(string path, string root) =>
         $"{path}/".StartsWith($"{root.TrimEnd('/')}/", StringComparison.Ordinal) && path.Split('/').All(IsListed);

@@ -56,10 +56,11 @@ internal sealed class LeasedOpens(MountContext mount)
             return true;
 
         batch.Credit = Math.Min(MaxFiles, batch.Credit + CreditPerMiss);
+        var reached = Node.IsInSnapshot(directory) ? mount.Leases.Stamp(handle.Client) : directory.LastPathRequest;
         if (
             batch.Credit < MinBatch
-            || directory.LastPathRequest is not { } reached
-            || !mount.Leases.IsCurrent(directory, reached, handle.Client)
+            || reached is null
+            || !mount.Leases.CoversPrefetch(directory, reached, handle.Client)
         )
             return false;
 
@@ -71,7 +72,7 @@ internal sealed class LeasedOpens(MountContext mount)
             if (
                 !batch.Files.TryGetValue(name, out var file)
                 || batch.Stamp?.ForAccessTo(file.Entry!) is not { } asked
-                || !mount.Leases.IsCurrent(directory, asked, handle.Client)
+                || !mount.Leases.CoversPrefetch(directory, asked, handle.Client)
                 || !batch.Files.Remove(name)
                 || Node.InodeOf(file.Entry!) != Node.InodeOf(node.Stored)
             )
@@ -183,7 +184,7 @@ internal sealed class LeasedOpens(MountContext mount)
         [
             .. entries
                 .Skip(start)
-                .Concat(entries.Take(start))
+                .Concat(entries.Take(Node.IsInSnapshot(directory) ? 0 : start))
                 .Where(entry =>
                     mount.Nodes.Find(entry)?.LastOpen is not { } last
                     || !mount.Leases.IsCurrent(directory, last.Stamp, caller)

@@ -77,13 +77,26 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
         if (parent is null)
             return TtlOf(node, asked, caller);
         return nodes.Find(parent, name) == node && (!node.IsDirectory || Covers(node, asked))
-            ? TtlOf(parent, asked, caller)
+            ? TtlOfFiles(parent, asked, caller)
             : null;
     }
 
     /// <summary>Returns how long a lease covers a response about a directory's entries, or null if none does.</summary>
     public TimeSpan? TtlOf(Node directory, RequestStamp asked, EosClient caller) =>
         TtlOf(directory.Stored.Id, asked, caller);
+
+    /// <summary>Returns how long a lease covers the attributes of a directory's files, or null if none does.</summary>
+    public TimeSpan? TtlOfFiles(Node directory, RequestStamp asked, EosClient caller) =>
+        TtlOf(Node.IsInSnapshot(directory) ? Configuration : directory.Stored.Id, asked, caller);
+
+    /// <summary>
+    /// Checks whether prefetched files may be opened. Access to a snapshot depends on directories that the mount does
+    /// not know, so no lease covers it, and a check lasts for the cache lifetime instead.
+    /// </summary>
+    public bool CoversPrefetch(Node directory, RequestStamp asked, EosClient caller) =>
+        Node.IsInSnapshot(directory)
+            ? asked.Caller == caller && asked.Tick > _invalidatedAt && clock.Now - asked.SentAt < cache
+            : IsCurrent(directory, asked, caller);
 
     /// <inheritdoc cref="TtlOf(Node, RequestStamp, EosClient)"/>
     public TimeSpan? TtlOf(ulong directory, RequestStamp asked, EosClient caller)

@@ -107,12 +107,16 @@ internal sealed class ListingCache(Leases leases)
     /// <summary>Returns how long a lease allows the kernel to cache an entry, or null if no lease covers it.</summary>
     public TimeSpan? LeaseTtlOf(Node directory, Entry entry, RequestStamp asked, EosClient caller) =>
         entry.Kind != EntryKind.Directory && asked.ForAttributesOf(entry) is { } stamp
-            ? leases.TtlOf(directory, stamp, caller)
+            ? leases.TtlOfFiles(directory, stamp, caller)
             : null;
 
     /// <summary>Counts a lookup that needed a request to the server.</summary>
     public void CountLookup(Node directory, RequestStamp asked)
     {
+        // Listing .snap costs as much as looking up all its names, and the listing may expire before it is used.
+        if (TreeSnapshotIds.SlotOf(directory.Stored.Id) == TreeSnapshotIds.ListSlot)
+            return;
+
         var known = GetOrAddDirectory(directory);
         if (known.FirstLookup is not { } first || leases.UnleasedTtlOf(first, asked.Caller) is null)
             (known.FirstLookup, known.Lookups) = (asked, 0);
@@ -137,7 +141,7 @@ internal sealed class ListingCache(Leases leases)
         return known.Reading = after is null ? Task.CompletedTask : TryAsync(after);
 
         bool IsBelieved(RequestStamp asked) =>
-            (leases.TtlOf(directory, asked, caller) ?? leases.UnleasedTtlOf(asked, caller)) is not null;
+            (leases.TtlOfFiles(directory, asked, caller) ?? leases.UnleasedTtlOf(asked, caller)) is not null;
 
         async Task TryAsync(string after)
         {

@@ -149,6 +149,13 @@ internal sealed class Node(ulong id, Entry stored)
     /// <inheritdoc cref="Api.FileRecord.Inode"/>
     public static ulong FileInodeOf(Entry entry) => entry.Origin == default ? entry.Id : entry.Origin.Value;
 
+    /// <summary>Checks for a directory below <c>.snap</c>, whose entries change only with the configuration.</summary>
+    public static bool IsInSnapshot(Node directory) =>
+        Api.TreeSnapshotIds.SlotOf(directory.Stored.Id) is > 0 and < Api.TreeSnapshotIds.ListSlot
+        && NodeTable
+            .PathOf(directory)
+            ?.Contains($"/{Api.TreeSnapshotSettings.DirectoryName}/", StringComparison.Ordinal) == true;
+
     public static uint TypeOf(Entry entry) =>
         entry.Kind switch
         {

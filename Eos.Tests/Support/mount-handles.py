@@ -100,6 +100,18 @@ def checking(expected, path=E):
         require(handles, expected, "after a remount")
 
 
+def in_snapshot() -> None:
+    create("kept/f", "gone/e/g", "gone/linked")
+    (A / "gone/empty").touch()
+    os.link(A / "gone/linked", A / "second")
+    eos("snapshot", "enable", E)
+    eos("snapshot", "create", E, "s")
+    expected = {"kept/f": "kept/f", "kept": ["f"], "gone/e/g": "gone/e/g", "gone/e": ["g"], "gone/empty": ""}
+    with checking({f".snap/s/{name}": text for name, text in {**expected, "second": "gone/linked"}.items()}):
+        subprocess.run(["rm", "-r", A / "gone"], check=True)
+        assert (M / ".snap/s/second").stat().st_nlink == 2
+
+
 def unchanged():
     create("f", "d/e/g", "d/linked")
     os.link(A / "d/linked", A / "second")

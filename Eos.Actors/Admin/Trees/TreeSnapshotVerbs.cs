@@ -34,6 +34,7 @@ internal static class TreeSnapshotVerbs
         Verb("create", CreateAsync),
         Verb("rm", RemoveAsync),
         TreeOperation.Verb(Noun, "ls", ListAsync, AdminRight.Administrator),
+        TreeSnapshotPurgeOperation.Verb,
         new(Noun, "history", AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new TreeSnapshotHistoryOperation(f, facts))
         ),

@@ -20,4 +20,32 @@ internal sealed record TreeSnapshotItem(DirectoryId Mark)
 
     /// <summary>The ancestors of that time that are not on the reader's path. They must allow entering.</summary>
     public ImmutableArray<DirectoryRecord> Ancestors { get; init; } = [];
+
+    /// <summary>The last permissions of the entry. Those of a directory include those of its ancestors.</summary>
+    public ImmutableArray<HistoryLimit> Limits { get; init; } = [];
+
+    /// <summary>The number of a file's hard links in the snapshot, or 0 if it had only its name.</summary>
+    public int Links { get; init; }
+
+    /// <summary>The live or preserved file with the same id, if the lookup has found it.</summary>
+    public (DirectoryId Directory, FileRecord File)? Holder { get; init; }
+}
+
+/// <summary>Permissions that an entry has had after a snapshot, and that other users need to read it there.</summary>
+/// <param name="Owner">The uid of the entry's owner in the snapshot, to whom the limit does not apply.</param>
+internal sealed record HistoryLimit(uint Owner)
+{
+    /// <summary>The record that takes the place of the request's directory, or null to keep that.</summary>
+    public DirectoryRecord? Directory { get; init; }
+
+    /// <summary>The record that takes the place of the request's file, or null to keep that.</summary>
+    public FileRecord? File { get; init; }
+
+    /// <summary>Whether the directory is an ancestor, which must only allow entering.</summary>
+    public bool IsAbove { get; init; }
+
+    /// <summary>Whether the permissions are not known, so that they allow nothing.</summary>
+    public bool IsUnknown => Directory is null && File is null;
+
+    public static HistoryLimit Unknown(Owner owner) => new(owner.Uid);
 }

@@ -63,7 +63,7 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     public int LastSlot { get; init; }
 
     /// <summary>
-    /// The number of snapshots that have been removed. A change tells the worker to free their space.
+    /// Grows when snapshots are removed or entries purged. A change tells the worker to free their space.
     /// </summary>
     public ulong Removals { get; init; }
 

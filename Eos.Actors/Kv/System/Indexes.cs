@@ -46,7 +46,7 @@ internal sealed class Indexes(KeySpace rows, SystemConfiguration configuration)
 
             if (change.Index == UndoRows.Index)
             {
-                Undo.Apply(change);
+                Undo.Apply(change, entry.Value);
                 continue;
             }
 

@@ -11,8 +11,11 @@ namespace Eos.Kv;
 ///   mark, u, n, directory, name, 0, epoch         the entry at that epoch, or that the name did not exist
 ///   mark, u, r, directory, 0, epoch               the directory's record
 ///   mark, u, s, directory, 0, epoch               its times and counts, which change more often
+///   mark, u, e, f or d, id, target, mover, epoch  the last such departure of a file (by inode) or directory
+///   mark, u, d, directory, name, 0, digest, ...   the same, of a file with these permissions from this name
 ///   mark, c, shard, file, generation, row         nothing: the row shows these contents
 ///   mark, p, hidden name or /directory, 0, row    nothing: the row shows this hard link target or directory
+///   mark, p, //inode, 0, row                      nothing: the row shows this file
 ///   mark, m, operation                            the epoch at which a pending move was committed
 /// </code>
 /// In a reference, "row" is the key of the undo row without the mark.
@@ -51,6 +54,24 @@ internal static class UndoKeys
         [.. Tree(mark), (byte)'p', .. Encoding.UTF8.GetBytes(hiddenName), 0];
 
     public static byte[] Location(DirectoryId mark, DirectoryId directory) => Location(mark, $"/{directory}");
+
+    public static byte[] InodeLocation(DirectoryId mark, ulong inode) => Location(mark, $"//{new FileId(inode)}");
+
+    /// <summary>Returns the prefix of the references to all contents of a file.</summary>
+    public static byte[] Generations(DirectoryId mark, FileId file) =>
+        [.. Shard(mark, TreeSnapshotIds.ShardOf(file)), .. Keys.Number(file.Value)];
+
+    public static byte[] FileDepartures(DirectoryId mark, ulong inode) =>
+        [.. Rows(mark), .. "ef"u8, .. Keys.Number(inode)];
+
+    public static byte[] DirectoryDepartures(DirectoryId mark, DirectoryId directory) =>
+        [.. Rows(mark), .. "ed"u8, .. Keys.Number(directory.Value)];
+
+    public static byte[] NameDepartures(DirectoryId mark, TreeName name) =>
+        [.. Rows(mark, 'd', name.Directory), .. Encoding.UTF8.GetBytes(name.Name), 0];
+
+    public static bool IsDeparture(ReadOnlySpan<byte> key) =>
+        key[MarkLength..] is [RowKind, (byte)'d' or (byte)'e', ..];
 
     public static byte[] Move(DirectoryId mark, OpId op) =>
         [.. Tree(mark), MoveKind, .. op.Client.ToByteArray(bigEndian: true), .. Keys.Number(op.Number)];

@@ -18,8 +18,20 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
             w.Bytes(1, v.Previous.Span);
             w.ByteStrings(2, v.References);
             w.Bytes(3, v.Move.Span);
+            w.ByteStrings(4, v.Conditions);
+            w.UInt(5, v.Order);
+            w.UInt(6, v.PurgedFrom);
+            w.UInt(7, v.PurgedTo);
         },
-        r => new UndoRow(r.Bytes(1)) { References = r.ByteStrings(2), Move = r.Bytes(3) }
+        r => new UndoRow(r.Bytes(1))
+        {
+            References = r.ByteStrings(2),
+            Move = r.Bytes(3),
+            Conditions = r.ByteStrings(4),
+            Order = r.UInt(5),
+            PurgedFrom = r.UInt(6),
+            PurgedTo = r.UInt(7),
+        }
     );
 
     /// <summary>The key prefixes of the references that exist as long as the row does.</summary>
@@ -27,6 +39,18 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
 
     /// <summary>The key of the move whose commit dates the change, or empty if the change happens now.</summary>
     public ReadOnlyMemory<byte> Move { get; init; }
+
+    /// <summary>Key prefixes, of which one must exist for a departure to be stored. Empty to store it always.</summary>
+    public ImmutableArray<ReadOnlyMemory<byte>> Conditions { get; init; } = [];
+
+    /// <summary>The log index at which a departure was stored, which orders those of different directories.</summary>
+    public ulong Order { get; init; }
+
+    /// <summary>The epoch of the first snapshot from which root has purged the entry, or 0.</summary>
+    public ulong PurgedFrom { get; init; }
+
+    /// <summary>The epoch of the last such snapshot.</summary>
+    public ulong PurgedTo { get; init; }
 }
 
 /// <summary>The epochs of a tree, in the form of <see cref="TreeSnapshotSettings.Epochs"/>.</summary>
@@ -76,7 +100,7 @@ internal sealed class UndoRows(KeySpace rows)
         return null;
     }
 
-    public void Apply(IndexOp change)
+    public void Apply(IndexOp change, ulong logIndex)
     {
         var key = change.Key.Span;
         if (key.Length == UndoKeys.MarkLength)
@@ -88,6 +112,8 @@ internal sealed class UndoRows(KeySpace rows)
             return;
         else if (key[UndoKeys.MarkLength] == UndoKeys.MoveKind)
             rows.Put(RowOf(key), Keys.Number(EpochsOf(text).Latest));
+        else if (UndoKeys.IsDeparture(key))
+            SetDeparture(key, UndoRow.Codec.Decode(change.Value) with { Order = logIndex }, EpochsOf(text).Latest);
         else
             Add(key, change.Value, EpochsOf(text));
     }
@@ -110,6 +136,12 @@ internal sealed class UndoRows(KeySpace rows)
             return;
 
         var row = UndoRow.Codec.Decode(value);
+        if (row.PurgedFrom > 0)
+        {
+            Purge(item.ToArray(), row, epochs);
+            return;
+        }
+
         var epoch = epochs.Latest;
         if (!row.Move.IsEmpty && rows.Get(RowOf(row.Move.Span)) is { } note)
         {
@@ -122,9 +154,62 @@ internal sealed class UndoRows(KeySpace rows)
         if (epoch == 0 || rows.Has(RowOf(key)) || (epoch < epochs.Last && HasRowFrom(item, epoch)))
             return;
 
-        rows.Add(RowOf(key), value.Span);
+        Insert(key, row, value.Span);
+    }
+
+    private void Insert(byte[] key, UndoRow row, ReadOnlySpan<byte> encoded)
+    {
+        rows.Add(RowOf(key), encoded);
         foreach (var prefix in row.References)
             rows.Put(ReferenceOf(prefix, key), []);
+    }
+
+    /// <summary>Keeps only the last row of an item, which thus serves all snapshots up to the latest.</summary>
+    private void SetDeparture(ReadOnlySpan<byte> item, UndoRow row, ulong latest)
+    {
+        if (
+            latest > 0
+            && (row.Conditions.IsEmpty || row.Conditions.Any(prefix => rows.Under(RowOf(prefix.Span)).Any()))
+        )
+        {
+            DeleteRange(item, 0, ulong.MaxValue);
+            rows.Add(RowOf(UndoKeys.At(item, latest)), UndoRow.Codec.Encode(row with { Conditions = [] }));
+        }
+    }
+
+    /// <summary>Makes a name absent in a range of snapshots, and leaves what all others show.</summary>
+    /// <param name="request">The range, and the entry that earlier snapshots show if the name has no row.</param>
+    private void Purge(byte[] item, UndoRow request, UndoEpochs epochs)
+    {
+        var first = request.PurgedFrom;
+        var last = epochs.Snapshots.LastOrDefault(epoch => epoch <= request.PurgedTo);
+        if (last < first)
+            return;
+
+        var earlier = epochs.Snapshots.LastOrDefault(epoch => epoch < first);
+        var serving = rows.Under(RowOf(item), Keys.Number(earlier)).Take(1).ToList();
+        if (earlier > 0 && serving.TrueForAll(row => Keys.Number(row.Key.Span) >= first))
+        {
+            var kept = serving is [var row]
+                ? UndoRow.Codec.Decode(row.Value)
+                : request with
+                {
+                    PurgedFrom = 0,
+                    PurgedTo = 0,
+                };
+            Insert(UndoKeys.At(item, earlier), kept, UndoRow.Codec.Encode(kept));
+        }
+
+        DeleteRange(item, first, last);
+        var absent = new UndoRow(ReadOnlyMemory<byte>.Empty) { PurgedFrom = first, PurgedTo = last };
+        rows.Add(RowOf(UndoKeys.At(item, last)), UndoRow.Codec.Encode(absent));
+    }
+
+    private void DeleteRange(ReadOnlySpan<byte> item, ulong first, ulong last)
+    {
+        var epochs = rows.Under(RowOf(item), Keys.Number(first)).Select(row => Keys.Number(row.Key.Span));
+        foreach (var epoch in epochs.TakeWhile(epoch => epoch <= last).ToList())
+            Delete(UndoKeys.At(item, epoch));
     }
 
     private bool HasRowFrom(ReadOnlySpan<byte> item, ulong epoch) => rows.Under(RowOf(item), Keys.Number(epoch)).Any();

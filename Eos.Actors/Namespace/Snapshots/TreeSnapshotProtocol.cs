@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -38,6 +39,36 @@ internal static class TreeSnapshotProtocol
             : OpenRules.OpenFile(directory, new OpenFile(Directory, Call, Name, Overwrite: false, Plan), facts);
     }
 
+    /// <summary>A name to take out of the snapshots of a range of epochs.</summary>
+    /// <param name="Entry">The entry that the first of them shows.</param>
+    public sealed record PurgedEntry(DirectoryId Directory, DirectoryEntry Entry, ulong First, ulong Last)
+    {
+        public static readonly Shape<PurgedEntry> Codec = new(
+            "purged-entry",
+            (v, w) =>
+            {
+                w.UInt(1, v.Directory.Value);
+                w.Part(2, EntryShapes.Entry, v.Entry);
+                w.UInt(3, v.First);
+                w.UInt(4, v.Last);
+            },
+            r => new PurgedEntry(new(r.UInt(1)), r.Part(2, EntryShapes.Entry), r.UInt(3), r.UInt(4))
+        );
+    }
+
+    /// <summary>
+    /// Takes names out of snapshots. It goes to the directory whose id is the tree's mark, because those of the names
+    /// may be gone. Its event changes nothing, and only carries the undo rows. Requires format 7.
+    /// </summary>
+    public sealed record PurgeEntries(DirectoryId Directory, Call Call, ImmutableArray<PurgedEntry> Entries)
+        : IWholeCommand
+    {
+        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
+            Call.Caller is { IsRoot: true, App: KeeperApp } && directory.Self!.Snapshots == Directory
+                ? Decision.Accept(new SnapshotsMarked(this.StampAt(facts), Directory), this.Done())
+                : this.Refuse(Errno.NotPermitted, "only 'eos snapshot purge' can change a snapshot");
+    }
+
     public sealed record SnapshotsMarked(Stamp Stamp, DirectoryId Mark) : IDoneEvent
     {
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
@@ -72,6 +103,11 @@ internal static class TreeSnapshotProtocol
                     w.Part(4, EntryShapes.Plan, m.Plan);
                 },
                 r => new OpenCopy(To(r), CallOf(r), r.Text(3), r.Part(4, EntryShapes.Plan))
+            ),
+            Command<PurgeEntries>(
+                "dir.purge-entries",
+                (m, w) => w.Parts(3, PurgedEntry.Codec, m.Entries),
+                r => new PurgeEntries(To(r), CallOf(r), r.Parts(3, PurgedEntry.Codec))
             ),
             Event<SnapshotsMarked>(
                 "dir.e.snapshots-marked",

@@ -32,8 +32,17 @@ internal static class UndoRules
         EntryRoles.OfName(name) is var role && (role.HasKey() || role == EntryRole.HardLinkTarget);
 
     /// <summary>Returns the rows that are stored with the last event of a decision.</summary>
-    public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
+    public static List<IndexOp> RowsFor(
+        DirectoryState before,
+        object message,
+        Decision decision,
+        DirectoryState after,
+        int format
+    )
     {
+        if (message is TreeSnapshotProtocol.PurgeEntries purge && decision.Reply is DirectoryProtocol.Done)
+            return [.. purge.Entries.Select(entry => PurgeRow(purge.Directory, entry))];
+
         List<IndexOp> rows = TreeSnapshotGuard.FindUnpreservedUpdate(before, message) is var (tree, epoch)
             ? [UndoRows.RequireEpoch(tree, epoch)]
             : [];
@@ -47,11 +56,11 @@ internal static class UndoRules
             var old = before.Entries.Find(name)
                 ?? (move is null ? null : before.Moves.GetValueOrDefault(move.Op)?.Entry);
             if (!LooksSame(old, after.Entries.Find(name)))
-                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op));
+                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, format));
         }
 
         if (message is CommitMove { Incoming: { } incoming } exchange && decision.Reply is MoveCommitted)
-            rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null));
+            rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null, format));
 
         var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
         if (isRemoved || !HasSameSettings(self, after.Self!))
@@ -70,10 +79,26 @@ internal static class UndoRules
         return rows;
     }
 
-    private static IndexOp Row(byte[] item, UndoRow row) =>
+    public static IndexOp Row(byte[] item, UndoRow row) =>
         new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
 
-    private static IndexOp EntryRow(DirectoryId mark, TreeName at, DirectoryEntry? old, OpId? move)
+    private static IndexOp EntryRow(DirectoryId mark, TreeName at, DirectoryEntry? old, OpId? move, int format) =>
+        Row(
+            UndoKeys.Entry(mark, at.Directory, at.Name),
+            ValueOf(mark, at, old, format) with
+            {
+                Move = move is { } op ? UndoKeys.Move(mark, op) : [],
+            }
+        );
+
+    private static IndexOp PurgeRow(DirectoryId mark, TreeSnapshotProtocol.PurgedEntry purged)
+    {
+        var (directory, entry, first, last) = purged;
+        var value = ValueOf(mark, new(directory, entry.Name), entry, Levels.SnapshotPrivacyFormat);
+        return Row(UndoKeys.Entry(mark, directory, entry.Name), value with { PurgedFrom = first, PurgedTo = last });
+    }
+
+    private static UndoRow ValueOf(DirectoryId mark, TreeName at, DirectoryEntry? old, int format)
     {
         var references = new List<ReadOnlyMemory<byte>>();
         if (old is FileEntry { File: var file })
@@ -81,20 +106,15 @@ internal static class UndoRules
             old = new FileEntry(at.Name, file with { Content = file.Content with { Locations = [] }, Opened = null });
             if (file.Content.Size > 0)
                 references.Add(UndoKeys.Contents(mark, PreservedName.Of(file)));
+            if (format >= Levels.SnapshotPrivacyFormat)
+                references.Add(UndoKeys.InodeLocation(mark, file.Inode));
             if (HiddenNames.IsShared(at.Name))
                 references.Add(UndoKeys.Location(mark, at.Name));
         }
         else if (old is ChildEntry child)
             references.Add(UndoKeys.Location(mark, child.Id));
 
-        return Row(
-            UndoKeys.Entry(mark, at.Directory, at.Name),
-            new(old is null ? [] : EntryRecord.Encode(old))
-            {
-                References = [.. references],
-                Move = move is { } op ? UndoKeys.Move(mark, op) : [],
-            }
-        );
+        return new(old is null ? [] : EntryRecord.Encode(old)) { References = [.. references] };
     }
 
     /// <summary>Compares two entries without their locations, access times and open state.</summary>
@@ -110,7 +130,7 @@ internal static class UndoRules
             _ => false,
         };
 
-    private static bool HasSameSettings(DirectoryRecord x, DirectoryRecord y) =>
+    public static bool HasSameSettings(DirectoryRecord x, DirectoryRecord y) =>
         (x.Owner, x.Mode, x.SetIds) == (y.Owner, y.Mode, y.SetIds)
         && (ReferenceEquals(x.Attributes, y.Attributes) || x.Attributes.SequenceEqual(y.Attributes));
 }

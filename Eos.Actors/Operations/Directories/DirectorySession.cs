@@ -199,6 +199,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     {
         foreach (var record in item?.Directories.AddRange(item.Ancestors) ?? [])
             await LearnLinkAsync(record);
+        foreach (var limit in item?.Limits ?? [])
+            if (limit.Directory is { } record)
+                await LearnLinkAsync(record);
     }
 
     public async Task LearnLinkAsync(string link)

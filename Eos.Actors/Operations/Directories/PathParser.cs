@@ -93,6 +93,10 @@ internal sealed class PathParser(DirectorySession session, PathWalker walker, Fu
         var (number, refusal) = EntryNumber.Parse(text);
         if (refusal is not null)
             return session.Refuse(refusal);
+        if (TreeSnapshotPaths.Handles(number, session.Facts))
+            return await new TreeSnapshotPaths(session, walker).FindAsync(number) is { } shown
+                ? shown
+                : session.Refuse(Errno.NoEntry, $"{text}: no such entry in a snapshot");
         var names = new Stack<string>();
         var at = number.Directory;
         if (number.File is { } file)

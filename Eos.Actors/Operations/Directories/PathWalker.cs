@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using Eos.Api;
-using Eos.Identity;
-using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.DirectoryClient;
 
@@ -189,7 +185,8 @@ internal sealed class PathWalker(DirectorySession session)
         return way.Names[(depth + 1)..].Aggregate(path, (p, name) => p.Child(name));
     }
 
-    public Refused NotFoundError(EosPath path) => session.Refuse(Errno.NoEntry, $"{path}: no such file or directory");
+    public Refused NotFoundError(EosPath path) =>
+        session.Refuse(Errno.NoEntry, $"{path}: no such file or directory{TreeSnapshotRouter.HintFor(path)}");
 
     /// <summary>
     /// Resolves a directory and gets its record, from the cache if recent. The record is for internal decisions;

@@ -133,9 +133,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     {
         var shown = ((FileEntry)found.Entry!).File;
         var data =
-            shown.Content.Size == 0
-                ? new(found.Directory, shown.WithLocations([]))
-                : await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown));
+            shown.Content.Size == 0 ? new(found.Directory, shown.WithLocations([]))
+            : item.Holder is var (home, same) && same.Content.Generation == shown.Content.Generation ? new(home, same)
+            : await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown));
         if (data.File is not { } stored)
             return data.IsInTransit
                 ? new Unknown(Op, $"{path}: its data is being moved")
@@ -154,7 +154,13 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
             {
                 File = shown.Id,
                 Open = shown.Open,
-                Entry = redirect.Entry is { } entry ? entry with { Id = shown.Id.Value } : null,
+                Entry = redirect.Entry is { } entry
+                    ? entry with
+                    {
+                        Id = shown.Id.Value,
+                        OtherLinks = (ulong)Math.Max(0, item.Links - 1),
+                    }
+                    : null,
             }
             : answer;
     }

@@ -107,6 +107,11 @@ internal sealed class ListKeysOperation(ListKeys request, VirtualIdentity who, O
     private async Task<Refusal?> ValidateReadingAsync(EosPath path, KeyPage page)
     {
         await LearnLinkAsync(page.Self);
+        // Only the entry in .snap carries the permissions of the directories above a snapshot.
+        var isSnapshot = page.Self.InSnapshot is not null && path.Parent.Name == TreeSnapshotSettings.DirectoryName;
+        if (isSnapshot && await ResolveDirectoryIdAsync(path) is (_, Refused closed))
+            return closed.Refusal;
+
         var isOpenToOwner = _ownsBucket && page.Directory != request.At.BucketId;
         return Authorize(EntryAction.List, path, isOpenToOwner ? null : page.Self);
     }

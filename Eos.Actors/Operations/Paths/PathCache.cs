@@ -27,6 +27,10 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     private readonly ConcurrentDictionary<(DirectoryId, string), ChildRow> _children = new();
     private readonly ConcurrentDictionary<DirectoryId, RecordRow> _records = new();
 
+    internal TreeSnapshotCache Snapshots { get; } = new();
+
+    internal TimeSpan TimeToLive => timeToLive;
+
     /// <param name="Seen">The time of the directory's reply.</param>
     /// <param name="Until">The time at which the row expires.</param>
     private sealed record RecordRow(DirectoryRecord Value, Instant Seen, Instant Until)
@@ -120,6 +124,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
 
     public void Forget(DirectoryId directory)
     {
+        Snapshots.Forget(directory);
         if (_records.TryRemove(directory, out _))
             Interlocked.Decrement(ref _recordCount);
     }
@@ -134,6 +139,7 @@ public sealed class PathCache(TimeSpan timeToLive, TimeSpan grace, int size)
     {
         _children.Clear();
         _records.Clear();
+        Snapshots.Clear();
         Volatile.Write(ref _childCount, 0);
         Volatile.Write(ref _recordCount, 0);
         Volatile.Write(ref _longAttributes, 0);

@@ -18,12 +18,6 @@ internal sealed class PreservedFiles(DirectoryId mark, OperationFacts facts, IOp
     /// <param name="IsInTransit">Whether the file is between two directories, or is being deleted.</param>
     public sealed record Location(DirectoryId Directory, FileRecord? File, bool IsInTransit = false);
 
-    /// <summary>Returns today's record of a file that has not been deleted, or null.</summary>
-    public async Task<FileRecord?> FindLiveAsync(FileId file) =>
-        await LocateAsync(file) is { File: { } record } found && !TreeSnapshotIds.IsStore(mark, found.Directory)
-            ? record
-            : null;
-
     /// <summary>Finds the data of a file that is not empty.</summary>
     public async Task<Location> FindDataAsync(PreservedName name)
     {

@@ -33,26 +33,34 @@ internal sealed class TreeSnapshotList(DirectoryRecord parent, TreeSnapshotSetti
                 var entry = settings.Find(lookup.Name) is { } named ? await EntryAsync(named) : null;
                 return new Found(query.Directory, query.Op, Record, counts, entry, null);
             case ReadPage page:
-                var entries = new List<DirectoryEntry>();
-                var snapshots = settings
-                    .Snapshots.Where(snapshot => NameOrder.Instance.Compare(snapshot.Name, page.After) > 0)
-                    .OrderBy(snapshot => snapshot.Name, NameOrder.Instance);
-                foreach (var some in snapshots.Chunk((int)Math.Clamp(page.Limit, 1, facts.Settings.WalkWidth)))
-                {
-                    if (entries.Count >= page.Limit)
-                        return PageOf(more: true);
-                    entries.AddRange((await Task.WhenAll(some.Select(EntryAsync))).OfType<ChildEntry>());
-                }
-
-                return PageOf(more: false);
-
-                Page PageOf(bool more) =>
-                    new(query.Directory, query.Op, Record, [.. entries], more) { Counts = counts };
-            case KeyCommands.LookupKey:
-                return new Found(query.Directory, query.Op, Record, counts, null, null);
+                var (entries, more) = await ReadAsync(
+                    name => name,
+                    KeyRange.After(page.After),
+                    (int)Math.Min(page.Limit, EntryPages.MaxEntries)
+                );
+                return new Page(query.Directory, query.Op, Record, [.. entries], more) { Counts = counts };
+            case KeyCommands.ReadKeys { Range: var range }:
+                (entries, more) = await ReadAsync(name => $"{name}/", range.From, range.Limit);
+                var rows = entries.Select(one => new KeyRow($"{one.Name}/", null, IsLatest: false) { Folder = one.Id });
+                return new KeyCommands.KeyPage(query.Directory, query.Op, Record, [.. rows], more);
             default:
-                // S3 lists a snapshot only by a prefix that names it.
-                return new KeyCommands.KeyPage(query.Directory, query.Op, Record, [], More: false);
+                return new Found(query.Directory, query.Op, Record, counts, null, null);
+        }
+
+        // One snapshot is read at a time, because the first caches the ancestors for all others.
+        async Task<(List<ChildEntry>, bool More)> ReadAsync(Func<string, string> keyOf, string from, int limit)
+        {
+            var found = new List<ChildEntry>();
+            var snapshots = settings.Snapshots.Where(one => NameOrder.Instance.Compare(keyOf(one.Name), from) >= 0);
+            foreach (var snapshot in snapshots.OrderBy(one => keyOf(one.Name), NameOrder.Instance))
+            {
+                if (found.Count >= Math.Max(limit, 1))
+                    return (found, true);
+                if (await EntryAsync(snapshot) is { } child)
+                    found.Add(child);
+            }
+
+            return (found, false);
         }
 
         Task<ChildEntry?> EntryAsync(TreeSnapshot snapshot) =>

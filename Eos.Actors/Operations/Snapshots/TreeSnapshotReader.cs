@@ -9,10 +9,13 @@ namespace Eos.Operations;
 
 /// <summary>A directory at the time of a snapshot.</summary>
 /// <param name="Today">The directory's current record, or null if it has been removed.</param>
-internal sealed record PastDirectory(DirectoryRecord Record, DirectorySummary Summary, DirectoryRecord? Today)
+internal sealed record PastDirectory(DirectoryRecord Record, DirectorySummary Summary, DirectoryRecord? Today);
+
+/// <summary>A directory's record and name at the time of a snapshot. The top of the tree has no name.</summary>
+internal sealed record PastLocation(DirectoryRecord Record, PresentDirectory Present, TreeName Name)
 {
     /// <summary>The records whose permissions a reader needs.</summary>
-    public ImmutableArray<DirectoryRecord> Records => Today is null ? [Record] : [Record, Today];
+    public ImmutableArray<DirectoryRecord> Records => Present.Today is { } today ? [Record, today] : [Record];
 }
 
 /// <summary>The entries of a range of names at the time of a snapshot.</summary>
@@ -21,16 +24,23 @@ internal sealed record PastEntries(List<DirectoryEntry> Entries, string? Last);
 
 /// <summary>
 /// Reads one snapshot, by real ids and without checking permissions. It always reads the live directory before the undo
-/// rows: a change that the directory shows has then stored its row.
+/// rows: a change that the directory shows has then stored its row. What it has read is cached until the tree's snapshots
+/// change.
 /// </summary>
 internal sealed class TreeSnapshotReader(
     DirectoryId mark,
-    DirectoryId top,
+    TreeSnapshotSettings settings,
     ulong epoch,
     OperationFacts facts,
     IOperationContext context
 )
 {
+    /// <summary>The size of an entry's attributes, in characters, above which it is not cached.</summary>
+    private const int MaxCachedAttributes = 1024;
+
+    private readonly NameHistories _histories = new(mark, facts, context);
+    private readonly PresentDirectories _present = new(facts, context);
+
     /// <summary>Whether the snapshot was removed during a read, whose result must then be discarded.</summary>
     public bool IsRemoved { get; private set; }
 
@@ -57,8 +67,11 @@ internal sealed class TreeSnapshotReader(
         return await session.AskAsync(query);
     }
 
+    public static Task<IReply?> LookupLiveAsync(TreeName name, OperationFacts facts, IOperationContext context) =>
+        AskLiveAsync(new Lookup(name.Directory, facts.NewOp(), name.Name, null) { InSleep = true }, facts, context);
+
     public Task<IReply?> LookupLiveAsync(DirectoryId directory, string name) =>
-        AskLiveAsync(new Lookup(directory, facts.NewOp(), name, null) { InSleep = true }, facts, context);
+        LookupLiveAsync(new(directory, name), facts, context);
 
     /// <param name="live">The directory's reply to a query.</param>
     /// <returns>Null if the directory is not part of the snapshot.</returns>
@@ -68,22 +81,40 @@ internal sealed class TreeSnapshotReader(
             return null;
 
         var today = StateOf(live);
-        var rows = await Task.WhenAll(
-            ReadRowAsync(UndoKeys.Record(mark, live.Directory)),
-            ReadRowAsync(UndoKeys.Summary(mark, live.Directory))
-        );
-        var record = rows[0] is { } own ? RecordShapes.Directory.Decode(own.Previous) : today?.Self;
-        var summary = rows[1] is { } sums ? DirectorySummary.Codec.Decode(sums.Previous) : today?.Summary;
+        _present.Observe(live.Directory, live);
+        if (FindCached<PastDirectory>(live.Directory, epoch) is { } known)
+            return known with { Today = today?.Self };
+
+        var record = await ReadRecordAsync(live.Directory, live);
+        var sums = await ReadRowAsync(UndoKeys.Summary(mark, live.Directory));
+        var summary = sums is null ? today?.Summary : DirectorySummary.Codec.Decode(sums.Previous);
         return record is null || summary is null
             ? null
-            : new(record with { Times = summary.Times }, summary, today?.Self);
+            : Cache(
+                new PastDirectory(record with { Times = summary.Times }, summary, today?.Self),
+                live.Directory,
+                epoch
+            );
     }
 
     /// <param name="live">The directory's reply to a lookup of the name.</param>
-    public async Task<DirectoryEntry?> ReadEntryAsync(IReply? live, string name) =>
-        live is null || MarkOf(live) != mark || !UndoRules.IsRecorded(name) ? null
-        : await ReadRowAsync(UndoKeys.Entry(mark, live.Directory, name)) is { } row ? EntryOf(row)
-        : (live as Found)?.Entry;
+    public async Task<DirectoryEntry?> ReadEntryAsync(IReply? live, string name)
+    {
+        if (live is null || MarkOf(live) != mark || !UndoRules.IsRecorded(name))
+            return null;
+        if (FindCached<DirectoryEntry>(live.Directory, epoch, name) is { } known)
+            return known;
+
+        var row = await ReadRowAsync(UndoKeys.Entry(mark, live.Directory, name));
+        var entry = row is null ? (live as Found)?.Entry : NameHistories.EntryOf(row);
+        if (entry is not null)
+            CacheEntry(live.Directory, entry);
+        return entry;
+    }
+
+    /// <summary>Checks whether a name is missing because root has taken it out of the snapshot.</summary>
+    public async Task<bool> IsPurgedAsync(DirectoryId directory, string name) =>
+        await ReadRowAsync(UndoKeys.Entry(mark, directory, name)) is { PurgedFrom: > 0 };
 
     public async Task<DirectoryEntry?> FindAsync(DirectoryId directory, string name) =>
         await ReadEntryAsync(await LookupLiveAsync(directory, name), name);
@@ -98,66 +129,46 @@ internal sealed class TreeSnapshotReader(
     /// <param name="live">The directory's reply to a query for the page after the same name.</param>
     public async Task<PastEntries> ReadEntriesAsync(IReply live, string after, int limit)
     {
-        var page = live as Page;
-        var last = page is { More: true } ? page.Entries[^1].Name : null;
-        var changed = new Dictionary<string, DirectoryEntry?>();
-        var start = UndoKeys.At(UndoKeys.Entry(mark, live.Directory, after), ulong.MaxValue);
-        await foreach (var row in ReadRowsAsync(UndoKeys.Entries(mark, live.Directory), start))
-        {
-            var name = UndoKeys.NameOf(row.Key.Span).Name;
-            if (IsAfter(name, last))
-                break;
-            if (changed.TryAdd(name, EntryOf(UndoRow.Codec.Decode(row.Value))) && changed.Count == limit)
-            {
-                last = name;
-                break;
-            }
-        }
-
-        var unchanged = (page?.Entries ?? []).Where(entry =>
-            !changed.ContainsKey(entry.Name) && !IsAfter(entry.Name, last)
-        );
-        return new(
-            [
-                .. unchanged
-                    .Concat(changed.Values.OfType<DirectoryEntry>())
-                    .Where(entry => EntryRoles.OfName(entry.Name).HasKey())
-                    .OrderBy(entry => entry.Name, NameOrder.Instance),
-            ],
-            last
-        );
+        var (names, last, epochs) = await _histories.ReadRangeAsync(live, after, limit);
+        IsRemoved |= !epochs.Snapshots.Contains(epoch);
+        var entries = names.Select(name => name.Entries.At(epoch)).OfType<DirectoryEntry>().ToList();
+        entries.ForEach(entry => CacheEntry(live.Directory, entry));
+        return new(entries.FindAll(entry => EntryRoles.OfName(entry.Name).HasKey()), last);
     }
 
-    /// <summary>
-    /// Returns the records of the directories above one, or null if it was not in the tree at that time.
-    /// </summary>
-    public async Task<ImmutableArray<DirectoryRecord>?> ReadAncestorsAsync(DirectoryId directory)
+    /// <summary>Returns a directory and then its ancestors, or null if it was not in the tree at that time.</summary>
+    public async ValueTask<List<PastLocation>?> ReadWayAsync(DirectoryId directory)
     {
-        var ancestors = ImmutableArray<DirectoryRecord>.Empty;
-        for (var depth = 0; directory != top; depth++)
+        var way = new List<PastLocation>();
+        while (way.Count <= EosPath.MaxPath)
         {
-            var child = directory;
-            var spot = await ReadSpotAsync(NamespaceIndex.Directories, NamespaceIndex.Key(child));
-            var found = await LocateAsync(spot, UndoKeys.Location(mark, child), entry =>
-                (entry as ChildEntry)?.Id == child
-            );
-            if (found is not var (parent, _) || depth > EosPath.MaxPath)
-                return null;
-            ancestors = ancestors.AddRange(parent.Records);
-            directory = parent.Record.Id;
+            var isTop = directory.Value == settings.Top;
+            var name = isTop ? new(default, "") : await LocateAsync(directory);
+            if (name is not { } at || await ReadRecordAsync(directory, null) is not { } record)
+                break;
+            way.Add(new(record, await _present.ReadAsync(directory), at));
+            if (isTop)
+                return way;
+            directory = at.Directory;
         }
 
-        return ancestors;
+        return null;
     }
 
     /// <summary>Finds a hard link's target and the directory that held it, or returns null.</summary>
-    public async Task<(PastDirectory Home, DirectoryEntry Target)?> FindTargetAsync(DirectoryId near, string hidden) =>
-        await TryLocationAsync(new(near, hidden), HardLinkRules.IsShared)
-        ?? await LocateAsync(
-            await ReadSpotAsync(NamespaceIndex.Homes, NamespaceIndex.HomeKey(hidden)),
-            UndoKeys.Location(mark, hidden),
-            HardLinkRules.IsShared
-        );
+    public async Task<(DirectoryId Home, FileEntry Target)?> FindTargetAsync(DirectoryId near, string hidden)
+    {
+        var local = FindCached<DirectoryEntry>(near, epoch, hidden) ?? await FindAsync(near, hidden);
+        if (local is FileEntry here && HardLinkRules.IsShared(here))
+            return (near, here);
+
+        var homes = FindCached<List<NameHistory>>(near, name: hidden)
+            ?? Cache(await _histories.OfTargetAsync(near, hidden), near, name: hidden);
+        foreach (var (name, entries) in homes)
+            if (StateIn(entries) is FileEntry target && HardLinkRules.IsShared(target))
+                return (name.Directory, target);
+        return null;
+    }
 
     private static (DirectoryRecord Self, DirectorySummary Summary)? StateOf(IReply? live) =>
         live switch
@@ -167,41 +178,56 @@ internal sealed class TreeSnapshotReader(
             _ => null,
         };
 
-    private static DirectoryEntry? EntryOf(UndoRow row) =>
-        row.Previous.IsEmpty ? null : EntryShapes.Entry.Decode(row.Previous);
+    /// <param name="at">The epoch, or 0 for a value that covers all snapshots.</param>
+    private T? FindCached<T>(DirectoryId directory, ulong at = 0, string name = "")
+        where T : class => facts.Cache.Snapshots.Find<T>(KeyOf(directory, at, name), facts.Now);
 
-    private static bool IsAfter(string name, string? last) =>
-        last is not null && NameOrder.Instance.Compare(name, last) > 0;
+    private T Cache<T>(T value, DirectoryId directory, ulong at = 0, string name = "")
+        where T : class =>
+        IsRemoved ? value : facts.Cache.Snapshots.AddPast(KeyOf(directory, at, name), value, facts.Now);
 
-    private async Task<TreeName?> ReadSpotAsync(string index, byte[] key) =>
-        await DirectorySession.OfRoot(facts, context).ReadSpotAsync(index, key) is { } spot
-            ? new(spot.Directory, spot.Name)
-            : null;
+    private CacheKey KeyOf(DirectoryId directory, ulong at, string name) =>
+        new(mark, settings.LastEpoch, settings.Removals, directory, at, name);
 
-    /// <summary>Finds an entry that may have moved since, at today's location or at one that it has left.</summary>
-    private async Task<(PastDirectory, DirectoryEntry)?> LocateAsync(
-        TreeName? today,
-        byte[] references,
-        Func<DirectoryEntry, bool> isWanted
-    )
+    private void CacheEntry(DirectoryId directory, DirectoryEntry entry)
     {
-        if (today is { } at && await TryLocationAsync(at, isWanted) is { } unmoved)
-            return unmoved;
-        await foreach (var row in ReadRowsAsync(references, default))
-            if (await TryLocationAsync(UndoKeys.NameOf(row.Key.Span, references.Length), isWanted) is { } moved)
-                return moved;
-        return null;
+        var attributes = entry is FileEntry file ? file.File.Attributes : ((ChildEntry)entry).Seed.Attributes;
+        if (attributes.Sum(one => one.Key.Length + one.Value.Length) <= MaxCachedAttributes)
+            Cache(entry, directory, epoch, entry.Name);
+        if (entry is ChildEntry child)
+            Cache(new CachedName(new(directory, child.Name)), child.Id, epoch);
     }
 
-    private async Task<(PastDirectory, DirectoryEntry)?> TryLocationAsync(
-        TreeName at,
-        Func<DirectoryEntry, bool> isWanted
-    )
+    private T? StateIn<T>(UndoHistory<T> history)
+        where T : class
     {
-        var live = await LookupLiveAsync(at.Directory, at.Name);
-        if (await ReadEntryAsync(live, at.Name) is not { } entry || !isWanted(entry))
+        IsRemoved |= !history.Epochs.Snapshots.Contains(epoch);
+        return history.At(epoch);
+    }
+
+    /// <param name="live">The directory's reply to a query, or null to send one if necessary.</param>
+    private async ValueTask<DirectoryRecord?> ReadRecordAsync(DirectoryId directory, IReply? live)
+    {
+        if (FindCached<UndoHistory<DirectoryRecord>>(directory) is { } known)
+            return StateIn(known);
+
+        live ??= await LookupLiveAsync(directory, "");
+        if (_present.Observe(directory, live).Mark != mark)
             return null;
-        return await ReadDirectoryAsync(live) is { } directory ? (directory, entry) : null;
+        var records = await _histories.ReadItemAsync(UndoKeys.Record(mark, directory), StateOf(live)?.Self, row =>
+            RecordShapes.Directory.Decode(row.Previous)
+        );
+        return StateIn(Cache(records, directory));
+    }
+
+    /// <summary>Finds the name of a directory that may have moved since.</summary>
+    private async ValueTask<TreeName?> LocateAsync(DirectoryId directory)
+    {
+        if (FindCached<CachedName>(directory, epoch) is { } known)
+            return known.Name;
+        var names = FindCached<List<NameHistory>>(directory)
+            ?? Cache(await _histories.OfDirectoryAsync(directory), directory);
+        return names.Find(name => (StateIn(name.Entries) as ChildEntry)?.Id == directory)?.Name;
     }
 
     /// <summary>
@@ -214,14 +240,14 @@ internal sealed class TreeSnapshotReader(
         return page.Rows is [var row] ? UndoRow.Codec.Decode(row.Value) : null;
     }
 
-    /// <summary>Reads the rows or references whose epoch is at least that of the snapshot.</summary>
-    private async IAsyncEnumerable<KvRow> ReadRowsAsync(byte[] prefix, ReadOnlyMemory<byte> after)
-    {
-        await foreach (var page in UndoPage.ReadAllAsync(context, prefix, after))
-        {
-            IsRemoved |= !page.Epochs.Snapshots.Contains(epoch);
-            foreach (var row in page.Rows.Where(row => UndoKeys.EpochOf(row.Key.Span) >= epoch))
-                yield return row;
-        }
-    }
+    private sealed record CacheKey(
+        DirectoryId Mark,
+        ulong LastEpoch,
+        ulong Removals,
+        DirectoryId Directory,
+        ulong Epoch,
+        string Name
+    );
+
+    private sealed record CachedName(TreeName Name);
 }

@@ -26,6 +26,12 @@ internal static class TreeSnapshotRouter
             }
             : reply;
 
+    /// <summary>Returns what to add to the error for a missing path. A recreated directory has a new history.</summary>
+    public static string HintFor(EosPath path) =>
+        path.Names.IndexOf(TreeSnapshotSettings.DirectoryName) is var at and >= 0 && at < path.Names.Length - 1
+            ? "; 'eos snapshot history PATH' lists the snapshots that have a path"
+            : "";
+
     public static async Task<IReply?> AskAsync(IForDirectory message, OperationFacts facts, IOperationContext context)
     {
         var (id, real) = (message.Directory, TreeSnapshotIds.Real(message.Directory));
@@ -52,6 +58,9 @@ internal static class TreeSnapshotRouter
                 Reason = ErrorReason.ReadOnlyTree,
             };
 
+        // The reply is cached for all snapshots that the view knows, so these must be older than the reply.
+        var instance = facts.Instance();
+        facts = facts with { Instance = () => instance };
         var live = await TreeSnapshotReader.AskLiveAsync(query, facts, context);
         var answer = isList
             ? (live as Found is { } found ? TreeSnapshotList.Of(found.Self, facts) : null)?.AnswerAsync(

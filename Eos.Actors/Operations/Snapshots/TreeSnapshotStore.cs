@@ -102,7 +102,10 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         foreach (var key in page.Rows.Select(row => row.Key))
         {
             // A row serves the snapshots after the previous row of its item, up to its own epoch.
-            var isSameItem = !after.IsEmpty && UndoKeys.ItemOf(after.Span).SequenceEqual(UndoKeys.ItemOf(key.Span));
+            var isSameItem =
+                !after.IsEmpty
+                && !UndoKeys.IsDeparture(key.Span)
+                && UndoKeys.ItemOf(after.Span).SequenceEqual(UndoKeys.ItemOf(key.Span));
             var (previous, own) = (isSameItem ? UndoKeys.EpochOf(after.Span) : 0, UndoKeys.EpochOf(key.Span));
             if (!page.Epochs.Snapshots.Any(epoch => epoch > previous && epoch <= own))
                 unused.Add(key);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -17,7 +18,8 @@ internal sealed class TreeSnapshotView(
     IOperationContext context
 )
 {
-    private readonly TreeSnapshotReader _reader = new(mark, new(settings.Top), snapshot.Epoch, facts, context);
+    private readonly TreeSnapshotReader _reader = new(mark, settings, snapshot.Epoch, facts, context);
+    private readonly LastPermissions _last = new(mark, new(settings.Top), snapshot.Epoch, facts, context);
     private readonly TreeSnapshotItem _item = new(mark);
 
     /// <summary>Returns the view of a tree's snapshot, or null if no snapshot has the slot.</summary>
@@ -47,9 +49,15 @@ internal sealed class TreeSnapshotView(
     {
         if (await _reader.ReadDirectoryAsync(live) is not { } directory)
             return null;
-        if (await _reader.ReadAncestorsAsync(live.Directory) is not { } ancestors || _reader.IsRemoved)
+        if (await _reader.ReadWayAsync(live.Directory) is not { } way || _reader.IsRemoved)
             return null;
-        return new(snapshot.Name, Show(directory) with { InSnapshot = _item with { Ancestors = ancestors } });
+        return new(
+            snapshot.Name,
+            Show(directory, _item) with
+            {
+                InSnapshot = _item with { Ancestors = AncestorsOf(way) },
+            }
+        );
     }
 
     /// <param name="live">The live directory's reply to the corresponding query.</param>
@@ -58,13 +66,15 @@ internal sealed class TreeSnapshotView(
     {
         if (await _reader.ReadDirectoryAsync(live) is not { } directory)
             return null;
+        if (await _reader.ReadWayAsync(live.Directory) is not { } way)
+            return null;
 
-        var self = Show(directory);
+        var self = Show(directory, _item with { Limits = await _last.OfDirectoryAsync(way) });
         IReply? reply = (message is Peek peek ? peek.Question : message) switch
         {
             Lookup lookup => FoundOf(lookup, await FindAsync(directory, live, lookup.Name)),
             KeyCommands.LookupKey key => FoundOf(key, await FindKeyAsync(directory, live, key)),
-            ReadPage page => await ReadPageAsync(directory, live, page),
+            ReadPage page => await ReadPageAsync(directory, self, live, page),
             KeyCommands.ReadKeys keys => await new TreeSnapshotKeys(_reader).ReadAsync(keys, self, entries =>
                 ShowAsync(directory, entries)
             ),
@@ -82,10 +92,13 @@ internal sealed class TreeSnapshotView(
     private static bool IsLiveState(string key) =>
         WriteLock.IsKey(key) || key is LockRules.Key or RangeLockRules.Key or AttributeKeys.ShareId;
 
-    private DirectoryRecord Show(PastDirectory directory)
+    private static ImmutableArray<DirectoryRecord> AncestorsOf(List<PastLocation> way) =>
+        [.. way.Skip(1).SelectMany(above => above.Records)];
+
+    private DirectoryRecord Show(PastDirectory directory, TreeSnapshotItem item)
     {
         if (directory.Today is not { } today)
-            return ToVirtual(directory.Record, snapshot.Slot, _item);
+            return ToVirtual(directory.Record, snapshot.Slot, item);
 
         var attributes = RestoredProperties.Merge(directory.Record.Attributes, today.Attributes, key =>
             key is BucketPolicy.Key or PublicAccess.Key
@@ -96,7 +109,7 @@ internal sealed class TreeSnapshotView(
                 Attributes = attributes,
             },
             snapshot.Slot,
-            _item with
+            item with
             {
                 Directories = [today],
             }
@@ -112,7 +125,7 @@ internal sealed class TreeSnapshotView(
                 Opened = null,
                 Snapshots = default,
                 Attributes = SharedNames.Without(file).Attributes.RemoveRange(file.Attributes.Keys.Where(IsLiveState)),
-                InSnapshot = item,
+                InSnapshot = item with { Links = SharedNames.CountIn(file) },
             }
         );
 
@@ -155,21 +168,22 @@ internal sealed class TreeSnapshotView(
         {
             if (await _reader.FindTargetAsync(directory.Record.Id, file.Link) is not (var home, FileEntry target))
                 return null;
-            if (await _reader.ReadAncestorsAsync(home.Record.Id) is not { } ancestors)
-                return null;
-            (file, item) = (target.File, item with { Directories = home.Records, Ancestors = ancestors });
+            file = target.File;
+            // The target stays when its directory is purged, but the permissions above it are then unknown.
+            item = await _reader.ReadWayAsync(home) is { } way
+                ? item with
+                {
+                    Directories = way[0].Records,
+                    Ancestors = AncestorsOf(way),
+                    Limits = await _last.OfDirectoryAsync(way),
+                }
+                : item with
+                {
+                    Limits = [HistoryLimit.Unknown(file.Owner)],
+                };
         }
 
-        // Editors save by replacing a file, so its owner's new file under the same name counts as the same file.
-        var named = live is Found { Entry: { } there }
-            ? (
-                await SharedFiles.Of(DirectorySession.OfRoot(facts, context)).ResolveAsync(live.Directory, there)
-                as FileEntry
-            )?.File
-            : null;
-        var same = named?.Id == file.Id ? null : await new PreservedFiles(mark, facts, context).FindLiveAsync(file.Id);
-        FileRecord?[] today = [named?.Id == file.Id || named?.Owner.Uid == file.Owner.Uid ? named : null, same];
-        return Show(name, file, item with { Files = [.. today.OfType<FileRecord>().Where(one => !one.IsLink)] });
+        return Show(name, file, await _last.AddFileAsync(item, file, live!, name));
     }
 
     private async Task<DirectoryEntry?> FindKeyAsync(PastDirectory directory, IReply live, KeyCommands.LookupKey key)
@@ -184,7 +198,7 @@ internal sealed class TreeSnapshotView(
         return entry is FileEntry file && (key.Version.Length == 0 || file.File.IsVersion(key.Version)) ? entry : null;
     }
 
-    private async Task<Page> ReadPageAsync(PastDirectory directory, IReply live, ReadPage query)
+    private async Task<Page> ReadPageAsync(PastDirectory directory, DirectoryRecord self, IReply live, ReadPage query)
     {
         var limit = (int)Math.Clamp(query.Limit, 1, EntryPages.MaxEntries);
         var range = await _reader.ReadEntriesAsync(live, query.After, limit);
@@ -205,7 +219,7 @@ internal sealed class TreeSnapshotView(
             ),
         ];
         var hasMore = fitting.Count > 0 && (range.Last is not null || fitting.Count < shown.Count);
-        return new(query.Directory, query.Op, Show(directory), [.. fitting], hasMore)
+        return new(query.Directory, query.Op, self, [.. fitting], hasMore)
         {
             Counts = directory.Summary.Counts,
             Tree = directory.Summary.Tree,

@@ -40,6 +40,7 @@ internal static class SnapshotCommand
                 [TreeCommand.OptionalDirectory()]
             ),
             Verb(session, "rm", "Remove a snapshot, unless it is locked.", [TreeCommand.Directory(), Name()]),
+            SnapshotPurgeCommand.Build(session, Path()),
             Verb(session, "disable", "Stop supporting snapshots in a tree that has none.", [TreeCommand.Directory()]),
             Verb(
                 session,

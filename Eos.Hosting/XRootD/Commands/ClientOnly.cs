@@ -77,6 +77,7 @@ internal static class ClientOnly
                 "snapshot ls",
                 "snapshot rm",
                 "snapshot history",
+                "snapshot purge",
                 "snapshot restore",
                 "webhook add",
                 "webhook ls",

@@ -102,6 +102,41 @@ public sealed class ServedFilesTests(SharedInstance instance) : IAsyncLifetime
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _http.GetAsync("/offline/a")).StatusCode);
     }
 
+    [Fact]
+    public async Task Deleted_files_are_served_only_from_a_root_among_them()
+    {
+        var eos = instance.Files;
+        await Files.CreateDirectoryAsync($"{_site}/sub/.snap");
+        await Files.WriteAllTextAsync($"{_site}/sub/.snap/real", "text");
+        await Files.WriteAllTextAsync($"{_site}/gone.txt", "text");
+        await eos.LinkAsync($"{_site}/link.txt", ".snap/s/gone.txt");
+        await eos.AdministerAsync("tree", "add", [_site]);
+        await AwaitReadyAsync("tree");
+        await eos.AdministerAsync("snapshot", "enable", [_site]);
+        await AwaitReadyAsync("snapshot");
+        await eos.AdministerAsync("snapshot", "create", [_site, "s"]);
+        await Files.DeleteFileAsync($"{_site}/gone.txt");
+        await Eventually.True(
+            () => new EosFileProvider(eos, $"{_site}/.snap/s").GetFileInfo("gone.txt").Exists,
+            "the snapshot is served"
+        );
+
+        foreach (var way in new[] { "mapped", "provided" })
+        foreach (var path in new[] { ".snap/s/gone.txt", "link.txt" })
+            Assert.Equal(HttpStatusCode.NotFound, (await _http.GetAsync($"/{way}/{path}")).StatusCode);
+        Assert.Equal("text", await _http.GetStringAsync("/mapped/sub/.snap/real"));
+        Assert.False(new EosFileProvider(eos, _site).GetDirectoryContents(".snap").Exists);
+        Assert.False(new EosFileProvider(eos, "/eos/dev").GetDirectoryContents("proc/snapshots").Exists);
+        Assert.True(new EosFileProvider(eos, "/eos/dev/proc").GetDirectoryContents("snapshots").Exists);
+
+        Task AwaitReadyAsync(string noun) =>
+            Eventually.Is(
+                () => eos.AdministerAsync(noun, "ls", [_site]),
+                report => report.Records[0]["state"] == "ready",
+                $"the {noun} is ready"
+            );
+    }
+
     [Theory]
     [InlineData("mapped", 1000)]
     [InlineData("mapped", 200_000)]

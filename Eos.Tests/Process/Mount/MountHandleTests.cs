@@ -23,6 +23,9 @@ public sealed class MountHandleTests(MountedInstance eos) : IClassFixture<Mounte
     [FuseFact("python3")]
     public Task A_handle_opens_nothing_outside_the_mounted_directory() => eos.RunAsync($"{Calls} outside");
 
+    [FuseFact("python3")]
+    public Task A_handle_in_a_snapshot_survives_a_remount() => eos.RunAsync($"{Calls} in_snapshot");
+
     [FuseFact]
     public Task A_file_can_be_linked_by_each_of_its_cached_names() =>
         eos.RunAsync("cd $A; touch a; link a b; link a c; link b d; link a e; link c f; is 6 $(stat -c %h $B/a)");

@@ -274,7 +274,7 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
     public Task Two_users_share_files_over_Samba() =>
         eos.RunAsync(
             $$"""
-            { sed "s,^path = .*,path = $A," $REPOSITORY/deploy/smb.conf
+            { sed "s,= /eos/dev,= $A," $REPOSITORY/deploy/smb.conf
               printf '%s\n' '[global]' 'interfaces = 127.0.0.1' 'bind interfaces only = yes' 'smb ports = {{FreePort.Take(
                 1
             )[0]}}'
@@ -297,6 +297,8 @@ public sealed class MountTests(MountedInstance eos) : IClassFixture<MountedInsta
             eos snapshot enable $E; stamp=$(eos snapshot create $E | grep -o '@GMT.*')
             by daemon 'put second own/f'; has_stamp() { by daemon 'allinfo own/f' | grep -F $stamp; }; soon has_stamp
             by daemon "get $stamp/own/f earlier"; cmp first earlier; fails NT_STATUS by daemon "put second $stamp/own/f"
+            by daemon 'rename own renamed; mkdir own; put second own/f'; has_stamp
+            by daemon "get $stamp/own/f replaced"; cmp first replaced
             """
         );
 

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Instance;
 using Eos.Tests.Support;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -13,6 +14,7 @@ public class TreeSnapshotProperties
 
     private readonly Dictionary<string, string> _model = [];
     private readonly List<string> _directories = [];
+    private readonly HashSet<string> _linked = [];
     private NamespaceInMemory _eos = null!;
     private SnapshotsInMemory _tree = null!;
     private ulong _size;
@@ -46,6 +48,8 @@ public class TreeSnapshotProperties
                     Remove(_model.Keys.ElementAt(random.Next(_model.Count)));
                 if (step % 10 != 9)
                     continue;
+                if (step % 20 == 19)
+                    Purge(random, live);
                 _tree.Clean();
                 foreach (var (snapshot, expected) in _model)
                     Assert.Equal(expected, Read($"{Top}/.snap/{snapshot}"));
@@ -69,6 +73,44 @@ public class TreeSnapshotProperties
     {
         _tree.Remove(name);
         _model.Remove(name);
+    }
+
+    /// <summary>Purges a path. A snapshot loses the paths in the plan, and else at most other links of their files.</summary>
+    private void Purge(Random random, string live)
+    {
+        var path = $"{_directories[random.Next(_directories.Count)]}/{Names[random.Next(Names.Length)]}";
+        var locked = _model.Keys.Where(_ => random.Next(3) == 0).ToList();
+        SetLocks(locked);
+        var plan = (_tree.Try($"purge {path}") as Report)?.Records ?? [];
+        Assert.IsType<Report>(_tree.Try($"purge {path} --yes"));
+        SetLocks([]);
+
+        Assert.Equal(live, Read(Top));
+        foreach (var name in _model.Keys.Except(locked).ToList())
+        {
+            var paths = plan.Where(row => row["snapshot"] == name).Select(row => row["path"]!).Append(path).ToList();
+            var expected = _model[name]
+                .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Where(line => !paths.Exists(one => $"{Top}{line}".StartsWith(one, StringComparison.Ordinal)))
+                .ToHashSet();
+            _model[name] = Read($"{Top}/.snap/{name}");
+            var left = _model[name].Split('\n', StringSplitOptions.RemoveEmptyEntries).ToHashSet();
+            Assert.Subset(expected, left);
+            Assert.All(expected.Except(left), line =>
+                Assert.Contains($"{Top}/.snap/{name}{line.Split(' ')[0]}", _linked)
+            );
+        }
+    }
+
+    private void SetLocks(List<string> names)
+    {
+        var snapshots = _tree.Settings.Snapshots.Select(one =>
+            one with
+            {
+                LockedUntil = names.Contains(one.Name) ? long.MaxValue : 0,
+            }
+        );
+        _tree.Change(_ => TreeSnapshotTable.Set(_tree.Mark, _tree.Settings with { Snapshots = [.. snapshots] }, ""));
     }
 
     private void AssertNothingIsLeft()
@@ -181,7 +223,9 @@ public class TreeSnapshotProperties
             if (entry.Kind == EntryKind.Directory)
                 lines.Add(Read(inner, directories, name));
             else if (entry.Kind == EntryKind.File)
-                lines.Add($"  {entry.Size} {_tree.Read(inner)} {entry.Attributes.Times.Modified}");
+                lines[^1] += $" {entry.Size} {_tree.Read(inner)} {entry.Attributes.Times.Modified}";
+            if (entry is { Kind: EntryKind.File, OtherLinks: > 0 })
+                _linked.Add(inner);
         }
 
         return string.Join('\n', lines);

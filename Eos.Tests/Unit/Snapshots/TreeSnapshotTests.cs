@@ -221,6 +221,62 @@ public class TreeSnapshotTests
         Assert.Equal(["f", "n/x", .. names], keys);
     }
 
+    [Theory]
+    [InlineData("/", ".snap/old-2/ .snap/old/")]
+    [InlineData("", ".snap/old-2/d/f .snap/old/d/f")]
+    public void S3_lists_the_snapshots_under_the_prefix_snap(string delimiter, string expected)
+    {
+        _tree.Create("old-2");
+        var keys = new List<string>();
+        for (KeyRange? range = new("", "", 1, false); range is not null; )
+        {
+            var page = Assert.IsType<KeyProtocol.KeyListing>(
+                _eos.Do(head => new KeyProtocol.ListKeys(head, new(Top, IdOf(Top), ".snap/"), delimiter, range))
+            );
+            keys.AddRange(page.Rows.Select(row => row.Key));
+            range = page.Next;
+        }
+
+        Assert.Equal(expected, string.Join(' ', keys));
+    }
+
+    [Fact]
+    public void Hard_links_have_the_link_count_of_that_time()
+    {
+        _eos.Must(head => new MountProtocol.MakeHardLink(head, $"{Top}/d/f", $"{Top}/g"));
+        _tree.Create("new");
+        _eos.Must(head => new RemoveFile(head, $"{Top}/g"));
+
+        var listed = Assert.IsType<Listing>(_eos.Do(head => new List(head, $"{Top}/.snap/new/d", "", true))).Entries[0];
+        var opened = Assert
+            .IsType<Redirect>(_eos.Do(head => new OpenRead(head, $"{Top}/.snap/new/g") { TakesBytes = true }))
+            .Entry!;
+        Assert.Equal((1ul, 1ul, listed.Origin), (listed.OtherLinks, opened.OtherLinks, opened.Origin));
+        Assert.Equal(0ul, Look($"{Old}/d/f").Entry.OtherLinks);
+    }
+
+    [Fact]
+    public void An_entry_in_a_snapshot_is_found_by_its_inode_until_the_snapshot_is_removed()
+    {
+        string[] ids = [$"fid:{Look($"{Old}/d/f").Entry.Origin.Value}", $"cid:{IdOf($"{Old}/d").Value}"];
+        Assert.Equal([$"{Top}/d/.snap/old/f", $"{Top}/d/.snap/old"], ids.Select(id => Look(id).Path));
+        Assert.Equal($"{Top}/.snap", Look($"cid:{IdOf($"{Top}/.snap").Value}").Path);
+
+        _eos.Do(head => new RemoveTree(head, $"{Top}/d"));
+        Assert.Equal([$"{Old}/d/f", $"{Old}/d"], ids.Select(id => Look(id).Path));
+        _tree.Remove("old");
+        Assert.All(ids, id => Assert.Equal(Errno.NoEntry, _eos.Refusal(head => new Stat(head, id))));
+    }
+
+    [Fact]
+    public void A_snapshot_that_a_recreated_directory_lacks_points_to_the_history_command()
+    {
+        _eos.Do(head => new RemoveTree(head, $"{Top}/d"));
+        _eos.Must(head => new MakeDirectory(head, $"{Top}/d", false, null));
+        var error = Assert.IsType<Refused>(_eos.Do(head => new OpenRead(head, $"{Top}/d/.snap/old/f")));
+        Assert.Contains("eos snapshot history", error.Text);
+    }
+
     [Fact]
     public void The_whole_instance_is_a_tree_without_proc()
     {
@@ -281,6 +337,9 @@ public class TreeSnapshotTests
     }
 
     private static Errno ErrorOf(IFinal answer) => Assert.IsType<Refused>(answer).Why;
+
+    private Status Look(string path) =>
+        Assert.IsType<Status>(_eos.Do(head => new MountProtocol.Look(head, path, default)));
 
     private Redirect OpenUpdate(string path) =>
         Assert.IsType<Redirect>(_eos.Do(new OpenUpdate(_eos.HeadOfAnother(), path)));

@@ -44,6 +44,16 @@ internal static class TreeSnapshotAccessRules
         if (!verdict.IsAllowed)
             return verdict;
 
+        // Everybody may pass through a directory, to reach their own entries below it.
+        var limits = own switch
+        {
+            { Action.Intent: Intent.Read } => item.Limits.AddRange(entry?.Limits ?? []),
+            { File: not null } => item.Limits,
+            _ => [],
+        };
+        if (!limits.All(limit => IsWithin(limit, own)))
+            return Verdict.AccessDenied(AccessRule.Snapshot, "was made private after the snapshot");
+
         DirectoryEntry?[] entries = [own.Entry, .. (entry?.Files ?? []).Select(file => new FileEntry("", file))];
         var others = (
             from record in item.Directories.AddRange(entry?.Directories ?? []).Add(directory)
@@ -76,6 +86,20 @@ internal static class TreeSnapshotAccessRules
         return Array.IndexOf(names, TreeSnapshotSettings.DirectoryName) is var at and >= 0
             ? string.Join('/', names.Take(at).Concat(names.Skip(at + 2)))
             : null;
+    }
+
+    private static bool IsWithin(HistoryLimit limit, in AccessRequest request)
+    {
+        var uid = request.Caller.Uid;
+        if (uid == 0 || uid == limit.Owner || uid == (request.File?.Owner ?? request.Directory!.Owner).Uid)
+            return true;
+
+        var last = request with { Directory = limit.Directory ?? request.Directory };
+        if (limit.IsAbove)
+            last = last with { Action = EntryAction.Enter, Entry = null };
+        else if (limit.File is { } file)
+            last = last with { Entry = new FileEntry("", file) };
+        return !limit.IsUnknown && CheckOwn(last).IsAllowed;
     }
 
     private static bool NamesSnapshots(string path) => path.Split('/').Contains(TreeSnapshotSettings.DirectoryName);

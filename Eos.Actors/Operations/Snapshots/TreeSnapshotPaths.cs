@@ -1,0 +1,90 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Namespace;
+
+namespace Eos.Operations;
+
+/// <summary>Finds a path to the entry with a virtual id, which is what a file handle below <c>.snap</c> holds.</summary>
+internal sealed class TreeSnapshotPaths(DirectorySession session, PathWalker walker)
+{
+    private OperationFacts Facts => session.Facts;
+
+    public static bool Handles(EntryNumber number, OperationFacts facts) =>
+        TreeSnapshotRouter.Handles(IdOf(number), facts);
+
+    /// <returns>Null if no snapshot has the entry, or the caller may not see it.</returns>
+    public async Task<EosPath?> FindAsync(EntryNumber number)
+    {
+        if (await FindAnyAsync(number) is not { } path)
+            return null;
+
+        // Limits let everybody pass through a directory, but must hide its name.
+        var (found, _) = await new EntryFinder(session, walker).StatEntryAsync(path);
+        return found switch
+        {
+            DirectoryClient.FoundFile { Record.InSnapshot: not null } => path,
+            DirectoryClient.FoundDirectory { Record: { InSnapshot: { } item } record }
+                when item.Limits.IsEmpty || session.Authorize(EntryAction.List, path, record) is null => path,
+            _ => null,
+        };
+    }
+
+    private static DirectoryId IdOf(EntryNumber number) => number.Directory ?? new(number.File!.Value.Value);
+
+    private async Task<EosPath?> FindAnyAsync(EntryNumber number)
+    {
+        var (slot, real) = (TreeSnapshotIds.SlotOf(IdOf(number).Value), TreeSnapshotIds.Real(IdOf(number)));
+        if (slot == TreeSnapshotIds.ListSlot && number.File is null)
+            return await session.AscendAsync(real, new([TreeSnapshotSettings.DirectoryName]));
+
+        foreach (var (mark, settings) in Facts.Snapshots.Trees)
+        {
+            if (settings.Snapshots.FirstOrDefault(one => one.Slot == slot) is not { } snapshot)
+                continue;
+            var name = number.File is null ? new(real, "") : await FindFileAsync(mark, snapshot, real.Value);
+            var reader = new TreeSnapshotReader(mark, settings, snapshot.Epoch, Facts, session.Context);
+            if (name is { } at && await reader.ReadWayAsync(at.Directory) is { } way)
+                return await PathOfAsync(snapshot, way, at.Name);
+        }
+
+        return null;
+    }
+
+    private async Task<TreeName?> FindFileAsync(DirectoryId mark, TreeSnapshot snapshot, ulong inode)
+    {
+        foreach (
+            var (name, entries) in await new NameHistories(mark, Facts, session.Context).OfFileAsync(inode, new(inode))
+        )
+        {
+            if (entries.At(snapshot.Epoch) is not FileEntry { File: var file } || file.Inode != inode)
+                continue;
+            return SharedNames.Of(file) switch
+            {
+                { Local: [var link, ..] } => name with { Name = link },
+                { Remote: [.., var link] } => await FindFileAsync(mark, snapshot, link.Value),
+                _ => name,
+            };
+        }
+
+        return null;
+    }
+
+    /// <summary>Uses the deepest <c>.snap</c> that exists, so that the path stays within a mounted subdirectory.</summary>
+    private async Task<EosPath?> PathOfAsync(TreeSnapshot snapshot, List<PastLocation> way, string file)
+    {
+        var below = new Stack<string>(file.Length > 0 ? [file] : []);
+        var proc = RecycleBin.Root(Facts.Settings.Instance).Parent;
+        foreach (var directory in way)
+        {
+            var live = await session.AscendAsync(
+                directory.Record.Id,
+                new([snapshot.Name, TreeSnapshotSettings.DirectoryName])
+            );
+            if (live is not null && !RecycleBin.IsInside(live, proc))
+                return below.Aggregate(live, (path, name) => path.Child(name));
+            below.Push(directory.Name.Name);
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,46 @@
+using System.CommandLine;
+using Eos.Cli.Render;
+using Eos.Client;
+
+namespace Eos.Cli.Commands;
+
+/// <summary>The <c>snapshot purge</c> command, which shows its plan and asks before it destroys history.</summary>
+internal static class SnapshotPurgeCommand
+{
+    public static Command Build(Session session, Argument<string> path)
+    {
+        var dryRun = new Option<bool>("--dry-run") { Description = "Only show what would be purged." };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var command = new Command("purge", "Take a file or directory out of all unlocked snapshots, for good.")
+        {
+            path,
+            dryRun,
+            yes,
+        };
+        var printing = Printing.OptionsOf(command);
+        command.SetAction(
+            async (parsed, cancel) =>
+            {
+                var (target, form) = (session.Path(parsed.GetValue(path)!), printing.Form(parsed, session));
+                var client = session.Client.WithoutTimeout();
+                Reports.Print(session, form, await client.AdministerAsync("snapshot", "purge", [target], null, cancel));
+                if (parsed.GetValue(dryRun))
+                    return 0;
+                if (!parsed.GetValue(yes))
+                    Confirmation.Ask(
+                        session,
+                        $"purging {target} from snapshots",
+                        "This cannot be undone. Type yes => ",
+                        "yes",
+                        "--yes"
+                    );
+
+                var done = await client.AdministerAsync("snapshot", "purge", [target], [new("yes", "")], cancel);
+                if (form == Form.Human)
+                    Reports.WriteLines(session.Out, done.Lines);
+                return 0;
+            }
+        );
+        return command;
+    }
+}
