@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Eos.Api;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Wire;
 using static Eos.Namespace.DirectoryProtocol;
@@ -22,7 +23,7 @@ internal sealed record RestoreEntry(DirectoryId Directory, Call Call, string Nam
                 w.Text(3, m.Name);
                 w.Part(4, FileImport.Codec, m.Properties);
                 w.UInt(5, m.SetIds);
-                w.Strings(6, m.Removed);
+                w.Parts(6, CallerWire.NameShape, m.Removed);
                 w.Text(7, m.Holes);
                 w.Text(8, m.Contents);
                 w.Text(9, m.NewName);
@@ -32,7 +33,7 @@ internal sealed record RestoreEntry(DirectoryId Directory, Call Call, string Nam
             r => new RestoreEntry(To(r), CallOf(r), r.Text(3), r.Part(4, FileImport.Codec))
             {
                 SetIds = r.UInt32(5),
-                Removed = r.Strings(6),
+                Removed = r.Parts(6, CallerWire.NameShape),
                 Holes = r.Text(7),
                 Contents = r.Text(8),
                 NewName = r.Text(9),

@@ -63,8 +63,12 @@ internal static class UndoRules
             rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null, format));
 
         var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
-        if (isRemoved || !HasSameSettings(self, after.Self!))
-            rows.Add(Row(UndoKeys.Record(mark, self.Id), new(RecordShapes.Directory.Encode(self))));
+        var keepsQuota = format >= Levels.ExactRestoreFormat;
+        if (isRemoved || !HasSameSettings(self, after.Self!) || (keepsQuota && PastQuota.HasChanged(before, after)))
+        {
+            var record = keepsQuota ? PastQuota.AddTo(self, before.Quota) : self;
+            rows.Add(Row(UndoKeys.Record(mark, self.Id), new(RecordShapes.Directory.Encode(record))));
+        }
         if (DirectorySummary.Of(before) is var summary && (isRemoved || summary != DirectorySummary.Of(after)))
             rows.Add(Row(UndoKeys.Summary(mark, self.Id), new(DirectorySummary.Codec.Encode(summary))));
 

@@ -23,17 +23,38 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
     /// <summary>An id that no permission names.</summary>
     private const uint Stranger = uint.MaxValue - 1;
 
+    private const uint OwnerBits = 0x1c0;
+
     private static readonly EntryAction[] FileActions = [EntryAction.Inspect, EntryAction.Write.WithoutLocks],
         DirectoryActions = [EntryAction.Enter, EntryAction.List, EntryAction.Create.WithoutLocks];
 
     /// <summary>Checks that whoever may use the new entry could use one of the earlier ones in the same way.</summary>
     public bool IsNoWider(AccessSite restored, IReadOnlyList<AccessSite> earlier) =>
-        ProbesOf([restored, .. earlier])
+        ProbesOf([restored, .. earlier], [.. earlier.SelectMany(LimitsOf)])
             .All(probe =>
-                (restored.File is null ? DirectoryActions : FileActions).All(action =>
-                    !Allows(restored, probe, action) || earlier.Any(site => Allows(site, probe, action))
-                )
+                ActionsOf(restored)
+                    .All(action =>
+                        !Allows(restored, probe, action, withChmod: false)
+                        || earlier.Any(site => Allows(site, probe, action, withChmod: true))
+                    )
             );
+
+    /// <summary>Checks that whoever may use the new entry has the last permissions of its original.</summary>
+    public bool IsWithin(AccessSite restored, ImmutableArray<HistoryLimit> limits) =>
+        limits.IsEmpty
+        || ProbesOf([restored], limits)
+            .All(probe =>
+                ActionsOf(restored)
+                    .All(action =>
+                        !Allows(restored, probe, action, withChmod: false)
+                        || limits.All(limit => Allows(limit, restored, probe, action))
+                    )
+            );
+
+    private static EntryAction[] ActionsOf(AccessSite site) => site.File is null ? DirectoryActions : FileActions;
+
+    private static IEnumerable<HistoryLimit> LimitsOf(AccessSite site) =>
+        [.. site.Directory.InSnapshot?.Limits ?? [], .. site.File?.InSnapshot?.Limits ?? []];
 
     /// <summary>
     /// Returns the records whose permissions apply to an entry, apart from the snapshot being read-only.
@@ -66,33 +87,63 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             select (entry.Tag == 'u' ? AclSubject.User : AclSubject.Group, entry.Id.GetValueOrDefault(), ""),
         ];
 
-    private bool Allows(AccessSite site, Caller probe, EntryAction action)
+    /// <param name="withChmod">Whether to count what an owner can get by changing the mode.</param>
+    private bool Allows(AccessSite site, Caller probe, EntryAction action, bool withChmod)
     {
         var (directories, files) = RecordsOf(site);
-        return site.Way.All(step =>
-                facts.AuthorizeWithoutPath(probe, EntryAction.Enter, step.Directory, step.Entry) is null
-            )
-            && (site.File?.InSnapshot?.Ancestors ?? []).All(above =>
-                facts.AuthorizeWithoutPath(probe, EntryAction.Enter, above) is null
-            )
+        return site.Way.All(step => May(probe, EntryAction.Enter, Opened(step.Directory), step.Entry))
+            && (site.File?.InSnapshot?.Ancestors ?? []).All(above => May(probe, EntryAction.Enter, Opened(above), null))
             && directories.All(directory =>
-                files.All(file =>
-                    facts.AuthorizeWithoutPath(probe, action, directory, file is null ? null : new FileEntry("", file))
-                        is null
-                )
-            );
+                files.All(file => May(probe, action, Opened(directory), EntryOf(directory, file)))
+            )
+            && LimitsOf(site).All(limit => Allows(limit, site, probe, action));
+
+        DirectoryRecord Opened(DirectoryRecord directory)
+        {
+            if (directory.InSnapshot is { } item)
+                return directory with { InSnapshot = item with { Directories = [.. item.Directories.Select(Opened)] } };
+            return withChmod && May(probe, EntryAction.ChangeMode, directory, null)
+                ? directory with
+                {
+                    Mode = directory.Mode | OwnerBits,
+                }
+                : directory;
+        }
+
+        FileEntry? EntryOf(DirectoryRecord directory, FileRecord? file)
+        {
+            if (file is null)
+                return null;
+            var opens = withChmod && May(probe, EntryAction.ChangeMode, directory, new FileEntry("", file));
+            return new("", opens ? file with { Mode = file.Mode | OwnerBits } : file);
+        }
     }
 
-    private IEnumerable<Caller> ProbesOf(AccessSite[] sites)
+    private bool Allows(HistoryLimit limit, AccessSite site, Caller probe, EntryAction action)
     {
-        var directories = sites.SelectMany(site =>
-            RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory))
-        );
+        if (probe.Uid == 0 || probe.Uid == limit.Owner || probe.Uid == (site.File?.Owner ?? site.Directory.Owner).Uid)
+            return true;
+
+        var directory = (limit.Directory ?? site.Directory) with { InSnapshot = null };
+        var entry = (limit.File ?? site.File) is { } file ? new FileEntry("", file with { InSnapshot = null }) : null;
+        return !limit.IsUnknown
+            && (limit.IsAbove ? May(probe, EntryAction.Enter, directory, null) : May(probe, action, directory, entry));
+    }
+
+    private bool May(Caller probe, EntryAction action, DirectoryRecord directory, DirectoryEntry? entry) =>
+        facts.AuthorizeWithoutPath(probe, action, directory, entry) is null;
+
+    private IEnumerable<Caller> ProbesOf(AccessSite[] sites, ImmutableArray<HistoryLimit> limits)
+    {
+        var directories = sites
+            .SelectMany(site => RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory)))
+            .Concat(limits.Select(limit => limit.Directory).OfType<DirectoryRecord>());
         var subjects = directories
             .SelectMany(directory => SubjectsOf(directory.Owner, directory.Attributes))
             .Concat(
                 sites
                     .SelectMany(site => RecordsOf(site).Files)
+                    .Concat(limits.Select(limit => limit.File))
                     .OfType<FileRecord>()
                     .SelectMany(file => SubjectsOf(file.Owner, file.Attributes))
             )

@@ -175,6 +175,19 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
                 : new([], state.Directory with { InSnapshot = null }, null);
     }
 
+    /// <summary>Checks a copy against its original, which may have been closed before it was moved or removed.</summary>
+    public bool IsWiderThanOriginal(EntryState wanted, EntryState past)
+    {
+        var item = past.File?.InSnapshot ?? past.Directory.InSnapshot!;
+        var later = past.IsDirectory
+            ? item.Directories.Select(record => past with { Directory = record })
+            : item
+                .Files.Concat(item.Limits.Select(limit => limit.File).OfType<FileRecord>())
+                .Select(record => past with { File = PosixRules.Arriving(past.Directory, record) });
+        return later.Append(past).Any(other => IsWider(wanted, other))
+            || !new AccessComparison(caller, facts).IsWithin(new([], wanted.Directory, wanted.File), item.Limits);
+    }
+
     private static string MarkOf(FileRecord past, FileRecord copy, uint uid) =>
         $"{uid}:{RestoreEntry.ContentsOf(past)}:{RestoreEntry.ContentsOf(copy)}";
 

@@ -101,9 +101,14 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 return [];
 
             Context.NoteProgress();
+            if (past is not null && !then.ContainsKey(name) && await IsPurgedAsync(source!, past.Self, name))
+                return [new(name, RestoreAction.Keep) { Note = "was taken out of the snapshot, and stays as it is" }];
             return await CompareAsync(name, target?.Child(name), then.ContainsKey(name) ? source!.Child(name) : null);
         }
     }
+
+    private Task<bool> IsPurgedAsync(EosPath source, DirectoryRecord shown, string name) =>
+        OpenSnapshot(source, shown).Reader.IsPurgedAsync(TreeSnapshotIds.Real(shown.Id), name);
 
     private static RestoreItem[] CompareHidden(DirectoryEntry entry, bool isInNewer)
     {
@@ -117,7 +122,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     /// <summary>Recognizes the common case from the listings alone.</summary>
     private bool IsUnchanged(DirectoryRecord directory, FileRecord past, FileRecord live) =>
         live is { IsHardLink: false, ShareId: null }
-        && SharedNames.CountIn(past) <= 1
+        && past.InSnapshot is { Links: <= 1 }
         && Properties.HasSameContents(past, live)
         && Properties.Describe(new(directory, live), new(directory, past)).Length == 0;
 
@@ -146,10 +151,8 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         var (parent, found) = target is null ? default : await LookUpAsync(target);
         var live = target is null ? null : await ReadLiveAsync(target, found);
         var past = source is null ? null : await ReadPastAsync(source);
-        if (
-            (past?.Directory.Exclusion.IsActive ?? false)
-            || (live is { IsDirectory: true } ? live.Directory : parent?.Record) is { Exclusion.IsActive: true }
-        )
+        var directory = live is { IsDirectory: true } ? live.Directory : parent?.Record;
+        if (past is { Directory.Exclusion.IsActive: true } || directory is { Exclusion.IsActive: true })
             return [new(name, RestoreAction.Keep) { Note = "is left out of snapshots, and stays as it is" }];
         if (past is null)
             return live is null ? [] : [PlanRemoval(target!, parent!, live)];
@@ -207,21 +210,16 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             _ => RestoreAction.Create,
         };
 
-        // The original may have been closed before it was renamed or removed.
-        var later = past.File is { } file
-            ? file.InSnapshot!.Files.Select(record => past with { File = record })
-            : past.Directory.InSnapshot!.Directories.Select(record => past with { Directory = record });
-        EntryState?[] others = [live, stays ? null : past, .. later];
         var missing = Properties.Describe(wanted, Caller.IsRoot ? past : past with { Quota = wanted.Quota });
         return item with
         {
             Action = action,
-            IsLinked = past.File is not null && SharedNames.CountIn(past.File) > 1,
+            IsLinked = past.File?.InSnapshot!.Links > 1,
             IsReadOnly =
                 !Caller.IsRoot && live?.Owner.Uid == Caller.Uid && (live.Mode & wanted.Mode & OwnerBits) != OwnerBits,
             Widens =
-                (!stays || changes.Length > 0)
-                && others.Any(other => other is not null && Properties.IsWider(wanted, other)),
+                (live is not null && Properties.IsWider(wanted, live))
+                || (!stays && Properties.IsWiderThanOriginal(wanted, past)),
             Size = past.File?.Content.Size ?? 0,
             Holes = past.File?.Holes ?? "",
             Changes = changes,

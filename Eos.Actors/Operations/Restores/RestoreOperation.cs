@@ -150,7 +150,7 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
             shown.InSnapshot is { Mark: var mark }
             && Facts.Snapshots[mark] is { } tree
             && tree.Snapshots.FirstOrDefault(one => one.Slot == slot) is { } snapshot
-            ? (snapshot, new(mark, new(tree.Top), snapshot.Epoch, Facts, Context))
+            ? (snapshot, new(mark, tree, snapshot.Epoch, Facts, Context))
             : throw new EosException(Errno.Invalid, $"{source}: is not in a snapshot");
     }
 

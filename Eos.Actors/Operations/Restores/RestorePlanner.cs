@@ -160,13 +160,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             RestoredProperties.IsRestored(key)
             || (
                 Caller.IsRoot
-                && key
-                    is not (
-                        AttributeKeys.ShareOwner
-                        or QuotaRules.EnforceKey
-                        or PastQuota.Key
-                        or ObjectAttributes.Notifications
-                    )
+                && key is not (AttributeKeys.ShareOwner or QuotaRules.EnforceKey or ObjectAttributes.Notifications)
             );
     }
 

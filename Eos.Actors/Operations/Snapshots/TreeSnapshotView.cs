@@ -88,9 +88,9 @@ internal sealed class TreeSnapshotView(
             new(self.Id, query.Op, self, directory.Summary.Counts, entry, null) { Tree = directory.Summary.Tree };
     }
 
-    /// <summary>Checks for an attribute that holds a lock or a share, which do not apply in a snapshot.</summary>
+    /// <summary>Checks for an attribute that holds a lock, share or quota, which do not apply in a snapshot.</summary>
     private static bool IsLiveState(string key) =>
-        WriteLock.IsKey(key) || key is LockRules.Key or RangeLockRules.Key or AttributeKeys.ShareId;
+        WriteLock.IsKey(key) || key is LockRules.Key or RangeLockRules.Key or AttributeKeys.ShareId or PastQuota.Key;
 
     private static ImmutableArray<DirectoryRecord> AncestorsOf(List<PastLocation> way) =>
         [.. way.Skip(1).SelectMany(above => above.Records)];

@@ -14,6 +14,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
         }
         enter() { echo "$1's password" | as $1 eos login "$(admin user invite $1)"
           as $1 sh -ec 'eos s3 key add >s3.env; mkdir -p m; eos mount m --path /eos/dev'; }
+        megabytes() { du -smc host?/srv | tail -1 | cut -f1; }
         look() {
           for user in ann bob cem; do
             lab $user describe m/home m/teams
@@ -42,7 +43,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
               bucket $user data/folder/ -X PUT -d ''
             done
             lab bob fill m/teams/physics; as ann eos share add $H/ann/shared --with bob
-            admin snapshot create /eos/dev monday; look >before
+            admin snapshot create /eos/dev monday; look >before; megabytes >used
             has 'd/e/f of bob' "$(<before)"
 
             for user in ann bob cem; do
@@ -69,7 +70,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
             """
             enter ann; look >after; diff before after
             has $H/ann/db-wal "$(as ann eos recycle ls)"
-            test $(du -smc host?/srv | tail -1 | cut -f1) -lt 500
+            test $(($(megabytes) - $(<used))) -lt 128 # The holes alone would take 256.
             """
         );
     }

@@ -29,7 +29,7 @@ def fill(top: Path) -> None:
     os.mkfifo(top / "docs/pipe")
     with (top / "docs/sparse").open("wb") as file:
         file.write(b"start")
-        file.seek(200 * MIB)
+        file.seek(32 * MIB)
         file.write(b"end")
 
 

@@ -34,9 +34,20 @@ public class SnapshotRestoreTests
         Chown($"{Home}/f", ownerToday);
         Move($"{Home}/f", $"{Home}/f.locked");
 
-        var options = NoOptions.Add(CopyOptions.Restores, $"{Home}/.snap/s/f");
-        Eos.Commit((Redirect)Eos.Do(head => new OpenWrite(head, $"{Home}/f", 3, false, null) { Options = options }), 3);
+        Recreate(Home);
         Assert.Equal((Ann, isReadable), (_lab.OwnerOf($"{Home}/f").Uid, _lab.Reads(Ann, $"{Home}/f")));
+    }
+
+    [Fact]
+    public void A_file_that_was_closed_and_purged_comes_back_private()
+    {
+        _lab.Put(Ann, $"{Lab}/f", "660");
+        _tree.Create("s");
+        _lab.Chmod($"{Lab}/f", "600");
+        Eos.Must(head => new RemoveFile(head, $"{Lab}/f") { IsForced = true });
+
+        Recreate(Lab);
+        Assert.Equal((true, false), (_lab.Reads(Ann, $"{Lab}/f"), _lab.Reads(Bob, $"{Lab}/f")));
     }
 
     [Fact]
@@ -191,7 +202,7 @@ public class SnapshotRestoreTests
         _lab.Put(Ann, $"{Home}/secret");
         Snapshot();
         _lab.Run(Root, $"snapshot include {Home}/included");
-        _lab.Run(Root, $"snapshot purge {Home}/secret");
+        _lab.Run(Root, $"snapshot purge {Home}/secret --yes");
         Eos.Must(head => new Rename(head, $"{Home}/d", $"{Home}/e", false));
         _lab.Put(Ann, $"{Home}/e/newer");
         _lab.Run(Root, "user add dan");
@@ -311,6 +322,13 @@ public class SnapshotRestoreTests
         _tree.Create("s");
         Eos.Now += TimeSpan.FromSeconds(2);
         return Restore.Describe(Home);
+    }
+
+    private void Recreate(string directory)
+    {
+        var options = NoOptions.Add(CopyOptions.Restores, $"{directory}/.snap/s/f");
+        var opened = Eos.Do(head => new OpenWrite(head, $"{directory}/f", 3, false, null) { Options = options });
+        Eos.Commit(Assert.IsType<Redirect>(opened), 3);
     }
 
     private void Move(string from, string to) => Eos.Must(head => new Rename(head, from, to, false), Ann);
