@@ -70,7 +70,9 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
                 .Where(epoch => _entries.Contains(IdentityOf(history.Entries.At(epoch)))),
         ];
 
-    /// <summary>Logs the purge before it begins. The last change makes the worker clean, and gateways read again.</summary>
+    /// <summary>
+    /// Logs the purge before it begins. The last change makes the worker clean, and gateways read again.
+    /// </summary>
     private async Task<IFinal?> PurgeAsync(TreeSnapshotPurge purge, string note)
     {
         var logged = await Context.AskInstanceAsync(
@@ -88,7 +90,9 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
             ? TreeSnapshotTable.Set(_mark, tree with { Removals = tree.Removals + 1 }, note)
             : Revision.None;
 
-    /// <summary>Follows the rest of the path from each of its directories that exists, as any may have been renamed.</summary>
+    /// <summary>
+    /// Follows the rest of the path from each of its directories that exists, as any may have been renamed.
+    /// </summary>
     private async Task<IFinal?> FindEntriesAsync(EosPath path)
     {
         for (var depth = path.Names.Length - 1; depth > 0; depth--)
@@ -169,9 +173,8 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
                 if (await reader.ReadWayAsync(name.Directory) is not { } way)
                     continue;
                 var parent = way.SkipLast(1).Reverse().Aggregate(top, (above, one) => above.Child(one.Name.Name));
-                paths.Add(
-                    $"{SharedNames.VisiblePath(parent.Child(name.Name), (entries.At(snapshot.Epoch) as FileEntry)?.File)}"
-                );
+                var file = (entries.At(snapshot.Epoch) as FileEntry)?.File;
+                paths.Add($"{SharedNames.VisiblePath(parent.Child(name.Name), file)}");
             }
 
             var action = unlocked.Contains(snapshot.Epoch) ? "purge" : "locked";

@@ -48,7 +48,9 @@ internal static class DepartureRules
 {
     private const int DigestLength = 16;
 
-    /// <summary>Returns the rows of a decision. They must be stored after its undo rows, on which they depend.</summary>
+    /// <summary>
+    /// Returns the rows of a decision. They must be stored after its undo rows, on which they depend.
+    /// </summary>
     public static List<IndexOp> RowsFor(DirectoryState before, object message, Decision decision, DirectoryState after)
     {
         List<IndexOp> rows = [];
@@ -123,7 +125,9 @@ internal static class DepartureRules
                 or PosixAcl.AccessKey
                 or PosixRules.Key;
 
-    /// <summary>A directory that no snapshot shows gets its row too, because an older entry may have moved into it.</summary>
+    /// <summary>
+    /// A directory that no snapshot shows gets its row too, because an older entry may have moved into it.
+    /// </summary>
     private static IndexOp DirectoryRow(DirectoryId mark, DirectoryId directory, Departure departure) =>
         Row(UndoKeys.DirectoryDepartures(mark, directory), departure, []);
 

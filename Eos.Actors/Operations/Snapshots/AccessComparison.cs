@@ -66,8 +66,17 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
             select (entry.Tag == 'u' ? AclSubject.User : AclSubject.Group, entry.Id.GetValueOrDefault(), ""),
         ];
 
+    private static IEnumerable<HistoryLimit> LimitsOf(AccessSite site) =>
+        (site.Directory.InSnapshot?.Limits ?? []).Concat(site.File?.InSnapshot?.Limits ?? []);
+
     private bool Allows(AccessSite site, Caller probe, EntryAction action)
     {
+        // Reading a snapshot also needs the last permissions of entries that were removed or moved.
+        var entry = site.File is null ? null : new FileEntry("", site.File);
+        var isLimited = !action.IsChange && LimitsOf(site).Any();
+        if (isLimited && facts.AuthorizeWithoutPath(probe, action, site.Directory, entry) is not null)
+            return false;
+
         var (directories, files) = RecordsOf(site);
         return site.Way.All(step =>
                 facts.AuthorizeWithoutPath(probe, EntryAction.Enter, step.Directory, step.Entry) is null
@@ -88,11 +97,14 @@ internal sealed class AccessComparison(Caller caller, OperationFacts facts)
         var directories = sites.SelectMany(site =>
             RecordsOf(site).Directories.Concat(site.Way.Select(step => step.Directory))
         );
+        var limits = sites.SelectMany(LimitsOf).ToList();
         var subjects = directories
+            .Concat(limits.Select(limit => limit.Directory).OfType<DirectoryRecord>())
             .SelectMany(directory => SubjectsOf(directory.Owner, directory.Attributes))
             .Concat(
                 sites
                     .SelectMany(site => RecordsOf(site).Files)
+                    .Concat(limits.Select(limit => limit.File))
                     .OfType<FileRecord>()
                     .SelectMany(file => SubjectsOf(file.Owner, file.Attributes))
             )

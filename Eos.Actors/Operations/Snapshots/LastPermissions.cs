@@ -123,7 +123,9 @@ internal sealed class LastPermissions(
             ? await OfTargetAsync(target, owner, last)
             : [new(owner.Uid) { File = last }];
 
-    /// <summary>Returns the last directory of the tree to which the owner or root has moved an entry, or null.</summary>
+    /// <summary>
+    /// Returns the last directory of the tree to which the owner or root has moved an entry, or null.
+    /// </summary>
     private async Task<PresentDirectory?> FindTargetAsync(List<StoredDeparture> departures, Owner then, Owner last)
     {
         foreach (var (_, _, move) in departures.Where(one => one.Epoch >= epoch && one.Value.Target != default))
@@ -138,7 +140,9 @@ internal sealed class LastPermissions(
         return null;
     }
 
-    /// <summary>Returns the limits of a move's target and its ancestors, as they are or last were in the tree.</summary>
+    /// <summary>
+    /// Returns the limits of a move's target and its ancestors, as they are or last were in the tree.
+    /// </summary>
     private async Task<List<HistoryLimit>> OfTargetAsync(PresentDirectory at, Owner owner, FileRecord? file)
     {
         List<HistoryLimit> limits = file is null ? [] : [new(owner.Uid) { File = file }];
@@ -162,7 +166,9 @@ internal sealed class LastPermissions(
         return [HistoryLimit.Unknown(owner)];
     }
 
-    /// <summary>Returns the parent, or the one that a directory has left for the recycle bin. Null if unknown.</summary>
+    /// <summary>
+    /// Returns the parent, or the one that a directory has left for the recycle bin. Null if unknown.
+    /// </summary>
     private async Task<PresentDirectory?> ReadLastParentAsync(PresentDirectory directory, DirectoryRecord record)
     {
         var parent = await _present.ReadAsync(record.Parent);

@@ -6,7 +6,9 @@ using static Eos.Namespace.DirectoryProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>The states of an item in all snapshots: its undo rows, and the live state that was read before them.</summary>
+/// <summary>
+/// The states of an item in all snapshots: its undo rows, and the live state that was read before them.
+/// </summary>
 /// <param name="Epochs">The snapshots that still existed after the rows were read.</param>
 internal sealed record UndoHistory<T>(T? Live, List<(ulong Epoch, T? State)> Rows, UndoEpochs Epochs)
     where T : class

@@ -4,7 +4,9 @@ using Eos.Namespace;
 
 namespace Eos.Operations;
 
-/// <summary>Finds a path to the entry with a virtual id, which is what a file handle below <c>.snap</c> holds.</summary>
+/// <summary>
+/// Finds a path to the entry with a virtual id, which is what a file handle below <c>.snap</c> holds.
+/// </summary>
 internal sealed class TreeSnapshotPaths(DirectorySession session, PathWalker walker)
 {
     private OperationFacts Facts => session.Facts;
@@ -69,7 +71,9 @@ internal sealed class TreeSnapshotPaths(DirectorySession session, PathWalker wal
         return null;
     }
 
-    /// <summary>Uses the deepest <c>.snap</c> that exists, so that the path stays within a mounted subdirectory.</summary>
+    /// <summary>
+    /// Uses the deepest <c>.snap</c> that exists, so that the path stays within a mounted subdirectory.
+    /// </summary>
     private async Task<EosPath?> PathOfAsync(TreeSnapshot snapshot, List<PastLocation> way, string file)
     {
         var below = new Stack<string>(file.Length > 0 ? [file] : []);

@@ -23,7 +23,9 @@ internal sealed class TreeSnapshotPurge(
 
     private readonly NameHistories _histories = new(mark, facts, context);
 
-    /// <summary>The directories to empty, parents first, each with the epochs of the snapshots to empty it in.</summary>
+    /// <summary>
+    /// The directories to empty, parents first, each with the epochs of the snapshots to empty it in.
+    /// </summary>
     private readonly OrderedDictionary<DirectoryId, HashSet<ulong>> _directories = [];
     private readonly Queue<(DirectoryId Directory, List<ulong> Epochs)> _unread = [];
 
@@ -70,7 +72,9 @@ internal sealed class TreeSnapshotPurge(
         return await StoreAsync(_tops);
     }
 
-    /// <summary>Returns the runs of consecutive snapshots, among the given ones, that have an entry of the name.</summary>
+    /// <summary>
+    /// Returns the runs of consecutive snapshots, among the given ones, that have an entry of the name.
+    /// </summary>
     private List<PurgedEntry> RangesOf(NameHistory history, ICollection<ulong> epochs)
     {
         var ranges = new List<PurgedEntry>();

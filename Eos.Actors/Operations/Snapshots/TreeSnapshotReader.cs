@@ -24,8 +24,8 @@ internal sealed record PastEntries(List<DirectoryEntry> Entries, string? Last);
 
 /// <summary>
 /// Reads one snapshot, by real ids and without checking permissions. It always reads the live directory before the undo
-/// rows: a change that the directory shows has then stored its row. What it has read is cached until the tree's snapshots
-/// change.
+/// rows: a change that the directory shows has then stored its row. What it has read is cached until the tree's
+/// snapshots change.
 /// </summary>
 internal sealed class TreeSnapshotReader(
     DirectoryId mark,

@@ -164,6 +164,18 @@ public class TreeSnapshotAccessTests
     }
 
     [Fact]
+    public void A_restore_does_not_open_a_file_that_was_private_when_it_was_removed()
+    {
+        _lab.Put(Ann, $"{Open}/f", "644");
+        _tree.Create("s");
+        _lab.Chmod($"{Open}/f", "600");
+        _lab.Remove(Ann, $"{Open}/f");
+
+        Restore(Ann, $"{Open}/.snap/s/f", $"{Open}/f");
+        Assert.Equal((true, false), (_lab.Reads(Ann, $"{Open}/f"), _lab.Reads(Bob, $"{Open}/f")));
+    }
+
+    [Fact]
     public void A_restore_needs_access_to_both_ends_and_follows_no_link()
     {
         _lab.Mkdir(Ann, $"{Home}/d");

@@ -75,7 +75,9 @@ public class TreeSnapshotProperties
         _model.Remove(name);
     }
 
-    /// <summary>Purges a path. A snapshot loses the paths in the plan, and else at most other links of their files.</summary>
+    /// <summary>
+    /// Purges a path. A snapshot loses the paths in the plan, and else at most other links of their files.
+    /// </summary>
     private void Purge(Random random, string live)
     {
         var path = $"{_directories[random.Next(_directories.Count)]}/{Names[random.Next(Names.Length)]}";
