@@ -8,6 +8,9 @@ namespace Eos.Instance;
 /// </summary>
 internal static class TreeSnapshotChanges
 {
+    private const int Hour = 3600,
+        GraceHours = 24;
+
     /// <param name="snapshot">The new snapshot, whose epoch and slot are assigned here.</param>
     /// <param name="heldBytes">The size of the tree's preserved files.</param>
     public static Revision Create(InstanceState now, DirectoryId mark, TreeSnapshot snapshot, ulong heldBytes)
@@ -35,7 +38,7 @@ internal static class TreeSnapshotChanges
         long syncedAt,
         ulong heldBytes
     ) =>
-        TreeSnapshotTable.Of(now)[mark] is { } tree && tree.Schedule.IsDue(tree.ScheduledAt, time.Seconds)
+        TreeSnapshotTable.Of(now)[mark] is { } tree && tree.IsDue(time.Seconds)
             ? Create(
                 now,
                 mark,
@@ -49,10 +52,66 @@ internal static class TreeSnapshotChanges
             )
             : Revision.None;
 
+    /// <summary>
+    /// Records a period whose snapshot the size limit prevents, so that old snapshots expire as they would without the
+    /// limit. The snapshot stays due. Requires format 7.
+    /// </summary>
+    public static Revision SkipIfFull(InstanceState now, DirectoryId mark, Instant time, ulong heldBytes)
+    {
+        if (TreeSnapshotTable.Of(now)[mark] is not { } tree || !tree.IsDue(time.Seconds) || !tree.IsFull(heldBytes))
+            return Revision.None;
+        if (tree.SkippedAt is [.., var last] && !tree.Schedule.IsDue(last, time.Seconds))
+            return Revision.None;
+
+        var earlier = (tree.SkippedAt ?? []).Where(at => at < time.Seconds);
+        var skipped = tree with { SkippedAt = tree.Schedule.Trim([.. earlier, time.Seconds]) };
+        return TreeSnapshotTable.Set(mark, skipped, $"snapshot skip cid:{tree.Top} {TreeSnapshot.NameAt(time)}");
+    }
+
+    /// <summary>Replaces the schedule. The snapshots that would expire within a day because of that stay for a day.</summary>
+    public static (TreeSnapshotSettings Tree, List<TreeSnapshot> Dropped) Reschedule(
+        TreeSnapshotSettings tree,
+        TreeSnapshotSchedule schedule,
+        Instant time,
+        int format
+    )
+    {
+        var dropped = new HashSet<ulong>();
+        List<long> times = [.. tree.SkippedAt ?? []];
+        for (var hour = 0; hour <= GraceHours; hour++)
+        {
+            times.Add(time.Seconds + (hour * Hour));
+            var anyway = tree.Schedule.FindExpired(tree.Snapshots, times).Where(one => one.KeptUntil == 0);
+            dropped.UnionWith(schedule.FindExpired(tree.Snapshots, times).Except(anyway).Select(one => one.Epoch));
+        }
+
+        var until = time.Seconds + (GraceHours * Hour);
+        var changed = tree with
+        {
+            Schedule = schedule,
+            ScheduledAt = tree.Schedule.Capacity == 0 ? 0 : tree.ScheduledAt,
+            Snapshots = [.. tree.Snapshots.Select(WithGrace)],
+        };
+        return (changed, [.. changed.Snapshots.Where(one => dropped.Contains(one.Epoch))]);
+
+        TreeSnapshot WithGrace(TreeSnapshot snapshot)
+        {
+            if (!dropped.Contains(snapshot.Epoch))
+                return snapshot with { KeptUntil = 0 };
+            // A master of the previous release respects only locks.
+            if (format < Levels.SnapshotSpaceFormat)
+                return snapshot with { LockedUntil = Math.Max(snapshot.LockedUntil, until) };
+            return snapshot.KeptUntil > 0 ? snapshot : snapshot with { KeptUntil = until };
+        }
+    }
+
     /// <summary>Removes the scheduled snapshots that are neither kept nor locked.</summary>
     public static Revision RemoveExpired(InstanceState now, DirectoryId mark, Instant expiryTime) =>
-        TreeSnapshotTable.Of(now)[mark] is { } tree
-        && tree.Schedule.FindExpired(tree.Snapshots).Where(one => one.LockedUntil < expiryTime.Seconds).ToList()
+        TreeSnapshotTable.Of(now)[mark] is { PausedAt: 0 } tree
+        && tree
+            .Schedule.FindExpired(tree.Snapshots, tree.SkippedAt)
+            .Where(one => one.EarliestExpiry < expiryTime.Seconds)
+            .ToList()
             is [_, ..] expired
             ? TreeSnapshotTable.Set(
                 mark,
@@ -67,7 +126,7 @@ internal static class TreeSnapshotChanges
     public static string? FindLimit(TreeSnapshotSettings tree, bool isScheduled, ulong heldBytes)
     {
         const int max = TreeSnapshotSettings.MaxSnapshots;
-        if (tree.MaxBytes > 0 && heldBytes >= tree.MaxBytes)
+        if (tree.IsFull(heldBytes))
             return $"has reached its limit for preserved files: "
                 + $"{ByteCount.Format(heldBytes)} of {ByteCount.Format(tree.MaxBytes)}";
         var manual = tree.Snapshots.Count(snapshot => !snapshot.IsScheduled);

@@ -60,7 +60,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         await LearnLinkAsync(target.Directory);
         if (CheckTarget(source, found, to, target) is { } invalid)
             return Refuse(invalid);
-        if (moved is ChildEntry && await CheckTreeMoveAsync(from, source, found.Self, target) is { } immovable)
+        if (moved is ChildEntry && await CheckTreeMoveAsync(from, source, found.Self, moved, target) is { } immovable)
             return Refuse(immovable);
         if (request.IsTrial)
             return new Done(Op);
@@ -78,13 +78,21 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             ?? (isIntoUpload ? null : CheckTreeBoundary(source, found.Self, target.Directory));
     }
 
-    private async Task<Refusal?> CheckTreeMoveAsync(EosPath from, EosPath source, DirectoryRecord parent, Target target)
+    private async Task<Refusal?> CheckTreeMoveAsync(
+        EosPath from,
+        EosPath source,
+        DirectoryRecord parent,
+        DirectoryEntry moved,
+        Target target
+    )
     {
         var isPosixReparent = parent.IsPosix() && target.Directory.Id != parent.Id;
         if (isPosixReparent && await CheckReparentPermissionAsync(source) is { } denied)
             return denied.At(from);
         if (await new MovedTree(Facts, Context).CheckObjectLockAsync(source) is { } locked)
             return locked;
+        if (!Who.IsRoot && await new ExclusionBorder(moved, Facts, Context).CheckUserRenameAsync() is { } excluded)
+            return excluded.At(from);
         if (!request.IsTrial && target.Existing is not ChildEntry)
             return null;
 

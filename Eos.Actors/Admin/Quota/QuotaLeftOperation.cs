@@ -42,7 +42,7 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
 
     private Report Result() => new(Op, [.. _records], [.. _lines]);
 
-    /// <summary>Adds the record and the two lines of a directory. Returns null, or the error.</summary>
+    /// <summary>Adds the record and the lines of a directory. Returns null, or the error.</summary>
     private async Task<IFinal?> AddAsync(string kind, string name, string text)
     {
         var (path, refused) = await ParseAsync(text);
@@ -65,6 +65,12 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
         var reason = left.OnDisks < left.Bytes?.Left ? " (the disks have less free space than the quota allows)" : "";
         _lines.Add($"{ByteCount.Format(left.Writable)} left in {path}{reason}");
         _lines.Add($"{bytes}; files: {files}");
+        var history = left.Bytes?.History ?? default;
+        if (history.Held > 0)
+            _lines.Add(
+                $"snapshots hold {ByteCount.Format(history.Held)} of changed and deleted files; "
+                    + $"the allowance is {ByteCount.Format(history.Allowed)}"
+            );
         _records.Add(
             AdminRecord
                 .Empty.Add("kind", kind)
@@ -76,6 +82,8 @@ internal sealed class QuotaLeftOperation(AdminFacts admin, OperationFacts facts)
                 .Add("files", left.Files?.Used ?? tree.Files)
                 .Add("maxfiles", left.Files?.Max ?? 0)
                 .Add("buckets", left.Bytes?.InBuckets ?? 0)
+                .Add("history", history.Held)
+                .Add("excess", history.Excess)
         );
         return null;
     }

@@ -12,6 +12,8 @@ internal static class TreeSnapshotHealth
     /// <summary>How late a scheduled snapshot may be, in seconds. A new master needs some time.</summary>
     private const long MaxDelay = 300;
 
+    private const int MaxNamedHolders = 10;
+
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(1);
 
     public static async Task<List<HealthProblem>> CheckAsync(IOperationContext context, OperationFacts facts)
@@ -26,7 +28,10 @@ internal static class TreeSnapshotHealth
                         new DirectoryProtocol.Peek(mark, facts.NewOp(), "", 1),
                         QueryTimeout
                     );
-            foreach (var (text, advice) in Check(tree, (store as DirectoryProtocol.Page)?.Tree.Bytes ?? 0, facts.Now))
+            var warnings = Check(tree, (store as DirectoryProtocol.Page)?.Tree.Bytes ?? 0, facts.Now);
+            if (tree.Allowance is not null)
+                warnings = warnings.Concat(await CheckAllowanceAsync(mark, context, facts));
+            foreach (var (text, advice) in warnings)
             {
                 var path = await DirectorySession.OfRoot(facts, context).AscendAsync(new DirectoryId(tree.Top), []);
                 problems.Add(new(HealthLevel.Warning, "snapshots", $"the tree {path} {text}", advice));
@@ -50,16 +55,46 @@ internal static class TreeSnapshotHealth
         if (TreeSnapshotChanges.FindLimit(tree, isScheduled: true, heldBytes) is { } limit)
             yield return (
                 $"gets no new snapshots, because it {limit}",
-                "Remove snapshots with 'eos snapshot rm', or raise the size with 'eos snapshot enable --limit'."
+                "Wait for scheduled snapshots to expire, remove some with 'eos snapshot rm', "
+                    + "or raise the size with 'eos snapshot enable --limit'."
             );
-        if (
-            tree.ScheduledAt > 0
-            && tree.Schedule.IsDue(tree.ScheduledAt, now.Seconds)
-            && tree.Schedule.IsDue(tree.ScheduledAt, now.Seconds - MaxDelay)
-        )
+        if (tree.PausedAt > 0)
+            yield return (
+                $"gets no scheduled snapshots, because they were paused at {TreeSnapshotVerbs.TimeOf(tree.PausedAt)}",
+                "Run 'eos snapshot resume'."
+            );
+        if (tree.ScheduledAt > 0 && tree.IsDue(now.Seconds) && tree.IsDue(now.Seconds - MaxDelay))
             yield return (
                 $"has missed a scheduled snapshot; the last one is from {TreeSnapshotVerbs.TimeOf(tree.ScheduledAt)}",
                 "Check the other warnings and the master's log."
+            );
+    }
+
+    /// <summary>Reads the quota nodes again, because a larger quota may have raised the allowance.</summary>
+    private static async Task<IEnumerable<(string Text, string Advice)>> CheckAllowanceAsync(
+        DirectoryId mark,
+        IOperationContext context,
+        OperationFacts facts
+    )
+    {
+        var report = await HistoryReport.ReadAsync(context, mark);
+        var holders = report.Holders.Where(held => held.Excess > 0).Take(MaxNamedHolders).ToList();
+        var replies = await Task.WhenAll(
+            holders.Select(held =>
+                context.AskDirectoryAsync(new QuotaProtocol.ReadQuota(new(held.Node), facts.NewOp()), QueryTimeout)
+            )
+        );
+        return holders
+            .Zip(replies, (held, reply) =>
+                reply is QuotaProtocol.QuotaRead read ? held with { Excess = HistoryUse.Of(read.Book).Excess } : held
+            )
+            .Where(held => held.Excess > 0)
+            .Select(held =>
+                (
+                    $"holds {ByteCount.Format(held.Excess)} more than the snapshot allowance for {held.Holder}, "
+                        + "which counts against its quota",
+                    "See 'eos snapshot ls'. Raise the quota or the allowance, or use 'eos snapshot exclude'."
+                )
             );
     }
 }

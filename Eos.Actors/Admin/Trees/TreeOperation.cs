@@ -66,6 +66,17 @@ internal sealed class TreeOperation(AdminFacts admin, Func<TreeOperation, Task<I
     public async Task<string> PathOfAsync(DirectoryId top) =>
         await AscendAsync(top, []) is { } path ? $"{path}" : $"cid:{top.Value}";
 
+    /// <summary>Returns the paths of the directories that still exist.</summary>
+    public async Task<IEnumerable<string>> PathsOfAsync(IEnumerable<DirectoryId> directories)
+    {
+        var paths = new List<EosPath?>();
+        foreach (var some in directories.Chunk(Facts.Settings.WalkWidth))
+            paths.AddRange(await Task.WhenAll(some.Select(directory => AscendAsync(directory, []))));
+        return paths.OfType<EosPath>().Select(path => $"{path}");
+    }
+
+    public Task<HistoryReport> ReadHistoryAsync(DirectoryId mark) => HistoryReport.ReadAsync(Context, mark);
+
     public Report Answer(IEnumerable<AdminRecord> records) => AdminOperation.Part(admin.Request, [.. records], []);
 
     /// <summary>Changes a tree's settings. The change log records the command, but never a token.</summary>

@@ -12,6 +12,8 @@ namespace Eos.Admin;
 /// </summary>
 internal static class TreeSnapshotVerbs
 {
+    public const string LockSyntax = "a duration such as 12h or 7d, up to 10y";
+
     private const string Noun = "snapshot";
 
     private static readonly TimeSpan MaxLock = TimeSpan.FromDays(3650);
@@ -28,12 +30,17 @@ internal static class TreeSnapshotVerbs
         ),
         Verb("enable", EnableAsync),
         Verb("disable", operation => ChangeAsync(operation, Disable)),
-        Verb("schedule", operation =>
-            ChangeAsync(operation, (_, mark, tree) => Schedule(operation.AdminContext, mark, tree))
-        ),
+        Verb("schedule", TreeSnapshotRetention.ScheduleAsync),
+        Verb("keep", TreeSnapshotRetention.KeepAsync),
+        Verb("lock", TreeSnapshotRetention.LockAsync),
+        Format7Verb("pause", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.PauseAsync, facts)),
+        Format7Verb("resume", (f, facts) => new TreeOperation(f, TreeSnapshotRetention.ResumeAsync, facts)),
+        Format7Verb("allowance", (f, facts) => new TreeOperation(f, SetAllowanceAsync, facts)),
+        Format7Verb("exclude", (f, facts) => new ExclusionOperation(f, excludes: true, facts)),
+        Format7Verb("include", (f, facts) => new ExclusionOperation(f, excludes: false, facts)),
         Verb("create", CreateAsync),
         Verb("rm", RemoveAsync),
-        TreeOperation.Verb(Noun, "ls", ListAsync, AdminRight.Administrator),
+        TreeOperation.Verb(Noun, "ls", TreeSnapshotListing.ListAsync, AdminRight.Administrator),
         new(Noun, "history", AdminRight.Everybody, f =>
             AdminVerdict.Run(facts => new TreeSnapshotHistoryOperation(f, facts))
         ),
@@ -54,20 +61,21 @@ internal static class TreeSnapshotVerbs
             Validate(f) ?? AdminVerdict.Run(facts => new TreeOperation(f, run, facts))
         );
 
+    private static AdminVerb Format7Verb(string verb, Func<AdminFacts, OperationFacts, Operation> create) =>
+        new(Noun, verb, AdminRight.Root, f =>
+            f.Format < Levels.SnapshotSpaceFormat
+                ? AdminVerdict.Refuse(Errno.NotSupported, $"'snapshot {verb}' needs 'eos upgrade finish' first")
+                : AdminVerdict.Run(facts => create(f, facts))
+        );
+
     private static AdminVerdict? Validate(AdminFacts f)
     {
         if (f.Format < Levels.SnapshotsFormat)
             return AdminVerdict.Refuse(Errno.NotSupported, "snapshots need 'eos upgrade finish' first");
         if (f.Has("limit") && ByteCount.Parse(f.Option("limit")) is null)
             return Invalid("limit", "a size such as 500G");
-        // A bare number would be seconds, which is never what a lock is meant to be.
-        if (
-            f.Has("lock")
-            && (
-                LongSpan.Parse(f.Option("lock")) is not { } span || span > MaxLock || char.IsDigit(f.Option("lock")[^1])
-            )
-        )
-            return Invalid("lock", "a duration such as 12h or 7d, up to 10y");
+        if (f.Has("lock") && ParseLock(f.Option("lock")) is null)
+            return Invalid("lock", LockSyntax);
         return ReservedIdLimits.ReachVirtualIds(f.Instance)
             ? AdminVerdict.Refuse(Errno.NotSupported, "'ns reserve-ids' has used the range of ids that snapshots need")
             : null;
@@ -79,10 +87,30 @@ internal static class TreeSnapshotVerbs
             );
     }
 
-    private static long LockSecondsOf(AdminFacts f) => (long)(LongSpan.Parse(f.Option("lock")) ?? default).TotalSeconds;
+    /// <summary>Returns the seconds of a lock, or null. A bare number is rejected, as it would mean seconds.</summary>
+    public static long? ParseLock(string text) =>
+        LongSpan.Parse(text) is { } span && span <= MaxLock && !char.IsDigit(text[^1]) ? (long)span.TotalSeconds : null;
+
+    /// <summary>Changes the snapshot that the second argument names.</summary>
+    public static Task<IFinal> ChangeSnapshotAsync(
+        TreeOperation operation,
+        Func<DirectoryId, TreeSnapshotSettings, TreeSnapshot, Revision> revise,
+        string success
+    )
+    {
+        var name = operation.AdminContext.Word(1);
+        return ChangeAsync(
+            operation,
+            (_, mark, tree) =>
+                tree.Find(name) is { } snapshot
+                    ? revise(mark, tree, snapshot)
+                    : Revision.Refuse(Errno.NoEntry, $"has no snapshot '{PlainText.OneLine(name)}'"),
+            success
+        );
+    }
 
     /// <summary>Changes the settings of a tree whose snapshots are enabled.</summary>
-    private static Task<IFinal> ChangeAsync(
+    public static Task<IFinal> ChangeAsync(
         TreeOperation operation,
         Func<InstanceState, DirectoryId, TreeSnapshotSettings, Revision> revise,
         string? success = null
@@ -135,29 +163,19 @@ internal static class TreeSnapshotVerbs
             ? Revision.Refuse(busy.Why, busy.Text)
             : TreeSnapshotTable.Set(mark, tree with { State = TreeSnapshotState.Ending }, "");
 
-    private static Revision Schedule(AdminFacts f, DirectoryId mark, TreeSnapshotSettings tree)
+    private static Task<IFinal> SetAllowanceAsync(TreeOperation operation)
     {
-        var (schedule, error) = TreeSnapshotSchedule.Parse(f.Request.Arguments[1..]);
-        if (error is not null)
-            return Revision.Refuse(error.Why, error.Text);
-
-        schedule = schedule with { LockSeconds = LockSecondsOf(f) };
-        var needed = schedule.Capacity + tree.Snapshots.Count(snapshot => !snapshot.IsScheduled);
-        return needed > TreeSnapshotSettings.MaxSnapshots
-            ? Revision.Refuse(
-                Errno.Invalid,
-                $"the schedule, its lock and the manual snapshots would keep up to {needed} snapshots, "
-                    + $"but the limit is {TreeSnapshotSettings.MaxSnapshots}"
-            )
-            : TreeSnapshotTable.Set(
-                mark,
-                tree with
-                {
-                    Schedule = schedule,
-                    ScheduledAt = tree.Schedule.Capacity == 0 ? 0 : tree.ScheduledAt,
-                },
-                ""
-            );
+        var text = operation.AdminContext.Word(1);
+        var allowance = HistoryAllowance.Parse(text);
+        return ChangeAsync(operation, (_, mark, tree) =>
+            allowance is null && text != "off"
+                ? Revision.Refuse(
+                    Errno.Invalid,
+                    "the allowance must be a size such as 50G, a share of the quota up to "
+                        + $"{HistoryAllowance.MaxPercent}%, or 'off', but is '{PlainText.OneLine(text)}'"
+                )
+                : TreeSnapshotTable.Set(mark, tree with { Allowance = allowance }, "")
+        );
     }
 
     private static async Task<IFinal> CreateAsync(TreeOperation operation)
@@ -186,7 +204,7 @@ internal static class TreeSnapshotVerbs
             : await operation.ReadAsync<MirrorStatus>(top, TreeRows.Mirror);
         var snapshot = new TreeSnapshot(0, 0, name, f.Now.Seconds)
         {
-            LockedUntil = f.Has("lock") ? f.Now.Seconds + LockSecondsOf(f) : 0,
+            LockedUntil = ParseLock(f.Option("lock")) is { } seconds ? f.Now.Seconds + seconds : 0,
             SyncedAt = mirror?.CompleteAt ?? 0,
         };
         return await ChangeAsync(
@@ -196,67 +214,21 @@ internal static class TreeSnapshotVerbs
         );
     }
 
-    private static Task<IFinal> RemoveAsync(TreeOperation operation)
-    {
-        var name = operation.AdminContext.Word(1);
-        return ChangeAsync(
+    private static Task<IFinal> RemoveAsync(TreeOperation operation) =>
+        ChangeSnapshotAsync(
             operation,
-            (_, mark, tree) =>
-                tree.Find(name) switch
-                {
-                    null => Revision.Refuse(Errno.NoEntry, $"has no snapshot '{PlainText.OneLine(name)}'"),
-                    var locked when locked.LockedUntil > operation.ExpiryTime.Seconds => Revision.Refuse(
-                        Errno.NotPermitted,
-                        $"the snapshot '{name}' is locked until {TimeOf(locked.LockedUntil)}"
-                            + (
-                                locked.LockedUntil < operation.AdminContext.Now.Seconds
-                                    ? ", and expiry is paused: see 'eos health'"
-                                    : ""
-                            )
-                    ),
-                    var snapshot => TreeSnapshotTable.Set(mark, tree.Without(snapshot), ""),
-                },
-            $"success: removed the snapshot {name} of {operation.Top?.Path}"
+            (mark, tree, snapshot) =>
+            {
+                if (snapshot.LockedUntil <= operation.ExpiryTime.Seconds)
+                    return TreeSnapshotTable.Set(mark, tree.Without(snapshot), "");
+
+                var isOverdue = snapshot.LockedUntil < operation.AdminContext.Now.Seconds;
+                return Revision.Refuse(
+                    Errno.NotPermitted,
+                    $"the snapshot '{snapshot.Name}' is locked until {TimeOf(snapshot.LockedUntil)}"
+                        + (isOverdue ? ", and expiry is paused: see 'eos health'" : "")
+                );
+            },
+            $"success: removed the snapshot {operation.AdminContext.Word(1)} of {operation.Top?.Path}"
         );
-    }
-
-    private static async Task<IFinal> ListAsync(TreeOperation operation)
-    {
-        var (trees, snapshots) = (new List<AdminRecord>(), new List<AdminRecord>());
-        foreach (var (mark, tree) in TreeSnapshotTable.Of(operation.AdminContext.Instance).Trees)
-        {
-            if (operation.Top is { } top && tree.Top != top.Id.Value && tree.Top != top.EnclosingTree.Value)
-                continue;
-
-            var (path, held) = (
-                await operation.PathOfAsync(new(tree.Top)),
-                await operation.MeasurePreservedAsync(mark)
-            );
-            trees.Add(
-                AdminRecord
-                    .Empty.Add("path", path)
-                    .Add("state", tree.Error.Length > 0 ? "failed" : $"{tree.State}".ToLowerInvariant())
-                    .Add("schedule", $"{tree.Schedule}")
-                    .Add("lock.seconds", (ulong)tree.Schedule.LockSeconds)
-                    .Add("snapshots", (ulong)tree.Snapshots.Length)
-                    .Add("held.files", held.Files)
-                    .Add("held.bytes", held.Bytes)
-                    .Add("limit", tree.MaxBytes)
-                    .Add("error", tree.Error)
-            );
-            snapshots.AddRange(
-                tree.Snapshots.Select(snapshot =>
-                    AdminRecord
-                        .Empty.Add("tree", path)
-                        .Add("name", snapshot.Name)
-                        .Add("created", TimeOf(snapshot.CreatedAt))
-                        .Add("kind", snapshot.IsScheduled ? "scheduled" : "manual")
-                        .Add("locked", TimeOf(snapshot.LockedUntil))
-                        .Add("synced", TimeOf(snapshot.SyncedAt))
-                )
-            );
-        }
-
-        return operation.Answer(trees.Concat(snapshots));
-    }
 }

@@ -72,14 +72,29 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
     /// count, so that an outage expires none. Without a schedule, all are kept.
     /// </summary>
     /// <param name="snapshots">The snapshots, oldest first.</param>
-    public IEnumerable<TreeSnapshot> FindExpired(IEnumerable<TreeSnapshot> snapshots)
+    /// <param name="otherTimes">Further times whose periods count as having a snapshot.</param>
+    public IEnumerable<TreeSnapshot> FindExpired(
+        IEnumerable<TreeSnapshot> snapshots,
+        IEnumerable<long>? otherTimes = null
+    )
     {
         var scheduled = snapshots.Where(snapshot => snapshot.IsScheduled && Periods.Any()).ToList();
+        var times = scheduled.Select(snapshot => snapshot.CreatedAt).ToList();
+        // Sorting would put the snapshots of a clock that was ahead after all later ones.
+        foreach (var time in otherTimes ?? [])
+            times.Insert(times.FindLastIndex(other => other <= time) + 1, time);
+
         var kept = Periods.SelectMany(period =>
-            scheduled.DistinctBy(snapshot => period.Index(snapshot.CreatedAt)).TakeLast(period.Count)
+            scheduled.IntersectBy(period.Latest(times).Select(period.Index), snapshot =>
+                period.Index(snapshot.CreatedAt)
+            )
         );
         return scheduled.Except(kept);
     }
+
+    /// <summary>Returns the ascending times without those that can no longer affect an expiry.</summary>
+    public List<long> Trim(IReadOnlyList<long> times) =>
+        [.. times.Intersect(Periods.SelectMany(period => period.Latest(times)))];
 
     public override string ToString() =>
         string.Join(' ', Periods.Select(period => $"{period.Name}={period.Count}").DefaultIfEmpty("off"));
@@ -91,5 +106,9 @@ internal sealed record TreeSnapshotSchedule(int Hourly, int Daily, int Weekly, i
     }
 
     /// <param name="Index">Returns the number of the period that contains a time.</param>
-    private sealed record Period(string Name, int Count, long MinSeconds, Func<long, long> Index);
+    private sealed record Period(string Name, int Count, long MinSeconds, Func<long, long> Index)
+    {
+        /// <summary>Returns the first time in each of the periods that are kept.</summary>
+        public IEnumerable<long> Latest(IEnumerable<long> times) => times.DistinctBy(Index).TakeLast(Count);
+    }
 }

@@ -23,6 +23,13 @@ internal sealed record TreeSnapshot(ulong Epoch, int Slot, string Name, long Cre
 
     public bool IsScheduled { get; init; }
 
+    /// <summary>The end of the grace time after a new schedule has dropped the snapshot, or 0. Format 7.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long KeptUntil { get; init; }
+
+    [JsonIgnore]
+    public long EarliestExpiry => Math.Max(LockedUntil, KeptUntil);
+
     /// <summary>
     /// The time up to which a mirror had applied its source's changes, or 0 if the tree is no mirror.
     /// </summary>
@@ -78,6 +85,18 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     /// <summary>The size of the preserved files at which no further snapshot is created, or 0 for no limit.</summary>
     public ulong MaxBytes { get; init; }
 
+    /// <summary>When <see cref="MaxBytes"/> prevented scheduled snapshots, or null if it has not. Format 7.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<long>? SkippedAt { get; init; }
+
+    /// <summary>When the schedule was paused, or 0 if it runs. Format 7.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long PausedAt { get; init; }
+
+    /// <summary>The allowance of each home and team, or null if history counts against no quota. Format 7.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public HistoryAllowance? Allowance { get; init; }
+
     [JsonIgnore]
     public ulong LatestEpoch => Snapshots.IsEmpty ? 0 : Snapshots[^1].Epoch;
 
@@ -86,6 +105,10 @@ internal sealed record TreeSnapshotSettings(ulong Top)
     public string Epochs => string.Join(' ', Snapshots.Select(snapshot => snapshot.Epoch).Prepend(LastEpoch));
 
     public static TreeSnapshotSettings Parse(string text) => JsonSerializer.Deserialize<TreeSnapshotSettings>(text)!;
+
+    public bool IsDue(long now) => PausedAt == 0 && Schedule.IsDue(ScheduledAt, now);
+
+    public bool IsFull(ulong heldBytes) => MaxBytes > 0 && heldBytes >= MaxBytes;
 
     public TreeSnapshot? Find(string name) => Snapshots.FirstOrDefault(snapshot => snapshot.Name == name);
 

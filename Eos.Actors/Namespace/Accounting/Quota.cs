@@ -49,6 +49,15 @@ public sealed record QuotaNode
     public ImmutableSortedDictionary<QuotaSubject, QuotaCorrection> Corrections { get; init; } =
         ImmutableSortedDictionary<QuotaSubject, QuotaCorrection>.Empty;
 
+    /// <summary>The charges of the trees that have an allowance, ordered by mark.</summary>
+    internal ImmutableArray<HistoryCharge> History { get; init; } = [];
+
+    internal QuotaNode WithHistory(HistoryCharge charge)
+    {
+        var charges = History.Where(other => other.Mark != charge.Mark).Append(charge);
+        return this with { History = [.. charges.Where(one => one.Bytes > 0).OrderBy(one => one.Mark)] };
+    }
+
     /// <summary>Sets a subject's limits, or removes them if both are 0.</summary>
     public QuotaNode WithLimit(QuotaSubject subject, QuotaLimit limit) =>
         this with

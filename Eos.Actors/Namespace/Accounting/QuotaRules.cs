@@ -102,6 +102,7 @@ public static class QuotaRules
         {
             var limit = s.Quota.Limits[subject];
             var usage = Without(s.Quota.UsageOf(subject, s.Totals.Own, s.Totals.Below.Usage, q.Outside), q.Share);
+            usage = usage with { Physical = usage.Physical + HistoryUse.Of(s.Quota, subject).Excess };
             if (Exceeded(subject, limit, usage, q) is { } what)
                 return new QuotaSaid(
                     q.Directory,

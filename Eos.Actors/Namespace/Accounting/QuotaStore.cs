@@ -68,11 +68,13 @@ public static class QuotaStore
         {
             w.Parts(1, LimitRow, v.Limits);
             w.Parts(2, CorrectionRow, v.Corrections);
+            w.Parts(3, HistoryCharge.Codec, v.History);
         },
         r => new QuotaNode
         {
             Limits = r.Parts(1, LimitRow).ToImmutableSortedDictionary(),
             Corrections = r.Parts(2, CorrectionRow).ToImmutableSortedDictionary(),
+            History = r.Parts(3, HistoryCharge.Codec),
         }
     );
 

@@ -14,11 +14,11 @@ internal static class TreeSnapshotProtocol
     public const string KeeperApp = "eos-snapshots";
 
     /// <summary>Sets the mark of the directory and its new subdirectories.</summary>
-    /// <param name="Mark">The mark, or 0 for none.</param>
+    /// <param name="Mark">The mark, or 0 to remove it, and with it any exclusion.</param>
     public sealed record MarkSnapshots(DirectoryId Directory, Call Call, DirectoryId Mark) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
-            directory.Self!.Snapshots == Mark
+            directory.Self!.Snapshots == Mark && (Mark != default || !directory.Self.Exclusion.IsActive)
                 ? Decision.Answer(this.Done())
                 : Decision.Accept(new SnapshotsMarked(this.StampAt(facts), Mark), this.Done());
     }
@@ -43,7 +43,11 @@ internal static class TreeSnapshotProtocol
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
             {
-                Self = directory.Self! with { Snapshots = Mark },
+                Self = directory.Self! with
+                {
+                    Snapshots = Mark,
+                    Exclusion = Mark == default ? default : directory.Self.Exclusion,
+                },
             };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;

@@ -25,15 +25,19 @@ internal sealed class EntryMover(DirectorySession session)
         var to = new TreeName(order.Target, order.NewName);
         if (reply is DirectoryProtocol.Found { Earlier: DirectoryProtocol.Done })
             reply = new DirectoryProtocol.Done(order.Source, call.Op);
-        else if (
-            reply is DirectoryProtocol.Found { Entry: { } entry } found
-            && await TreeSnapshotMarker.PrepareArrivalAsync(session, found.Self, entry, to) is { } error
-        )
-            return session.Refuse(error);
-        else if (reply is DirectoryProtocol.Found { Entry: FileEntry file })
-            reply = await MoveFileAsync(order, file, call);
-        else if (reply is DirectoryProtocol.Found { Entry: ChildEntry child })
-            reply = await MoveDirectoryAsync(order, child, call);
+        else if (reply is DirectoryProtocol.Found { Entry: { } entry } found)
+        {
+            var border = new ExclusionBorder(entry, session.Facts, session.Context);
+            var error = await TreeSnapshotMarker.PrepareArrivalAsync(session, found.Self, entry, to);
+            error ??= (await border.PrepareAsync(found.Self, to))?.At(order.Path);
+            if (error is null)
+                reply = entry is ChildEntry child
+                    ? await MoveDirectoryAsync(order, child, call)
+                    : await MoveFileAsync(order, (FileEntry)entry, call);
+            await border.FinishAsync();
+            if (error is not null)
+                return session.Refuse(error);
+        }
 
         session.Facts.Cache.Forget(order.Source, order.Name);
         session.Facts.Cache.Forget(order.Source);

@@ -186,11 +186,14 @@ internal sealed class QuotaRequests(DirectorySession session)
         {
             var limit = read.Book.Limits[subject];
             var used = read.Book.UsageOf(subject, read.Usage, charge.Buckets);
+            var history = HistoryUse.Of(read.Book, subject);
+            used = used with { Physical = used.Physical + history.Excess };
             if (limit.Volume > 0)
                 bytes.Add(
                     new(layout.LogicalOf(limit.Volume), SizeOf(used))
                     {
                         InBuckets = SizeOf(QuotaNode.Empty.UsageOf(subject, charge.Buckets)),
+                        History = history.In(layout),
                     }
                 );
             if (limit.Inodes > 0)
@@ -221,7 +224,10 @@ internal sealed class QuotaRequests(DirectorySession session)
             (_, { Max: > 0, Left: <= 1 } full) => $"{full.Used} of {full.Max} files used",
             _ => null,
         };
-        return use is null ? null : $"{name} is full: {use}; delete files, or ask an administrator for a larger quota";
+        var advice = bytes is { History.Excess: > 0 }
+            ? "delete files and wait for snapshots to expire"
+            : "delete files";
+        return use is null ? null : $"{name} is full: {use}; {advice}, or ask an administrator for a larger quota";
     }
 
     /// <summary>Returns the quota node whose limits apply in a directory, or null.</summary>

@@ -1,4 +1,5 @@
 using Eos.Kernel;
+using Eos.Namespace;
 using Eos.Scheduling;
 using static Eos.Api.MountProtocol;
 
@@ -10,6 +11,9 @@ internal sealed record QuotaUse(ulong Max, ulong Used)
     /// <summary>The part of <see cref="Used"/> that is in buckets.</summary>
     public ulong InBuckets { get; init; }
 
+    /// <summary>What snapshots hold. The excess is part of <see cref="Used"/>.</summary>
+    public HistoryUse History { get; init; }
+
     public ulong Left => Max - Math.Min(Max, Used);
 
     public Allowance ToAllowance() => new(Max, Left);
@@ -17,7 +21,8 @@ internal sealed record QuotaUse(ulong Max, ulong Used)
     /// <summary>Describes a volume, as in <c>3 GB of 50 GB used (1 GB in buckets)</c>.</summary>
     public string DescribeBytes() =>
         $"{ByteCount.Format(Used)} of {ByteCount.Format(Max)} used"
-        + (InBuckets > 0 ? $" ({ByteCount.Format(InBuckets)} in buckets)" : "");
+        + (InBuckets > 0 ? $" ({ByteCount.Format(InBuckets)} in buckets)" : "")
+        + (History.Excess > 0 ? $", including {ByteCount.Format(History.Excess)} over the snapshot allowance" : "");
 }
 
 /// <summary>What a caller can still store in a directory. Sizes are file sizes in the directory's layout.</summary>

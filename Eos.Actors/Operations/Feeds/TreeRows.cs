@@ -19,6 +19,7 @@ namespace Eos.Operations;
 ///   tree, l, key                 a name here of a file with hard links
 ///   tree, f, source directory, name    why it was not copied; empty if it waits for its turn
 ///   bucket, n                    a <see cref="NotifierStatus"/>
+///   snapshot mark, s             a <see cref="HistoryReport"/>
 /// </code>
 /// </summary>
 internal static class TreeRows
@@ -30,6 +31,7 @@ internal static class TreeRows
         Directories = 'd',
         Links = 'l',
         Failures = 'f',
+        History = 's',
         Notifier = 'n';
 
     public static byte[] Key(DirectoryId top, char kind) => [.. NamespaceIndex.Key(top), (byte)kind];

@@ -58,6 +58,8 @@ internal sealed class TreeSteps(Head head, Func<TreeSteps, Task<object?>> step, 
 
     public TreeSnapshotMarker SnapshotMarker(DirectoryId mark) => new(mark, Facts, Context);
 
+    public HistoryMeter HistoryMeter(DirectoryId mark) => new(mark, Facts, Context);
+
     public LostFileFinder LostFiles => new(Facts, Context);
 
     public QuotaAndBinWriter Settings => new(Facts, Context);

@@ -92,11 +92,8 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
         {
             Exchanges = new(other.Child, one.Path.Name),
         };
-        if (
-            await Context.MoveDirectoryAsync(new MoverProtocol.MoveDirectory(Call, move))
-            is MoverProtocol.NotMoved refused
-        )
-            return Refuse(refused.Why, $"{one.Path}: {refused.Text}");
+        if (await MoveAsync(move, one, other) is { } refusal)
+            return Refuse(refusal, one.Path);
         var warnings = (string?[])[await AfterMoveAsync(one, other), await AfterMoveAsync(other, one)];
         foreach (var (from, to) in ((Side, Side)[])[(one, other), (other, one)])
             await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(
@@ -105,6 +102,23 @@ internal sealed class ExchangeOperation(Head head, Rename request, VirtualIdenti
                 to.Found.Self
             );
         return new Done(Op) { Warning = warnings[0] ?? warnings[1] ?? "" };
+    }
+
+    /// <returns>The error, or null.</returns>
+    private async Task<Refusal?> MoveAsync(DirectoryMove move, Side one, Side other)
+    {
+        if (one.Found.Entry is not { } leaving || other.Found.Entry is not { } arriving)
+            return new(Errno.NoEntry, "no such file or directory");
+
+        var forth = new ExclusionBorder(leaving, Facts, Context);
+        var back = new ExclusionBorder(arriving, Facts, Context);
+        var error = await forth.PrepareAsync(one.Found.Self, new(other.Found.Directory, other.Path.Name));
+        error ??= await back.PrepareAsync(other.Found.Self, new(one.Found.Directory, one.Path.Name));
+        if (error is null && await Context.MoveDirectoryAsync(new(Call, move)) is MoverProtocol.NotMoved refused)
+            error = new(refused.Why, refused.Text);
+        await forth.FinishAsync();
+        await back.FinishAsync();
+        return error;
     }
 
     /// <summary>Performs the follow-up work for an entry that moved to another directory.</summary>

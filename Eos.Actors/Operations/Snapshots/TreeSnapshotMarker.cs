@@ -76,7 +76,7 @@ internal sealed class TreeSnapshotMarker(DirectoryId mark, OperationFacts facts,
     void ITreeVisitor.Enter(TreeNode directory)
     {
         var own = directory.Self!.Snapshots;
-        if (own == mark)
+        if (own == mark && (mark != default || !directory.Self.Exclusion.IsActive))
             return;
         if (Facts.Snapshots[own] is null)
             _unmarked.Add(directory);
@@ -88,8 +88,12 @@ internal sealed class TreeSnapshotMarker(DirectoryId mark, OperationFacts facts,
     {
         if (mark == default)
             return;
-        if (file.File.IsOffline())
-            _error = new(Errno.NoMedium, $"{directory.PathOf(file.Name)}: is on tape only, so no snapshot can keep it");
+        if (file.File.IsOffline() && !directory.Self!.Exclusion.IsActive)
+            _error = new(
+                Errno.NoMedium,
+                $"{directory.PathOf(file.Name)}: is on tape only, so no snapshot can keep it; "
+                    + "stage it, or use 'eos snapshot exclude'"
+            );
         else if (
             file.File.Snapshots != mark
             && directory.Self!.Snapshots != mark

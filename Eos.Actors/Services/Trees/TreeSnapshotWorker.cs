@@ -15,6 +15,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly CleanupPacer _pacer = new();
+    private readonly HistoryAccountant _accountant = new(dependencies, mark);
 
     /// <summary>
     /// The number of removed snapshots when the last pass over the rows began, or null before the first.
@@ -42,7 +43,10 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         else if (tree.State == TreeSnapshotState.Ready)
         {
             await RunScheduleAsync(tree, cancel);
-            if (dependencies.Pause.Allows(DeletionKind.Cleanup) && await CleanAsync(tree, cancel))
+            var isCleaning = dependencies.Pause.Allows(DeletionKind.Cleanup) && await CleanAsync(tree, cancel);
+            // A census would count the rows that are about to be deleted.
+            var isMeasuring = !(isCleaning && _rowCursor is not null) && await _accountant.StepAsync(tree, cancel);
+            if (isCleaning || isMeasuring)
                 return TimeSpan.Zero;
         }
 
@@ -105,6 +109,15 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
         // The first row of a scan holds the epochs.
         while ((await dependencies.ScanAsync(UndoRows.Index, UndoKeys.Tree(mark))).Rows is [_, _, ..] rows)
             await dependencies.WriteAsync(rows.Skip(1).Select(row => TreeDependencies.Delete(UndoRows.Index, row.Key)));
+        await _accountant.ClearAsync(cancel);
+        await dependencies.ChangeInstanceAsync(
+            now =>
+                ExcludedDirectories
+                    .Of(now)
+                    .AtOrBelow(new(tree.Top))
+                    .Aggregate(Revision.None, ExcludedDirectories.Remove),
+            cancel
+        );
         await ChangeAsync(_ => null, cancel);
     }
 
@@ -118,10 +131,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             );
 
         // A wrong clock would lock a snapshot for too long.
-        if (
-            !tree.Schedule.IsDue(tree.ScheduledAt, time.Seconds)
-            || pause.Check(DeletionKind.Expiry) == PauseCause.Clock
-        )
+        if (!tree.IsDue(time.Seconds) || pause.Check(DeletionKind.Expiry) == PauseCause.Clock)
             return;
 
         var held = tree.MaxBytes > 0 ? (await InStoreAsync(store => store.MeasureAsync(), cancel)).Bytes : 0;
@@ -130,6 +140,13 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             : await dependencies.ReadAsync<MirrorStatus>(TreeRows.Key(new(tree.Top), TreeRows.Mirror));
         if (Create(dependencies.Instance).Refusal is null)
             await dependencies.ChangeInstanceAsync(Create, cancel);
+        else if (
+            Skip(dependencies.Instance) != Revision.None
+            && await dependencies.HasFormatAsync(Levels.SnapshotSpaceFormat, cancel)
+        )
+            await dependencies.ChangeInstanceAsync(Skip, cancel);
+
+        Revision Skip(InstanceState now) => TreeSnapshotChanges.SkipIfFull(now, mark, time, held);
 
         Revision Create(InstanceState now) =>
             TreeSnapshotChanges.CreateIfDue(now, mark, time, mirror?.CompleteAt ?? 0, held);

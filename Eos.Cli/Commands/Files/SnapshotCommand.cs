@@ -21,6 +21,46 @@ internal static class SnapshotCommand
             Schedule(session),
             Verb(
                 session,
+                "pause",
+                "Stop the schedule from creating and removing snapshots.",
+                [TreeCommand.Directory()]
+            ),
+            Verb(session, "resume", "Continue a paused schedule.", [TreeCommand.Directory()]),
+            Verb(
+                session,
+                "keep",
+                "Keep a scheduled snapshot until it is removed with rm.",
+                [TreeCommand.Directory(), Name()]
+            ),
+            Verb(
+                session,
+                "lock",
+                "Prevent the removal of a snapshot. A lock cannot be shortened.",
+                [TreeCommand.Directory(), Name(), Text("time", "The time from now, such as 30d.")]
+            ),
+            Verb(
+                session,
+                "allowance",
+                "Set how much history each home and team may have. The excess counts against its quota.",
+                [
+                    TreeCommand.Directory(),
+                    Text("size", "A share of the quota such as 100%, a size such as 50G, or 'off'."),
+                ]
+            ),
+            Verb(
+                session,
+                "exclude",
+                "Leave the contents of a directory out of new snapshots.",
+                [Text("directory", "A directory in a tree with snapshots.")]
+            ),
+            Verb(
+                session,
+                "include",
+                "Include an excluded directory in new snapshots again.",
+                [Text("directory", "The excluded directory.")]
+            ),
+            Verb(
+                session,
                 "create",
                 "Create a snapshot.",
                 [
@@ -36,7 +76,7 @@ internal static class SnapshotCommand
             Verb(
                 session,
                 "ls",
-                "List the trees with the space that their snapshots hold, and the snapshots.",
+                "List the trees, their snapshots, who holds their space, and the excluded directories.",
                 [TreeCommand.OptionalDirectory()]
             ),
             Verb(session, "rm", "Remove a snapshot, unless it is locked.", [TreeCommand.Directory(), Name()]),
@@ -50,6 +90,8 @@ internal static class SnapshotCommand
             ),
             Restore(session),
         };
+
+    private static Argument<string> Text(string name, string description) => new(name) { Description = description };
 
     private static Argument<string> Name() => new("name") { Description = "The name of the snapshot." };
 

@@ -281,6 +281,7 @@ internal static class ConsoleRoutes
             {
                 Options = "--users --apps",
             },
+            new(Get, "snapshots", "List snapshots and the space that they hold", "snapshot ls"),
             new(Get, "quota", "List quota usage and limits", "quota ls"),
             new(Post, "quota/set", "Set a quota", "quota set")
             {

@@ -4,6 +4,7 @@ import { action } from "./actions.js";
 import { KEY_CAPTION } from "./buckets.js";
 import { badge, bar, bytes, h, name, number, searchField, table } from "./dom.js";
 import { panel } from "./panels.js";
+import { snapshots } from "./snapshots.js";
 
 const PAUSE_MS = 10_000;
 
@@ -21,6 +22,7 @@ export function people(query) {
         accounts(query.get("user")),
         panel({ title: "Most active in the last minute", route: "busiest", draw: busiest }),
         quotas,
+        snapshots(),
         panel({
             ...half,
             title: "Mappings",

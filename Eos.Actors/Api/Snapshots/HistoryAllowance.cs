@@ -1,0 +1,26 @@
+using System.Globalization;
+using Eos.Kernel;
+
+namespace Eos.Api;
+
+/// <summary>How much snapshots may hold for a home or team before the excess counts against its quota.</summary>
+/// <param name="Bytes">A physical size, like that of a quota.</param>
+/// <param name="Percent">A share of the quota. At most one of the two values is above 0.</param>
+internal sealed record HistoryAllowance(ulong Bytes, uint Percent)
+{
+    public const uint MaxPercent = 10_000;
+
+    /// <summary>Parses a size or a percentage. Returns null for any other text.</summary>
+    public static HistoryAllowance? Parse(string text)
+    {
+        if (!text.EndsWith('%'))
+            return ByteCount.Parse(text) is { } bytes ? new(bytes, 0) : null;
+
+        var isNumber = uint.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var percent);
+        return isNumber && percent <= MaxPercent ? new(0, percent) : null;
+    }
+
+    public ulong BytesFor(ulong quota) => ulong.CreateSaturating(Bytes + ((UInt128)quota * Percent / 100));
+
+    public override string ToString() => Percent > 0 ? $"{Percent}%" : $"{Bytes}";
+}

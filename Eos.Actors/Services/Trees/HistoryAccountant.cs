@@ -1,0 +1,76 @@
+using Eos.Api;
+using Eos.Kernel;
+using Eos.Operations;
+
+namespace Eos.Services;
+
+/// <summary>Runs a <see cref="HistoryCensus"/> after a tree's preserved files or snapshots have changed.</summary>
+internal sealed class HistoryAccountant(TreeDependencies dependencies, DirectoryId mark)
+{
+    private readonly CleanupPacer _pacer = new();
+
+    /// <summary>The settings at the start of the last census.</summary>
+    private (ulong LastEpoch, ulong Removals, HistoryAllowance? Allowance)? _settings;
+
+    /// <summary>The holders that the last census has charged, or null if the next must visit all.</summary>
+    private List<HistoryHolder>? _charged;
+    private HistoryCensus? _census;
+
+    private byte[] ReportKey => TreeRows.Key(mark, TreeRows.History);
+
+    /// <returns>Whether more work is waiting.</returns>
+    public async Task<bool> StepAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        _census ??= await BeginIfDueAsync(tree, cancel);
+        if (_census is null)
+            return false;
+
+        var began = dependencies.Now;
+        var report = await RunStepAsync(_census, cancel);
+        _pacer.RecordPage(began, dependencies.Now, hasRemoved: false);
+        if (report is null)
+            return true;
+
+        await dependencies.WriteAsync(TreeDependencies.Set(ReportKey, report));
+        _charged = [.. _census.Charged];
+        _census = null;
+        return false;
+    }
+
+    /// <summary>Removes the charges and the report of a tree whose snapshots are being disabled.</summary>
+    public async Task ClearAsync(CancellationToken cancel)
+    {
+        if (!await IsSupportedAsync(cancel))
+            return;
+
+        var census = new HistoryCensus(allowance: null, charged: null, dependencies.Now);
+        while (await RunStepAsync(census, cancel) is null) { }
+        await dependencies.DeleteAllAsync(TreeRows.Index, ReportKey);
+    }
+
+    private Task<bool> IsSupportedAsync(CancellationToken cancel) =>
+        dependencies.HasFormatAsync(Levels.SnapshotSpaceFormat, cancel);
+
+    private Task<HistoryReport?> RunStepAsync(HistoryCensus census, CancellationToken cancel) =>
+        dependencies.RunAsync(steps => census.StepAsync(steps.HistoryMeter(mark)), cancel);
+
+    private async Task<HistoryCensus?> BeginIfDueAsync(TreeSnapshotSettings tree, CancellationToken cancel)
+    {
+        var now = dependencies.Now;
+        var hasNewAllowance = _settings?.Allowance != tree.Allowance;
+        if ((_pacer.IsPaused(now) && !hasNewAllowance) || !await IsSupportedAsync(cancel))
+            return null;
+
+        if (_settings != (tree.LastEpoch, tree.Removals, tree.Allowance))
+        {
+            _settings = (tree.LastEpoch, tree.Removals, tree.Allowance);
+            _pacer.RequirePass();
+            // An update may have charged a holder for a copy that no census has seen.
+            if (hasNewAllowance || tree.Allowance is not null)
+                _charged = null;
+        }
+
+        var totals = await dependencies.RunAsync(steps => steps.SnapshotStore(mark).MeasureAsync(), cancel);
+        return _pacer.TryBeginPass(now, totals) ? new(tree.Allowance, _charged, now) : null;
+    }
+}
