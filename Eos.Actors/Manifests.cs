@@ -33,7 +33,7 @@ public static class Manifests
         .. PosixProtocol.Manifests,
         .. TreeProtocol.Manifests,
         .. TreeSnapshotProtocol.Manifests,
-        .. Namespace.TreeSnapshotSpaceProtocol.Manifests,
+        .. TreeSnapshotSpaceProtocol.Manifests,
         .. OpenStateProtocol.Manifests,
         .. HardLinkProtocol.Manifests,
         .. GhostWire.Manifests,

@@ -1,6 +1,5 @@
 using Eos.Api;
 using Eos.Instance;
-using Eos.Kernel;
 using Eos.Operations;
 using static Eos.Admin.TreeSnapshotVerbs;
 using static Eos.Gateway.GatewayProtocol;

@@ -18,8 +18,15 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
             w.Bytes(1, v.Previous.Span);
             w.ByteStrings(2, v.References);
             w.Bytes(3, v.Move.Span);
+            w.UInt(10, v.Exclusion.After);
+            w.UInt(11, v.Exclusion.Until);
         },
-        r => new UndoRow(r.Bytes(1)) { References = r.ByteStrings(2), Move = r.Bytes(3) }
+        r => new UndoRow(r.Bytes(1))
+        {
+            References = r.ByteStrings(2),
+            Move = r.Bytes(3),
+            Exclusion = new(r.UInt(10), r.UInt(11)),
+        }
     );
 
     /// <summary>The key prefixes of the references that exist as long as the row does.</summary>
@@ -27,6 +34,9 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
 
     /// <summary>The key of the move whose commit dates the change, or empty if the change happens now.</summary>
     public ReadOnlyMemory<byte> Move { get; init; }
+
+    /// <summary>The snapshots that do not need the row.</summary>
+    public TreeSnapshotExclusion Exclusion { get; init; }
 }
 
 /// <summary>The epochs of a tree, in the form of <see cref="TreeSnapshotSettings.Epochs"/>.</summary>
@@ -116,6 +126,9 @@ internal sealed class UndoRows(KeySpace rows)
             var committed = Keys.Number(note.Span);
             epoch = epochs.Snapshots.LastOrDefault(snapshot => snapshot <= committed);
         }
+
+        if (row.Exclusion != default)
+            epoch = row.Exclusion.LatestOutside(epochs.Snapshots.Where(snapshot => snapshot <= epoch));
 
         var key = UndoKeys.At(item, epoch);
         // A row under a later epoch, whose snapshot may be gone, already holds the state at this one.

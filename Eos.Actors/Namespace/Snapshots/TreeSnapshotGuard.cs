@@ -67,6 +67,10 @@ internal static class TreeSnapshotGuard
         const string reserved = TreeSnapshotSettings.DirectoryName;
         if (trees[s.Self!.Snapshots] is null)
             return null;
+        if (c is TreeSnapshotSpaceProtocol.SetExclusion change && trees[s.Self.Snapshots]!.LatestEpoch > change.Epoch)
+            return new(Errno.Busy, "a snapshot was created meanwhile");
+        if (c is ChangeTape tape && s.Self.Exclusion.ForFile(tape.Name).IsActive)
+            return null; // The gateway has checked the earlier snapshots.
         if (c is Seal)
             return trees.CheckRemoval(s.Self.Id);
 

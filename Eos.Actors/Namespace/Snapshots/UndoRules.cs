@@ -47,11 +47,14 @@ internal static class UndoRules
             var old = before.Entries.Find(name)
                 ?? (move is null ? null : before.Moves.GetValueOrDefault(move.Op)?.Entry);
             if (!LooksSame(old, after.Entries.Find(name)))
-                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op));
+                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, ExclusionOf(after, name, old)));
         }
 
         if (message is CommitMove { Incoming: { } incoming } exchange && decision.Reply is MoveCommitted)
             rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null));
+
+        if (message is TreeSnapshotSpaceProtocol.SetExclusion change)
+            rows.Add(UndoRows.RequireEpoch(mark, change.Epoch));
 
         var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
         if (isRemoved || !HasSameSettings(self, after.Self!))
@@ -70,10 +73,22 @@ internal static class UndoRules
         return rows;
     }
 
+    /// <summary>Subdirectories are always recorded, as a hard link's reader needs the ancestors of its target.</summary>
+    private static TreeSnapshotExclusion ExclusionOf(DirectoryState after, string name, DirectoryEntry? old) =>
+        after.Self!.Exclusion == default || old is ChildEntry || after.Entries.Find(name) is ChildEntry
+            ? default
+            : after.Self.Exclusion.ForFile(name);
+
     private static IndexOp Row(byte[] item, UndoRow row) =>
         new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
 
-    private static IndexOp EntryRow(DirectoryId mark, TreeName at, DirectoryEntry? old, OpId? move)
+    private static IndexOp EntryRow(
+        DirectoryId mark,
+        TreeName at,
+        DirectoryEntry? old,
+        OpId? move,
+        TreeSnapshotExclusion exclusion = default
+    )
     {
         var references = new List<ReadOnlyMemory<byte>>();
         if (old is FileEntry { File: var file })
@@ -92,6 +107,7 @@ internal static class UndoRules
             new(old is null ? [] : EntryRecord.Encode(old))
             {
                 References = [.. references],
+                Exclusion = exclusion,
                 Move = move is { } op ? UndoKeys.Move(mark, op) : [],
             }
         );
@@ -111,6 +127,6 @@ internal static class UndoRules
         };
 
     private static bool HasSameSettings(DirectoryRecord x, DirectoryRecord y) =>
-        (x.Owner, x.Mode, x.SetIds) == (y.Owner, y.Mode, y.SetIds)
+        (x.Owner, x.Mode, x.SetIds, x.Exclusion) == (y.Owner, y.Mode, y.SetIds, y.Exclusion)
         && (ReferenceEquals(x.Attributes, y.Attributes) || x.Attributes.SequenceEqual(y.Attributes));
 }

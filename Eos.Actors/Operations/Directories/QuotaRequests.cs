@@ -111,6 +111,10 @@ internal sealed class QuotaRequests(DirectorySession session)
         };
     }
 
+    /// <inheritdoc cref="HistoryQuota.IsOverAllowanceAsync"/>
+    public Task<bool> IsOverAllowanceAsync(KnownPlace place) =>
+        new HistoryQuota(place.Record.Snapshots, Facts, session.Context).IsOverAllowanceAsync(place, session.Who.Uid);
+
     /// <summary>Checks, without a query, whether any quota can apply in a directory.</summary>
     public bool MayApply(KnownPlace place) => place.DeepestQuotaNode is not null || IsInBuckets(place);
 

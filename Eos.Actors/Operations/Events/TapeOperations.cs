@@ -86,6 +86,9 @@ internal sealed class PrepareOperation(WorkflowProtocol.Prepare request, Virtual
         )
             return Refuse(Errno.NoMedium, $"{file.Path}: is on tape only, and no workflow for {name} is active");
 
+        if (await new ShownFiles(Context).CheckEvictionAsync(file, request.Step) is { } shown)
+            return Refuse(shown, file.Path);
+
         var call = CausedBy is null ? Call : Call with { Caller = Caller.Root };
         if (await StepAsync(file, call, request.Step, request.Request, request.Fs) is not Done and var refused)
             return refused;
@@ -163,11 +166,17 @@ internal sealed class CauseEventOperation(
         if (step is { } told && await StepAsync(file, Call, told, request.Detail) is not Done and var refused)
             return refused;
         if (step == TapeStep.Archived && await DropsWhenArchivedAsync(file.Directory))
-            await OwnStepAsync(file, TapeStep.EvictNow, "");
+            await EvictUnlessShownAsync(file);
         var failure = events is null
             ? null
             : await events.FireAsync(name, file.Path, file.Directory, file.Record, request.Detail);
         return failure ?? (IFinal)new Done(Op);
+    }
+
+    private async Task EvictUnlessShownAsync(TapeFile file)
+    {
+        if (await new ShownFiles(Context).CheckEvictionAsync(file, TapeStep.EvictNow) is null)
+            await OwnStepAsync(file, TapeStep.EvictNow, "");
     }
 
     private async Task<bool> DropsWhenArchivedAsync(DirectoryRecord directory)

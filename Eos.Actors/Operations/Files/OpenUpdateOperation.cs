@@ -126,7 +126,10 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     )
     {
         var file = ((FileEntry)found.Entry!).File;
-        var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts);
+        var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts)
+        {
+            Writer = (Writer.Uid, real),
+        };
         if (await preservation.RunAsync(Context) is not Done and var unpreserved)
             return unpreserved;
 

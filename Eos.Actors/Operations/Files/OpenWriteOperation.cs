@@ -236,6 +236,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;
         var unchanged = Math.Max(Granted, stored) - (keepsVersion || bucket is { IsEnabled: true } ? stored : 0);
+        if (exceeded is not null && stored > 0 && await Quota.IsOverAllowanceAsync(directory))
+            unchanged = Math.Max(Granted, stored) - stored;
         if (exceeded is not null && (Held is null || request.Size > unchanged))
             return (null, exceeded);
         left = await GetOwnerQuotaLeftAsync(directory, choice.Space, name, keepsVersion) ?? left;

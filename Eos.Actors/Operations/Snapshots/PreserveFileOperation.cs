@@ -1,7 +1,6 @@
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Kv;
 using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
@@ -32,28 +31,28 @@ internal sealed class PreserveFileOperation(
     /// <inheritdoc cref="DirectoryProtocol.OpenPlan.IsPreserved"/>
     public bool IsPreserved { get; private set; }
 
+    /// <summary>The writing user, and the path with links resolved, which selects the allowance of history.</summary>
+    public required (uint Uid, EosPath Path) Writer { get; init; }
+
     /// <returns>Done if the update may proceed.</returns>
-    protected override async Task<IFinal> RunAsync() =>
-        _mark == default || file.Content.Size == 0 || !await MayBeShownAsync() ? new Done(Op) : await CopyAsync();
-
-    /// <summary>
-    /// Checks for a file that has had its name since the latest snapshot, or that an undo row refers to.
-    /// </summary>
-    private async Task<bool> MayBeShownAsync()
+    protected override async Task<IFinal> RunAsync()
     {
-        var rows = await UndoPage.ReadAsync(Context, UndoKeys.Tree(_mark), limit: 1);
-        Epoch = rows.Epochs.Latest;
-        if (Epoch == 0)
-            return false;
+        if (_mark == default || file.Content.Size == 0)
+            return new Done(Op);
+        (var mayBeShown, Epoch) = await new ShownFiles(Context).CheckAsync(found.Self, found.Entry!.Name, file);
+        if (!mayBeShown)
+            return new Done(Op);
 
-        var entry = UndoKeys.Entry(_mark, found.Directory, found.Entry!.Name);
-        if (found.Self.Snapshots == _mark && !await HasRowAsync(entry, UndoKeys.At(entry, Epoch - 1)))
-            return true;
-        return await HasRowAsync(UndoKeys.Contents(_mark, _name), default);
+        var quota = new HistoryQuota(_mark, Facts, Context);
+        var (booking, exceeded) = await quota.BookCopyAsync(Writer.Path, file, Writer.Uid);
+        if (exceeded is not null)
+            return Failed(exceeded);
+
+        var answer = await CopyAsync();
+        if (booking is not null && IsPreserved)
+            await quota.StoreAsync(booking);
+        return answer;
     }
-
-    private async Task<bool> HasRowAsync(byte[] prefix, ReadOnlyMemory<byte> after) =>
-        !(await UndoPage.ReadAsync(Context, prefix, after, limit: 1)).Rows.IsEmpty;
 
     private async Task<IFinal> CopyAsync()
     {

@@ -62,6 +62,7 @@ internal sealed class TreeSnapshotView(
         var self = Show(directory);
         IReply? reply = (message is Peek peek ? peek.Question : message) switch
         {
+            _ when self.Exclusion.IsActive => ExcludedContents.Answer(message, self),
             Lookup lookup => FoundOf(lookup, await FindAsync(directory, live, lookup.Name)),
             KeyCommands.LookupKey key => FoundOf(key, await FindKeyAsync(directory, live, key)),
             ReadPage page => await ReadPageAsync(directory, live, page),

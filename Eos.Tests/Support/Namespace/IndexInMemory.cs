@@ -47,7 +47,7 @@ public sealed class IndexInMemory(InstanceInMemory instance)
         {
             if (op is { Index: Feeds.Index, Change: IndexChange.Set, Key.Length: sizeof(ulong) })
                 Feed.Add(FeedRow.Codec.Decode(op.Value.ToArray()));
-            if (op.Index is Feeds.Index or UndoRows.Index or NamespaceIndex.Crowded)
+            if (op.Index is Feeds.Index or UndoRows.Index or Eos.Operations.TreeRows.Index or NamespaceIndex.Crowded)
                 continue;
 
             var at = (op.Index, Convert.ToHexString(op.Key.Span), owner);

@@ -86,15 +86,157 @@ public class TreeSnapshotScheduleTests
             }
         });
 
+    [Fact]
+    public void At_the_size_limit_old_snapshots_expire_and_the_schedule_resumes()
+    {
+        _tree.Must($"enable {Top} --limit=1");
+        Schedule("hourly=3");
+        Run(halfHours: 5);
+        _eos.Now += TimeSpan.FromDays(9);
+        Run(halfHours: 3, heldBytes: 1);
+        Assert.Equal(["@GMT-2027.01.31-13.00.00"], Names);
+        Run(halfHours: 2);
+        Assert.Equal(["@GMT-2027.02.09-15.30.00", "@GMT-2027.02.09-16.00.00"], Names);
+    }
+
+    [Fact]
+    public void A_limit_expires_no_snapshot_sooner_than_the_same_schedule_without_it() => Seeds.ForAll(5, random =>
+        {
+            TreeSnapshotScheduleTests limited = new(),
+                free = new();
+            var periods = $"hourly={random.Next(1, 5)} daily={random.Next(1, 4)}";
+            limited._tree.Must($"enable {Top} --limit=1");
+            limited.Schedule(periods);
+            free.Schedule(periods);
+            var created = new HashSet<string>();
+            for (var step = 0; step < 150; step++)
+            {
+                limited._eos.Now = free._eos.Now += TimeSpan.FromHours(random.Next(8) == 0 ? random.Next(60) : 0);
+                limited.Run(halfHours: 1, heldBytes: (ulong)random.Next(3));
+                free.Run(halfHours: 1);
+                created.UnionWith(limited.Names);
+
+                Assert.Empty(free.Names.Intersect(created).Except(limited.Names));
+                Assert.All(limited.Names, name => Assert.True(string.CompareOrdinal(name, free.Names.First()) >= 0));
+                Assert.InRange(limited._tree.Settings.SkippedAt?.Count ?? 0, 0, free._tree.Settings.Schedule.Capacity);
+            }
+        });
+
+    [Fact]
+    public void A_pause_creates_and_expires_nothing_and_keeps_the_schedule_with_its_lock()
+    {
+        _tree.Must($"enable {Top} --limit=1");
+        Schedule("hourly=2 monthly=12 --lock=3h");
+        Run(halfHours: 9);
+        var before = _tree.Settings;
+        _tree.Must($"pause {Top}");
+        Run(halfHours: 10);
+        _tree.Must($"pause {Top}");
+        Run(halfHours: 10, heldBytes: 1);
+        Assert.Contains("paused", Assert.Single(TreeSnapshotHealth.Check(_tree.Settings, 0, _eos.Now)).Text);
+
+        _tree.Must($"resume {Top}");
+        Assert.Equal(before.Serialize(), _tree.Settings.Serialize());
+        Run(halfHours: 1);
+        Assert.Equal(["@GMT-2027.01.31-11.30.00", "@GMT-2027.01.31-15.00.00", "@GMT-2027.02.01-02.00.00"], Names);
+    }
+
+    [Theory]
+    [InlineData(6, "hourly=2 daily=9")]
+    [InlineData(7, "hourly=2 daily=9")]
+    [InlineData(7, "off")]
+    public void A_changed_schedule_names_the_snapshots_that_it_drops_and_keeps_them_for_a_day(
+        int format,
+        string between
+    )
+    {
+        _eos.Format = format;
+        Schedule("hourly=2 daily=9");
+        Run(halfHours: 32);
+        var daily = Names.Take(2).ToList();
+        Assert.Single(_tree.Must($"schedule {Top} {between}").Lines);
+
+        var lines = _tree.Must($"schedule {Top} hourly=2").Lines;
+        Assert.All(daily, name => Assert.Contains($"  {name} after 2027-02-02T03:30:00Z", lines));
+        Assert.Equal(format == 7, _tree.Settings.Serialize().Contains("KeptUntil"));
+        Run(halfHours: 49);
+        Assert.Equal(daily, Names.Take(2));
+        Run(halfHours: 1);
+        Assert.Equal(2, Names.Count());
+    }
+
+    [Fact]
+    public void Setting_the_old_schedule_again_within_a_day_loses_nothing()
+    {
+        Schedule("hourly=1 monthly=12 --lock=1h");
+        Run(halfHours: 8);
+        Assert.Contains("no longer locked", _tree.Must($"schedule {Top} hourly=1").Lines[^1]);
+        Run(halfHours: 8);
+        Schedule("hourly=1 monthly=12");
+        Run(halfHours: 60);
+        Assert.Equal(("@GMT-2027.01.31-11.30.00", ""), (Names.First(), _tree.Must("ls").Records[1]["expires"]));
+    }
+
+    [Fact]
+    public void An_existing_snapshot_can_be_kept_or_locked()
+    {
+        Schedule("hourly=2");
+        Run(halfHours: 2);
+        var (kept, locked) = (Names.First(), Names.Last());
+        _tree.Must($"keep {Top} {kept}");
+        _tree.Must($"lock {Top} {locked} 10h");
+        Run(halfHours: 10);
+
+        Assert.Equal(Errno.NotPermitted, ErrorOf($"lock {Top} {locked} 1h"));
+        Assert.Equal(Errno.NotPermitted, ErrorOf($"rm {Top} {locked}"));
+        Run(halfHours: 12);
+        Assert.Equal([kept], Names.SkipLast(2));
+        _tree.Remove(kept);
+    }
+
+    [Fact]
+    public void Invalid_and_premature_commands_change_nothing()
+    {
+        Schedule("hourly=255");
+        Run(halfHours: 1);
+        var (before, snapshot) = (_eos.Instance.State, $"{Top} {Names.Single()}");
+        string[] invalid =
+        [
+            $"keep {snapshot}",
+            $"lock {snapshot} 1y",
+            $"lock {snapshot}",
+            $"lock {snapshot} 7",
+            $"lock {snapshot} 99y",
+            $"allowance {Top}",
+            $"allowance {Top} much",
+            $"allowance {Top} 10001%",
+            "pause",
+            "schedule",
+        ];
+        Assert.All(invalid, command => Assert.Equal(Errno.Invalid, ErrorOf(command)));
+        Assert.Equal(Errno.NoEntry, ErrorOf($"keep {Top} missing"));
+
+        _eos.Format = 6;
+        foreach (var verb in (string[])["pause", "allowance", "exclude"])
+            Assert.Equal(Errno.NotSupported, ErrorOf($"{verb} {Top}"));
+        Assert.Same(before, _eos.Instance.State);
+    }
+
+    private Errno ErrorOf(string command) => Assert.IsType<Refused>(_tree.Try(command)).Why;
+
     private void Schedule(string arguments) => Assert.IsType<Report>(_tree.Try($"schedule {Top} {arguments}"));
 
-    private void Run(int halfHours)
+    private void Run(int halfHours, ulong heldBytes = 0)
     {
         for (var i = 0; i < halfHours; i++, _eos.Now += TimeSpan.FromMinutes(30))
         {
             _tree.Change(now => TreeSnapshotChanges.RemoveExpired(now, _tree.Mark, _eos.Now));
             Assert.IsType<InstanceProtocol.Changed>(
-                _tree.Change(now => TreeSnapshotChanges.CreateIfDue(now, _tree.Mark, _eos.Now, 0, 0))
+                _tree.Change(now =>
+                    heldBytes > 0
+                        ? TreeSnapshotChanges.SkipIfFull(now, _tree.Mark, _eos.Now, heldBytes)
+                        : TreeSnapshotChanges.CreateIfDue(now, _tree.Mark, _eos.Now, 0, 0)
+                )
             );
             _tree.Change(now => TreeSnapshotChanges.RemoveExpired(now, _tree.Mark, _eos.Now));
         }

@@ -59,13 +59,18 @@ internal sealed class HistoryQuota(DirectoryId mark, OperationFacts facts, IOper
     }
 
     /// <summary>Checks whether the copy of a file fits into the allowance, or else into the quota.</summary>
-    /// <returns>The booking to store once the copy exists, or EDQUOT, or neither if no allowance applies.</returns>
+    /// <returns>The booking to store once the copy exists, or EDQUOT, or neither if nothing is charged.</returns>
     public async Task<(Booking? Booking, Refusal? Error)> BookCopyAsync(EosPath path, FileRecord file, uint writer)
     {
         if (writer == 0 || Facts.Snapshots[mark]?.Allowance is not { } allowance)
             return default;
         var holder = await FindHolderAsync(path.Parent, file.Owner.Uid);
         if (await ReadNodeAsync(holder) is not var (place, node))
+            return default;
+
+        var name = PreservedName.Of(file);
+        var earlier = await AskAsync(Lookup(name.DirectoryIn(mark), $"{name}"));
+        if (earlier is DirectoryProtocol.Found { Entry: FileEntry copy } && copy.File.Content.Size >= file.Content.Size)
             return default;
 
         var held = node.History.FirstOrDefault(one => one.Mark == mark)?.Bytes ?? 0;
