@@ -22,6 +22,8 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
             w.UInt(5, v.Order);
             w.UInt(6, v.PurgedFrom);
             w.UInt(7, v.PurgedTo);
+            w.UInt(10, v.Exclusion.After);
+            w.UInt(11, v.Exclusion.Until);
         },
         r => new UndoRow(r.Bytes(1))
         {
@@ -31,6 +33,7 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
             Order = r.UInt(5),
             PurgedFrom = r.UInt(6),
             PurgedTo = r.UInt(7),
+            Exclusion = new(r.UInt(10), r.UInt(11)),
         }
     );
 
@@ -51,6 +54,9 @@ internal sealed record UndoRow(ReadOnlyMemory<byte> Previous)
 
     /// <summary>The epoch of the last such snapshot.</summary>
     public ulong PurgedTo { get; init; }
+
+    /// <summary>The snapshots that do not need the row.</summary>
+    public TreeSnapshotExclusion Exclusion { get; init; }
 }
 
 /// <summary>The epochs of a tree, in the form of <see cref="TreeSnapshotSettings.Epochs"/>.</summary>
@@ -148,6 +154,9 @@ internal sealed class UndoRows(KeySpace rows)
             var committed = Keys.Number(note.Span);
             epoch = epochs.Snapshots.LastOrDefault(snapshot => snapshot <= committed);
         }
+
+        if (row.Exclusion != default)
+            epoch = row.Exclusion.LatestOutside(epochs.Snapshots.Where(snapshot => snapshot <= epoch));
 
         var key = UndoKeys.At(item, epoch);
         // A row under a later epoch, whose snapshot may be gone, already holds the state at this one.

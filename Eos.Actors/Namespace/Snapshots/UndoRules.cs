@@ -56,11 +56,14 @@ internal static class UndoRules
             var old = before.Entries.Find(name)
                 ?? (move is null ? null : before.Moves.GetValueOrDefault(move.Op)?.Entry);
             if (!LooksSame(old, after.Entries.Find(name)))
-                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, format));
+                rows.Add(EntryRow(mark, new(self.Id, name), old, move?.Op, format, ExclusionOf(after, name, old)));
         }
 
         if (message is CommitMove { Incoming: { } incoming } exchange && decision.Reply is MoveCommitted)
             rows.Add(EntryRow(mark, new(exchange.Target, exchange.NewName), incoming, null, format));
+
+        if (message is TreeSnapshotSpaceProtocol.SetExclusion change)
+            rows.Add(UndoRows.RequireEpoch(mark, change.Epoch));
 
         var isRemoved = after.Life == Life.Gone && before.Life != Life.Gone;
         if (isRemoved || !HasSameSettings(self, after.Self!))
@@ -82,11 +85,25 @@ internal static class UndoRules
     public static IndexOp Row(byte[] item, UndoRow row) =>
         new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
 
-    private static IndexOp EntryRow(DirectoryId mark, TreeName at, DirectoryEntry? old, OpId? move, int format) =>
+    /// <summary>Subdirectories are always recorded, as a hard link's reader needs the ancestors of its target.</summary>
+    private static TreeSnapshotExclusion ExclusionOf(DirectoryState after, string name, DirectoryEntry? old) =>
+        after.Self!.Exclusion == default || old is ChildEntry || after.Entries.Find(name) is ChildEntry
+            ? default
+            : after.Self.Exclusion.ForFile(name);
+
+    private static IndexOp EntryRow(
+        DirectoryId mark,
+        TreeName at,
+        DirectoryEntry? old,
+        OpId? move,
+        int format,
+        TreeSnapshotExclusion exclusion = default
+    ) =>
         Row(
             UndoKeys.Entry(mark, at.Directory, at.Name),
             ValueOf(mark, at, old, format) with
             {
+                Exclusion = exclusion,
                 Move = move is { } op ? UndoKeys.Move(mark, op) : [],
             }
         );
@@ -131,6 +148,6 @@ internal static class UndoRules
         };
 
     public static bool HasSameSettings(DirectoryRecord x, DirectoryRecord y) =>
-        (x.Owner, x.Mode, x.SetIds) == (y.Owner, y.Mode, y.SetIds)
+        (x.Owner, x.Mode, x.SetIds, x.Exclusion) == (y.Owner, y.Mode, y.SetIds, y.Exclusion)
         && (ReferenceEquals(x.Attributes, y.Attributes) || x.Attributes.SequenceEqual(y.Attributes));
 }
