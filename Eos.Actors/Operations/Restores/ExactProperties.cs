@@ -175,7 +175,7 @@ internal sealed class ExactProperties(Caller caller, OperationFacts facts)
                 : new([], state.Directory with { InSnapshot = null }, null);
     }
 
-    /// <summary>Checks a copy against its original, which may have been closed before it was moved or removed.</summary>
+    /// <summary>Checks a copy against its original, which may have been closed and then moved or removed.</summary>
     public bool IsWiderThanOriginal(EntryState wanted, EntryState past)
     {
         var item = past.File?.InSnapshot ?? past.Directory.InSnapshot!;

@@ -177,6 +177,16 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         return isOtherKind ? [PlanRemoval(target!, parent!, live!), item] : [item];
     }
 
+    /// <summary>Checks whether the caller could read an own entry then, and has closed it since.</summary>
+    private bool IsLocked(EntryState past, EntryState live)
+    {
+        var needed = past.IsDirectory ? OwnerRead | (uint)UnixFileMode.UserExecute : OwnerRead;
+        return past.IsDirectory == live.IsDirectory
+            && (past.Owner.Uid, live.Owner.Uid) == (Caller.Uid, Caller.Uid)
+            && (past.Mode & needed) == needed
+            && (live.Mode & needed) != needed;
+    }
+
     private RestoreItem PlanRemoval(EosPath target, KnownPlace parent, EntryState live)
     {
         var name = target.Name;
@@ -184,9 +194,11 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
             return new(name, RestoreAction.Keep) { Note = "is newer, but stays because it has its own quota" };
         if (name.StartsWith(RestoreItem.AsidePrefix, StringComparison.Ordinal) && !UsesBin(target, parent.Record))
             return new(name, RestoreAction.Keep) { Note = "is set aside; delete it when you no longer need it" };
+        if (!Caller.IsRoot && live.Owner.Uid == Caller.Uid && Unlock(live).Mode != live.Mode)
+            return new(name, RestoreAction.Unlock) { Live = live.Inode, IsDirectory = live.IsDirectory };
 
         // An unreadable entry may be a renamed one, which the caller could not bring back.
-        if (!MayRead(target, live) && live.File?.Owner.Uid != Caller.Uid)
+        if (!MayRead(target, live))
             return new(name, RestoreAction.Skip) { Warning = "is newer, but stays because you cannot read it" };
 
         return new(name, RestoreAction.Remove)

@@ -64,15 +64,9 @@ internal abstract class RestoreOperation(Head head, VirtualIdentity who, Operati
         )
             is null;
 
-    /// <summary>Checks whether the caller could read an own entry then, and has closed it with its mode since.</summary>
-    protected bool IsLocked(EntryState past, EntryState live)
-    {
-        var needed = past.IsDirectory ? OwnerRead | (uint)UnixFileMode.UserExecute : OwnerRead;
-        return past.IsDirectory == live.IsDirectory
-            && (past.Owner.Uid, live.Owner.Uid) == (Caller.Uid, Caller.Uid)
-            && (past.Mode & needed) == needed
-            && (live.Mode & needed) != needed;
-    }
+    /// <inheritdoc cref="RestoreAction.Unlock"/>
+    protected static EntryState Unlock(EntryState live) =>
+        live.WithMode(live.Mode | (live.IsDirectory ? OwnerBits : OwnerRead));
 
     /// <summary>Checks whether newer entries go to the bin. Only root may use it where it is not turned on.</summary>
     protected bool UsesBin(EosPath path, DirectoryRecord directory) =>

@@ -164,7 +164,7 @@ internal sealed class RestorePlanner(Head head, VirtualIdentity who, OperationFa
             );
     }
 
-    /// <summary>Checks whether the directories above a target let more users reach an entry than those of that time.</summary>
+    /// <summary>Checks whether the directories above a target admit more users than those of that time.</summary>
     public async Task<bool> HasWiderPathAsync(string sourcePath, EosPath target)
     {
         var (source, _) = await ReadSourceAsync(sourcePath);

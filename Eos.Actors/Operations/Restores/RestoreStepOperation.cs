@@ -37,6 +37,8 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
             && FileHolder.Recall(Op, target.Live.Directory.Id, open, Facts, Context) is { } recalled
         )
             return recalled;
+        if (action == RestoreAction.Unlock && target.Live is { } locked)
+            return Success(await UpdateAsync(target, Properties.ForExisting(Unlock(locked), locked)));
         if (action is RestoreAction.Remove or RestoreAction.Discard)
         {
             await (action == RestoreAction.Remove ? RemoveAsync(target) : DiscardAsync(target));
@@ -47,8 +49,7 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         var past = await ReadPastAsync(source);
         if ($"{past.Inode}" != pastId || (target.Live ?? past).IsDirectory != past.IsDirectory)
             throw StaleError(path);
-        var isLocked = action == RestoreAction.Unlock && target.Live is not null && IsLocked(past, target.Live);
-        if (!isLocked && !MayRead(source, past))
+        if (!MayRead(source, past))
             return Refuse(Errno.AccessDenied, $"{source}: no permission");
         if (!path.Role.IsListed() && path.Name != source.Name)
             return Refuse(Errno.NotPermitted, $"{path}: the name is reserved");
@@ -93,8 +94,6 @@ internal sealed class RestoreStepOperation(Administer request, VirtualIdentity w
         var parent = target.Parent.Record;
         switch (action, target.Live, past.File)
         {
-            case (RestoreAction.Unlock, { } live, _):
-                return await UpdateAsync(target, live.WithMode(live.Mode | (live.IsDirectory ? OwnerBits : OwnerRead)));
             case (RestoreAction.Update, { } live, var file)
                 when file is null || Properties.HasSameContents(file, live.File!):
                 return await UpdateAsync(target, Properties.ForExisting(past, live));

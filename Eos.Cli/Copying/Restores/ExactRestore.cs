@@ -46,7 +46,7 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
             if (round == MaxRounds)
                 throw new EosException(
                     Errno.Busy,
-                    $"{Summarize(target)}, but the entries of the last plan still differ; stop their writers, and repeat the command"
+                    $"{Summarize(target)}, but the tree keeps changing; stop its writers, and repeat the command"
                 );
             if (!IsConfirmed && plan.Exists(IsShown))
                 Confirmation.Ask(session, "snapshot restore --exact", "Type 'yes' to do this: ", "yes", "--yes");
@@ -79,9 +79,13 @@ internal sealed class ExactRestore(Session session, IRestoreCopier copier, Cance
         progress.Clear();
         foreach (var node in run.Done.Where(IsShown))
         {
-            (node.Item.Action == RestoreAction.Remove ? _removed : _restored).Add(node.Target);
-            if (node.Item.Action == RestoreAction.Unlock)
-                _unlocked.Add(node.Target);
+            var paths = node.Item.Action switch
+            {
+                RestoreAction.Remove => _removed,
+                RestoreAction.Unlock => _unlocked,
+                _ => _restored,
+            };
+            paths.Add(node.Target);
         }
 
         foreach (var error in run.Errors)

@@ -80,7 +80,8 @@ internal sealed class RestorePlan(EosClient client, Action<string> showProgress,
         var stays = directory
             .Walk()
             .Any(node =>
-                node.Item.Action is RestoreAction.Keep or RestoreAction.Skip || (isVersioned && !node.Item.IsDirectory)
+                node.Item.Action is RestoreAction.Keep or RestoreAction.Skip or RestoreAction.Unlock
+                || (isVersioned && !node.Item.IsDirectory)
             );
         if (stays)
             directory.Item = directory.Item with { Action = RestoreAction.None };

@@ -6,6 +6,7 @@ using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
+using Eos.Operations;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Support;
@@ -18,7 +19,7 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
 
     public int MaxConcurrency => 1;
 
-    /// <summary>Runs before each request, and returns the number of its messages after which the gateway dies.</summary>
+    /// <summary>Runs before each request, and returns after how many of its messages the gateway dies.</summary>
     public Func<IRequest, int?> BeforeRequest { get; set; } = _ => null;
 
     private NamespaceInMemory Eos => tree.Eos;
@@ -60,20 +61,23 @@ internal sealed class RestoreInMemory(SnapshotsInMemory tree) : IGatewayLink, IR
             )
             {
                 if (entry is FileEntry { File: var file })
-                    Add($"{path}/{entry.Name}", file);
+                    Add($"{path}/{entry.Name}", self.Id, file);
                 else
                     Visit($"{path}/{entry.Name}");
             }
         }
 
-        void Add(string path, FileRecord file)
+        void Add(string path, DirectoryId directory, FileRecord file)
         {
             if (file.IsHardLink)
-                file = Assert.IsType<FileInformation>(Eos.Do(head => new Inform(head, path))).File;
+                file = Eos.Do(context =>
+                    new SharedFiles(DirectorySession.OfRoot(Eos.Facts, context)).FindAsync(directory, file.Link)
+                )!.File.File;
             firstNames.TryAdd(file.Id, path);
             lines.Add(
                 $"{path} {(file.IsLink ? file.Link : $"size={tree.Read(path)}")} {file.Owner} {file.Mode} "
-                    + $"{file.SetIds} {file.Times.Modified} {file.Special} {TextOf(file.Attributes)} {firstNames[file.Id]}"
+                    + $"{file.SetIds} {file.Times.Modified} {file.Special} {TextOf(file.Attributes)} "
+                    + firstNames[file.Id]
             );
         }
 

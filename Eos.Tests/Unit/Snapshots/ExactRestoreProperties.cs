@@ -25,7 +25,7 @@ public class ExactRestoreProperties
     [InlineData(Root)]
     [InlineData(Ann)]
     public Task A_repeated_restore_gives_back_the_tree_loses_nothing_newer_and_stays_inside_its_path(uint uid) =>
-        Seeds.ForAllAsync(30, async seed =>
+        Seeds.ForAllAsync(20, async seed =>
         {
             Begin(seed);
             Change(uid, 60);

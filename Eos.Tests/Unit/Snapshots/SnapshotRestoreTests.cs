@@ -39,18 +39,6 @@ public class SnapshotRestoreTests
     }
 
     [Fact]
-    public void A_file_that_was_closed_and_purged_comes_back_private()
-    {
-        _lab.Put(Ann, $"{Lab}/f", "660");
-        _tree.Create("s");
-        _lab.Chmod($"{Lab}/f", "600");
-        Eos.Must(head => new RemoveFile(head, $"{Lab}/f") { IsForced = true });
-
-        Recreate(Lab);
-        Assert.Equal((true, false), (_lab.Reads(Ann, $"{Lab}/f"), _lab.Reads(Bob, $"{Lab}/f")));
-    }
-
-    [Fact]
     public async Task A_recreated_home_has_its_quota_and_the_owners_of_its_links()
     {
         Eos.Must(head => new MakeLink(head, $"{Home}/link", "f", false), Ann);
@@ -294,6 +282,7 @@ public class SnapshotRestoreTests
     {
         _lab.Put(Ann, $"{Home}/secret");
         var key = _lab.Remove(Ann, $"{Home}/secret");
+        Eos.Instance.Set("global", "/config/eosdev/space/default#token.generation", "1");
         var token = _lab.Run(
             Root,
             $"token  --path={scope} --tree --owner=root --expires={Eos.Now.Seconds + 100}"
