@@ -7,7 +7,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
 {
     private const string Functions = """
         H=/eos/dev/home T=/eos/dev/teams/physics
-        lab() { as $1 python3 /mnt/repository/Eos.Tests/Support/Site/ransomware.py "${@:2}"; }
+        lab() { as $1 /usr/bin/python3 /mnt/repository/Eos.Tests/Support/Site/ransomware.py "${@:2}"; }
         bucket() {
           (. home/$1/s3.env; web --aws-sigv4 aws:amz:us-east-1:s3 -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
             -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H content-type:text/plain "${@:3}" "https://host2:8445/$1-$2")
@@ -23,7 +23,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
               echo $key; bucket $user data/$key -i | grep -viE '^(date|x-amz-(request-id|id-2|version-id)):'
             done
           done
-          admin quota ls -m | grep -v /proc/ | grep -oP '(space|maxbytes|maxfiles)=\S+'
+          admin quota ls -m | grep -v /proc/ | grep -oP '\b(space|maxbytes|maxfiles)=\S+' | paste - - - | sort -u
           admin snapshot ls -m | grep -oP '(schedule|lock|paused|state)=\S*|name=monday'
         }
 
@@ -52,8 +52,8 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
               for key in d/e/f folder/; do bucket $user data/$key -X DELETE; done
             done
             lab bob damage m/teams/physics; as ann eos umount m
-            bucket ann 'data?policy=' -X PUT -d '{"Statement":[{"Effect":"Deny","Principal":"*",
-              "Action":"s3:GetObject","Resource":"arn:aws:s3:::ann-data/*"}]}'
+            bucket ann 'data?policy=' -X PUT -d '{"Version":"2012-10-17","Statement":[{"Effect":"Deny",
+              "Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::ann-data/*"}]}'
             admin -b <<END
             chown -r ann:ann $H/bob
             chmod -r 777 $T
@@ -68,7 +68,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
         Assert.Contains("widen   /eos/dev/home/bob/", await site.FollowAsync(Guide.Runbook, "Restore the files"));
         await RunAsync(
             """
-            enter ann; look >after; diff before after
+            enter ann; look >after; diff before after >&2
             has $H/ann/db-wal "$(as ann eos recycle ls)"
             test $(($(megabytes) - $(<used))) -lt 128 # The holes alone would take 256.
             """
