@@ -121,6 +121,7 @@ internal static class FilesystemStart
     private static PackedDisk WithPacks(FolderDisk folder, EosHandles handles, FsId id, FilesystemSettings settings)
     {
         var traffic = handles.Traffic;
+        folder.JournalsUpdates = () => handles.Format() >= Levels.UpdateJournalFormat;
         folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
         return new PackedDisk(
             folder,

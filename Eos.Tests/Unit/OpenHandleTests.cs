@@ -250,19 +250,19 @@ public sealed class OpenHandleTests : IDisposable
     }
 
     [Theory]
-    [InlineData(".part")]
+    [InlineData(SimDisk.Replicas)] // The appended data is synced first.
     [InlineData(".rec")]
     public async Task A_commit_is_retried_after_a_failed_fsync_and_survives_a_power_failure(string synced)
     {
         var file = await CreateAsync("old");
         Assert.Null(await file.SyncAsync(default));
-        await WriteAsync(file, 1, "ne");
+        await WriteAsync(file, 1, "nes");
         Node.Disk.FailsSyncOf = synced;
 
         Assert.Null(await file.SyncAsync(default));
         Assert.Null(Node.Disk.FailsSyncOf);
         Node.Disk.CutPower();
-        Assert.Equal("one", Stored());
+        Assert.Equal("ones", Stored());
     }
 
     [Fact]

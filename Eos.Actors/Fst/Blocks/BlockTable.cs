@@ -49,6 +49,10 @@ public sealed record BlockTable(
     [NotEncoded]
     internal UnreadSums? Unread { get; init; }
 
+    /// <summary>Whether the checksums are stored after the record's header, however few they are.</summary>
+    [NotEncoded]
+    internal bool IsSeparate { get; init; }
+
     /// <summary>Checks whether a block's data matches its checksum, or is all zeros for a hole.</summary>
     public bool Matches(long number, ReadOnlySpan<byte> bytes) =>
         Holes.CountFrom(number) > 0
@@ -57,6 +61,16 @@ public sealed record BlockTable(
 
     /// <summary>Returns the index of a block's checksums. The block must not be a hole.</summary>
     internal long IndexOf(long block) => block - Holes.CountBefore(block);
+
+    /// <summary>Checks whether each block needs a checksum of the file's type in addition to its CRC32C.</summary>
+    internal static bool HasSums(ChecksumType type) => ChecksumJoiner.Joins(type) && type != ChecksumType.Crc32C;
+
+    /// <summary>Returns the checksums of a block that is not a hole.</summary>
+    internal BlockSum SumOf(long block)
+    {
+        var index = (int)IndexOf(block);
+        return new BlockSum(block, Crcs[index], Sums.IsEmpty ? 0 : Sums[index]);
+    }
 
     /// <summary>Encodes <see cref="Crcs"/> followed by <see cref="Sums"/>, in little-endian order.</summary>
     internal byte[] Pack() =>

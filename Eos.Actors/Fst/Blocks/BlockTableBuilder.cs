@@ -18,7 +18,7 @@ internal sealed class BlockTableBuilder(ChecksumType type, int blockSize = Block
     public bool CanCombine => ChecksumJoiner.Joins(type);
 
     /// <summary>Whether each block needs a checksum of the file's type in addition to its CRC32C.</summary>
-    public bool NeedsSums => CanCombine && type != ChecksumType.Crc32C;
+    public bool NeedsSums => BlockTable.HasSums(type);
 
     /// <summary>The file checksum. Valid only if <see cref="CanCombine"/> is true.</summary>
     public Checksum CombinedChecksum => ChecksumStream.FromNumber(type, _joined);

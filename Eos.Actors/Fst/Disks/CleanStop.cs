@@ -83,6 +83,7 @@ internal sealed class CleanStop(FolderDisk disk)
         if (
             !_includesEarlierRuns
             || _unsettled.Keys.Any(left => disk.Paths.FilesOf(left.File, left.Open).Any(disk.Volume.Exists))
+            || _unsettled.Keys.Any(left => disk.Journals.HasLeftovers(left.File))
         )
             return;
         disk.CheckLabel();

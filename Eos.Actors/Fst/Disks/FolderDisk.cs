@@ -16,6 +16,7 @@ public sealed class FolderDisk : IDisk
         Reader = new FolderReader(this, Paths);
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
+        Journals = new FolderJournals(this, Paths);
         Listing = new FolderListing(this, Paths);
         CleanStop = new CleanStop(this);
         FreeSpace = new FreeSpace(this);
@@ -39,10 +40,14 @@ public sealed class FolderDisk : IDisk
     internal FolderReader Reader { get; }
     internal FolderWriter Writer { get; }
     internal FolderUpdates Updates { get; }
+    internal FolderJournals Journals { get; }
     internal FolderListing Listing { get; }
     internal CleanStop CleanStop { get; }
     internal FreeSpace FreeSpace { get; }
     internal ReplicaCensus Census { get; }
+
+    /// <summary>Whether updates use the journals of records. False while an older release might use the disk.</summary>
+    internal Func<bool> JournalsUpdates { get; set; } = () => false;
 
     /// <summary>Called with the id and path of each replica just before it is deleted.</summary>
     internal Action<FileId, string>? Deleting { get; set; }
@@ -74,7 +79,8 @@ public sealed class FolderDisk : IDisk
 
     public void DropInterrupted(Instant since) => Guard(() => _interrupted.Drop(since));
 
-    public bool IsUnsettled(FileId file, OpenId open) => Guard(() => Volume.Exists(Paths.RecordPath(file, open)));
+    public bool IsUnsettled(FileId file, OpenId open) =>
+        Guard(() => Volume.Exists(Paths.RecordPath(file, open)) || Journals.IsPending(file, open));
 
     public void Keep(FileId file, OpenId open) => Guard(() => Writer.Keep(file, open));
 

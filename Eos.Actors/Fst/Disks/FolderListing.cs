@@ -82,9 +82,7 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
             if (name.EndsWith(RecordSuffix, StringComparison.Ordinal))
             {
                 var ofOpen = !IsHex(name[..^RecordSuffix.Length]);
-                if (disk.Reader.ReadRecord(path) is { } record)
-                    (ofOpen ? complete : kept).Add(record);
-                else if (disk.Volume.Exists(path))
+                if (!TryAddRecord(path, ofOpen) && disk.Volume.Exists(path))
                     strange.Add(path);
                 if (++records % RecordsPerStep == 0)
                     yield return null;
@@ -108,6 +106,20 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
         // Uploads with saved progress may be resumed by their clients.
         partial.RemoveAll(upload => disk.Volume.Exists(paths.ProgressPath(upload.File, upload.Open)));
         yield return new FoundFolder(kept, complete, [.. partial.Distinct()], strange);
+
+        bool TryAddRecord(string path, bool ofOpen)
+        {
+            using var record = RecordFile.Open(disk.Volume, path);
+            if (record?.Head is not { } head)
+                return false;
+
+            (ofOpen ? complete : kept).Add(head);
+            if (!ofOpen && record.Journal?.ReadPending() is { } pending)
+                complete.Add(pending.Record with { Update = new(head.Open, pending.CutAt ?? (long)head.Size, []) });
+            else if (!ofOpen && disk.Journals.HasAbortedWrites(record))
+                partial.Add(new FstProtocol.Held(head.File, default)); // Discarding any open removes them.
+            return true;
+        }
     }
 
     /// <summary>Checks for a file's record, also on disk, as a listing can miss one being renamed.</summary>

@@ -22,10 +22,17 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
         throw Missing($"file {file} is not on this filesystem");
     }
 
-    public IStoredBytes? OpenNewer(FileId file, uint generation) =>
-        ReadRecord(paths.RecordPath(file)) is { } kept && kept.Generation > generation
-            ? TryOpen(paths.RecordPath(file), paths.PathOf(file), kept.Open)
-            : null;
+    public IStoredBytes? OpenNewer(FileId file, uint generation)
+    {
+        for (var attempt = 0; attempt < MaxAttempts; attempt++) // The next update may be finalized in between.
+        {
+            if (ReadRecord(paths.RecordPath(file)) is not { } kept || kept.Generation <= generation)
+                break;
+            if (TryOpen(paths.RecordPath(file), paths.PathOf(file), kept.Open) is { } stored)
+                return stored;
+        }
+        return null;
+    }
 
     public (IByteSource Bytes, Instant Written)? OpenBare(FileId file) =>
         Array.Find([paths.PathOf(file), Path.Combine(paths.OrphansFolder, file.ToString())], disk.Volume.Exists)
@@ -62,11 +69,14 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
         {
             handle = OpenToRead(bytesPath);
             record = RecordFile.Open(disk.Volume, recordPath);
-            if (record?.Head is not { } head || head.Open != open)
+            if (record is null || !record.TrySelect(open))
                 return null;
+            var head = record.Head;
             basis = head.Update is null ? null : OpenToRead(paths.PathOf(head.File));
             var pages = new PageSums(disk.Volume, paths.PagesPath(head.File));
             var stored = new StoredFile(handle, basis, pages, record, () => StillExists(head.File, open));
+            if ((ulong)stored.Length > head.Size && HasJournal(recordPath))
+                return null; // The first append began after the record was read.
             handle = basis = null;
             record = null;
             return stored;
@@ -83,6 +93,13 @@ internal sealed class FolderReader(FolderDisk disk, FolderPaths paths)
         }
     }
 
+    private bool HasJournal(string path)
+    {
+        using var record = RecordFile.Open(disk.Volume, path);
+        return record is { Journal.Exists: true };
+    }
+
     private bool StillExists(FileId file, OpenId open) =>
-        DiskFault.Guard(() => ReadRecord(paths.RecordPath(file)))?.Open == open || disk.IsUnsettled(file, open);
+        disk.IsUnsettled(file, open)
+        || (!disk.Updates.IsMerging(file) && DiskFault.Guard(() => ReadRecord(paths.RecordPath(file)))?.Open == open);
 }

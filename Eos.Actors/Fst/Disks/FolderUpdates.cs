@@ -4,7 +4,7 @@ using Eos.Kernel;
 
 namespace Eos.Fst;
 
-/// <summary>Updates replicas in place.</summary>
+/// <summary>Starts updates, and finalizes those that don't use <see cref="FolderJournals"/>.</summary>
 /// <remarks>
 /// A complete update has its changed blocks in <c>&lt;fid&gt;.&lt;client&gt;-&lt;n&gt;.part</c> and lists them in its
 /// record. Finalizing it copies the blocks into the replica, replaces the replica's record, and removes both temporary
@@ -13,8 +13,7 @@ namespace Eos.Fst;
 /// </remarks>
 internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
 {
-    /// <summary>Striped locks, held while blocks are copied into a replica.</summary>
-    private readonly Lock[] _copying = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
+    private readonly ConcurrentDictionary<FileId, bool> _merging = new();
 
     /// <summary>The updates that have temporary files. The sweep finds those of earlier runs.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _updates = new();
@@ -27,11 +26,15 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         try
         {
             disk.CleanStop.NoteBegun(next.File, next.Open);
-            var blocks = stored.Record.Blocks
-                ?? throw new InvalidOperationException(
+            if (stored.Head.Blocks is null)
+                throw new InvalidOperationException(
                     $"cannot update file {next.File}: the replica has no block checksums"
                 );
-            var update = new FolderUpdate(disk, stored, blocks, next, paths.PartPath(next.File, next.Open));
+            var mayJournal = disk.JournalsUpdates() && (ulong)stored.Length == stored.Head.Size;
+            if (mayJournal && disk.Journals.TryClaim(next.File, next.Open, basis) is { } claim)
+                return new JournaledUpdate(disk, stored, next, claim);
+
+            var update = new FolderUpdate(disk, stored, next, paths.PartPath(next.File, next.Open));
             _updates.TryAdd((next.File, next.Open), true);
             return update;
         }
@@ -48,13 +51,36 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
         disk.CleanStop.NoteBegun(file, open);
         var record = new ReplicaRecord(file, default, open, 0, Checksum.None, default, Instant.Epoch, 0);
         var blocks = new BlockTable(BlockTable.UsualBlockSize, [], []);
-        return new FolderUpdate(disk, new EmptyBasis(record), blocks, record, paths.PartPath(file, open))
+        return new FolderUpdate(
+            disk,
+            new EmptyBasis(record with { Blocks = blocks }),
+            record,
+            paths.PartPath(file, open)
+        )
         {
             IsScratch = true,
         };
     }
 
-    public bool Has(FileId file) => !_updates.IsEmpty && _updates.Any(update => update.Key.File == file);
+    public bool Has(FileId file) =>
+        disk.Journals.IsClaimed(file) || (!_updates.IsEmpty && _updates.Any(update => update.Key.File == file));
+
+    /// <summary>Checks whether a file's data is being changed, so that a checksum mismatch is no damage.</summary>
+    public bool IsMerging(FileId file) => _merging.ContainsKey(file);
+
+    /// <summary>Runs the change of a replica's data and then of its record. Needs the file's lock.</summary>
+    public void Merge(FileId file, Action change)
+    {
+        _merging[file] = true;
+        try
+        {
+            change();
+        }
+        finally
+        {
+            _merging.TryRemove(file, out _);
+        }
+    }
 
     public void Forget(FileId file, OpenId open) => _updates.TryRemove((file, open), out _);
 
@@ -74,27 +100,20 @@ internal sealed class FolderUpdates(FolderDisk disk, FolderPaths paths)
     public void Keep(ReplicaRecord record)
     {
         _updates.TryAdd((record.File, record.Open), true);
-        lock (_copying[record.File.Value % (ulong)_copying.Length])
+        lock (disk.Writer.LockOf(record.File))
         {
             var kept = disk.Reader.ReadRecord(paths.RecordPath(record.File));
             if (kept is null || kept.Generation < record.Generation) // Otherwise this or a later update is applied.
             {
-                CopyChanges(record);
-                lock (disk.Writer.LockOf(record.File))
+                disk.Journals.Revoke(record.File);
+                Merge(record.File, () =>
                 {
-                    if (kept is not null && !disk.Volume.Exists(paths.RecordPath(record.File)))
-                    {
-                        disk.Volume.Remove(paths.PagesPath(record.File));
-                        throw new DiskFault(
-                            Errno.NoEntry,
-                            $"file {record.File} was deleted while it was being updated"
-                        );
-                    }
+                    CopyChanges(record);
                     disk.Volume.WriteFile(
                         paths.RecordPath(record.File),
                         ReplicaRecordWire.Write(record with { Update = null })
                     );
-                }
+                });
             }
             // Remove the record before the part file, which alone looks like an interrupted upload.
             disk.Volume.Remove(paths.ReservationPath(record.File, record.Open));

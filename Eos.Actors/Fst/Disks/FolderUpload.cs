@@ -88,7 +88,11 @@ internal sealed class FolderUpload : IResumableUpload
         Guarded(() =>
         {
             if (next is StoredFile { SingleFile: { } bytes } && _handle.TryClone(bytes, _written))
+            {
                 _reserved = Math.Max(_reserved, _shared = _written + next.Length);
+                if (_handle.Length > _shared)
+                    _handle.SetLength(_reserved = _shared); // The source had a later append.
+            }
         });
 
     void IResumableUpload.WriteHole(long offset) =>

@@ -19,7 +19,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
     /// <summary>Complete uploads that could not be renamed. They are removed when their file is deleted.</summary>
     private readonly ConcurrentDictionary<(FileId File, OpenId Open), bool> _failedRenames = new();
 
-    /// <summary>Striped locks, held while a file's record is replaced or removed.</summary>
+    /// <summary>Striped locks, held while a replica's record or data is changed or removed.</summary>
     private readonly Lock[] _recordLocks = [.. Enumerable.Range(0, 64).Select(_ => new Lock())];
 
     public FolderUpload BeginFirst(FileId file, OpenId open, ulong reserve, ChecksumType sum) =>
@@ -61,7 +61,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             using var record = RecordFile.Open(disk.Volume, paths.RecordPath(file, open));
             if (record is { Head.Update: not null })
                 disk.Updates.Keep(record.Whole);
-            else
+            else if (record is not null || !disk.Journals.TryKeep(file, open))
                 lock (LockOf(file))
                     KeepUpload(file, open);
         }
@@ -99,6 +99,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             disk.Volume.Remove(record); // The data was renamed without its record, and has been deleted since.
             return;
         }
+        disk.Journals.HandOver(file, open);
         // Remove the old record first, so that the new data is never attributed to another open.
         if (disk.Volume.Exists(paths.RecordPath(file)) && disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
             disk.Volume.Remove(paths.RecordPath(file));
@@ -114,6 +115,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (!disk.Volume.Exists(paths.PathOf(file)))
             disk.Volume.Remove(paths.PagesPath(file));
         Array.ForEach(paths.FilesOf(file, open), disk.Volume.Remove);
+        disk.Journals.Discard(file, open);
         disk.Updates.Forget(file, open);
         _failedRenames.TryRemove((file, open), out _);
         disk.CleanStop.NoteSettled(file, open);
@@ -164,6 +166,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                     never.Add(file.ToString());
                 lock (LockOf(file))
                 {
+                    disk.Journals.Revoke(file);
                     disk.Volume.Remove(paths.PagesPath(file));
                     disk.Census.Change(file, disk.Volume.Remove);
                     disk.Volume.Remove(paths.RecordPath(file) + FolderPaths.NewSuffix);
@@ -191,6 +194,7 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
                     Errno.NoEntry,
                     $"no committed data found for open {record.Open} of file {record.File}"
                 );
+            disk.Journals.PrepareRewrite(record.File);
             disk.Volume.WriteFile(paths.RecordPath(record.File), ReplicaRecordWire.Write(record));
         }
     }

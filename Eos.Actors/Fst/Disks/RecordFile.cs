@@ -13,43 +13,47 @@ internal sealed class RecordFile : IDisposable
     /// <summary>The size of one read, in bytes.</summary>
     private const int PageSize = 4096;
 
-    private readonly IVolumeFile? _file;
+    /// <summary>The header at the start of the file, which the journal may supersede.</summary>
+    private readonly ReplicaRecord _stored;
     private readonly long _length;
+    private BlockOverlay? _overlay;
     private ReplicaRecord? _whole;
     private byte[]? _page;
     private long _pageStart = -1;
 
-    private RecordFile(ReplicaRecord head, IVolumeFile? file, long length)
+    private RecordFile(ReplicaRecord head, RecordJournal? journal, long length)
     {
-        Head = head;
-        _file = file;
+        Head = _stored = head;
+        Journal = journal;
         _length = length;
-        _whole = file is null ? head : null;
+        _whole = journal is null ? head : null;
+        if (journal?.Kept is { } kept)
+            Apply(kept);
     }
 
     /// <summary>The record header. Its block checksums may not be loaded.</summary>
-    public ReplicaRecord Head { get; }
+    public ReplicaRecord Head { get; private set; }
 
-    public ReplicaRecord Whole =>
-        _whole ??= ReplicaRecordWire.Read(Read(_file!, 0, _length))
-            ?? throw new DiskFault(Errno.InputOutput, $"the record of file {Head.File} is damaged");
+    public ReplicaRecord Whole => _whole ??= Load();
+
+    /// <summary>The place for a journal, or null if the record must be rewritten to get one.</summary>
+    public RecordJournal? Journal { get; }
+
+    /// <summary>The reader for the data after <see cref="TrySelect"/> has chosen the pending update.</summary>
+    public PendingBytes? Pending { get; private set; }
 
     /// <summary>Returns null if the record is missing or corrupt.</summary>
-    public static RecordFile? Open(IVolume volume, string path)
+    public static RecordFile? Open(IVolume volume, string path, FileAccess access = FileAccess.Read)
     {
         if (!volume.Exists(path))
             return null;
         IVolumeFile? file = null;
         try
         {
-            file = volume.Open(path, FileMode.Open, FileAccess.Read);
-            var length = file.Length;
-            if (ReadHead(file, length) is not { } head || head.Blocks?.Unread?.Bytes >= length)
-                return null;
-            if (head.Blocks?.Unread is null)
-                return new RecordFile(head, null, length);
-            var record = new RecordFile(head, file, length);
-            file = null;
+            file = volume.Open(path, FileMode.Open, access);
+            var record = Read(file);
+            if (record?.Journal is not null)
+                file = null;
             return record;
         }
         catch (FileNotFoundException)
@@ -62,10 +66,24 @@ internal sealed class RecordFile : IDisposable
         }
     }
 
+    /// <summary>Chooses the kept or the pending version. Returns false if the open wrote neither.</summary>
+    public bool TrySelect(OpenId open)
+    {
+        if (Head.Open != open && Journal?.ReadPending() is { } pending && pending.Record.Open == open)
+        {
+            Apply(pending);
+            Pending = new PendingBytes(Journal, pending);
+        }
+        return Head.Open == open;
+    }
+
     /// <summary>Returns the CRC32C of a block that is not a hole, or null if it is beyond the table.</summary>
     public uint? CrcOf(long block)
     {
-        var table = Head.Blocks!;
+        if (_overlay?.Find(block) is { } changed)
+            return changed.Crc;
+
+        var table = _stored.Blocks!;
         var index = table.IndexOf(block);
         if (table.Unread is not { } unread)
             return index < table.Crcs.Length ? table.Crcs[(int)index] : null;
@@ -74,27 +92,45 @@ internal sealed class RecordFile : IDisposable
         var (page, inPage) = Math.DivRem(index * sizeof(uint), PageSize);
         var start = _length - ReplicaRecordWire.SumBytes - unread.Bytes + (page * PageSize);
         if (start != _pageStart)
-            _page = Read(_file!, start, Math.Min(PageSize, _length - start));
+            _page = Journal!.File.ReadPadded(start, Math.Min(PageSize, _length - start));
         _pageStart = start;
         return BinaryPrimitives.ReadUInt32LittleEndian(_page.AsSpan((int)inPage));
     }
 
-    public void Dispose() => _file?.Dispose();
+    public void Dispose() => Journal?.File.Dispose();
 
-    private static ReplicaRecord? ReadHead(IVolumeFile file, long length)
+    private static RecordFile? Read(IVolumeFile file)
     {
         const int lead = ReplicaRecordWire.LeadBytes;
-        if (length > PageSize && ReplicaRecordWire.HeaderLength(Read(file, 0, lead)) is { } head)
-            return head > 0 && head < length - lead ? ReplicaRecordWire.Read(Read(file, lead, head)) : null;
-        return length < Array.MaxLength ? ReplicaRecordWire.Read(Read(file, 0, length)) : null;
+        var length = file.Length;
+        if (length <= PageSize || ReplicaRecordWire.HeaderLength(file.ReadPadded(0, lead)) is not { } headLength)
+        {
+            var whole = length < Array.MaxLength ? ReplicaRecordWire.Read(file.ReadPadded(0, length)) : null;
+            return whole is null or { Blocks.Unread: not null } ? null : new RecordFile(whole, null, length);
+        }
+        if (headLength <= 0 || headLength >= length - lead)
+            return null;
+        if (ReplicaRecordWire.Read(file.ReadPadded(lead, headLength)) is not { Blocks.Unread: { } sums } head)
+            return null;
+
+        var end = ReplicaRecordWire.LengthOf(headLength, sums);
+        var journal = new RecordJournal(file, end);
+        return end == length || (end < length && journal.TryLoad()) ? new RecordFile(head, journal, end) : null;
     }
 
-    /// <summary>Reads a range, padded with zeros beyond the end of the file.</summary>
-    private static byte[] Read(IVolumeFile file, long at, long length)
+    private void Apply(JournalEntry entry)
     {
-        var bytes = new byte[length];
-        for (int done = 0, read = 1; done < bytes.Length && read > 0; done += read)
-            read = DiskFault.Guard(() => file.Read(bytes.AsSpan(done), at + done));
-        return bytes;
+        _overlay = entry.Overlay;
+        Head = entry.Record with { Blocks = _overlay.Describe(_stored.Blocks!, (long)entry.Record.Size) };
+    }
+
+    private ReplicaRecord Load()
+    {
+        var stored = ReplicaRecordWire.Read(Journal!.File.ReadPadded(0, _length))
+            ?? throw new DiskFault(Errno.InputOutput, $"the record of file {Head.File} is damaged")
+            {
+                BasisFault = ReplicaFault.Broken,
+            };
+        return Head with { Blocks = _overlay?.Load(Head.Blocks!, stored.Blocks!, Head.Checksum.Type) ?? stored.Blocks };
     }
 }

@@ -24,10 +24,10 @@ internal sealed class StoredFile(
 
     public ReplicaRecord Head => record.Head;
 
-    public long Length { get; } = handle.Length;
+    public long Length { get; } = LengthOf(record, handle.Length);
 
-    /// <summary>The file that has all the data, or null if an update overlays it.</summary>
-    public IVolumeFile? SingleFile => basis is null ? handle : null;
+    /// <summary>The file that starts with all the data, or null if an update overlays it.</summary>
+    public IVolumeFile? SingleFile => basis is null && record.Pending is null ? handle : null;
 
     public int Read(Span<byte> into, long offset)
     {
@@ -46,7 +46,7 @@ internal sealed class StoredFile(
         }
         if (offset == start && ReadBlocks(blocks, start, into) is var several and > 0)
             return several;
-        if (offset == start && into.Length >= length)
+        if (offset == start && into.Length >= length && _blockStart != start)
         {
             ReadBlock(blocks, start, into[..length]);
             return length;
@@ -69,10 +69,11 @@ internal sealed class StoredFile(
 
     public int ReadUnchecked(Span<byte> into, long offset)
     {
+        into = into[..(int)Math.Clamp(Length - offset, 0, into.Length)];
         try
         {
             if (basis is null)
-                return handle.Read(into, offset);
+                return record.Pending?.Read(handle, into, offset) ?? handle.Read(into, offset);
             var size = Head.Blocks!.BlockSize;
             var block = offset / size;
             var max = (int)Math.Min(into.Length, ((block + 1) * size) - offset);
@@ -93,6 +94,13 @@ internal sealed class StoredFile(
         if (_block is not null)
             ArrayPool<byte>.Shared.Return(_block);
         _block = null;
+    }
+
+    /// <summary>Hides what an update has appended. Without a journal, any other length is damage.</summary>
+    private static long LengthOf(RecordFile record, long onDisk)
+    {
+        var size = (long)record.Head.Size;
+        return record.Journal is { Exists: true } && onDisk >= (record.Pending?.DataEnd ?? size) ? size : onDisk;
     }
 
     /// <summary>Returns false if the page checksums are missing or differ, so the whole block is needed.</summary>

@@ -109,6 +109,18 @@ internal static class ReplicaRecordWire
         return AppendChecksum([.. lead, .. head, .. PackedSumsCodec.Encode(record.Blocks!.Pack())]);
     }
 
+    /// <summary>Encodes a record in the format whose length is known, so that a journal can follow it.</summary>
+    public static byte[] WriteFormat2(ReplicaRecord record) =>
+        Write(record with { Blocks = record.Blocks! with { IsSeparate = true } });
+
+    /// <summary>Returns the length of a format 2 record, in bytes.</summary>
+    public static long LengthOf(int headerLength, UnreadSums sums)
+    {
+        // The packed checksums have a tag of two bytes and a varint for their length, unless there are none.
+        var framing = sums.Bytes == 0 ? 0 : 2 + (long.Log2(sums.Bytes) / 7) + 1;
+        return LeadBytes + headerLength + framing + sums.Bytes + SumBytes;
+    }
+
     /// <summary>Decodes a record, or a header without its block checksums. Returns null if it is torn.</summary>
     public static ReplicaRecord? Read(byte[] bytes)
     {
@@ -131,7 +143,7 @@ internal static class ReplicaRecordWire
         lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
 
     private static bool IsFormat2(ReplicaRecord record) =>
-        record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false };
+        record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false } or { IsSeparate: true };
 
     private static byte[] AppendChecksum(ReadOnlySpan<byte> body)
     {

@@ -94,6 +94,9 @@ internal interface IVolumeFile : IByteSource
     /// <inheritdoc cref="StableStorage.FlushFile"/>
     void Sync();
 
+    /// <summary>Like <see cref="Sync"/>, but skips the times, so that an overwrite changes no metadata.</summary>
+    void SyncData() => Sync();
+
     /// <summary>Reserves space without changing the length. Returns false if that is not supported.</summary>
     bool Reserve(long at, long length);
 

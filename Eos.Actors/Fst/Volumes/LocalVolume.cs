@@ -156,6 +156,12 @@ internal sealed class LocalVolume : IVolume
             StableStorage.FlushFile(handle, path);
         }
 
+        public void SyncData()
+        {
+            using var span = Trace("disk sync");
+            StableStorage.FlushData(handle, path);
+        }
+
         public bool Reserve(long at, long length) => OperatingSystem.IsLinux() && Posix.Reserve(handle, at, length);
 
         public void Free(long at, long length)

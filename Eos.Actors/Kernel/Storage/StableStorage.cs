@@ -61,6 +61,23 @@ public static partial class StableStorage
         }
     }
 
+    /// <summary>Like <see cref="FlushFile"/>, but the file's times may be lost.</summary>
+    internal static void FlushData(SafeFileHandle file, string path)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            FlushFile(file, path);
+            return;
+        }
+
+        using var absence = WorkQueue.EnterBlockingSection();
+        while (fdatasync(file) != 0)
+        {
+            if (Marshal.GetLastPInvokeError() != Interrupted)
+                throw LastError(path);
+        }
+    }
+
     /// <summary>
     /// Syncs a folder's entries to stable storage. Does nothing except on Linux, or if the folder is unreadable or its
     /// file system cannot sync folders.
@@ -197,6 +214,9 @@ public static partial class StableStorage
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int fsync(int handle);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fdatasync(SafeFileHandle file);
 
     [LibraryImport("libc")]
     private static partial int fsync(SafeFileHandle file);

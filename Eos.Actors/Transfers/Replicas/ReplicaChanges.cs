@@ -5,7 +5,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Applies an update to one server's replica or stripe. For replicas, the head sends the changed blocks to the other
+/// Applies an update to one server's replica or stripe. For replicas, the head sends the changed ranges to the other
 /// locations at the end.
 /// </summary>
 internal sealed class ReplicaChanges : IFileChanges
@@ -40,11 +40,10 @@ internal sealed class ReplicaChanges : IFileChanges
         CancellationToken cancel
     )
     {
-        var next = await new UpdateBasis(to, settings).PrepareAsync(modified, cancel);
-        var update = await to.Lane.RunAsync(
-            () => to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value),
-            cancel
-        );
+        var basis = new UpdateBasis(to, settings);
+        var next = await basis.PrepareAsync(modified, cancel);
+        IUpdate update = null!;
+        await basis.RunAsync(() => update = to.Gate.Disk.BeginUpdate(next, to.Grant.Capability.Updates!.Value), cancel);
         return new ReplicaChanges(peers, settings, to, next, update);
     }
 

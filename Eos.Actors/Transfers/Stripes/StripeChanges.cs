@@ -144,7 +144,8 @@ internal sealed class StripeChanges : IFileChanges
     public async Task<ReplicaRecord> CompleteAsync(CancellationToken cancel)
     {
         await using var places = await StripeUpdateWriter.OpenAsync(_peers, _settings, _to, _before, _next, cancel);
-        var sum = new IncrementalFileChecksum(_next.Layout.Checksum, _before.Capability.Content);
+        var before = _before.Capability.Content;
+        var sum = new IncrementalFileChecksum(Layout.Checksum, before.Checksum, (long)(before.Size ?? 0));
         var geometry = StripeGeometry.Of(Layout, (ulong)Length);
         var code = ErasureCode.Create(Layout.Needed, Layout.Parities);
         var buffer = new byte[code.Total * StripeGeometry.CellSize];

@@ -95,7 +95,8 @@ internal sealed class StripeUpdateWriter : IAsyncDisposable
     {
         await SetLengthAsync(length, cancel);
         var answers = _others.Values.Select(other => other.Link.FinishAsync()).ToArray();
-        var sum = await _to.Lane.RunAsync(_own.Sum, CancellationToken.None);
+        var sum = Checksum.None;
+        await _basis.RunAsync(() => sum = _own.Sum(), cancel);
         var record = _next with { Size = (ulong)length, Checksum = sum, OfFile = file };
         await _to.Lane.CompleteAsync(_own, record);
         try

@@ -9,6 +9,7 @@ namespace Eos.Transfers;
 /// </summary>
 internal sealed class UpdateBasis(Admission to, TransferSettings settings)
 {
+    private const int MaxBlocksToLoad = 1024;
     private static readonly TimeSpan MaxRepairTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The repair timeout, which expires before the head considers this location dead.</summary>
@@ -89,7 +90,9 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
         var capability = to.Grant.Capability;
         var disk = to.Gate.Disk;
         using var stored = await to.Lane.RunAsync(() => disk.Open(capability.File, capability.Updates!.Value), cancel);
-        var record = await to.Lane.Express.RunAsync(() => stored.Record, cancel); // Detects a damaged record now.
+        // Loading the table detects damage now. A large replica's is left to the steps that need it.
+        var isLarge = stored.Head is { Stripe: null, Blocks.Unread.Count: > MaxBlocksToLoad };
+        var record = isLarge ? stored.Head : await to.Lane.Express.RunAsync(() => stored.Record, cancel);
         if ((ulong)stored.Length != record.Size)
             throw new DiskFault(
                 Errno.InputOutput,

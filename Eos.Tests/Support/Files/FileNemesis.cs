@@ -145,6 +145,7 @@ internal sealed class FileNemesis
             .Disk.Names.Keys.Where(path => SimDisk.IsIn(path, SimDisk.Replicas))
             .Except(wanted)
             .Concat(items)
+            .Concat(files.Where(node.Inspector.Folder.Journals.HasLeftovers).Select(file => $"an update of {file}"))
             .Concat(node.Disk.MountPoint.Names.Keys.Skip(1));
     }
 

@@ -38,7 +38,11 @@ internal sealed class SimFilesystem : IFilesystemGate
         _incarnation = (ulong)world.Eos.Now.Nanoseconds;
         _state = FilesystemState.Empty with { Memory = node.Memory };
         _lane = new SimLane(world.Loop);
-        Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, () => world.ItemBytes, SmallPacks);
+        Disk = new PackedDisk(
+            new FolderDisk(SimDisk.Root) { Volume = volume, JournalsUpdates = () => true },
+            () => world.ItemBytes,
+            SmallPacks
+        );
         _restorer = new SimRestorer(world, this);
     }
 

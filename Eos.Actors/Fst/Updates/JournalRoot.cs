@@ -1,0 +1,41 @@
+using Eos.Kernel;
+using static System.Buffers.Binary.BinaryPrimitives;
+
+namespace Eos.Fst;
+
+/// <summary>Locates and verifies an entry of a journal. The default value stands for no entry.</summary>
+internal readonly record struct JournalPointer(long Offset, int Length, uint Crc);
+
+/// <summary>Names the valid entries of a journal. It fits into a sector, so a disk replaces it atomically.</summary>
+/// <param name="Kept">The finalized version, unless the record before the journal describes that.</param>
+/// <param name="Pending">The complete update whose outcome is not known yet.</param>
+internal readonly record struct JournalRoot(JournalPointer Kept, JournalPointer Pending)
+{
+    public const int Bytes = (2 * PointerBytes) + sizeof(uint);
+    private const int PointerBytes = 16;
+
+    /// <summary>Returns null if the bytes are not a valid root.</summary>
+    public static JournalRoot? Decode(ReadOnlySpan<byte> bytes) =>
+        ReadUInt32LittleEndian(bytes[^sizeof(uint)..]) == Castagnoli.Compute(bytes[..^sizeof(uint)])
+            ? new JournalRoot(Read(bytes), Read(bytes[PointerBytes..]))
+            : null;
+
+    public byte[] Encode()
+    {
+        var bytes = new byte[Bytes];
+        Write(Kept, bytes);
+        Write(Pending, bytes.AsSpan(PointerBytes));
+        WriteUInt32LittleEndian(bytes.AsSpan(^sizeof(uint)), Castagnoli.Compute(bytes.AsSpan(..^sizeof(uint))));
+        return bytes;
+    }
+
+    private static JournalPointer Read(ReadOnlySpan<byte> bytes) =>
+        new(ReadInt64LittleEndian(bytes), ReadInt32LittleEndian(bytes[8..]), ReadUInt32LittleEndian(bytes[12..]));
+
+    private static void Write(JournalPointer pointer, Span<byte> into)
+    {
+        WriteInt64LittleEndian(into, pointer.Offset);
+        WriteInt32LittleEndian(into[8..], pointer.Length);
+        WriteUInt32LittleEndian(into[12..], pointer.Crc);
+    }
+}

@@ -1,0 +1,303 @@
+using System.Buffers;
+using Eos.Kernel;
+
+namespace Eos.Fst;
+
+/// <summary>
+/// An update that appends directly to the replica's data, and stores other writes as patches in the journal of its
+/// record. After it has truncated committed data, all its writes are patches. Not thread-safe.
+/// </summary>
+internal sealed class JournaledUpdate : BlockUpdate
+{
+    private const int PageSize = PageSums.PageSize;
+
+    /// <summary>The number of patches from which new ones cover whole pages, which bounds their number.</summary>
+    private const int MaxExactPatches = 1024;
+
+    private readonly JournalClaim _claim;
+    private readonly ReplicaRecord _before;
+    private readonly PatchMap _patches = new([]);
+    private readonly PageSums _pages;
+    private (Checksum Whole, List<BlockSum> Changed)? _sums;
+
+    /// <summary>The bytes that may be written before the free space is checked again.</summary>
+    private long _spaceCredit;
+    private bool _hasWrittenTail;
+    private bool _hasGaps;
+    private bool _isComplete;
+
+    /// <param name="claim">The claim to the replica. The update takes ownership of it.</param>
+    public JournaledUpdate(FolderDisk disk, IStoredBytes basis, ReplicaRecord record, JournalClaim claim)
+        : base(disk, basis, record)
+    {
+        _claim = claim;
+        _before = basis.Head;
+        _pages = new PageSums(disk.Volume, disk.Paths.PagesPath(record.File));
+    }
+
+    public override IEnumerable<(long Start, int Length)> Changes =>
+        _patches
+            .All.SelectMany(patch => Split(patch.Start, patch.End))
+            .Concat(_claim.Tail.All.SelectMany(pages => Split(Math.Max(pages.Start, TailStart), pages.End)));
+
+    private bool IsCut => BasisEnd < (long)_before.Size;
+
+    /// <summary>The offset from which writes go directly to the data.</summary>
+    private long TailStart => IsCut ? long.MaxValue : BasisEnd;
+
+    public override int Read(Span<byte> into, long offset)
+    {
+        if (offset >= Length || into.IsEmpty)
+            return 0;
+
+        var (length, position) = _patches.Find(offset, (int)Math.Min(into.Length, Length - offset));
+        if (position is not null || offset >= TailStart)
+            return ReadWritten(into[..length], offset, position);
+        if (offset < BasisEnd)
+            return ReadBasis(into[..(int)Math.Min(length, BasisEnd - offset)], offset);
+
+        into[..length].Clear();
+        return length;
+    }
+
+    public override void Write(ReadOnlySpan<byte> bytes, long offset)
+    {
+        if (bytes.IsEmpty)
+            return;
+        if (offset > Length)
+            SetLength(offset);
+
+        var end = offset + bytes.Length;
+        if (_patches.All.Count >= MaxExactPatches)
+        {
+            PatchPageAround(offset);
+            PatchPageAround(end);
+        }
+        Store(bytes, offset);
+        _sums = null;
+        Length = Math.Max(Length, end);
+        for (var block = offset / BlockSize; block * BlockSize < end; block++)
+            Changed.Add(block);
+    }
+
+    public override void SetLength(long length)
+    {
+        CheckHolesUpTo(length);
+        if (length == Length)
+            return;
+
+        Guarded(() =>
+        {
+            using var alone = _claim.Enter();
+            foreach (var patch in _patches.CutAt(length))
+                _claim.Journal.File.Free(_claim.Journal.PatchesStart + patch.Position, patch.Length);
+            if (Math.Max(length, Length) > TailStart)
+                ResizeTail(Math.Max(length, TailStart));
+        });
+        _sums = null;
+        _hasGaps |= length > Length;
+        var shorter = Math.Min(length, Length);
+        if (shorter % BlockSize != 0)
+            Changed.Add(shorter / BlockSize);
+        MoveEnd(length);
+    }
+
+    public override Checksum Sum() => Sums().Whole;
+
+    /// <remarks>Nothing before <see cref="Complete"/> is of use after a crash, but this paces the writer.</remarks>
+    public override void Sync() =>
+        Guarded(() =>
+        {
+            SyncTail();
+            using var alone = _claim.Enter();
+            Disk.Journals.Change(Record.File, _claim.Journal.File.SyncData);
+        });
+
+    public override void Complete(ReplicaRecord record)
+    {
+        var changed = Sums().Changed;
+        Guarded(() =>
+        {
+            ReserveSparseBlocks();
+            SyncTail();
+            using var alone = _claim.Enter();
+            var overlay = _claim.Journal.Kept?.Overlay ?? BlockOverlay.None;
+            var entry = new JournalEntry(
+                record with
+                {
+                    Blocks = null,
+                },
+                overlay.With((BasisEnd + BlockSize - 1) / BlockSize, changed),
+                IsCut ? BasisEnd : null,
+                [.. _patches.All]
+            );
+            Disk.Journals.Change(Record.File, () => _claim.Journal.Prepare(entry, _patches.Bytes));
+            Disk.CheckLabel();
+            _isComplete = true;
+        });
+    }
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _pages.Dispose();
+        Disk.Journals.Release(Record.File, _claim, _isComplete);
+    }
+
+    /// <remarks>If the update is dropped, the page checksums are invalid, and readers verify the whole block.</remarks>
+    protected override BlockSum SumBlock(long block, Span<byte> bytes)
+    {
+        var sum = base.SumBlock(block, bytes);
+        using var alone = Disk.Writer.LockOf(Record.File).EnterScope();
+        var isNew = bytes.Length == BlockTable.UsualBlockSize && Changed.Contains(block);
+        if (isNew && Disk.Journals.IsCurrent(Record.File, _claim))
+            _pages.Add(block, bytes);
+        return sum;
+    }
+
+    private IEnumerable<(long Start, int Length)> Split(long start, long end)
+    {
+        for (end = Math.Min(end, Length); start < end; start += BlockSize)
+            yield return (start, (int)Math.Min(BlockSize, end - start));
+    }
+
+    private int ReadWritten(Span<byte> into, long offset, long? position)
+    {
+        try
+        {
+            using var alone = _claim.Enter();
+            var read = position is null
+                ? _claim.Data.Read(into, offset)
+                : _claim.Journal.File.Read(into, _claim.Journal.PatchesStart + position.Value);
+            return read > 0 ? read : throw new DiskFault(Errno.InputOutput, $"file {Record.File} is truncated");
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            throw Fail(failure);
+        }
+    }
+
+    private void PatchPageAround(long offset)
+    {
+        if (offset % PageSize == 0 || offset > Length || offset >= TailStart)
+            return;
+
+        var start = offset / PageSize * PageSize;
+        Span<byte> page = stackalloc byte[(int)Math.Min(PageSize, Math.Min(Length, TailStart) - start)];
+        Fill(page, start);
+        Store(page, start);
+    }
+
+    private void Store(ReadOnlySpan<byte> bytes, long offset)
+    {
+        ThrowIfFailed();
+        try
+        {
+            CheckSpace(bytes.Length);
+            using var alone = _claim.Enter();
+            while (!bytes.IsEmpty && offset < TailStart)
+            {
+                var (length, position) = _patches.Add(offset, (int)Math.Min(bytes.Length, TailStart - offset));
+                _claim.Journal.File.Write(bytes[..length], _claim.Journal.PatchesStart + position);
+                bytes = bytes[length..];
+                offset += length;
+            }
+            if (!bytes.IsEmpty)
+                WriteTail(bytes, offset);
+        }
+        catch (Exception failure) when (DiskFault.Covers(failure))
+        {
+            throw Fail(failure);
+        }
+    }
+
+    private void CheckSpace(int length)
+    {
+        var needed = Math.Max(length, PageSize);
+        if (_spaceCredit < needed)
+        {
+            _spaceCredit = Math.Max(needed, BlockSize);
+            Disk.FreeSpace.Reserve(() => (ulong)_spaceCredit, () => { });
+        }
+        _spaceCredit -= needed;
+    }
+
+    private void WriteTail(ReadOnlySpan<byte> bytes, long offset)
+    {
+        _hasWrittenTail = true;
+        _claim.Data.Write(bytes, offset);
+        var end = (offset + bytes.Length + PageSize - 1) / PageSize * PageSize;
+        for (var at = offset / PageSize * PageSize; at < end; )
+            at += _claim.Tail.Add(at, (int)(end - at)).Length;
+    }
+
+    private void ResizeTail(long length)
+    {
+        _hasWrittenTail = true;
+        _claim.Tail.CutAt(length);
+        _claim.Data.SetLength(length);
+        // After a failed sync, the disk may have an aborted tail in the last page although the cache has zeros.
+        if (length > Length && Length == TailStart && Length % PageSize != 0)
+            WriteTail(new byte[Math.Min(length - Length, PageSize - (Length % PageSize))], Length);
+    }
+
+    /// <remarks>This can take long, so it holds no lock. A repair that replaces the data syncs the tail too.</remarks>
+    private void SyncTail()
+    {
+        if (_hasWrittenTail)
+            Disk.Journals.Change(Record.File, _claim.Data.SyncData);
+    }
+
+    /// <summary>Allocates changed blocks that may be sparse, so that no merge of a patch needs free space.</summary>
+    private void ReserveSparseBlocks()
+    {
+        using var alone = _claim.Enter();
+        var sparse = Changed.Where(block =>
+            block >= BasisEnd / BlockSize ? _hasGaps || IsCut : _before.Blocks!.Holes.CountFrom(block) > 0
+        );
+        var missing = 0ul;
+        foreach (var start in sparse.Select(block => block * BlockSize))
+        {
+            var length = Math.Min(BlockSize, Length - start);
+            Disk.FreeSpace.Reserve(() => missing += _claim.Data.Reserve(start, length) ? 0 : (ulong)length, () => { });
+        }
+    }
+
+    private (Checksum Whole, List<BlockSum> Changed) Sums()
+    {
+        if (Length % BlockSize != 0 && Length > BasisEnd)
+            Changed.Add(Length / BlockSize); // A short block is never a hole.
+        var isSmall = _patches.Bytes < Math.Min(BlockSize, BasisEnd);
+        return _sums ??= isSmall && !IsCut && !HoleLimit.Applies(Record.Checksum.Type) ? SumChanges() : SumAll();
+    }
+
+    private (Checksum Whole, List<BlockSum> Changed) SumAll()
+    {
+        var (whole, table) = ComputeSums();
+        return (whole, [.. Changed.Select(table.SumOf)]);
+    }
+
+    /// <summary>Derives the file checksum from the old one, so that the cost does not grow with the file.</summary>
+    private (Checksum Whole, List<BlockSum> Changed) SumChanges()
+    {
+        var type = Record.Checksum.Type;
+        var whole = new IncrementalFileChecksum(type, _before.Checksum, BasisEnd);
+        var changed = new List<BlockSum>();
+        using var buffer = MemoryPool<byte>.Shared.Rent(BlockSize);
+        foreach (var block in Changed)
+        {
+            var start = block * BlockSize;
+            var length = (int)Math.Min(BlockSize, Length - start);
+            var sum = SumBlock(block, buffer.Memory.Span[..length]);
+            changed.Add(sum);
+            if (type == ChecksumType.None)
+                continue;
+
+            var old = buffer.Memory.Span[..(int)Math.Clamp(BasisEnd - start, 0, BlockSize)];
+            for (var at = 0; at < old.Length; )
+                at += ReadBasis(old[at..], start + at);
+            whole.Replace(start, old, (BlockTable.HasSums(type) ? sum.Sum : sum.Crc, length));
+        }
+        return (whole.Finish(Length) ?? _before.Checksum, changed);
+    }
+}
