@@ -94,7 +94,8 @@ internal sealed class FolderListing(FolderDisk disk, FolderPaths paths)
             }
             else if (name.EndsWith(NewSuffix, StringComparison.Ordinal))
             {
-                if (TryParseAsPart(name, RecordSuffix + NewSuffix, out var begun))
+                var isComplete = names.Contains(name[..^NewSuffix.Length]);
+                if (!isComplete && TryParseAsPart(name, RecordSuffix + NewSuffix, out var begun))
                     partial.Add(begun);
             }
             else if (!IsHex(name) || !HasRecord(names, path))

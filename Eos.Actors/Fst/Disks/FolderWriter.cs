@@ -99,6 +99,8 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
             disk.Volume.Remove(record); // The data was renamed without its record, and has been deleted since.
             return;
         }
+        if (replaces)
+            disk.Volume.Remove(record + FolderPaths.NewSuffix); // Left by an interrupted handover.
         disk.Journals.HandOver(file, open);
         // Remove the old record first, so that the new data is never attributed to another open.
         if (disk.Volume.Exists(paths.RecordPath(file)) && disk.Reader.ReadRecord(paths.RecordPath(file))?.Open != open)
@@ -106,8 +108,12 @@ internal sealed class FolderWriter(FolderDisk disk, FolderPaths paths)
         if (disk.Volume.Exists(part))
             disk.Census.Change(file, path => disk.Volume.Move(part, path));
         disk.Volume.Move(record, paths.RecordPath(file));
-        if (replaces) // Otherwise a power failure could restore the corrupt replica, which is opened first.
-            disk.Volume.SyncFolder(paths.FolderOf(file));
+        if (!replaces)
+            return;
+
+        // Without this sync, a power failure could restore the corrupt replica, which is opened first.
+        disk.Volume.SyncFolder(paths.FolderOf(file));
+        disk.Journals.RemoveAbortedWrites(file);
     }
 
     public void Discard(FileId file, OpenId open)

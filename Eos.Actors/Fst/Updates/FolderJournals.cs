@@ -118,7 +118,12 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
             using var pending = OpenToWrite(file);
             Change(file, pending.Journal!.DropPending);
         }
+        RemoveAbortedWrites(file);
+    }
 
+    /// <summary>Cuts a tail and patches that belong to no update. Needs the file's lock.</summary>
+    public void RemoveAbortedWrites(FileId file)
+    {
         using var record = OpenToRead(file);
         if (record is not null && HasAbortedWrites(record))
             Trim(file);
@@ -127,7 +132,7 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
     /// <summary>Throws EBUSY unless the record can be replaced by one without a journal. Needs the lock.</summary>
     public void PrepareRewrite(FileId file)
     {
-        Discard(file, default);
+        RemoveAbortedWrites(file);
         if (HasLeftovers(file))
             throw new DiskFault(Errno.Busy, $"file {file} is being updated");
         Revoke(file);

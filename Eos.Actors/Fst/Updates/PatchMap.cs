@@ -17,7 +17,7 @@ internal sealed class PatchMap(IEnumerable<Patch> patches)
     /// <summary>The number of bytes that <see cref="Add"/> has given a position.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Returns the leading part of a range that is in one patch, or in none and thus has no position.</summary>
+    /// <summary>Returns the leading part of a range that is in one patch, or else has no position.</summary>
     public (int Length, long? Position) Find(long start, int length)
     {
         var index = IndexFrom(start);

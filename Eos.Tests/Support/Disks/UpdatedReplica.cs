@@ -93,8 +93,7 @@ internal sealed class UpdatedReplica
         var found = Disk.Survey().Single();
         Assert.Empty(found.Strange);
         foreach (var open in found.Partial.Select(held => held.Open))
-            if (!found.Complete.Any(record => record.Open == open))
-                Disk.Discard(Id, open);
+            Disk.Discard(Id, open);
         foreach (var record in found.Complete)
         {
             if (record.Open == Committed.Open)
