@@ -158,7 +158,7 @@ public class PackSimulation
                 _medium.Remove(index);
             _volume = new SimVolume(_medium, Die);
             _disk = new PackedDisk(
-                new FolderDisk(SimDisk.Root) { Volume = _volume },
+                new FolderDisk(SimDisk.Root) { Volume = _volume, JournalsUpdates = () => true },
                 () => ItemBytes,
                 limits ?? Limits
             );
