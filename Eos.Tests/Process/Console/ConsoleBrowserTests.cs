@@ -228,6 +228,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
             ]
         );
         await tab.MockRouteAsync("disks", [Disk(1, Hostile)]);
+        await tab.MockRouteAsync("snapshots", [new { excluded = Hostile }]);
 
         await ShowsAsText(Files(directory), "td");
         await tab.ChooseAsync("Delete", Hostile);
@@ -241,6 +242,7 @@ public sealed class ConsoleBrowserTests(ConsoleInstance eos)
         await ShowsAsText(Files($"{directory}/no {Hostile}"), ".problem");
         await ShowsAsText("people", "[data-route=quota]");
         await tab.SeesAsync("<img>", "[data-route=mappings]");
+        await tab.SeesAsync(Hostile, "[data-route=snapshots]");
         await ShowsAsText("overview", "[data-route='health/log']");
         await ShowsAsText("disks", "[data-route=disks]");
         await ShowsAsText("services", "[data-route=services]");

@@ -38,6 +38,24 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
         );
 
     [SiteFact("curl")]
+    public Task The_allowance_stops_a_mount_that_keeps_rewriting_a_file_until_the_snapshots_are_gone() =>
+        site.RunAsync(
+            """
+            enroll una; H=/eos/dev/home/una; as una sh -ec "mkdir m; eos mount m --path $H"
+            admin snapshot pause /eos/dev; admin snapshot allowance /eos/dev 10%; admin quota set -g 99 -v 1M -p $H
+            head -c 300K /dev/urandom >data
+            for name in u1 u2 u3 u4; do as una eos cp /mnt/data $H/f || true; admin snapshot create /eos/dev $name; done
+            admin cp /mnt/data $H/g; admin snapshot create /eos/dev u5; admin rm -F $H/g
+            is_full() { [[ $(admin health || true) = *"snapshot allowance for the home of una"* ]]; }
+            soon is_full
+            ! as una dd if=/mnt/data of=m/f conv=notrunc,fsync || exit 1
+            for name in u{1..5}; do echo snapshot rm /eos/dev $name; done | admin -b
+            soon as una eos cp /mnt/data $H/f
+            admin snapshot allowance /eos/dev 100%; admin snapshot resume /eos/dev
+            """
+        );
+
+    [SiteFact("curl")]
     public Task Writes_go_on_while_snapshots_are_created() =>
         site.RunAsync(
             """

@@ -149,7 +149,8 @@ public class SnapshotExclusionTests
 
     private Errno Evict(string path)
     {
-        Eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", "1"));
+        var file = Assert.IsType<FileInformation>(Eos.Do(head => new Inform(head, path))).File;
+        Eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", TapeCopy.VersionOf(file)));
         return ErrorOf(Eos.Do(head => new WorkflowProtocol.Prepare(head, path, TapeStep.EvictNow, "")));
     }
 

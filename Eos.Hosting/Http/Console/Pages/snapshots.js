@@ -47,7 +47,7 @@ function draw(records) {
 
     const freeing = having("frees.bytes")
         .filter((snapshot) => snapshot["frees.bytes"] > 0)
-        .toSorted((a, b) => b["frees.bytes"] - a["frees.bytes"]);
+        .sort((a, b) => b["frees.bytes"] - a["frees.bytes"]);
     return [
         trees,
         table(COLUMNS.holders, having("holder"), "Snapshots hold no changed or deleted files.", 50),
