@@ -68,7 +68,9 @@ internal static class TreeSnapshotChanges
         return TreeSnapshotTable.Set(mark, skipped, $"snapshot skip cid:{tree.Top} {TreeSnapshot.NameAt(time)}");
     }
 
-    /// <summary>Replaces the schedule. The snapshots that would expire within a day because of that stay for a day.</summary>
+    /// <summary>
+    /// Replaces the schedule. The snapshots that would expire within a day because of that stay for a day.
+    /// </summary>
     public static (TreeSnapshotSettings Tree, List<TreeSnapshot> Dropped) Reschedule(
         TreeSnapshotSettings tree,
         TreeSnapshotSchedule schedule,

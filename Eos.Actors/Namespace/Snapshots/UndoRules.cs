@@ -73,7 +73,9 @@ internal static class UndoRules
         return rows;
     }
 
-    /// <summary>Subdirectories are always recorded, as a hard link's reader needs the ancestors of its target.</summary>
+    /// <summary>
+    /// Subdirectories are always recorded, as a hard link's reader needs the ancestors of its target.
+    /// </summary>
     private static TreeSnapshotExclusion ExclusionOf(DirectoryState after, string name, DirectoryEntry? old) =>
         after.Self!.Exclusion == default || old is ChildEntry || after.Entries.Find(name) is ChildEntry
             ? default

@@ -116,6 +116,7 @@ public class SnapshotExclusionTests
         Assert.Equal(Errno.None, Evict($"{Scratch}/d/inner/new"));
         Assert.Equal((Errno.NotPermitted, Errno.NotPermitted), (Evict($"{Scratch}/old"), Evict($"{Scratch}/moved")));
         _tree.Remove("before");
+        _tree.Clean();
         Assert.Equal((Errno.None, Errno.NotPermitted), (Evict($"{Scratch}/old"), Evict($"{Scratch}/moved")));
 
         Assert.Equal(Errno.None, Move($"{Scratch}/old", $"{Scratch}/d/inner/old"));

@@ -21,7 +21,9 @@ internal sealed class ExclusionMarker(ExcludedDirectories listed, OperationFacts
     public static Refusal OfflineError(string name) =>
         new(Errno.NoMedium, $"'{name}' is on tape only, so no snapshot can keep it; stage it first");
 
-    /// <summary>Returns a directory and its ancestors up to a tree's top, or nothing if it is in no such tree.</summary>
+    /// <summary>
+    /// Returns a directory and its ancestors up to a tree's top, or nothing if it is in no such tree.
+    /// </summary>
     public async Task<List<DirectoryId>> ReadLineageAsync(DirectoryId directory)
     {
         List<DirectoryId> lineage = [directory];

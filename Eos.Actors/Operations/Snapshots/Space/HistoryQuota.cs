@@ -42,7 +42,9 @@ internal sealed class HistoryQuota(DirectoryId mark, OperationFacts facts, IOper
         return HistoryHolder.Other;
     }
 
-    /// <summary>Stores a holder's charge, or removes it if there is no allowance. Adds the excess to the result.</summary>
+    /// <summary>
+    /// Stores a holder's charge, or removes it if there is no allowance. Adds the excess to the result.
+    /// </summary>
     public async Task<HeldHistory> ChargeAsync(HeldHistory held, HistoryAllowance? allowance)
     {
         if (await ReadNodeAsync(held.Holder) is not var (place, node))
@@ -90,7 +92,9 @@ internal sealed class HistoryQuota(DirectoryId mark, OperationFacts facts, IOper
         return (null, new(Errno.QuotaExceeded, text));
     }
 
-    /// <summary>Checks whether snapshots cover a directory, and hold more than the allowance that applies there.</summary>
+    /// <summary>
+    /// Checks whether snapshots cover a directory, and hold more than the allowance that applies there.
+    /// </summary>
     public async Task<bool> IsOverAllowanceAsync(KnownPlace directory, uint uid)
     {
         if (Facts.Snapshots[mark]?.Allowance is null || directory.Record.Exclusion.IsActive)
