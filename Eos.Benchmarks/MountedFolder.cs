@@ -40,15 +40,17 @@ internal sealed class MountedFolder(string name, string folder) : IAsyncDisposab
     }
 
     /// <summary>
-    /// Mounts the user's home with her login. The slow mount uses a node's socket instead, because the link cannot
-    /// rewrite redirects inside TLS.
+    /// Mounts the user's home over the slow link. It uses a node's socket, because the link cannot rewrite redirects
+    /// inside TLS.
     /// </summary>
-    public async Task MountHomeAsync(FirstDayNodes nodes)
+    public Task MountSlowHomeAsync(FirstDayNodes nodes) =>
+        MountNodeAsync(SlowSocketOf(nodes.Socket, nodes.DataPorts), SlowMountPoint, FirstDayNodes.Home);
+
+    /// <summary>Mounts the user's home with her login.</summary>
+    public Task MountHomeAsync(FirstDayNodes nodes)
     {
         var mount = nodes.User.EnvArguments("mount", MountPoint, "--path", FirstDayNodes.Home, "--foreground");
-        await MountAsync(MountPoint, "env", mount);
-        var socket = SlowSocketOf(nodes.Socket, nodes.DataPorts);
-        await MountNodeAsync(socket, SlowMountPoint, FirstDayNodes.Home);
+        return MountAsync(MountPoint, "env", mount);
     }
 
     /// <summary>Mounts a running node through its Unix socket, by default on <see cref="MountPoint"/>.</summary>

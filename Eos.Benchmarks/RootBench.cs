@@ -18,8 +18,8 @@ public sealed class RootBench : IBenchmark
     private const int SmallSize = 4096;
     private const int Commands = 1000;
     private const string Python = "/usr/bin/python3";
-    private const string EosPath = "/eos/dev",
-        XRootDPath = "/f";
+    private const string EosPath = "/eos/dev";
+    internal const string XRootDPath = "/f";
 
     public string Name => "root";
 
@@ -169,7 +169,7 @@ public sealed class RootBench : IBenchmark
     }
 
     /// <summary>Starts the XRootD server, which cannot run as root. Returns null if it is not installed.</summary>
-    private static async Task<ServerProcess?> StartXRootDAsync(string folder, int port)
+    internal static async Task<ServerProcess?> StartXRootDAsync(string folder, int port)
     {
         if (!ServerProcess.Exists("xrootd"))
             return null;

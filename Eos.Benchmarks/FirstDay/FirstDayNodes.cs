@@ -29,6 +29,9 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     private readonly List<Dictionary<string, int>> _ports = [];
     private readonly List<ServerProcess> _nodes = [];
 
+    /// <summary>The <c>eos</c> program of the nodes and their clients.</summary>
+    public string Program { get; init; } = HostNodes.EosCommand;
+
     /// <summary>Folders that the nodes take in turn as their disks. Without any, each node creates one.</summary>
     public string[] Disks { get; init; } = [];
 
@@ -36,7 +39,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     public string[] NodeVariables { get; init; } = [];
 
     /// <summary>The <c>eos</c> command with the user's login.</summary>
-    public ExternalCommand User => new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/user");
+    public ExternalCommand User => new(Program, $"XDG_CONFIG_HOME={folder}/user");
 
     public string Socket => $"{folder}/node1/socket";
 
@@ -44,10 +47,11 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
     public IEnumerable<int> DavPorts => _ports.Select(ports => ports["eos.dav.ssl-port"]);
 
+    public string RootUrl => $"roots://127.0.0.1:{_ports[0]["eos.root.port"]}/{Home}";
+
     public string AuthorityFile => $"{folder}/user/eos/ca.pem";
 
-    public ExternalCommand Admin =>
-        new(HostNodes.EosCommand, $"XDG_CONFIG_HOME={folder}/admin", $"EOS_DATA={folder}/node1");
+    public ExternalCommand Admin => new(Program, $"XDG_CONFIG_HOME={folder}/admin", $"EOS_DATA={folder}/node1");
 
     public async Task StartAsync()
     {
@@ -68,6 +72,25 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
     {
         var key = await User.RunAsync(["s3", "key", "add"]);
         return await TlsBucket.CreateAsync(_ports[0]["eos.s3.ssl-port"], AuthorityFile, key.Trim().Split('\n'), _nodes);
+    }
+
+    /// <summary>Returns the environment with which writers.py can write below <see cref="RootUrl"/>.</summary>
+    public async Task<string[]> CreateRootCredentialsAsync()
+    {
+        var authorities = Directory.CreateDirectory($"{folder}/authorities").FullName;
+        File.Copy(AuthorityFile, $"{authorities}/ca.pem");
+        await new ExternalCommand("openssl").RunAsync(["rehash", authorities]);
+        var token = await User.RunAsync([
+            "token",
+            "--path",
+            $"{Home}/",
+            "--tree",
+            "--permission",
+            "rwx",
+            "--expires",
+            "1d",
+        ]);
+        return [$"X509_CERT_DIR={authorities}", $"ROOT_QUERY=?authz={token.Trim()}"];
     }
 
     public async ValueTask DisposeAsync()

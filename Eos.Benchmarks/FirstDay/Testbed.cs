@@ -12,6 +12,8 @@ internal sealed class Testbed : IAsyncDisposable
     private FirstDayNodes? _nodes;
     private TlsBucket[]? _buckets;
     private (MountedFolder, MountedFolder)? _mounts;
+    private MountedFolder? _home;
+    private MountedFolder? _releasedHome;
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("eos-bench-").FullName;
 
@@ -34,6 +36,37 @@ internal sealed class Testbed : IAsyncDisposable
     public async Task<TlsBucket[]> GetBucketsAsync() => _buckets ??= await CreateBucketsAsync();
 
     public async Task<(MountedFolder Eos, MountedFolder Seaweed)> GetMountsAsync() => _mounts ??= await MountAsync();
+
+    public async Task<MountedFolder> GetHomeAsync() => _home ??= await MountHomeAsync("eos", await GetNodesAsync());
+
+    /// <summary>Returns the mounted home of a second instance, whose nodes and mount run the last release.</summary>
+    public async Task<MountedFolder> GetReleasedHomeAsync()
+    {
+        if (_releasedHome is not null)
+            return _releasedHome;
+
+        var program = Environment.GetEnvironmentVariable("EOS_RELEASE");
+        if (!File.Exists(program))
+            throw new EosException(Errno.NoEntry, $"EOS_RELEASE must name a release's eos program, but is '{program}'");
+        var nodes = Own(new FirstDayNodes(Path.Combine(Folder, "old-nodes")) { Program = Path.GetFullPath(program) });
+        await nodes.StartAsync();
+        return _releasedHome = await MountHomeAsync("release", nodes);
+    }
+
+    /// <summary>Starts an XRootD server, and returns the URL of its folder.</summary>
+    public async Task<string> StartXRootDAsync()
+    {
+        ExternalCommand.Require("xrootd", "Debian package xrootd-server");
+        await ServerProcess.RunAsync("chmod", "711", Folder); // The server may run as nobody.
+        var port = ServerProcess.FreePorts(1)[0];
+        Own((await RootBench.StartXRootDAsync(Folder, port))!);
+        await new ExternalCommand("xrdfs", "XRD_CONNECTIONRETRY=1").RetryAsync(
+            $"127.0.0.1:{port}",
+            "stat",
+            RootBench.XRootDPath
+        );
+        return $"root://127.0.0.1:{port}/{RootBench.XRootDPath}";
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -62,10 +95,17 @@ internal sealed class Testbed : IAsyncDisposable
     {
         ExternalCommand.Require("weed", "conda-forge package seaweedfs");
         var nodes = await GetNodesAsync();
-        var eos = Own(new MountedFolder("eos", Folder) { SlowRoundTrip = SlowRoundTrip });
+        var eos = await GetHomeAsync();
         var seaweed = Own(new MountedFolder("seaweedfs", Folder) { SlowRoundTrip = SlowRoundTrip });
-        await Task.WhenAll(eos.MountHomeAsync(nodes), seaweed.MountSeaweedAsync());
+        await Task.WhenAll(eos.MountSlowHomeAsync(nodes), seaweed.MountSeaweedAsync());
         return (eos, seaweed);
+    }
+
+    private async Task<MountedFolder> MountHomeAsync(string name, FirstDayNodes nodes)
+    {
+        var mount = Own(new MountedFolder(name, Folder) { SlowRoundTrip = SlowRoundTrip });
+        await mount.MountHomeAsync(nodes);
+        return mount;
     }
 
     private T Own<T>(T part)

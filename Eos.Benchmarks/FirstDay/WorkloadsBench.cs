@@ -5,8 +5,8 @@ using Eos.Kernel;
 namespace Eos.Benchmarks;
 
 /// <summary>
-/// Times the programs of workloads.py on a first-day instance, compared with MinIO by S3 and with SeaweedFS on a mount.
-/// Each round reads its own copy of the data, which another client has stored, so no client has it in a cache.
+/// Times the programs of workloads.py and writers.py on a first-day instance, and on a rival for each kind of access.
+/// A round reads its own copy of the data, which another client has stored, so no client has it in a cache.
 /// </summary>
 internal sealed class WorkloadsBench : IBenchmark
 {
@@ -17,8 +17,10 @@ internal sealed class WorkloadsBench : IBenchmark
     private static readonly Access SlowMount = new("slow-mount", "Mount at 50 ms", "SeaweedFS", testbed =>
         GetMountsAsync(testbed, mount => mount.SlowMountPoint)
     );
+    private static readonly Access XRootD = new("xrootd", "root://", "XRootD", GetRootServersAsync);
+    private static readonly Access Release = new("release", "Mount", "Last release", GetReleasesAsync);
 
-    private static readonly Workload[] Workloads =
+    private static readonly Workload[] Readers =
     [
         new("parquet", "Parquet columns", S3, Mount),
         new("zarr", "zarr chunks", S3, Mount),
@@ -29,12 +31,28 @@ internal sealed class WorkloadsBench : IBenchmark
         new("streams", "Two streams", SlowMount),
     ];
 
-    private static readonly string Script = Path.Combine(AppContext.BaseDirectory, "FirstDay", "workloads.py");
+    /// <summary>The last release starts last, so that its idle nodes do not slow the other rows.</summary>
+    private static readonly Workload[] Writers =
+    [
+        new("multipart", "Multipart upload", S3),
+        new("polars", "Small files by polars", S3),
+        new("zarr-write", "zarr write", S3),
+        new("zarr-delete", "zarr delete", S3),
+        new("job-output", "Job output", XRootD),
+        new("append", "Synced appends", Mount),
+        new("synced", "Synced 4 KiB writes", Mount),
+        new("pgbench", "pgbench", Mount),
+        new("cp", "`cp -r`", Release),
+        new("rm", "`rm -rf`", Release),
+    ];
+
+    private static readonly string ReadScript = Path.Combine(AppContext.BaseDirectory, "FirstDay", "workloads.py");
+    private static readonly string WriteScript = Path.Combine(AppContext.BaseDirectory, "FirstDay", "writers.py");
 
     public string Name => "workloads";
 
     public string Purpose =>
-        "analysis programs on a first-day instance, compared with MinIO and SeaweedFS: [rounds, 5] [rows]";
+        "programs that read and write on a first-day instance, compared with rivals: [rounds, 5] [rows]";
 
     private static string Python => ExternalCommand.FindInstalled("analysis/bin/python");
 
@@ -48,17 +66,14 @@ internal sealed class WorkloadsBench : IBenchmark
         Report.TableHeader("Workload", "Access", "Compared with", "Eos", "Other", "Ratio");
         foreach (var (workload, access) in rows)
         {
-            var original = Path.Combine(testbed.Folder, "originals", workload.Key);
-            if (!Directory.Exists(original))
-                await new ExternalCommand(Python).RunAsync([Script, "create", workload.Key, original]);
-
             var targets = await access.GetTargetsAsync(testbed);
             string[] copies = [.. Enumerable.Range(0, rounds + 1).Select(n => $"{workload.Key}-{access.Key}-{n}")];
-            foreach (var copy in copies)
-                await Task.WhenAll(targets.Select(target => target.UploadAsync(original, copy)));
+            var local = Path.Combine(testbed.Folder, "local", workload.Key);
+            if (!workload.Writes)
+                await StoreCopiesAsync(workload, local, targets, copies);
             await ServerProcess.RunAsync("sync");
 
-            var seconds = await MeasureAsync(workload, original, targets, copies);
+            var seconds = await MeasureAsync(workload, local, targets, copies);
             Report.TableRow([
                 workload.Title,
                 access.Title,
@@ -68,12 +83,22 @@ internal sealed class WorkloadsBench : IBenchmark
         }
     }
 
+    private static async Task StoreCopiesAsync(Workload workload, string original, Target[] targets, string[] copies)
+    {
+        if (!Directory.Exists(original))
+            await new ExternalCommand(Python).RunAsync([ReadScript, "create", workload.Key, original]);
+        foreach (var copy in copies)
+            await Task.WhenAll(targets.Select(target => target.UploadAsync!(original, copy)));
+    }
+
     /// <param name="names">Workloads, kinds of access, or both as in <c>zarr:s3</c>. No name selects all rows.</param>
     private static List<Row> SelectRows(string[] names)
     {
         List<Row> rows =
         [
-            .. from workload in Workloads from access in workload.Accesses select new Row(workload, access),
+            .. from workload in Readers.Concat(Writers)
+            from access in workload.Accesses
+            select new Row(workload, access),
         ];
         var known = rows.SelectMany(row => row.Names).Distinct().Order(StringComparer.Ordinal).ToList();
         if (names.Except(known).FirstOrDefault() is { } unknown)
@@ -82,16 +107,18 @@ internal sealed class WorkloadsBench : IBenchmark
     }
 
     /// <summary>Returns the median time of each target in seconds. The first copy only warms up.</summary>
-    private static async Task<double[]> MeasureAsync(
-        Workload workload,
-        string original,
-        Target[] targets,
-        string[] copies
-    )
+    private static async Task<double[]> MeasureAsync(Workload workload, string local, Target[] targets, string[] copies)
     {
-        var clients = Array.ConvertAll(targets, target =>
-            new ExternalCommand(Python, target.Variables).Start(Script, "run", workload.Key, original)
-        );
+        var clients = targets
+            .Select(
+                (target, i) =>
+                    new ExternalCommand(Python, target.Variables).Start(
+                        workload.Writes
+                            ? [WriteScript, workload.Key, $"{local}/{i}"]
+                            : [ReadScript, "run", workload.Key, local]
+                    )
+            )
+            .ToArray();
         try
         {
             var seconds = Array.ConvertAll(targets, _ => new List<double>());
@@ -126,6 +153,20 @@ internal sealed class WorkloadsBench : IBenchmark
             (from, name) => bucket.CopyAsync(from, $"{TlsBucket.Url}/{name}")
         ));
 
+    private static async Task<Target[]> GetRootServersAsync(Testbed testbed)
+    {
+        var nodes = await testbed.GetNodesAsync();
+        var credentials = await nodes.CreateRootCredentialsAsync();
+        return [new(nodes.RootUrl, credentials), new(await testbed.StartXRootDAsync(), [])];
+    }
+
+    private static async Task<Target[]> GetReleasesAsync(Testbed testbed)
+    {
+        var released = await testbed.GetReleasedHomeAsync();
+        var current = await testbed.GetHomeAsync();
+        return [new(current.MountPoint, []), new(released.MountPoint, [])];
+    }
+
     private static async Task<Target[]> GetMountsAsync(Testbed testbed, Func<MountedFolder, string> mountPointOf)
     {
         var (eos, seaweed) = await testbed.GetMountsAsync();
@@ -146,17 +187,21 @@ internal sealed class WorkloadsBench : IBenchmark
         }
     }
 
-    /// <param name="Key">The name on the command line and in workloads.py.</param>
-    private sealed record Workload(string Key, string Title, params Access[] Accesses);
+    /// <param name="Key">The name on the command line and in the script.</param>
+    private sealed record Workload(string Key, string Title, params Access[] Accesses)
+    {
+        public bool Writes => Writers.Contains(this);
+    }
 
     /// <param name="GetTargetsAsync">Returns Eos and its rival, in that order.</param>
     private sealed record Access(string Key, string Title, string Rival, Func<Testbed, Task<Target[]>> GetTargetsAsync);
 
-    /// <param name="UploadAsync">Stores a local folder under a name below <paramref name="Root"/>.</param>
-    private sealed record Target(string Root, string[] Variables, Func<string, string, Task> UploadAsync);
+    /// <param name="UploadAsync">Stores a local folder under a name below the root. Null if no reader needs it.</param>
+    private sealed record Target(string Root, string[] Variables, Func<string, string, Task>? UploadAsync = null);
 
     private sealed record Row(Workload Workload, Access Access)
     {
-        public string[] Names => [Workload.Key, Access.Key, $"{Workload.Key}:{Access.Key}"];
+        public string[] Names =>
+            [Workload.Key, Access.Key, $"{Workload.Key}:{Access.Key}", Workload.Writes ? "writers" : "readers"];
     }
 }
