@@ -176,6 +176,12 @@ public sealed class RaftJournal : WriteJournalBase
         var answered = new TaskCompletionSource<IAnswer>();
         _group.Client.Do(entry, within: null, answered.SetResult);
         var answer = await answered.Task.ConfigureAwait(false);
+        if (answer is Refused && entry.ExpectedSequenceNr == 0 && ClaimsByAppending(fence))
+        {
+            // A store that was restored from an older backup has an older format than this node.
+            await ClaimAsync(id).ConfigureAwait(false);
+            answer = await _group.Client.DoAsync(entry).ConfigureAwait(false);
+        }
         if (answer is not Done)
             throw ToException(id, answer);
     }
@@ -184,7 +190,8 @@ public sealed class RaftJournal : WriteJournalBase
     {
         try
         {
-            var highest = await ClaimAsync(m.PersistenceId).ConfigureAwait(false);
+            var needsClaim = await NeedsClaimAsync(m).ConfigureAwait(false);
+            var highest = needsClaim ? await ClaimAsync(m.PersistenceId).ConfigureAwait(false) : 0;
             var next = m.FromSequenceNr;
             var last = Math.Min(m.ToSequenceNr, highest);
             var left = m.Max;
@@ -215,6 +222,26 @@ public sealed class RaftJournal : WriteJournalBase
         {
             m.PersistentActor.Tell(new ReplayMessagesFailure(failure), ActorRefs.NoSender);
         }
+    }
+
+    /// <summary>
+    /// Checks whether the claim of an empty journal can wait for its first append. A shard's lease excludes other
+    /// writers until then, whereas every node has a valid session.
+    /// </summary>
+    private bool ClaimsByAppending(Fence fence) =>
+        fence.Lease != _group.Session.LeaseName && _group.Format() >= Levels.DeferredEventsFormat;
+
+    private async Task<bool> NeedsClaimAsync(ReplayMessages m)
+    {
+        var id = m.PersistenceId;
+        var fence = await FenceOfAsync(id).ConfigureAwait(false);
+        var hasSnapshot = m.FromSequenceNr > 1;
+        if (hasSnapshot || !ClaimsByAppending(fence))
+            return true;
+
+        var header = await QueryAsync<JournalEvents>(id, new ReadJournal(id, From: 1, To: 0, _settings.PageBytes))
+            .ConfigureAwait(false);
+        return header.HighestSequenceNr > 0;
     }
 
     private async Task<long> ClaimAsync(string id)

@@ -69,6 +69,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a space can assign the groups of new disks.</summary>
     public const int AutoGroupsFormat = 7;
 
+    /// <summary>The format in which new directories and recycled files share later journal writes.</summary>
+    public const int DeferredEventsFormat = 7;
+
     /// <summary>The first format in which a disk stores the file counts and end times of its scans.</summary>
     public const int ScanProgressFormat = 7;
 

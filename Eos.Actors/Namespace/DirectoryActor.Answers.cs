@@ -64,6 +64,8 @@ public sealed partial class DirectoryActor
 
     private void HandleArrived(ulong handover)
     {
+        if (!Timers.IsTimerActive("store"))
+            Timers.StartSingleTimer("store", new StoreHandovers(), DeferredEvents.Delay);
         if (!_afterHandover.Remove(handover, out var answers))
             return;
         foreach (var (asker, reply, unknown) in answers)

@@ -97,6 +97,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Command<IReply>(Enqueue);
         Command<TotalsTick>(Enqueue);
         Command<RepeatHandovers>(Enqueue);
+        Command<StoreHandovers>(Enqueue);
         Command<Tick>(Enqueue);
         Command<Stop>(Enqueue);
         Command<IdleCheck>(HandleIdleCheck);

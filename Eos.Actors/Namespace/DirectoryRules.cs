@@ -38,6 +38,7 @@ public static class DirectoryRules
             RemovalDecided answer => (reports, RemovalRules.HandleDecided(s, answer, facts)),
             IReply answer => (reports, HandoverRules.HandleReply(s, answer, facts)),
             RepeatHandovers => (reports, HandoverRules.Repeat(s)),
+            StoreHandovers => (reports, HandoverRules.Store(s)),
             DirectoryProtocol.Tick => (reports, Tick(s, facts, context.Op)),
             _ => null,
         };
@@ -48,6 +49,7 @@ public static class DirectoryRules
         {
             ICommand c => DecideCommand(s, c, facts),
             MoveDecided m => MoveRules.FinishDecidedMove(s, m, facts),
+            LookDetached q => HandoverRules.AwaitStored(s, q.File, AnswerQuery(s, q, facts)),
             IQuery q => AnswerQuery(s, q, facts),
             NoteAccess m => AccessTimeRules.NoteAccess(s, m, facts),
             FstProtocol.CommitFile c => OpenStateRules.Commit(s, c, facts),

@@ -51,6 +51,9 @@ public sealed class MakeLinkOperation(MakeLink request, VirtualIdentity who, Ope
 public sealed class TouchOperation(TouchFile request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
 {
+    /// <inheritdoc cref="FileHolder.VolumeLeft"/>
+    private ulong? _volumeLeft;
+
     protected override async Task<IFinal> RunAsync()
     {
         var (path, refused) = await ParseFileAsync(request.Path);
@@ -95,6 +98,8 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
         );
         if (end is not null)
             return end;
+        if (reply is DirectoryProtocol.Done { Created: { } created, Self: { } self } && request.WantsStatus)
+            return await HoldAsync(self, place.Path.Child(path.Name), created);
         if (reply is DirectoryProtocol.Done && request.WantsStatus)
             return await DescribeAsync(place.Directory, place.Path.Child(path.Name));
         return reply is DirectoryProtocol.LinkMet met
@@ -125,7 +130,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     {
         var usable = new FileEntry(path.Name, file with { Mode = file.Mode | 0x180 });
         var rights = await FindLastingRightsAsync(request.Head, path, directory, usable, request.Opens);
-        var held = await new FileHolder(request.Head, Who, Facts, Context).DescribeAsync(
+        var held = await new FileHolder(request.Head, Who, Facts, Context) { VolumeLeft = _volumeLeft }.DescribeAsync(
             path,
             file,
             rights,
@@ -137,7 +142,7 @@ public sealed class TouchOperation(TouchFile request, VirtualIdentity who, Opera
     /// <summary>Checks quota for a new file. Touching an existing file needs none.</summary>
     private async Task<Refusal?> AskQuotaForNewAsync(KnownPlace directory, EosPath path, string space)
     {
-        var (exceeded, _) = await AskQuotaAsync(directory, space, 0, path.Name, replaces: false);
+        (var exceeded, _volumeLeft) = await AskQuotaAsync(directory, space, 0, path.Name, replaces: false);
         if (exceeded is null)
             return null;
         var there = await AskAsync(Lookup(directory.Directory, path.Name));

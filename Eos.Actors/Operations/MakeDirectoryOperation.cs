@@ -8,7 +8,7 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Operations;
 
 /// <summary>Implements <c>mkdir [-p]</c>. The directory exists once its parent has the entry.</summary>
-/// <remarks>The response does not wait for the child, which is initialized on first use if necessary.</remarks>
+/// <remarks>The response does not wait for the child, which stores its seed with its first change.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentity who, OperationFacts facts)
     : Operation(request.Head, who, facts)
@@ -71,7 +71,12 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         if (WaitsForChild)
             await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
         else
-            Context.TellDirectory(new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed));
+            Context.TellDirectory(
+                new DirectoryProtocol.Begin(made.Seed.Id, new(Facts.NewOp(), 0, Caller), made.Seed)
+                {
+                    MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
+                }
+            );
         var isClosed =
             !request.IsPosix
             && PrivateEntries.IsPrivate(made.Seed.Mode, made.Seed.Attributes)

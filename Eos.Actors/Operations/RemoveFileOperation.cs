@@ -25,6 +25,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
 
     protected override bool TakesDetached => true;
 
+    /// <remarks>A mount removes a tree file by file, and anchors each request to the file's directory.</remarks>
+    private protected override bool IsOneOfSeries => !request.Head.Anchors.IsEmpty;
+
     /// <param name="Parent">The directory's record, which is fresh if the file was looked up.</param>
     private readonly record struct Inspection(Removal.OfFile Removal, DirectoryRecord Parent);
 
@@ -299,6 +302,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         FileEntry file
     )
     {
+        if (parent.Counts.Directories == 0)
+            return new(null, null);
+
         var name = HiddenNames.VersionsOf(file.Name);
         var reply = await AskAsync(Lookup(parent.Directory, name));
         if (reply is not DirectoryProtocol.Found { Entry: ChildEntry child })

@@ -71,6 +71,7 @@ public static class HoldRules
             case FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp:
                 return Settle(s, id, transfer, Settlement.Drop);
             case FstProtocol.Ownership.Unknown:
+            case FstProtocol.Ownership.Stranger when transfer.Attempt is not null: // A new directory has restarted.
                 return FilesystemStep.To(s, new FilesystemEffect.Locate(x.Asked, transfer.Capability.File));
             case FstProtocol.Ownership.Wait:
                 var c = transfer.Capability;

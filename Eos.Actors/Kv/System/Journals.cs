@@ -9,7 +9,7 @@ namespace Eos.Kv;
 /// Stores the events of persistent actors. Each persistence id has one writer: the fence that claimed it last, while
 /// its lease is valid. Trimming never lowers a journal's highest sequence number.
 /// </summary>
-internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes indexes)
+internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes indexes, SystemConfiguration configuration)
 {
     private const int MaxPage = 16 << 20;
 
@@ -47,6 +47,8 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
     {
         var id = SystemKeys.Bytes(entry.PersistenceId);
         var end = Find(id);
+        if (IsClaimedByAppending(end, at.Now))
+            end = end with { Token = entry.Fence.Token, Lease = SystemKeys.Bytes(entry.Fence.Lease) };
         if (ValidateWriter(end, entry.PersistenceId, entry.Fence, at.Now) is { } refused)
             return refused;
         if (end.Highest != entry.ExpectedSequenceNr)
@@ -141,6 +143,12 @@ internal sealed class Journals(KeySpace rows, SystemLeases leases, Indexes index
             ? null
             : new Refused(Errno.Stale, leases.DescribeStaleFence(fence, now));
     }
+
+    /// <summary>Checks for an empty journal without a valid writer, which needs no separate claim.</summary>
+    private bool IsClaimedByAppending(JournalHeader end, TimeSpan now) =>
+        end.Highest == 0
+        && configuration.Format >= Levels.DeferredEventsFormat
+        && !leases.Holds(end.Lease.Span, end.Token, now);
 
     private JournalHeader Find(ReadOnlySpan<byte> id) =>
         rows.Get(SystemKeys.Journal(id)) is { } row ? JournalHeader.Parse(row) : JournalHeader.None;

@@ -91,8 +91,8 @@ public static class SystemProtocol
     // Journals.
 
     /// <summary>
-    /// Makes the fence the only writer of the persistence id, and returns the highest sequence number. Every recovery
-    /// starts with this entry.
+    /// Makes the fence the only writer of the persistence id, and returns the highest sequence number. A recovery
+    /// starts with this entry. An empty journal without a valid writer is also claimed by its first append.
     /// </summary>
     public sealed record ClaimJournal(string PersistenceId, Fence Fence) : IEntry;
 

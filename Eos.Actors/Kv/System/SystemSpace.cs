@@ -21,7 +21,7 @@ internal sealed class SystemSpace
         _leases = new SystemLeases(rows);
         _configuration = new SystemConfiguration(rows, _leases);
         _indexes = new Indexes(rows, _configuration);
-        _journals = new Journals(rows, _leases, _indexes);
+        _journals = new Journals(rows, _leases, _indexes, _configuration);
         _snapshots = new PersistedSnapshots(rows, _journals);
         _pages = new SnapshotPages(rows, _journals);
         _counters = new Counters(rows);

@@ -247,10 +247,12 @@ public static class EntryRules
             Opened = c.Delegates ? OpenStateRules.ForNewFile(c.Call.Op, facts.Now) : null,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),
         };
+        // A versioned bucket adds attributes to the file, so the gateway must look it up.
+        var done = c is { Delegates: true, Bucket: null } ? c.Done() with { Created = file, Self = s.Self } : c.Done();
         return KeyHistory.Keep(
             s,
             c.Name,
-            Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), c.Done()),
+            Decision.Accept(new FileMade(c.StampAt(facts), c.Name, file), done),
             c.Bucket
         );
     }

@@ -10,7 +10,7 @@ namespace Eos.Namespace;
 
 /// <summary>
 /// Buffers the opens of small files in one activation of a directory. An open is answered at once and stored with the
-/// next events, so an upload needs one journal write.
+/// next events, so an upload needs one journal write. The buffer also holds the <see cref="DeferredEvents"/>.
 /// </summary>
 /// <remarks>
 /// A buffered open is lost if the activation fails. The commit returns the open's receipt, so the next activation can
@@ -40,12 +40,16 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
     private readonly HashSet<(FileId File, OpenId Open)> _disowned = [];
     private List<object> _waiting = [];
     private long _journaledCount;
+    private bool _hasHandoverSteps;
 
     /// <inheritdoc cref="Facts.Epoch"/>
     public ulong Epoch { get; private set; } = epoch;
 
     /// <summary>Whether buffered events are waiting, so that the state is ahead of the journal.</summary>
     public bool HasBufferedEvents => _waiting.Count > 0;
+
+    /// <summary>Whether a crash would leave the directory uninitialized, and so unable to accept a receipt.</summary>
+    private bool IsBeginningBuffered => HasBufferedEvents && recoveredAt + _journaledCount == 0;
 
     /// <summary>Checks whether the attributes are small enough to be carried in the capability.</summary>
     public static bool FitsReceipt(ImmutableSortedDictionary<string, string> attributes) =>
@@ -59,7 +63,11 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
                 Errno.Stale,
                 "the open has expired or was closed"
             ),
-            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting => OpenWithReceipt(s, c, facts),
+            OpenFile { IsSmall: true } c when _waiting.Count < MaxWaiting && !IsBeginningBuffered => OpenWithReceipt(
+                s,
+                c,
+                facts
+            ),
             FstProtocol.CommitFile c when FindLost(s, c) is { } open => RestoreAndCommit(s, c, open, facts),
             FstProtocol.WhoOwns q => DecideOwnership(s, q, facts),
             _ => DirectoryTurn.Decide(s, message, facts),
@@ -81,6 +89,15 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
                 when OpenStateRules.CanDefer(decision.Events) && _waiting.Count < MaxWaiting:
                 _waiting.AddRange(events);
                 return [];
+            case var _ when DeferredEvents.IsBeginning(turn):
+                _waiting.AddRange(events);
+                return [];
+            case var _ when DeferredEvents.IsHandoverStep(turn) && _waiting.Count < DeferredEvents.Max:
+                _waiting.AddRange(events);
+                _hasHandoverSteps = true;
+                return [];
+            case (IQuery query, _) when _hasHandoverSteps && DeferredEvents.NeedsIndexRows(query):
+                break;
             case (IQuery or OpenStateProtocol.Hold, _) when events.Count == 0:
                 return events;
             case (FstProtocol.CommitFile commit, _) when decision.Events is [OpenStored, ..]:
@@ -103,6 +120,7 @@ internal sealed class UnstoredOpens(long recoveredAt, ulong epoch)
             events = _waiting;
             _waiting = [];
         }
+        _hasHandoverSteps = false;
         _journaledCount += events.Count;
         return events;
     }

@@ -22,6 +22,9 @@ namespace Eos.Namespace;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class HandoverRules
 {
+    /// <summary>The max total length of the attributes of a file that shares its journal write with others.</summary>
+    private const int MaxDeferredAttributes = 2048;
+
     // The source directory's side.
 
     /// <summary>Returns an error if the file cannot have a version directory, or null.</summary>
@@ -144,7 +147,9 @@ public static class HandoverRules
 
         var leaves = CreateHandover(s, file, c.Call.Op, c.To, c.Changes, facts);
         var removed = new FileRemoved(c.StampAt(facts), c.Name) { Leaves = leaves };
-        var decision = Decision.Accept(removed, c.Done(), Order(s, leaves));
+        var isSmall = leaves.File.Attributes.Sum(one => one.Key.Length + one.Value.Length) <= MaxDeferredAttributes;
+        var adopt = CreateAdopt(s, leaves) with { MayDefer = c.MayDefer && isSmall };
+        var decision = Decision.Accept(removed, c.Done(), new Effect.SendCommand(adopt));
         return decision with { Until = leaves.Number };
     }
 
@@ -189,7 +194,10 @@ public static class HandoverRules
             .SelectMany(version => DeletionRules.OrdersFor(c.Directory, version.File));
         var decision = Decision.Accept(
             new FileAdopted(c.StampAt(facts), name, file.File, dropped) { Leaves = leaves, Unlinked = c.Unlinked },
-            c.Done(),
+            c.Done() with
+            {
+                IsDeferred = c.MayDefer && leaves is null && dropped.IsEmpty,
+            },
             leaves is null ? [.. orders] : [.. orders, Order(s, leaves)]
         );
         return decision with { Until = leaves?.Number };
@@ -252,6 +260,8 @@ public static class HandoverRules
             return Decision.Nothing;
         switch (reply)
         {
+            case Done { IsDeferred: true }:
+                return new Decision([], null, [new Effect.FileArrived(handover.Number)]);
             case Done or Gone:
                 var stamp = new Stamp(reply.Op, 0, facts.Now);
                 return Decision.Accept(
@@ -277,14 +287,32 @@ public static class HandoverRules
             return new Effect.SendToHome(
                 new HardLinkProtocol.ForgetLink(default, call, handover.Name, handover.File.Id)
             );
-        return new Effect.SendCommand(
-            new Adopt(handover.To, call, handover.Name, handover.File, handover.Keep)
-            {
-                Versions = handover.Versions,
-                Unlinked = handover.Unlinked,
-            }
-        );
+        return new Effect.SendCommand(CreateAdopt(s, handover));
     }
+
+    private static Adopt CreateAdopt(DirectoryState s, Handover handover) =>
+        new(handover.To, CallOf(s, handover, ofBegin: false), handover.Name, handover.File, handover.Keep)
+        {
+            Versions = handover.Versions,
+            Unlinked = handover.Unlinked,
+        };
+
+    /// <summary>Repeats the handovers that their targets may have deferred, which makes those store them.</summary>
+    internal static Decision Store(DirectoryState s) =>
+        new([], null, [.. RequestedHandovers(s).Select(handover => Order(s, handover))]);
+
+    /// <summary>Delays a reply about a file in the outbox until the target has stored it with its index rows.</summary>
+    internal static Decision AwaitStored(DirectoryState s, FileId file, Decision answer) =>
+        RequestedHandovers(s).FirstOrDefault(handover => handover.File.Id == file) is { } leaving
+            ? answer.And(Order(s, leaving)) with
+            {
+                Until = leaving.Number,
+            }
+            : answer;
+
+    /// <summary>Returns the outbox without its notices and the files that are preserved for snapshots.</summary>
+    private static IEnumerable<Handover> RequestedHandovers(DirectoryState s) =>
+        s.Outbox.Values.Where(one => one.Op != default && !one.File.IsHardLink && !TapeNotices.IsNotice(one));
 
     public static Decision Repeat(DirectoryState s) =>
         new([], null, [.. s.Outbox.Values.Select(handover => Order(s, handover)), .. MoveRules.Repeat(s)]);

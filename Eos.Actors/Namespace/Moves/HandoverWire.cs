@@ -112,6 +112,7 @@ public static class HandoverWire
                     w.UInt(5, (ulong)m.Keep);
                     w.Part(6, Plan, m.Versions);
                     w.Filesystems(7, m.Unlinked);
+                    w.Flag(20, m.MayDefer);
                 },
                 r => new Adopt(
                     DirectoryWire.To(r),
@@ -123,6 +124,7 @@ public static class HandoverWire
                 {
                     Versions = r.OptionalPart(6, Plan),
                     Unlinked = r.Filesystems(7),
+                    MayDefer = r.Flag(20),
                 }
             ),
             DirectoryWire.Command<HandOverFile>(
@@ -135,6 +137,7 @@ public static class HandoverWire
                     w.Map(6, m.Changes);
                     if (m.Unwritten is { } open)
                         w.Value(7, KernelShapes.Open, open);
+                    w.Flag(20, m.MayDefer);
                 },
                 r => new HandOverFile(
                     DirectoryWire.To(r),
@@ -146,6 +149,7 @@ public static class HandoverWire
                 )
                 {
                     Unwritten = r.OptionalValue(7, KernelShapes.Open),
+                    MayDefer = r.Flag(20),
                 }
             ),
             DirectoryWire.Command<LockFile>(

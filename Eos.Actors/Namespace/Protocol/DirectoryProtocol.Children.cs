@@ -13,6 +13,9 @@ public static partial class DirectoryProtocol
     /// <summary>Initializes a directory from a seed record. Does nothing if it is already initialized.</summary>
     public sealed record Begin(DirectoryId Directory, Call Call, DirectoryRecord Seed) : IWholeCommand
     {
+        /// <summary>Whether the event may wait for the first change. The target of a handover must not.</summary>
+        internal bool MayDefer { get; init; }
+
         Decision ICommand.Decide(DirectoryState directory, Facts facts) => ChildRules.Begin(directory, this, facts);
     }
 

@@ -7,8 +7,8 @@ namespace Eos.Namespace;
 /// <remarks>
 /// A replaced or removed file may move to another directory, as a version or into the recycle bin. The event that
 /// replaces or removes the file also puts it into the outbox, where it stays until the target has stored it
-/// (<see cref="Adopt"/>). Until then the request is retried and the caller waits. A file is therefore always in exactly
-/// one place, and is visible in the target before the caller gets a reply.
+/// (<see cref="Adopt"/>). Until then the request is retried. A file is therefore always in exactly one place, and is
+/// visible in the target before the caller gets a reply.
 /// </remarks>
 public static partial class DirectoryProtocol
 {
@@ -29,6 +29,9 @@ public static partial class DirectoryProtocol
 
         /// <inheritdoc cref="Handover.Unlinked" />
         public ImmutableArray<FsId> Unlinked { get; init; } = [];
+
+        /// <summary>Whether the target may reply first, and store the file when the command is repeated.</summary>
+        internal bool MayDefer { get; init; }
 
         IEnumerable<string> ICommand.NamesIn(DirectoryState directory) =>
             Versions is null ? [Name] : [Name, HiddenNames.VersionsOf(Name)];
@@ -54,6 +57,9 @@ public static partial class DirectoryProtocol
     {
         /// <inheritdoc cref="RemoveFile.Unwritten"/>
         internal OpenId? Unwritten { get; init; }
+
+        /// <inheritdoc cref="Adopt.MayDefer"/>
+        internal bool MayDefer { get; init; }
 
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
@@ -120,6 +126,9 @@ public static partial class DirectoryProtocol
 
     /// <summary>A timer message that resends the pending handovers.</summary>
     public sealed record RepeatHandovers;
+
+    /// <summary>A timer message that makes both directories store the deferred steps of handovers.</summary>
+    internal sealed record StoreHandovers;
 
     // Values.
 

@@ -149,6 +149,18 @@ public static partial class DirectoryProtocol
         /// <summary>The hidden file whose links are now all elsewhere. Empty if none, and on a retry.</summary>
         [NotEncoded("remembered")]
         internal string Stranded { get; init; } = "";
+
+        /// <summary>Whether an adopted file is visible, but may not be stored yet.</summary>
+        [NotEncoded("remembered")]
+        internal bool IsDeferred { get; init; }
+
+        /// <summary>The file that a mount has created. Null for other commands, and on a retry.</summary>
+        [NotEncoded("remembered")]
+        internal FileRecord? Created { get; init; }
+
+        /// <summary>The directory's record, which comes with <see cref="Created"/>.</summary>
+        [NotEncoded("remembered")]
+        internal DirectoryRecord? Self { get; init; }
     }
 
     /// <summary>Indicates that the request was rejected and nothing was changed.</summary>

@@ -45,8 +45,12 @@ public static class DirectoryWire
             // Commands. Field 1 is the directory, and field 2 the call.
             Command<Begin>(
                 "dir.begin",
-                (m, w) => w.Part(3, RecordShapes.Directory, m.Seed),
-                r => new Begin(To(r), CallOf(r), r.Part(3, RecordShapes.Directory))
+                (m, w) =>
+                {
+                    w.Part(3, RecordShapes.Directory, m.Seed);
+                    w.Flag(4, m.MayDefer);
+                },
+                r => new Begin(To(r), CallOf(r), r.Part(3, RecordShapes.Directory)) { MayDefer = r.Flag(4) }
             ),
             Command<MakeChild>(
                 "dir.make-child",
@@ -202,8 +206,20 @@ public static class DirectoryWire
             // Replies. Field 1 is the directory, and field 2 the operation id.
             Reply<Done>(
                 "dir.done",
-                (m, w) => w.Text(3, m.Stranded),
-                r => new Done(To(r), OpOf(r)) { Stranded = r.Text(3) }
+                (m, w) =>
+                {
+                    w.Text(3, m.Stranded);
+                    w.Flag(10, m.IsDeferred);
+                    w.Part(11, RecordShapes.File, m.Created);
+                    w.Part(12, RecordShapes.Directory, m.Self);
+                },
+                r => new Done(To(r), OpOf(r))
+                {
+                    Stranded = r.Text(3),
+                    IsDeferred = r.Flag(10),
+                    Created = r.OptionalPart(11, RecordShapes.File),
+                    Self = r.OptionalPart(12, RecordShapes.Directory),
+                }
             ),
             Reply<Refused>(
                 "dir.refused",

@@ -34,8 +34,8 @@ internal sealed class DirectorySnapshots(
     /// </summary>
     private const int EventsPerPage = 8;
 
-    /// <summary>The minimum number of events for a snapshot when idle; fewer are smaller than the snapshot.</summary>
-    private const int MinEventsWhenIdle = 4;
+    /// <summary>The minimum number of events for a snapshot when idle; a directory with one file has five.</summary>
+    private const int MinEventsWhenIdle = 6;
 
     /// <summary>The number of subdirectory rows in a manifest that count as one listed page.</summary>
     private const int ChildrenPerPage = 16;

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Identity;
@@ -17,6 +18,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>The max directory depth: that of two paths of 4096 bytes.</summary>
     private const int MaxDepth = EosPath.MaxPath;
+
+    /// <summary>How long a lookup by id waits for a file between two directories. This covers a failover.</summary>
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly DirectoryRecord RootSeed = new(
         DirectoryId.Root,
@@ -145,11 +149,9 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
     public async Task<DirectoryProtocol.IReply?> AskAsync(IForDirectory message, TimeSpan? timeout = null)
     {
         var reply = await Context.AskDirectoryAsync(message, timeout);
-        if (reply is DirectoryProtocol.Unborn && _seeds.TryGetValue(message.Directory, out var seed))
+        if (reply is DirectoryProtocol.Unborn && _seeds.ContainsKey(message.Directory))
         {
-            await facts.OwnIds.UseAsync(Caller, call =>
-                Context.AskDirectoryAsync(new DirectoryProtocol.Begin(seed.Id, call, seed))
-            );
+            await InitializeAsync(message.Directory);
             reply = await Context.AskDirectoryAsync(message);
         }
         var self = (reply as DirectoryProtocol.Found)?.Self ?? (reply as DirectoryProtocol.Page)?.Self;
@@ -161,6 +163,12 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             await OnStranded(done.Directory, done.Stranded);
         return reply;
     }
+
+    /// <summary>Makes a directory on a resolved path store its seed, unless it has already done so.</summary>
+    public Task InitializeAsync(DirectoryId directory) =>
+        _seeds.TryGetValue(directory, out var seed)
+            ? WithOwnIdAsync(call => Context.AskDirectoryAsync(new DirectoryProtocol.Begin(seed.Id, call, seed)))
+            : Task.CompletedTask;
 
     /// <summary>Sends messages to many directories, with the concurrency limit of a walk.</summary>
     /// <returns>The responses in the order of the messages.</returns>
@@ -254,6 +262,22 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>Returns an entry's directory and name from an index, or null if it has no row.</summary>
     public async Task<NamespaceIndex.Spot?> ReadSpotAsync(string index, byte[] key)
+    {
+        var spot = await ReadSpotRowAsync(index, key);
+        if (index != NamespaceIndex.Files || spot is not { Name: "", Directory: var source })
+            return spot;
+
+        // The bin may not have stored the row of a file that was just recycled. The source replies once it has.
+        var query = new DirectoryProtocol.LookDetached(
+            source,
+            facts.NewOp(),
+            new(BinaryPrimitives.ReadUInt64BigEndian(key))
+        );
+        var reply = await Context.AskDirectoryAsync(query, HandoverTimeout);
+        return reply is DirectoryProtocol.DetachedFound { File: not null } ? spot : await ReadSpotRowAsync(index, key);
+    }
+
+    private async Task<NamespaceIndex.Spot?> ReadSpotRowAsync(string index, byte[] key)
     {
         var rows = await Context.ReadRowsAsync(index, key, default, 1);
         HasIndexes = rows is not null;

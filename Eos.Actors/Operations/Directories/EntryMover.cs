@@ -163,6 +163,7 @@ internal sealed class EntryMover(DirectorySession session)
     {
         if (order.Source == order.Target)
             return await RenameInPlaceAsync(order, call);
+        await session.InitializeAsync(order.Target); // The mover has no seed for a new target that restarts.
         var moved = await session.Context.MoveDirectoryAsync(
             new MoverProtocol.MoveDirectory(
                 call,

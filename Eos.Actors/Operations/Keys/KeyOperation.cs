@@ -150,7 +150,10 @@ internal abstract class KeyOperation(IKeyRequest request, VirtualIdentity who, O
         if (reply is DirectoryProtocol.ChildMade made)
         {
             Learn(made.Directory, new ChildEntry(path.Name, made.Seed));
-            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed));
+            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(made.Seed.Id, call, made.Seed)
+            {
+                MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
+            });
             return true;
         }
 

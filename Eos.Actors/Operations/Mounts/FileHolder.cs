@@ -21,6 +21,9 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
     /// <summary>The previous ticket, whose quota grant the new ticket inherits, or null.</summary>
     public OpenTicket? PreviousTicket { get; init; }
 
+    /// <summary>The physical bytes left in the owner's quota, or null if this request has not read a limit.</summary>
+    public ulong? VolumeLeft { get; init; }
+
     /// <summary>Recalls another mount's delegation. Every operation that reads a file's data starts here.</summary>
     /// <returns>The response to send while the recall is pending, or null if the file can be opened.</returns>
     public static IFinal? Recall(
@@ -114,7 +117,8 @@ internal sealed class FileHolder(Head head, VirtualIdentity holder, OperationFac
             return default;
         var attributes = await EffectiveAsync(directory.Record);
         var space = SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named ? named : Facts.Settings.Usual.Space;
-        return await Quota.AskVolumeLeftAsync(directory, space, file.Owner) is { } left
+        var volume = VolumeLeft ?? await Quota.AskVolumeLeftAsync(directory, space, file.Owner);
+        return volume is { } left
             ? (file.Content.Layout.LogicalOf(left), VersionRules.Wanted(attributes) > 0 || directory.Bucket is not null)
             : default((ulong?, bool));
     }

@@ -30,8 +30,12 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     /// <summary>Returns ENOSPC if the load would exceed the bin's limits or the quota of its directory.</summary>
     public async Task<Refusal?> CheckCapacityAsync(BinLoad load)
     {
-        var (bin, _) = await ReadDirectoryAsync(Bin);
         var policy = RecycleBin.PolicyOf(Facts.Instance());
+        var (cached, _) = await GetCachedDirectoryAsync(Bin);
+        if (policy is { Size: 0, Inodes: 0 } && cached is { Record.IsQuotaNode: false })
+            return null;
+
+        var (bin, _) = await ReadDirectoryAsync(Bin);
         if (RecycleBin.Full(policy, bin?.Tree ?? default, load.Bytes, load.Inodes) is { } full)
             return full;
         if (bin is not { Self.IsQuotaNode: true })
@@ -47,6 +51,10 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
     {
         var names = RecycleNames.DatedFolder(Facts.Now, 0);
         var day = names[..^1].Aggregate(Bin.Child(bin), (path, name) => path.Child(name));
+        var (first, _) = await ReadDirectoryAsync(day.Child(names[^1]));
+        if (first is not null && !IsFull(first))
+            return first.Directory;
+
         var (today, _) = await ReadDirectoryAsync(day);
         for (var index = Math.Max(1UL, today?.Counts.Directories ?? 0) - 1; ; index++)
         {
@@ -60,9 +68,12 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
             }
             if (folder is null)
                 return new(end ?? new Unknown(Op, "the recycle bin does not respond"));
-            if (folder.Counts.Files + folder.Counts.Directories < RecycleBin.FolderSize)
+            if (!IsFull(folder))
                 return folder.Directory;
         }
+
+        static bool IsFull(DirectoryProtocol.Found folder) =>
+            folder.Counts.Files + folder.Counts.Directories >= RecycleBin.FolderSize;
     }
 
     /// <summary>
@@ -85,7 +96,12 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
             Template = removed with { Attributes = attributes },
         });
         if (reply is DirectoryProtocol.ChildMade made)
-            await ChangeWithOwnIdAsync(call => new DirectoryProtocol.Begin(id, call, made.Seed));
+            Context.TellDirectory(
+                new DirectoryProtocol.Begin(id, new(Facts.NewOp(), 0, Caller), made.Seed)
+                {
+                    MayDefer = Facts.Format >= Levels.DeferredEventsFormat,
+                }
+            );
     }
 
     /// <summary>

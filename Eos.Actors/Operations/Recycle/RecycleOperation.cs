@@ -20,6 +20,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     /// <inheritdoc cref="DirectoryProtocol.RemoveFile.Unwritten"/>
     internal OpenId? Unwritten { get; init; }
 
+    /// <summary>Whether more removals are likely to follow one by one, which the bin then stores together.</summary>
+    private protected virtual bool IsOneOfSeries => false;
+
     private protected RecycleBinClient BinClient => field ??= new RecycleBinClient(Facts, Context);
 
     private protected BinLocator Locator => field ??= new BinLocator(Facts, Context);
@@ -135,6 +138,7 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         var command = new DirectoryProtocol.HandOverFile(parent.Directory, call, file.Name, file.File.Id, to, marks)
         {
             Unwritten = Unwritten,
+            MayDefer = IsOneOfSeries && Facts.Format >= Levels.DeferredEventsFormat,
         };
         return OutcomeOf(await AskAsync(command), path);
     }

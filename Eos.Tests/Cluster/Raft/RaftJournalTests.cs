@@ -1,9 +1,12 @@
+using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Persistence;
 using Eos.Journal;
+using Eos.Kernel;
+using Eos.Kv;
 using Eos.Tests.Support;
 using static Eos.Kv.SystemProtocol;
 
@@ -58,6 +61,33 @@ public sealed class RaftJournalTests
         Assert.True(leaseThere.CheckLease());
         Assert.Equal(1, await there.Recover());
         Assert.IsType<WriteMessageSuccess>(await there.Write(2));
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(7)]
+    public async Task An_empty_journal_of_a_shard_is_claimed_only_by_its_first_write(int formatOfStore)
+    {
+        await using var nodes = await KvNodes.Start(members: 1, hocon: LongSession);
+        var group = nodes[0].Group;
+        group.FenceBy(_ => "shard-1");
+        group.Format = () => Levels.DeferredEventsFormat;
+        var format = ImmutableSortedDictionary<string, string?>.Empty.Add(
+            SystemConfiguration.FormatKey,
+            $"{formatOfStore}"
+        );
+        Assert.IsNotType<Refused>(await group.Client.DoAsync(new SetConfiguration(null, format, null)));
+        Assert.True(await LeaseOf(nodes[0], "shard-1").Acquire());
+        var trim = new TrimJournal("dir-1", await group.FenceOfAsync("dir-1", Timeout), 0);
+        var writer = new Writer(nodes[0], "dir-1");
+
+        Assert.Equal(0, await writer.Recover());
+        Assert.Contains("claimed by nobody", Assert.IsType<Refused>(await group.Client.DoAsync(trim)).Text);
+
+        Assert.IsType<WriteMessageSuccess>(await writer.Write(1));
+        Assert.IsType<Done>(await group.Client.DoAsync(trim));
+        Assert.IsType<WriteMessageFailure>(await writer.Write(1));
+        Assert.Equal(1, await writer.Recover());
     }
 
     [Fact]

@@ -7,6 +7,24 @@ namespace Eos.Tests.Support;
 /// <remarks>This part has crash recovery and the invariants that must hold afterwards.</remarks>
 public sealed partial class NamespaceInMemory
 {
+    /// <summary>The directories whose timer for <see cref="DeferredEvents.Delay"/> is running.</summary>
+    private readonly HashSet<DirectoryId> _arrivals = [];
+
+    /// <summary>Whether the steps of handovers wait for <see cref="StoreHandovers"/>, as they do for a timer.</summary>
+    public bool DelaysHandoverWrites { get; set; }
+
+    public void StoreHandovers()
+    {
+        while (_arrivals.Count > 0)
+        {
+            var id = _arrivals.First();
+            _arrivals.Remove(id);
+            Deliver(id, new DirectoryProtocol.StoreHandovers());
+        }
+    }
+
+    public void CrashDirectory(DirectoryId id) => Activate(id).Crash();
+
     public void CrashMover() => _mover.Crash();
 
     /// <summary>Restarts all directories, which lose what they have not stored.</summary>

@@ -212,6 +212,10 @@ public sealed partial class NamespaceInMemory : IClock
             if (RunEffect(effect) is DirectoryProtocol.IReply reply)
                 Deliver(id, reply);
         }
+        if (decision.Effects.OfType<Effect.FileArrived>().Any())
+            _arrivals.Add(id);
+        if (!DelaysHandoverWrites)
+            StoreHandovers();
         return decision.Reply;
     }
 

@@ -28,6 +28,27 @@ public class JournalMachineTests
     }
 
     [Fact]
+    public void An_append_claims_only_an_empty_journal_that_has_no_valid_writer()
+    {
+        var format = ImmutableSortedDictionary<string, string?>.Empty.Add(Eos.Kv.SystemConfiguration.FormatKey, "7");
+        _kv.Give<IAnswer>(new SetConfiguration(null, format, null));
+        var first = Lease("first");
+        var second = Lease("second");
+        _kv.Give<Claimed>(new ClaimJournal("claimed", first));
+
+        _kv.Give<Done>(Append("new", first, 0, "a"));
+        _kv.Give<Refused>(Append("new", second, 0, "x"));
+        _kv.Give<Refused>(Append("claimed", second, 0, "x"));
+
+        _kv.Give<Done>(new ReleaseLease(first.Lease, first.Token));
+        _kv.Give<Refused>(Append("other", first, 0, "x"));
+        _kv.Give<Refused>(Append("new", second, 1, "x"));
+        _kv.Give<Done>(Append("claimed", second, 0, "b"));
+        Assert.Equal("1:a /1", Read("new"));
+        Assert.Equal("1:b /1", Read("claimed"));
+    }
+
+    [Fact]
     public void Only_the_claim_holder_can_append_and_only_at_the_end_of_the_journal()
     {
         var fence = Lease("shard/1");

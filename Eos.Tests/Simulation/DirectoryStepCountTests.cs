@@ -1,0 +1,106 @@
+using Eos.Tests.Support.Files;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Simulation;
+
+/// <summary>
+/// Holds the cost of creating and removing trees with first-day settings, including the deferred writes. Format 6
+/// defers only the ends of handovers.
+/// </summary>
+public class DirectoryStepCountTests
+{
+    private static readonly string[] Files = [.. Enumerable.Range(0, 10).Select(n => $"f{n}")];
+
+    [Theory]
+    [InlineData(6, 2)]
+    [InlineData(7, 1)]
+    public void A_new_directory_is_read_without_a_commit_of_its_own(int format, int commits) =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            world.Eos.Format = format;
+            var count = await CountAsync(world, async () =>
+            {
+                await tree.RunAsync(tree.MakeDirectory("sub"));
+                await tree.RunAsync(new Stat(world.Eos.Head(FirstDay.User), TreeRequests.PathOf("sub")));
+                Assert.Empty(world.Eos.Ls(TreeRequests.PathOf("sub")));
+            });
+            Assert.Equal(new(RoundTrips: 3, commits, Syncs: 0, Bytes: 0), count);
+        });
+
+    [Fact]
+    public void A_zarr_chunk_takes_one_commit_for_its_folder_and_one_for_its_file() =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            Assert.True(await tree.PutKeyAsync("c/0/0"));
+            var count = await CountAsync(world, async () => Assert.True(await tree.PutKeyAsync("c/1/0")));
+            Assert.Equal(new(RoundTrips: 6, Commits: 2, Syncs: 2, Bytes: 8192), count);
+        });
+
+    /// <remarks>Two commits preserve the file for snapshots, and three remove its folder.</remarks>
+    [Fact]
+    public void Deleting_a_zarr_chunk_ends_its_handover_with_the_removal_of_its_folder() =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            Assert.True(await tree.PutKeyAsync("c/0/0"));
+            Assert.True(await tree.PutKeyAsync("c/1/0"));
+            var count = await CountAsync(world, () => tree.RunAsync(tree.DeleteKey("c/1/0")));
+            Assert.Equal(new(RoundTrips: 8, Commits: 5, Syncs: 0, Bytes: 0), count);
+        });
+
+    [Fact]
+    public void Copying_to_a_mount_takes_two_commits_and_one_sync_per_replica_for_each_file() =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            await tree.UseBinAsync();
+            var count = await CountAsync(world, () => tree.CopyAsync(Files));
+            Assert.Equal(new(RoundTrips: 50, Commits: 20, Syncs: 20, Bytes: 81920), count);
+        });
+
+    [Theory]
+    [InlineData(6, 21)]
+    [InlineData(7, 12)]
+    public void Files_that_a_mount_removes_share_the_commits_of_the_bin(int format, int commits) =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            await tree.UseBinAsync();
+            await tree.CopyAsync(Files);
+            world.Eos.Format = format;
+            var count = await CountAsync(world, async () =>
+            {
+                foreach (var name in Files)
+                    await tree.RunAsync(tree.Unlink(name));
+            });
+            Assert.Equal(new(RoundTrips: 30, commits, Syncs: 0, Bytes: 0), count);
+        });
+
+    [Fact]
+    public void The_copy_of_a_removed_directory_in_the_bin_adds_one_commit() =>
+        FirstDay.Run(async world =>
+        {
+            var tree = new TreeRequests(world);
+            await tree.UseBinAsync();
+            await tree.RunAsync(tree.MakeDirectory("sub"));
+            var count = await CountAsync(world, () => tree.RunAsync(tree.RemoveDirectory("sub")));
+            Assert.Equal(new(RoundTrips: 7, Commits: 4, Syncs: 0, Bytes: 0), count);
+        });
+
+    private static async Task<Steps> CountAsync(InlineWorld world, Func<Task> work)
+    {
+        await world.PauseAsync(TimeSpan.FromSeconds(3)); // The disks finish the earlier uploads.
+        world.Eos.DelaysHandoverWrites = true;
+        var count = await world.CountAsync(async () =>
+        {
+            await work();
+            await world.PauseAsync(TimeSpan.FromMilliseconds(2));
+            world.Eos.StoreHandovers();
+        });
+        return new(count.RoundTrips, count.Commits, count.Syncs, count.Bytes);
+    }
+
+    private sealed record Steps(int RoundTrips, int Commits, int Syncs, long Bytes);
+}
