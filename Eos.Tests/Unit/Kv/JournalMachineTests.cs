@@ -31,7 +31,7 @@ public class JournalMachineTests
     public void An_append_claims_only_an_empty_journal_that_has_no_valid_writer()
     {
         var format = ImmutableSortedDictionary<string, string?>.Empty.Add(Eos.Kv.SystemConfiguration.FormatKey, "7");
-        _kv.Give<IAnswer>(new SetConfiguration(null, format, null));
+        _kv.Apply(new SetConfiguration(null, format, null));
         var first = Lease("first");
         var second = Lease("second");
         _kv.Give<Claimed>(new ClaimJournal("claimed", first));
