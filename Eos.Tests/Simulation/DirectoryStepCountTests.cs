@@ -25,7 +25,7 @@ public class DirectoryStepCountTests
                 await tree.RunAsync(new Stat(world.Eos.Head(FirstDay.User), TreeRequests.PathOf("sub")));
                 Assert.Empty(world.Eos.Ls(TreeRequests.PathOf("sub")));
             });
-            Assert.Equal(new(RoundTrips: 3, commits, Syncs: 0, Bytes: 0), count);
+            Assert.Equal(new(RoundTrips: 4, commits, Syncs: 0, Bytes: 0), count);
         });
 
     [Fact]

@@ -51,10 +51,10 @@ public class StepCountTests
             Assert.Equal("old"u8.ToArray(), found.Opened!.Bytes.ToArray());
         });
 
-    /// <remarks>The new directory starts after the response, with a second commit.</remarks>
+    /// <remarks>The new directory starts after the response, and stores nothing until its first change.</remarks>
     [Fact]
     public void A_mkdir_waits_for_one_commit() =>
-        Check(new(Messages: 4, RoundTrips: 1, Commits: 2, Syncs: 0), async world =>
+        Check(new(Messages: 4, RoundTrips: 1, Commits: 1, Syncs: 0), async world =>
         {
             await RunAsync(world, new MakeDirectory(world.Eos.Head(FirstDay.User), $"{InlineWorld.Folder}/sub", false, null));
             await world.PauseAsync(TimeSpan.FromMilliseconds(2));
@@ -67,10 +67,10 @@ public class StepCountTests
             RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), File))
         );
 
-    /// <remarks>The file is looked up after its creation, and again for the ticket of its upload.</remarks>
+    /// <remarks>The file is looked up for the ticket of its upload.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
-        Check(new(Messages: 16, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
+        Check(new(Messages: 14, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
             await RunAsync(world, await world.CreateByMountAsync("new", "x", FirstDay.User))
         );
 

@@ -359,7 +359,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
         var continues = request is { Continues: true, Replaces: not null };
-        if (!continues || Who.Uid == 0 || !Quota.MayApply(directory))
+        if (!continues || Who.Uid == 0 || Held?.Owner.Uid == Who.Uid || !Quota.MayApply(directory))
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));
         return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid
