@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -18,7 +17,7 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
     : IAsyncDisposable,
         IDisposable
 {
-    private const int MaxOpens = 3;
+    internal const int MaxOpens = 3;
 
     private readonly Lazy<Transfer> _transfer = new(() => new(link.Transfer, link as GatewayLink));
     private readonly Lazy<SuspectFilesystems> _suspects = new(() =>
@@ -241,19 +240,10 @@ public sealed partial class EosClient(IGatewayLink link, Claim claim, TimeSpan? 
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(source);
-        var wanted = options ?? new PutOptions();
-        var again = new ReplayStream(source, wanted.Replay ?? link.Transfer.Replay, cancel);
-        // A join sends the names of its parts, so the stream length differs from the file size.
-        if (wanted.Opening != Opening.Join)
-            wanted = wanted with { Size = await again.ExpectAsync(wanted.Size) };
-        return await new Upload(this, _transfer.Value, _suspects.Value, link.Transfer).RunAsync(
-            path,
-            again,
-            wanted,
-            progress,
-            cancel
-        );
+        return await NewUpload().RunAsync(new UploadTarget(path), source, options ?? new(), progress, cancel);
     }
+
+    internal Upload NewUpload() => new(this, _transfer.Value, _suspects.Value, link.Transfer);
 
     /// <summary>
     /// Downloads <paramref name="path"/> to <paramref name="target"/> and returns the number of bytes written. If a

@@ -38,11 +38,19 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
     /// <inheritdoc cref="OpenWrite.Continues"/>
     internal bool Continues { get; init; }
 
-    /// <summary>
-    /// A function that stores the data directly if the first location is on this node, and otherwise returns null. It
-    /// throws <see cref="TransferFault"/> if a location fails.
-    /// </summary>
-    internal Func<Redirect, Stream, Task<Stored>?>? StoreHere { get; init; }
+    /// <summary>The data server of the caller's own process, or null if it has none.</summary>
+    internal Transfers.ReplicaSender? Server { get; init; }
+
+    internal UploadSender Sender =>
+        this switch
+        {
+            { Server: null } => UploadSender.Client,
+            { Publishes: true } => UploadSender.Publisher,
+            _ => UploadSender.Server,
+        };
+
+    /// <inheritdoc cref="UploadSender.Publisher"/>
+    internal bool Publishes { get; init; }
 
     /// <summary>A copy of a small source to send with the first open, or empty.</summary>
     internal ReadOnlyMemory<byte> Bytes { get; init; }
@@ -79,5 +87,6 @@ public sealed record PutOptions(ulong? Size = null, bool Overwrite = true, Check
             Parts = Parts,
             Bytes = Bytes,
             Bucket = Bucket,
+            Sender = Sender,
         };
 }

@@ -81,6 +81,9 @@ public sealed class ActorGate(
             throw new EosException(refused.Refusal.Why, refused.Refusal.Text);
     }
 
+    async Task<bool> IFilesystemGate.StoreInlineAsync(InlineProtocol.StoreReplica order) =>
+        await AskAsync(order, answerTimeout, CancellationToken.None) is InlineProtocol.Response { IsSuccess: true };
+
     public void Settle(FileId file, OpenId open, Settlement settlement) =>
         actor.Tell(new Settle(file, open, settlement));
 

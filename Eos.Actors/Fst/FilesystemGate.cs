@@ -41,6 +41,9 @@ public interface IFilesystemGate
     /// </summary>
     Task HoldAsync(TransferId transfer, ReplicaRecord record);
 
+    /// <summary>Stores and holds an inline replica. Returns false if that fails.</summary>
+    internal Task<bool> StoreInlineAsync(InlineProtocol.StoreReplica order) => Task.FromResult(false);
+
     /// <summary>Applies the outcome that the head reports for a held upload.</summary>
     void Settle(FileId file, OpenId open, Settlement settlement);
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Eos.Api;
+using Eos.Client;
 using Eos.Kernel;
 using Eos.Roster;
 using static Eos.Gateway.GatewayProtocol;
@@ -30,6 +31,8 @@ internal sealed class HomeRelay : ReceiveActor, IWithTimers
                 || (_running.Count >= maxRunning && !_running.ContainsKey(op))
             )
                 return;
+            if (request is OpenWrite upload && UploadPlan.IsBulk(upload.Bytes))
+                request = upload with { Bytes = default }; // A relayed upload is redirected in any case.
             _running[op] = (Sender, GatewayAt(place), parts.SteadyClock.Now);
             _running[op].Gateway.Tell(request, Self);
         });

@@ -201,9 +201,11 @@ internal sealed partial class RequestWorker : IOperationContext
     {
         var now = _parts.SteadyClock.Now;
         RoundTripMeter.Count(isParallel: _pendingQueries.Count > 0);
-        _inline = new(requests[0].Op, requests.Count, now + InlineFilesystems.Timeout);
+        _inline = new(requests[0].Op, requests.Count, now + InlineFilesystems.TimeoutOf(requests));
         SetAlarm(now);
-        Order([.. requests]);
+        foreach (var bulk in requests.OfType<Transfers.BulkReplica>())
+            _parts.Carried?.SendAsync(bulk).PipeTo(Self);
+        Order([.. requests.Where(request => request is not Transfers.BulkReplica)]);
         return _inline.Responses;
     }
 

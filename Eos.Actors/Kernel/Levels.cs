@@ -81,6 +81,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 
+    /// <summary>The first format with direct uploads, and with inline replicas at the data ports.</summary>
+    public const int UploadPlanFormat = 7;
+
     /// <summary>The first format with snapshots of trees, and with a tree that is the whole instance.</summary>
     public const int SnapshotsFormat = 6;
 

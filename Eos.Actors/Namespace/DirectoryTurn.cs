@@ -45,11 +45,13 @@ internal static class DirectoryTurn
         return new Turn(message, decision, reports, stored, after);
     }
 
-    /// <summary>Decides on a request. An inline upload passes here again as an open, and then as a commit.</summary>
+    /// <summary>Decides on a request. One that combines two steps of an upload passes here again for each.</summary>
     public static Decision Decide(DirectoryState s, object message, Facts facts)
     {
         if (message is OpenFile { Inline: { } inline } open)
             return InlineCommitRules.Decide(s, open, inline, facts);
+        if (message is KeyCommands.AlterKey { Change.Proof.Length: > 0 } publish)
+            return PublishingCommitRules.Decide(s, publish, facts);
 
         var decision = message is ICommand command
             ? OpenStateRules.Guard(s, command, facts, DecideEntries)

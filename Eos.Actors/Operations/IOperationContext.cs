@@ -103,7 +103,7 @@ public interface IOperationContext
         Task.FromResult<ulong?>(null);
 
     /// <summary>Sends inline requests with one operation id. Other queries may run meanwhile.</summary>
-    /// <returns>The responses that arrived within <see cref="InlineFilesystems.Timeout"/>.</returns>
+    /// <returns>The responses that arrived within <see cref="InlineFilesystems.TimeoutOf"/>.</returns>
     internal Task<List<InlineProtocol.Response>> AskFilesystemsAsync(IReadOnlyList<InlineProtocol.IRequest> requests) =>
         Task.FromResult<List<InlineProtocol.Response>>([]);
 

@@ -17,6 +17,13 @@ internal sealed class Shaper(TimeProvider clock)
 
     public bool HasLimits => !_plan.Rates.IsEmpty;
 
+    /// <summary>Checks whether a limit applies to the transfer's own user, group or application.</summary>
+    public bool Limits(TransferContext transfer)
+    {
+        var plan = _plan;
+        return plan.FlowsOf(transfer, transfer.Writes).Any(plan.Rates.ContainsKey);
+    }
+
     /// <summary>Applies a new plan. Token bucket deficits carry over.</summary>
     public void ApplyPlan(ShapingPlan plan)
     {

@@ -21,6 +21,10 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
         Peers = new RenewingPeers(parts.Peers, parts.Keys, parts.Clock),
     };
 
+    internal DataServerParts Dependencies => _dependencies;
+
+    internal TransferSettings Settings => settings;
+
     /// <summary>Validates a capability and finds the local filesystem that it refers to.</summary>
     /// <param name="text">The encoded capability.</param>
     /// <param name="place">The location index. Null means the head for a write, any local one for a read.</param>

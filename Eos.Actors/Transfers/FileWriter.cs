@@ -61,6 +61,10 @@ public sealed partial class FileWriter : IAsyncDisposable
 
     private bool IsHead => _grant.Position == 0;
 
+    private bool Commits => IsHead && !_grant.Capability.IsHeld;
+
+    internal IEnumerable<FsId> Lost => _commit.Lost;
+
     private bool ExpectsPartList => _grant.Capability.IsJoin || (_grant.Capability.IsPull && IsHead);
 
     /// <summary>The checksum type for the data that this server receives: the whole file or a stripe.</summary>
@@ -68,7 +72,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         _grant.TakesStripe ? StripeMark.Checksum : _grant.Capability.Content.Checksum.Type;
 
     /// <summary>How long the sender may be idle. Only the head times out the client.</summary>
-    private TimeSpan WaitTimeout => IsHead ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
+    private TimeSpan WaitTimeout => Commits ? _settings.ClientTimeout : Timeout.InfiniteTimeSpan;
 
     /// <summary>The number of bytes received.</summary>
     public long Length => _size;
@@ -241,7 +245,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         var record = await CompleteAsync(cancel);
         _isFinished = true;
         await ReleaseAsync();
-        if (IsHead)
+        if (Commits)
             await _commit.CommitAsync(new FilesystemProtocol.Finish(_transfer, record));
         return record;
     }
@@ -254,7 +258,7 @@ public sealed partial class FileWriter : IAsyncDisposable
             values[LocalChecksumType] = await Lane.Express.RunAsync(_upload.Sum, CancellationToken.None);
         _checks.Compare((ulong)_size, wanted => values[wanted], capability);
         var answers = _next?.FinishAsync(cancel); // The other servers sync in parallel with this one.
-        var isAlone = _next is null && _stripes is null && IsHead;
+        var isAlone = _next is null && _stripes is null && Commits;
         var record = new ReplicaRecord(
             capability.File,
             capability.Directory,
@@ -274,9 +278,9 @@ public sealed partial class FileWriter : IAsyncDisposable
         {
             await _stripes.FinishAsync(record, cancel);
             _commit.Lost = _stripes.Lost;
-            return record;
         }
-        await Lane.CompleteAsync(_upload!, record);
+        else
+            await Lane.CompleteAsync(_upload!, record);
         await VerifyReplicasAsync(record, answers, cancel);
         return record;
     }
@@ -292,7 +296,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         {
             foreach (var (fs, stored) in answers is null ? [] : await answers)
                 HeadCommit.Compare(stored, record, fs);
-            if (IsHead)
+            if (Commits)
                 return;
             cancel.ThrowIfCancellationRequested();
             await _gate.HoldAsync(_transfer, record);

@@ -39,25 +39,31 @@ internal sealed class HeadCommit(
     public Task SettleAsync(Settlement settlement) =>
         Task.WhenAll(
             grant.Others.Select(other =>
-                NotifyAsync(other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement)
+                NotifyAsync(dependencies, settings, other, Lost.Contains(other.Place.Fs) ? Settlement.Drop : settlement)
             )
         );
 
     /// <summary>Throws EIO unless another location stored the same size and checksum as this one.</summary>
-    public static void Compare(PeerReplica other, ReplicaRecord mine, FsId fs)
+    public static void Compare(PeerReplica other, ReplicaRecord mine, FsId fs) =>
+        Compare(other, mine.Size, mine.Checksum, fs);
+
+    public static void Compare(PeerReplica other, ulong size, Checksum checksum, FsId fs)
     {
-        if (
-            other.Size != mine.Size
-            || (mine.Checksum.Type != ChecksumType.None && other.Checksum is { } sum && sum != mine.Checksum)
-        )
+        if (other.Size != size || (checksum.Type != ChecksumType.None && other.Checksum is { } sum && sum != checksum))
             throw new PeerFault(
                 fs,
                 Errno.InputOutput,
-                $"filesystem {fs} has stored {other.Size} bytes with checksum {other.Checksum?.Hex}, but the local copy has {mine.Size} bytes with checksum {mine.Checksum.Hex}"
+                $"filesystem {fs} has stored {other.Size} bytes with checksum {other.Checksum?.Hex}, but the local copy has {size} bytes with checksum {checksum.Hex}"
             );
     }
 
-    private async Task NotifyAsync(ChainGrant other, Settlement settlement)
+    /// <summary>Sends the outcome to one location. Never throws.</summary>
+    public static async Task NotifyAsync(
+        DataServerParts dependencies,
+        TransferSettings settings,
+        ChainGrant other,
+        Settlement settlement
+    )
     {
         try
         {
@@ -67,7 +73,7 @@ internal sealed class HeadCommit(
         catch (Exception lost) when (lost is PeerFault or OperationCanceledException)
         {
             dependencies.Notice(
-                $"can't notify filesystem {other.Place.Fs} of the outcome of open {grant.Capability.Open}; it will query the outcome itself: "
+                $"can't notify filesystem {other.Place.Fs} of the outcome of open {other.Capability.Open}; it will query the outcome itself: "
                     + lost.Message
             );
         }

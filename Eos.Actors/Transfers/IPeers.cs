@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Fst;
 using Eos.Kernel;
@@ -77,7 +78,11 @@ public interface IPeerBytes : IDisposable
 
 /// <summary>The size and checksum that another data server reports having stored.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerReplica(ulong Size, Checksum? Checksum);
+public sealed record PeerReplica(ulong Size, Checksum? Checksum)
+{
+    /// <inheritdoc cref="HeadCommit.Lost"/>
+    internal ImmutableArray<FsId> Lost { get; init; } = [];
+}
 
 /// <summary>A failure of a filesystem on another node, with its fsid, errno and message.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -5,7 +5,7 @@ using Eos.Kernel;
 
 namespace Eos.Transfers;
 
-/// <summary>Reads small files through <see cref="LocalTransfers"/>, to return their data with the open.</summary>
+/// <summary>Lets a gateway read small files and send bulk replicas through its node's data server.</summary>
 internal sealed class InlineReads
 {
     private static readonly ConditionalWeakTable<ActorSystem, InlineReads> All = [];
@@ -33,6 +33,11 @@ internal sealed class InlineReads
         var bytes = reading.IsCompletedSuccessfully ? await reading : null;
         return new(read.Fs, read.Op, IsSuccess: bytes is not null) { Bytes = bytes };
     }
+
+    public Task<InlineProtocol.Response> SendAsync(BulkReplica replica) =>
+        _transfers is { Peers: var peers }
+            ? new OneThreadContext().RunLaterAsync(() => replica.SendAsync(peers))
+            : Task.FromResult(new InlineProtocol.Response(replica.Fs, replica.Op, IsSuccess: false));
 
     private static async Task<byte[]?> ReadAllAsync(FileReader file)
     {

@@ -116,25 +116,17 @@ internal sealed class BucketDirectory(
         var upload = new KeyUpload(tree.Client, at, versioning) { Folder = folder.PathOf("") };
         var options = folder.OptionsFor(file with { ObjectMetadata = NoOptions });
         await using var summing = new ChecksummingStream(bytes, ChecksumType.Md5);
-        if (upload.CanStoreInOneCommit && file.Size is > 0 and <= SmallBytes)
+        if (UploadPlan.WantsData((long)file.Size, options.Sender))
         {
             var all = new byte[file.Size];
             await summing.ReadExactlyAsync(all, cancel);
-            await upload.StoreInOneCommitAsync(all, WithETag(), options, cancel);
+            await upload.StoreAsync(all, WithETag(), options, cancel);
             return;
         }
 
-        await upload.StoreAsync(
-            options,
-            async (path, how) =>
-                summing.Count > 0
-                    ? throw new EosException(
-                        Errno.TryAgain,
-                        $"{PathOf(file.Name)}: its folder was removed during the sync"
-                    )
-                    : new(await tree.Client.PutAsync(path, summing, how, cancel: cancel), WithETag()),
-            cancel
-        );
+        await using var pending = new PendingObject(upload);
+        await pending.SendAsync(summing, options, cancel);
+        await pending.PublishAsync(WithETag(), cancel);
 
         ImmutableSortedDictionary<string, string> WithETag() =>
             NoOptions.Add(ObjectAttributes.ETag, summing.Finish().Hex).SetItems(file.ObjectMetadata);

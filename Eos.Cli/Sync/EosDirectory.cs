@@ -138,7 +138,7 @@ internal sealed class EosDirectory(EosTree tree, string path, SyncEntry? self = 
     public async Task WriteAsync(SyncEntry file, Stream bytes, CancellationToken cancel)
     {
         var (at, options) = (PathOfNew(file), OptionsFor(file));
-        if (file.Size is 0 or > SmallBytes)
+        if (!UploadPlan.WantsData((long)file.Size, options.Sender))
         {
             await _client.PutAsync(at, bytes, options, cancel: cancel);
             return;

@@ -5,7 +5,7 @@ namespace Eos.Tests.Architecture;
 
 public sealed class OperationStructureTests
 {
-    private static readonly CallGraph Graph = new([
+    internal static readonly CallGraph Graph = new([
         .. "Eos.Actors Eos.Hosting Eos.Host Eos.Mount eos-cli eos".Split(' ').Select(Assembly.Load),
     ]);
 
@@ -25,6 +25,6 @@ public sealed class OperationStructureTests
         Assert.Empty(CallersOf(typeof(DirectoryClient), released));
     }
 
-    private static IEnumerable<string> CallersOf(Type type, string method) =>
+    internal static IEnumerable<string> CallersOf(Type type, string method) =>
         Graph.CallersOf(new(type, method)).Select(caller => $"{caller}");
 }

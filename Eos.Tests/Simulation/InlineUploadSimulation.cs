@@ -260,7 +260,7 @@ public class InlineUploadSimulation
         return text!;
     }
 
-    private static void Crash(InlineWorld world, Victim victim)
+    internal static void Crash(InlineWorld world, Victim victim)
     {
         world.Gateway.IsDead = victim is Victim.Gateway or Victim.AllNodes;
         if (victim is Victim.Directory or Victim.AllNodes)

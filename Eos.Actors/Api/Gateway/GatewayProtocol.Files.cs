@@ -132,7 +132,7 @@ public static partial class GatewayProtocol
         internal bool Continues { get; init; }
 
         /// <summary>
-        /// The attributes of a small S3 object that is published at commit, or empty for a plain file. After EEXIST,
+        /// The attributes of an S3 object that is published at commit, or empty for a plain file. After EEXIST,
         /// ESTALE or ENOTSUP at open or at commit, the object must be published in a separate step.
         /// </summary>
         internal ImmutableSortedDictionary<string, string> OfNewKey { get; init; } = NoOptions;
@@ -149,7 +149,21 @@ public static partial class GatewayProtocol
         /// <inheritdoc cref="CachedBucket"/>
         internal CachedBucket? Bucket { get; init; }
 
+        internal UploadSender Sender { get; init; }
+
         string IRequest.Command => "OpenWrite";
+    }
+
+    /// <summary>The kind of process that has the data of an upload. New values may only be appended.</summary>
+    internal enum UploadSender
+    {
+        Client = 0,
+
+        /// <summary>An endpoint on a node with a data server.</summary>
+        Server = 1,
+
+        /// <summary>Such an endpoint that publishes the upload afterwards, and can commit it in that request.</summary>
+        Publisher = 2,
     }
 
     /// <summary>Opens an existing file for an in-place update. The response is <see cref="Redirect"/>.</summary>

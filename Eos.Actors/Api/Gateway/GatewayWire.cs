@@ -99,6 +99,7 @@ public static partial class GatewayWire
                     w.Flag(35, m.IsConcurrent);
                     w.Text(36, m.Abandons);
                     w.Part(37, CachedBucket.Codec, m.Bucket);
+                    w.UInt(80, (ulong)m.Sender);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -118,6 +119,7 @@ public static partial class GatewayWire
                     IsConcurrent = r.Flag(35),
                     Abandons = r.Text(36),
                     Bucket = r.OptionalPart(37, CachedBucket.Codec),
+                    Sender = (UploadSender)r.UInt(80),
                 }
             ),
             Request<AdjustReplicas>(

@@ -30,6 +30,9 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
     /// <summary>The header with the holes of a whole replica or stripe (<see cref="BlockHoles.ToText"/>).</summary>
     internal const string HolesHeader = "X-Eos-Holes";
 
+    /// <summary>The header that lists <see cref="PeerReplica.Lost"/>, separated by spaces.</summary>
+    internal const string LostHeader = "X-Eos-Lost";
+
     private readonly HttpClient _http = DirectHttp.Client(patience);
     private readonly ConcurrentDictionary<ReplicaPlace, BatchSender> _batches = new();
 
@@ -58,7 +61,7 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
         request.Content = new Body(size, write);
         if (to.Capability.Updates is not null)
             request.Content.Headers.ContentType = new MediaTypeHeaderValue(UpdateFrames.MediaType);
-        request.Headers.ExpectContinue = true; // Get a rejection before the body is sent.
+        request.Headers.ExpectContinue = to.Capability.Attempt is null; // Get a rejection before a long body is sent.
         using var response = await SendAsync(to, request, cancel);
         var sums = response.Headers.TryGetValues("Digest", out var values) ? DigestHeader.Read(values.First()) : null;
         var stored =
@@ -66,7 +69,11 @@ public sealed class PeerPort(TimeSpan patience) : IPeers
             && ulong.TryParse(sizes.First(), CultureInfo.InvariantCulture, out var known)
                 ? known
                 : 0;
-        return new PeerReplica(stored, sums?.FirstOrDefault());
+        var lost = response.Headers.TryGetValues(LostHeader, out var ids) ? ids.First().Split(' ') : [];
+        return new PeerReplica(stored, sums?.FirstOrDefault())
+        {
+            Lost = [.. lost.Select(id => new FsId(uint.Parse(id, CultureInfo.InvariantCulture)))],
+        };
     }
 
     Task<PeerReplica> IPeers.StoreSmallAsync(

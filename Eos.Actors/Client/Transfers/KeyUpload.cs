@@ -5,11 +5,15 @@ using Eos.Kernel;
 namespace Eos.Client;
 
 /// <summary>The result of an object upload, and the attributes to set on its key.</summary>
-internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes);
+internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes)
+{
+    /// <inheritdoc cref="PendingObject.WasRetried"/>
+    public bool WasRetried { get; init; }
+}
 
 /// <summary>
-/// Uploads an object under a hidden name, then sets its key and attributes atomically. Concurrent writers of a key
-/// therefore do not conflict, and the last to finish wins.
+/// Describes the key that an object is uploaded to. It gets its data and attributes atomically, so concurrent writers
+/// do not conflict, and the last to finish wins.
 /// </summary>
 internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioning Versioning)
 {
@@ -22,94 +26,41 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
     /// <summary>The bucket to verify with the upload, or null if it was just looked up.</summary>
     public CachedBucket? Cached { get; init; }
 
-    /// <summary>Whether the single-commit path of <see cref="StoreInOneCommitAsync"/> can apply.</summary>
-    public bool CanStoreInOneCommit =>
-        At.Upload.Length == 0 && Versioning == BucketVersioning.Off && Condition is null && ObjectNames.IsPlain(Name);
+    /// <summary>Whether to use a hidden name in any case.</summary>
+    public bool MustStage { get; init; }
 
-    private string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
+    public string Name => At.Key[(At.Key.LastIndexOf('/') + 1)..];
 
-    /// <summary>Stores a small new object in a single commit, or falls back to <see cref="StoreAsync"/>.</summary>
-    public async Task<StoredObject> StoreInOneCommitAsync(
-        byte[] bytes,
+    /// <summary>Stores an object that is in memory, with a single request if possible.</summary>
+    public async Task<StoredObject> StoreAsync(
+        ArraySegment<byte> bytes,
         ImmutableSortedDictionary<string, string> attributes,
         PutOptions options,
         CancellationToken cancel
     )
     {
-        options = options with { Bytes = bytes, Bucket = Cached };
-        try
-        {
-            return await InFolderAsync(
-                Name,
-                path => PutAsync(path, options with { Overwrite = false, OfNewKey = attributes }),
-                cancel
-            );
-        }
-        catch (EosException taken)
-            when (taken.Why is Errno.Exists or Errno.IsADirectory or Errno.Busy or Errno.Stale or Errno.NotSupported)
-        {
-            return await StoreAsync(options, PutAsync, cancel);
-        }
-        catch when (Folder is null)
-        {
-            await DiscardAsync(NewHiddenName());
-            throw;
-        }
-
-        async Task<StoredObject> PutAsync(string path, PutOptions how) =>
-            new(await Client.PutAsync(path, new MemoryStream(bytes), how, cancel: cancel), attributes);
+        await using var pending = new PendingObject(this, attributes);
+        using var data = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count);
+        var stored = await pending.SendAsync(data, options with { Bytes = bytes }, cancel);
+        await pending.PublishAsync(attributes, cancel);
+        return new(stored, attributes) { WasRetried = pending.WasRetried };
     }
 
-    /// <param name="upload">Uploads the data to the given path with the given options.</param>
+    /// <inheritdoc cref="PendingObject.JoinAsync"/>
     public async Task<StoredObject> StoreAsync(
         PutOptions options,
-        Func<string, PutOptions, Task<StoredObject>> upload,
+        Func<string, PutOptions, Task<StoredObject>> join,
         CancellationToken cancel
     )
     {
-        await CheckAsync(cancel);
-        var change = new KeyChange(KeyAction.Publish, Versioning) { Source = NewHiddenName() };
-        try
-        {
-            var stored = await InFolderAsync(
-                change.Source,
-                path => upload(path, options with { Supersedes = Name, Bucket = Cached }),
-                cancel
-            );
-            await Conflicts.RetryAsync(async () =>
-                await Client.ChangeKeyAsync(
-                    At,
-                    change with
-                    {
-                        Attributes = stored.Attributes,
-                        Expects = await CheckAsync(cancel),
-                    },
-                    CancellationToken.None
-                )
-            );
-            return stored;
-        }
-        catch
-        {
-            await DiscardAsync(change.Source);
-            throw;
-        }
-    }
-
-    private static string NewHiddenName() => $"{ObjectNames.Unpublished}{Guid.NewGuid():n}";
-
-    /// <summary>Removes a failed upload's hidden file, if it has one, and the directories created for it.</summary>
-    private async Task DiscardAsync(string hiddenName)
-    {
-        var change = new KeyChange(KeyAction.Discard, Versioning) { Source = hiddenName };
-        Task discard = Client.ChangeKeyAsync(At, change, CancellationToken.None);
-
-        // The caller reports the original error. If this cleanup fails, the tracker removes the file.
-        await discard.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await using var pending = new PendingObject(this);
+        var stored = await pending.JoinAsync(options, join, cancel);
+        await pending.PublishAsync(stored.Attributes, cancel);
+        return stored;
     }
 
     /// <summary>Checks the precondition. Returns the version the key must still have, or null for any.</summary>
-    private async Task<OpenId?> CheckAsync(CancellationToken cancel)
+    public async Task<OpenId?> CheckAsync(CancellationToken cancel)
     {
         if (Condition is null)
             return null;
@@ -118,20 +69,5 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         file = file?.IsDeleteMarker() == true ? null : file;
         Condition(file);
         return file?.Open ?? default(OpenId);
-    }
-
-    /// <summary>Uploads into the key's directory. Retries if another request has just removed it as empty.</summary>
-    private Task<T> InFolderAsync<T>(string name, Func<string, Task<T>> upload, CancellationToken cancel)
-    {
-        var folder = Folder;
-        return Conflicts.RetryAsync(
-            async () => await upload($"{folder ??= await Client.PrepareKeyAsync(At, cancel)}/{name}"),
-            error =>
-            {
-                var wasThere = folder is not null && Cached is null;
-                folder = null;
-                return wasThere && At.Upload.Length == 0 && error.Why is Errno.NoEntry or Errno.NotADirectory;
-            }
-        );
     }
 }

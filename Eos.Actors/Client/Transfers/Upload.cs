@@ -1,11 +1,13 @@
+using Eos.Fst;
 using Eos.Kernel;
+using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Client;
 
 /// <summary>
-/// Uploads one file. After a failure, retries on other filesystems up to the configured limit, as long as the source
-/// can be rewound.
+/// Uploads one file, with the only retry loop of a client's upload. It retries on other filesystems up to the
+/// configured limit, and whenever the target can recover, as long as the source can be rewound.
 /// </summary>
 internal sealed class Upload(
     EosClient client,
@@ -16,114 +18,176 @@ internal sealed class Upload(
 {
     private readonly List<FileId> _tried = [];
     private readonly UploadOpen _open = new(client);
+    private readonly TransferBackoff _pause = new(settings);
+    private readonly DiskBusyRetries _busy = new();
+    private int _retriesLeft = settings.Tries - 1;
+    private int _outdatedOpens;
+    private string _path = "";
+
+    /// <summary>The upload that the caller must still commit, or null if it is committed.</summary>
+    public HeldUpload? Held { get; private set; }
+
+    public int Attempts { get; private set; }
 
     public async Task<Stored> RunAsync(
-        string path,
-        ReplayStream source,
-        PutOptions wanted,
+        UploadTarget target,
+        Stream data,
+        PutOptions options,
         IProgress<long>? progress,
         CancellationToken cancel
     )
     {
-        try
+        var source = new ReplayStream(data, options.Replay ?? settings.Replay, cancel);
+        // A join sends the names of its parts, so the stream length differs from the file size.
+        if (options.Opening != Opening.Join)
+            options = options with { Size = await source.ExpectAsync(options.Size) };
+
+        while (true)
         {
-            return await TransferAsync(path, source, wanted, progress, cancel);
-        }
-        catch
-        {
-            await _open.AbandonAsync(path);
-            throw;
+            try
+            {
+                Attempts++;
+                (_path, var wanted) = await target.ResolveAsync(options, cancel);
+                if (await AttemptAsync(source, wanted, progress, cancel) is { } stored)
+                    return stored;
+                options = options with { Bytes = default };
+            }
+            catch (Exception failure)
+            {
+                await AbandonAsync();
+                if (failure is not EosException error || !source.CanRewind || !target.TryRecover(error))
+                    throw;
+                source.ThrowIfFailed();
+                _tried.Clear();
+            }
+
+            source.Rewind();
         }
     }
 
-    private async Task<Stored> TransferAsync(
-        string path,
+    /// <inheritdoc cref="UploadOpen.AbandonAsync"/>
+    public Task AbandonAsync() => _open.AbandonAsync(_path);
+
+    /// <returns>The file, or null if another attempt should follow.</returns>
+    private async Task<Stored?> AttemptAsync(
         ReplayStream source,
         PutOptions wanted,
         IProgress<long>? progress,
         CancellationToken cancel
     )
     {
-        var pause = new TransferBackoff(settings);
-        var busy = new DiskBusyRetries();
-        for (var left = settings.Tries - 1; ; left--)
+        var avoided = suspects.Current;
+        IFinal answer;
+        try
         {
-            var avoided = suspects.Current;
-            Redirect redirect;
-            try
+            answer = await _open.OpenAsync(head => wanted.ToConcurrentRequest(head, _path, avoided), cancel);
+        }
+        catch (EosException full)
+            when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain
+                && avoided.Length > 0
+                && _retriesLeft > 0
+            )
+        {
+            _retriesLeft--;
+            suspects.Clear();
+            await _pause.WaitAsync(cancel);
+            return null;
+        }
+        catch (EosException exists) when (exists.Why == Errno.Exists && _tried.Count > 0)
+        {
+            if (await FindEarlierSuccessAsync(cancel) is { } stored)
+                return stored;
+            throw;
+        }
+
+        return answer switch
+        {
+            Redirect { IsOutdated: true } when ++_outdatedOpens < EosClient.MaxOpens => null,
+            Redirect redirect => await SendAsync(redirect, source, wanted, progress, cancel),
+            Status { Entry: var file } => new(new FileId(file.Id), file.Size, file.Checksum),
+            Done => new(default, (ulong)wanted.Bytes.Length, Checksum.None), // The file was replaced since.
+            _ => throw new EosException(Errno.BadMessage, $"unexpected response {answer.GetType().Name}"),
+        };
+    }
+
+    /// <inheritdoc cref="AttemptAsync"/>
+    private async Task<Stored?> SendAsync(
+        Redirect to,
+        ReplayStream source,
+        PutOptions wanted,
+        IProgress<long>? progress,
+        CancellationToken cancel
+    )
+    {
+        _tried.Add(to.File);
+        wanted.OnOpened?.Invoke();
+        TransferFault fault;
+        try
+        {
+            if (wanted.Server is not { } server || !server.Serves(SignedCapability.Peek(to.Capability)!))
             {
-                var answer = await _open.OpenAsync(head => wanted.ToConcurrentRequest(head, path, avoided), cancel);
-                if (answer is not Redirect && !wanted.Bytes.IsEmpty)
-                    return answer is Status { Entry: var file }
-                        ? new(new FileId(file.Id), file.Size, file.Checksum)
-                        : new(default, (ulong)wanted.Bytes.Length, Checksum.None); // The file was replaced since.
-                redirect = (Redirect)answer;
-                wanted = wanted with { Bytes = default };
-            }
-            catch (EosException full)
-                when (full.Why is Errno.NoSpace or Errno.NoNetwork or Errno.TryAgain && avoided.Length > 0 && left > 0)
-            {
-                suspects.Clear();
-                await pause.WaitAsync(cancel);
-                continue;
-            }
-            catch (EosException exists) when (exists.Why == Errno.Exists && _tried.Count > 0)
-            {
-                if (await FindEarlierSuccessAsync(path, cancel) is { } stored)
-                    return stored;
-                throw;
+                var length = wanted.Opening == Opening.Join ? null : wanted.Size; // A join sends only a list of parts.
+                return await transfer.PutAsync(to, source, length, progress, cancel);
             }
 
-            try
-            {
-                _tried.Add(redirect.File);
-                wanted.OnOpened?.Invoke();
-                var length = wanted.Opening == Opening.Join ? null : wanted.Size; // A join sends only a list of parts.
-                return await (
-                    wanted.StoreHere?.Invoke(redirect, source)
-                    ?? transfer.PutAsync(redirect, source, length, progress, cancel)
-                );
-            }
-            catch (TransferFault fault) when (source.CanRewind && busy.Covers(fault.Why, fault.Message))
-            {
-                left++; // A busy disk has not failed.
-                source.Rewind();
-                progress?.Report(0);
-                await busy.WaitAsync(cancel);
-            }
-            catch (TransferFault fault)
-            {
-                source.ThrowIfFailed();
-                var mayBeStored = fault.IsServerFault || (_tried.Count > 1 && fault.Why is Errno.Exists or Errno.Stale);
-                if (mayBeStored && await FindEarlierSuccessAsync(path, cancel) is { } stored)
-                    return stored; // Only the response was lost.
-                // Servers time out a client that sends no data.
-                var hasStalled = fault.IsServerFault && source.LongestWait > settings.Patience;
-                if (hasStalled && (left == 0 || !source.CanRewind))
-                    throw new EosException(
-                        Errno.TimedOut,
-                        $"{path}: the upload timed out because its source provided no data for {source.LongestWait.TotalSeconds:0} s"
-                    );
-                if (!fault.IsServerFault || left == 0)
-                    throw fault.ToEosException();
-                if (!source.CanRewind)
-                    throw fault.ToEosException("; the upload was not retried because its source can't be read again");
-                if (!hasStalled)
-                    suspects.Add(fault.Fs);
-                source.Rewind();
-                progress?.Report(0);
-                await pause.WaitAsync(cancel);
-            }
+            (var sent, Held) = await server.SendAsync(to.Capability, source, cancel);
+            return new(to.File, sent.Size, sent.Checksum!);
         }
+        catch (PeerFault failed)
+        {
+            fault = new(failed.Fs, failed.Why, failed.Message);
+        }
+        catch (TransferFault failed)
+        {
+            fault = failed;
+        }
+
+        var stored = await RecoverAsync(fault, source, cancel);
+        if (stored is null)
+            progress?.Report(0);
+        return stored;
+    }
+
+    /// <inheritdoc cref="AttemptAsync"/>
+    private async Task<Stored?> RecoverAsync(TransferFault fault, ReplayStream source, CancellationToken cancel)
+    {
+        if (source.CanRewind && _busy.Covers(fault.Why, fault.Message))
+        {
+            await _busy.WaitAsync(cancel); // A busy disk has not failed.
+            return null;
+        }
+
+        source.ThrowIfFailed();
+        var mayBeStored = fault.IsServerFault || (_tried.Count > 1 && fault.Why is Errno.Exists or Errno.Stale);
+        if (mayBeStored && await FindEarlierSuccessAsync(cancel) is { } stored)
+            return stored; // Only the response was lost.
+
+        // Servers time out a client that sends no data.
+        var hasStalled = fault.IsServerFault && source.LongestWait > settings.Patience;
+        if (hasStalled && (_retriesLeft == 0 || !source.CanRewind))
+            throw new EosException(
+                Errno.TimedOut,
+                $"{_path}: the upload timed out because its source provided no data for {source.LongestWait.TotalSeconds:0} s"
+            );
+        if (!fault.IsServerFault || _retriesLeft == 0)
+            throw fault.ToEosException();
+        if (!source.CanRewind)
+            throw fault.ToEosException("; the upload was not retried because its source can't be read again");
+
+        _retriesLeft--;
+        if (!hasStalled)
+            suspects.Add(fault.Fs);
+        await _pause.WaitAsync(cancel);
+        return null;
     }
 
     /// <summary>Returns the stored file if an earlier attempt succeeded despite its error; otherwise null.</summary>
-    private async Task<Stored?> FindEarlierSuccessAsync(string path, CancellationToken cancel)
+    private async Task<Stored?> FindEarlierSuccessAsync(CancellationToken cancel)
     {
         try
         {
             return
-                await client.InfoAsync(path, cancel) is FileInformation { File: var file } && _tried.Contains(file.Id)
+                await client.InfoAsync(_path, cancel) is FileInformation { File: var file } && _tried.Contains(file.Id)
                 ? new Stored(file.Id, file.Content.Size, file.Content.Checksum)
                 : null;
         }
@@ -132,6 +196,19 @@ internal sealed class Upload(
             return null;
         }
     }
+}
+
+/// <summary>The path that an upload writes to. This one never changes.</summary>
+internal class UploadTarget(string path)
+{
+    /// <summary>Returns the path and the options for the next attempt.</summary>
+    public virtual ValueTask<(string Path, PutOptions Options)> ResolveAsync(
+        PutOptions options,
+        CancellationToken cancel
+    ) => new((path, options));
+
+    /// <summary>Adapts to an error. Returns false if another attempt would fail too.</summary>
+    public virtual bool TryRecover(EosException error) => false;
 }
 
 /// <summary>Exponential backoff between attempts. The first retry is immediate.</summary>

@@ -23,7 +23,7 @@ internal sealed class UploadOpen(EosClient client)
         using var delay = cancel.Register(() => limit.CancelAfter(CleanupTimeout));
         try
         {
-            var response = await client.OpenOrStoreAsync(
+            var response = await client.AskAsync<IFinal>(
                 head => request(head) with { Abandons = _capability },
                 limit.Token
             );

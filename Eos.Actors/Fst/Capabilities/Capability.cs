@@ -95,6 +95,12 @@ public sealed record Capability(
     /// <summary>Whether the head sends this small upload to all other locations at once, at the end.</summary>
     internal bool IsSmall { get; init; }
 
+    /// <summary>Whether the bearer sends to each replica and commits, while all locations hold their data.</summary>
+    internal bool IsHeld { get; init; }
+
+    /// <summary>For a replica of an inline upload, the gateway's attempt; otherwise null.</summary>
+    internal OpId? Attempt { get; init; }
+
     /// <summary>Whether writes go to a draft, at any offset, instead of directly to the file's locations.</summary>
     internal bool HasDraft => Handle is { IsDirect: false };
 
@@ -147,6 +153,8 @@ public sealed record Capability(
         && Client == other.Client
         && Receipt == other.Receipt
         && IsSmall == other.IsSmall
+        && IsHeld == other.IsHeld
+        && Attempt == other.Attempt
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);
@@ -191,10 +199,10 @@ public sealed record ChainGrant(Capability Capability, string Text, int Position
     internal Guid? Pin { get; init; }
 
     /// <summary>
-    /// The grant for the next location in the chain. Null at the end, and for stripes, which the head sends directly.
+    /// The grant for the next location in the chain. Null at the end, and if each location is sent its data directly.
     /// </summary>
     public ChainGrant? Next =>
-        Position + 1 < Capability.Places.Length && !Capability.Content.Layout.IsCoded
+        Position + 1 < Capability.Places.Length && Capability is { Content.Layout.IsCoded: false, IsHeld: false }
             ? this with
             {
                 Position = Position + 1,

@@ -144,6 +144,9 @@ internal static class CapabilityWire
             w.Part(24, Client, c.Client);
             w.Text(32, c.Receipt);
             w.Flag(33, c.IsSmall);
+            w.Flag(80, c.IsHeld);
+            if (c.Attempt is { } attempt)
+                w.Value(81, KernelShapes.Op, attempt);
             w.Flag(40, c.IsPull);
             w.Part(41, Rebuilt, c.Rebuilt);
             w.Flag(42, c.IsExactVersion);
@@ -182,6 +185,8 @@ internal static class CapabilityWire
             Client = r.OptionalPart(24, Client),
             Receipt = r.Text(32),
             IsSmall = r.Flag(33),
+            IsHeld = r.Flag(80),
+            Attempt = r.OptionalValue(81, KernelShapes.Op),
             IsPull = r.Flag(40),
             Rebuilt = r.OptionalPart(41, Rebuilt),
             IsExactVersion = r.Flag(42),

@@ -10,11 +10,12 @@ namespace Eos.Operations;
 /// <summary>Decides which filesystems a gateway sends inline requests to. Thread-safe.</summary>
 internal sealed class InlineFilesystems(IClock clock)
 {
-    /// <summary>The time after which a request falls back to the data ports, which detect a lost node.</summary>
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
-
     /// <summary>Filesystems that timed out are skipped for a while, since each fallback resends the data.</summary>
     private readonly SuspectFilesystems _slow = new(TimeSpan.FromSeconds(5), clock);
+
+    /// <summary>Returns the time after which requests give way to a redirect, which detects a lost node.</summary>
+    public static TimeSpan TimeoutOf(IEnumerable<InlineProtocol.IRequest> requests) =>
+        TimeSpan.FromSeconds(requests.Any(request => request is Transfers.BulkReplica) ? 3 : 1);
 
     /// <summary>
     /// Checks that the filesystems are on cluster members at this site. Data must not delay the heartbeats on a slower

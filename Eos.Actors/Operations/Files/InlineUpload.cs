@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Namespace;
-using Eos.Scheduling;
 using Eos.Traffic;
+using Eos.Transfers;
+using Eos.Views;
 using static Eos.Fst.InlineProtocol;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
@@ -43,27 +44,18 @@ internal sealed class InlineUpload : IDisposable
         Record = record;
         _epoch = facts.Cache.EpochOf(record.Directory);
         // A local filesystem is last, and so can't delay the others while it syncs on this thread.
-        var requests = locations.Reverse().Select(fs => new StoreReplica(fs, _attempt, record, bytes));
-        _stored = facts.Inline.AskAsync(context, [.. requests]);
+        _stored = facts.Inline.AskAsync(context, [.. locations.Reverse().Select(RequestFor)]);
+
+        IRequest RequestFor(FsId fs)
+        {
+            var order = new StoreReplica(fs, _attempt, record, bytes);
+            return UploadPlan.IsBulk(bytes) && ViewRules.RemotePlaces(facts.View(), [fs]) is [var place]
+                ? new BulkReplica(order, place)
+                : order;
+        }
     }
 
     public ReplicaRecord Record { get; }
-
-    /// <summary>Checks that a request has all its data, and needs nothing that only a data server does.</summary>
-    public static bool CanStore(
-        OpenWrite request,
-        RequestOptions options,
-        LayoutId layout,
-        DirectoryId directory,
-        OperationFacts facts
-    ) =>
-        request is { Opening: Opening.Transfer, Size: > 0 and <= Capability.SmallBytes }
-        && (ulong)request.Bytes.Length == request.Size
-        && options.Checksum.Length == 0
-        && !layout.IsCoded
-        && ChecksumStream.Knows(layout.Checksum)
-        && facts.Traffic is not { Shaper.HasLimits: true }
-        && facts.Cache.EpochOf(directory) != 0;
 
     /// <summary>Waits for the filesystems. Returns true if all replicas are on stable storage.</summary>
     public async Task<bool> AreReplicasStoredAsync() => (await _stored).Count == _locations.Length;

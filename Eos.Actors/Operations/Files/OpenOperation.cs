@@ -97,6 +97,29 @@ public abstract class OpenOperation(Head head, VirtualIdentity who, OperationFac
         };
     }
 
+    /// <summary>Fires the create event, and abandons the open if its action fails.</summary>
+    private protected async Task<IFinal?> FireCreateEventAsync(
+        EosPath real,
+        DirectoryRecord directory,
+        DirectoryProtocol.FileOpened opened,
+        RequestOptions options
+    )
+    {
+        if (EventsOf(Who, options) is not { } events)
+            return null;
+        var failure = await events.FireAsync(WorkflowNames.Create, real, directory, opened.Open.File, null);
+        if (failure is not null)
+            Context.TellDirectory(
+                new FstProtocol.AbandonOpen(opened.Directory, Facts.NewOp(), opened.Open.Id, opened.Open.File)
+            );
+        return failure;
+    }
+
+    /// <summary>Checks whether traffic shaping limits the writes of this caller.</summary>
+    private protected bool IsWriteLimited(TransferClient client) =>
+        Facts.Traffic?.Shaper is { HasLimits: true } shaper
+        && shaper.Limits(new(client, Who.Uid, Who.Gid, "", default, default, default, 0, Writes: true));
+
     /// <summary>Checks that a client-supplied checksum has the same type as the file's checksum.</summary>
     private protected static Refusal? ValidateChecksumType(RequestOptions options, LayoutChoice choice) =>
         options.ChecksumType is { } type && type != choice.Checksum

@@ -1,21 +1,20 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
 using Eos.Scheduling;
-using Eos.Views;
 using Eos.Workflows;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
 /// <summary>
-/// Opens a file for writing: chooses filesystems, stores the open in the directory, and redirects the client to the
-/// head filesystem with a capability. A small file that comes with the request is stored as an
-/// <see cref="InlineUpload"/> instead, if possible.
+/// Opens a file for writing: chooses filesystems, and follows the <see cref="UploadPlan"/>. It either stores the
+/// request's data as an <see cref="InlineUpload"/>, or opens the file and returns a capability.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, OperationFacts facts)
@@ -47,8 +46,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var (options, badOption) = RequestOptions.Parse(request.Options);
         if ((badOption ?? options.ValidateSize(request.Size)) is { } contradiction)
             return Refuse(contradiction, path);
-        var key = request.OfNewKey;
-        if (!key.IsEmpty && (Who.IsByGrant || !IsSmall(options) || !UnstoredOpens.FitsReceipt(key)))
+        if (!request.OfNewKey.IsEmpty && (Who.IsByGrant || Facts.Format < Levels.PacksFormat))
             return Refuse(Errno.NotSupported, $"{path}: this object must be stored first and published separately");
         if (request.IsTrial)
             return await new TrialWriteOperation(path, request, Who, Facts).RunAsync(Context);
@@ -73,7 +71,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         if (Encryption.ValidateDirectory(directory.Record.Attributes) is { } unsupported)
             return Refuse(unsupported, path);
         var (choice, chosen, refusal) = Choose(directory.Record, options);
-        using var inline = refusal is null ? await SendReplicasAsync(directory, path, choice, chosen, options) : null;
+        var upload = refusal is null ? await ChooseWayAsync(directory, path, choice, chosen, options) : default;
+        using var inline =
+            refusal is null && upload.Way == UploadWay.Inline
+                ? await SendReplicasAsync(directory, choice, chosen, options)
+                : null;
         while (inline is null && refusal is null && await HasLostAsync(chosen))
             (choice, chosen, refusal) = Choose(directory.Record, options);
         if (refusal is not null)
@@ -92,7 +94,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             path.Parent,
             parent => new DirectoryProtocol.OpenFile(parent, Call, path.Name, Overwrites, plan!)
             {
-                IsSmall = commit is null && IsSmall(options) && plan!.Restored is null,
+                IsSmall = upload.HasReceipt && plan!.Restored is null,
                 IsConcurrent = request.IsConcurrent,
                 MustExist = mustExist || ReservedNames.MustExist(path),
                 Inline = commit,
@@ -104,6 +106,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return end;
 
         var real = place.Path.Child(path.Name);
+        if (reply is DirectoryProtocol.FileOpened)
+            UploadMeter.Count(upload);
         switch (reply)
         {
             case DirectoryProtocol.FileOpened { Open.Plan.IsInline: true } stored:
@@ -111,7 +115,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                     inline.CountTraffic(new(Who.Name, Who.Host, Who.Protocol, Who.App), Who.Gid, path.ToShortString());
                 return await DescribeAsync(stored, real);
             case DirectoryProtocol.FileOpened opened:
-                return await RedirectAsync(path, real, directory.Record, opened, choice, options);
+                return await RedirectAsync(path, real, directory.Record, opened, choice, options, upload.Way);
             case DirectoryProtocol.OpenNeeded:
                 Facts.Cache.Forget(place.Directory);
                 return await OpenAsync(path, options, links, mustExist);
@@ -130,7 +134,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         DirectoryRecord directory,
         DirectoryProtocol.FileOpened opened,
         LayoutChoice choice,
-        RequestOptions options
+        RequestOptions options,
+        UploadWay way
     )
     {
         var isOfClient = Modified is null;
@@ -143,12 +148,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             Pace = Pace(choice.Space, directory.Attributes, options, writes: true),
             Modified = options.Modified ?? Modified,
             ReservesSpace = InPlace.IsEmpty,
-            IsSmall = IsSmall(options),
+            Way = way,
         }.Create(path, directory, opened, choice, options);
     }
 
-    /// <summary>Starts to store the request's data. Returns null if the upload needs a data port.</summary>
-    private async Task<InlineUpload?> SendReplicasAsync(
+    private async Task<UploadPlan> ChooseWayAsync(
         KnownPlace directory,
         EosPath path,
         LayoutChoice choice,
@@ -156,21 +160,35 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         RequestOptions options
     )
     {
-        var (real, record) = (directory.Path.Child(path.Name), directory.Record);
-        if (
-            _hasSentReplicas
-            || !InlineUpload.CanStore(request, options, choice.Layout, directory.Directory, Facts)
-            || !Facts.Inline.CanUse(chosen, Facts)
-            || Pace(choice.Space, record.Attributes, options, writes: true) != CapabilityPace.None
+        var real = directory.Path.Child(path.Name);
+        var record = directory.Record;
+        var client = await ClientOfAsync(Who, options, real, record, writes: true);
+        var events = real.Role.IsUnfinished() ? null : EventsOf(Who, options);
+        var context = new UploadContext(request, options, choice.Layout, Facts.Format)
+        {
+            IsDraft = Modified is not null,
+            IsLimited =
+                IsWriteLimited(client)
+                || Pace(choice.Space, record.Attributes, options, writes: true) != CapabilityPace.None,
+            HasEvents =
+                client.ReportsClose || (events is not null && await events.HasAsync(WorkflowNames.Create, record)),
+            HasDistantFilesystem = !Facts.Inline.CanUse(chosen, Facts),
             // The directory decides. This only keeps callers without write access off the disks.
-            || (Held is null && Authorize(EntryAction.Create.WithoutLocks, real, record) is not null)
-        )
-            return null;
-        if (await ClientOfAsync(Who, options, real, record, writes: true) is { ReportsClose: true })
-            return null;
-        if (EventsOf(Who, options) is { } events && await events.HasAsync(WorkflowNames.Create, record))
-            return null;
+            IsDirectoryInDoubt =
+                Facts.Cache.EpochOf(directory.Directory) == 0
+                || (Held is null && Authorize(EntryAction.Create.WithoutLocks, real, record) is not null),
+            HasFailedInline = _hasSentReplicas,
+        };
+        return UploadPlan.For(context);
+    }
 
+    private async Task<InlineUpload> SendReplicasAsync(
+        KnownPlace directory,
+        LayoutChoice choice,
+        ImmutableArray<FsId> chosen,
+        RequestOptions options
+    )
+    {
         var replica = new ReplicaRecord(
             await AllocateIdAsync(directory, options),
             directory.Directory,
@@ -224,7 +242,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var fate = PlanRemoval(new Removal.ByUpload(directory.Record, options.Versions));
         var keepsVersion = fate is EntryFate.Version;
         var isStaged = request.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
-        var bucket = BucketRulesOf(directory);
+        var bucket = directory.Record.HoldsParts() && !request.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
         var (exceeded, left) = await Quota.AskQuotaAsync(
             directory,
             choice.Space,
@@ -284,30 +302,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             : default;
     }
 
-    /// <summary>Checks whether the client announced a small file whose data goes directly to its filesystems.</summary>
     private bool IsSmall(RequestOptions options) =>
-        (request.Size ?? options.TargetSize ?? options.Booking) <= Capability.SmallBytes
-        && (request.Opening == Opening.Transfer || Modified is not null)
-        && Facts.Format >= Levels.PacksFormat
-        && UnstoredOpens.FitsReceipt(request.Import?.Attributes ?? NoOptions);
-
-    /// <summary>Fires the create event, and abandons the open if its action fails.</summary>
-    private async Task<IFinal?> FireCreateEventAsync(
-        EosPath real,
-        DirectoryRecord directory,
-        DirectoryProtocol.FileOpened opened,
-        RequestOptions options
-    )
-    {
-        if (EventsOf(Who, options) is not { } events)
-            return null;
-        var failure = await events.FireAsync(WorkflowNames.Create, real, directory, opened.Open.File, null);
-        if (failure is not null)
-            Context.TellDirectory(
-                new FstProtocol.AbandonOpen(opened.Directory, Facts.NewOp(), opened.Open.Id, opened.Open.File)
-            );
-        return failure;
-    }
+        UploadPlan.IsSmall(request, options, Facts.Format, isDraft: Modified is not null);
 
     /// <summary>Returns the handle options. An announced size or checksum makes the upload all-or-nothing.</summary>
     private async Task<HandleTerms> CreateHandleOptionsAsync(EosPath path, RequestOptions options)
@@ -359,7 +355,7 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
     private async Task<ulong?> GetOwnerQuotaLeftAsync(KnownPlace directory, string space, string name, bool keepsOld)
     {
         var continues = request is { Continues: true, Replaces: not null };
-        if (!continues || Who.Uid == 0 || !Quota.MayApply(directory))
+        if (!continues || Who.Uid == 0 || Held?.Owner.Uid == Who.Uid || !Quota.MayApply(directory))
             return null;
         var reply = await AskAsync(Lookup(directory.Directory, name));
         return reply is DirectoryProtocol.Found { Entry: FileEntry { File: var file } } && file.Owner.Uid != Who.Uid

@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
@@ -27,8 +28,7 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
     /// <summary>False if the filesystems have the data already, as a draft.</summary>
     public required bool ReservesSpace { get; init; }
 
-    /// <inheritdoc cref="Capability.IsSmall"/>
-    public required bool IsSmall { get; init; }
+    public required UploadWay Way { get; init; }
 
     public IFinal Create(
         EosPath path,
@@ -74,7 +74,8 @@ internal sealed class UploadRedirect(OpenWrite request, VirtualIdentity who, Ope
             IsJoin = request.Opening == Opening.Join && isBeside,
             IsPull = request.Opening == Opening.Join && !isBeside,
             Receipt = opened.Receipt,
-            IsSmall = IsSmall,
+            IsSmall = Way == UploadWay.Batch,
+            IsHeld = Way == UploadWay.Direct,
         };
         return new Redirect(
             request.Head.Op,

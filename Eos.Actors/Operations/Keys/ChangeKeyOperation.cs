@@ -1,4 +1,5 @@
 using Eos.Api;
+using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -32,6 +33,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
+        if (Change.Proof.Length > 0 && !UploadProof.IsValid(Change.Proof, Facts.SigningKeys()))
+            return Refuse(Errno.NotPermitted, "the proof of the upload is invalid");
         if (Change.BypassesGovernance)
         {
             var (bucket, end) = await GetEffectiveDirectoryAsync(Bucket);
@@ -133,8 +136,7 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         WorkflowEvents events
     )
     {
-        var source = await AskAsync(Lookup(folder.Directory, Change.Source));
-        if (source is not DirectoryProtocol.Found { Entry: FileEntry { File.Id: var staged } })
+        if (await FindStagedAsync(folder.Directory) is not { } staged)
             return await ApplyAsync(displaces);
 
         var path = Folder.Child(ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name);
@@ -151,6 +153,17 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         path = Folder.Child(stored.Name);
         return await events.FireAsync(WorkflowNames.CloseWrite, path, folder.Record, stored.File) ?? answer;
     }
+
+    /// <summary>Returns the file to publish, or null if it is gone or an earlier attempt has published it.</summary>
+    private async Task<FileId?> FindStagedAsync(DirectoryId directory) =>
+        await AskAsync(Lookup(directory, Change.Source, Op)) switch
+        {
+            DirectoryProtocol.Found { Entry: FileEntry staged } => staged.File.Id,
+            DirectoryProtocol.Found { Earlier: null } when Change.Proof.Length > 0 => UploadProof
+                .ToCommit(Change.Proof)
+                .File,
+            _ => null,
+        };
 
     private async Task<IFinal> ReplaceMetadataAsync()
     {

@@ -31,6 +31,9 @@ internal sealed class UploadHandle(
 
     public override long Length => writer.Length;
 
+    /// <inheritdoc cref="HeadCommit.Lost"/>
+    public IEnumerable<FsId> Lost => writer.Lost;
+
     public override Task<TransferOutcome<int>> ReadAsync(Memory<byte> into, long at, CancellationToken cancel) =>
         Task.FromResult(
             new TransferOutcome<int>(

@@ -6,7 +6,7 @@ using Eos.Kernel;
 namespace Eos.Transfers;
 
 /// <summary>
-/// Streams an upload to the next data server as it arrives. Only a few blocks are buffered, so the slower of disk and
+/// Streams an upload to one of its locations as it arrives. Only a few blocks are buffered, so the slower of disk and
 /// network sets the pace for the chain. Remote failures throw <see cref="PeerFault"/>.
 /// </summary>
 internal sealed class ChainLink : IAsyncDisposable
@@ -23,10 +23,15 @@ internal sealed class ChainLink : IAsyncDisposable
     /// <summary>Whether the link was disposed locally.</summary>
     private volatile bool _isClosed;
 
-    private ChainLink(IPeers peers, ChainGrant next, ulong? size, Instant modified, TransferSettings settings)
+    private ChainLink(
+        ChainGrant next,
+        TransferSettings settings,
+        TimeSpan responseTimeout,
+        Func<ChainLink, Task<PeerReplica>> run
+    )
     {
         _next = next;
-        _responseTimeout = settings.CommitTimeout;
+        _responseTimeout = responseTimeout;
         _pipe = new Pipe(
             new PipeOptions(
                 pauseWriterThreshold: BlocksAhead * settings.BlockSize,
@@ -34,31 +39,25 @@ internal sealed class ChainLink : IAsyncDisposable
                 minimumSegmentSize: settings.BlockSize
             )
         );
-        _response = RunAsync(peers, next, size, modified);
+        _response = run(this);
     }
 
     /// <summary>Opens a link to a location. Completes when it and all later locations are ready for data.</summary>
-    public static async Task<ChainLink> OpenToAsync(
+    public static Task<ChainLink> OpenToAsync(
         IPeers peers,
         ChainGrant place,
         ulong? size,
         Instant modified,
         TransferSettings settings
-    )
-    {
-        var link = new ChainLink(peers, place, size, modified, settings);
-        try
-        {
-            await await Task.WhenAny(link._ready.Task, link._response);
-            await Task.Yield(); // Don't continue inside the sender's call.
-            return link;
-        }
-        catch
-        {
-            await link.DisposeAsync();
-            throw;
-        }
-    }
+    ) => OpenAsync(new(place, settings, settings.CommitTimeout, link => link.RunAsync(peers, place, size, modified)));
+
+    /// <summary>Opens a link to a location in this process, which has its own timeouts.</summary>
+    /// <param name="store">Stores the data, and calls its second argument when it is ready for it.</param>
+    public static Task<ChainLink> OpenLocalAsync(
+        ChainGrant place,
+        TransferSettings settings,
+        Func<PipeReader, Action, CancellationToken, Task<PeerReplica>> store
+    ) => OpenAsync(new(place, settings, Timeout.InfiniteTimeSpan, link => link.RunLocalAsync(store)));
 
     public void Write(ReadOnlySpan<byte> piece) => _pipe.Writer.Write(piece);
 
@@ -103,6 +102,33 @@ internal sealed class ChainLink : IAsyncDisposable
         await _pipe.Writer.CompleteAsync();
         await _response.WhenEndedAsync();
         _abort.Dispose();
+    }
+
+    private static async Task<ChainLink> OpenAsync(ChainLink link)
+    {
+        try
+        {
+            await await Task.WhenAny(link._ready.Task, link._response);
+            await Task.Yield(); // Don't continue inside the sender's call.
+            return link;
+        }
+        catch
+        {
+            await link.DisposeAsync();
+            throw;
+        }
+    }
+
+    private async Task<PeerReplica> RunLocalAsync(Func<PipeReader, Action, CancellationToken, Task<PeerReplica>> store)
+    {
+        try
+        {
+            return await store(_pipe.Reader, _ready.SetResult, _abort.Token);
+        }
+        finally
+        {
+            await _pipe.Reader.CompleteAsync();
+        }
     }
 
     private async Task EndedEarlyAsync()

@@ -18,6 +18,9 @@ internal sealed class BodyBudget(long maxBytes)
     /// <summary>The process-wide budget. A parsed body uses a few times the memory that is charged for it.</summary>
     public static BodyBudget ProcessWide { get; } = new(Math.Clamp(ProcessLimits.Memory / 32, 40 << 20, 512 << 20));
 
+    /// <summary>The budget for inline uploads. It is separate, because they can be streamed instead.</summary>
+    public static BodyBudget ForUploads { get; } = new(Math.Clamp(ProcessLimits.Memory / 32, 40 << 20, 512 << 20));
+
     public Lease OpenForUser(uint uid) => new(this, [$"uid {uid}"]);
 
     public Lease OpenForAnonymous(string address) => new(this, [Anonymous, address]);

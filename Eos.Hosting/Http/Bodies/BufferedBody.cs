@@ -52,7 +52,7 @@ internal static class BufferedBody
 
             if (lease is null)
             {
-                lease = OpenLease(http, await findUid());
+                lease = OpenLease(BodyBudget.ProcessWide, http, await findUid());
                 http.Response.RegisterForDispose(lease);
                 deadline.CancelAfter(LargeBodyTimeout);
             }
@@ -78,10 +78,18 @@ internal static class BufferedBody
         }
     }
 
-    public static BodyBudget.Lease OpenLease(HttpContext http, uint uid) =>
+    /// <summary>Reserves memory for an upload until its request ends. Returns false if it must be streamed.</summary>
+    public static bool TryReserveUpload(HttpContext http, uint uid, long length)
+    {
+        var lease = OpenLease(BodyBudget.ForUploads, http, uid);
+        http.Response.RegisterForDispose(lease);
+        return lease.TryGrowTo(length);
+    }
+
+    private static BodyBudget.Lease OpenLease(BodyBudget budget, HttpContext http, uint uid) =>
         uid == VirtualIdentity.NobodyId
-            ? BodyBudget.ProcessWide.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
-            : BodyBudget.ProcessWide.OpenForUser(uid);
+            ? budget.OpenForAnonymous(CallerCredentials.HostOf(http.Connection.RemoteIpAddress!))
+            : budget.OpenForUser(uid);
 
     /// <exception cref="JsonException">The JSON is invalid or has too many tokens.</exception>
     public static T? ParseJson<T>(ReadOnlySpan<byte> body, int maxTokens, JsonSerializerOptions options)

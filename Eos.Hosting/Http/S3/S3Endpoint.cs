@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Xml.Linq;
-using Eos.Host.XRootD;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -71,11 +70,8 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
 
         // Probes are unsigned, and must not depend on a bucket that any user can create.
         var isProbe = IsHealthCheck(request) && request.Header("authorization") is null && !HasSignedUrl(request);
-        if (!isProbe && _buckets.GetCached(request, http.Request.ContentLength) is { } guess)
+        if (!isProbe && _buckets.GetCached(request) is { } guess)
         {
-            var isUpload = HttpMethods.IsPut(request.Method);
-            if (isUpload)
-                http.Request.EnableBuffering(bufferThreshold: (int)http.Request.ContentLength! + 1);
             try
             {
                 await ServeAsync(http, request, guess);
@@ -84,8 +80,6 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             catch (StaleBucketException)
             {
                 // No response has been written yet, so retry with a fresh lookup.
-                if (isUpload)
-                    RewindBody(http.Request);
             }
         }
 
@@ -97,13 +91,6 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
             await dependencies.RootClient.StatAsync("/eos", http.RequestAborted);
         else
             await ServeAsync(http, request, bucket);
-    }
-
-    /// <remarks>A new stream gets a new <c>BodyReader</c>, without the data that the old one has buffered.</remarks>
-    private static void RewindBody(HttpRequest request)
-    {
-        request.Body.Position = 0;
-        request.Body = new BufferedStream(request.Body);
     }
 
     /// <summary>Checks for the MinIO health probes of <c>mc ready</c> and Helm charts, which get 200 or 503.</summary>

@@ -37,6 +37,9 @@ internal sealed class ContentsRelay(TimeSpan timeout, Func<LocalContents?> local
 
     private readonly HttpClient _http = DirectHttp.Client(timeout);
 
+    /// <inheritdoc cref="LocalContents.Sender"/>
+    public Transfers.ReplicaSender? Sender => local()?.Sender;
+
     /// <param name="open">Requests a location from the gateway, excluding the given filesystems.</param>
     /// <param name="queryFor">Returns extra data port parameters, each starting with <c>&amp;</c>.</param>
     public async Task RunAsync(

@@ -66,9 +66,10 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
         {
             Query = ContentTypes.AddToOptions(query, call),
             Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
+            Server = call.IsRelayed && AnnouncedSize(request) != 0 ? relay.Sender : null,
         };
         GatewayProtocol.Redirect? opened = null;
-        if (call.IsRelayed && InlinePut.Accepts(request))
+        if (call.IsRelayed && InlinePut.Accepts(request, options.Sender))
         {
             RequireTls(request);
             var inline = options with { Bytes = await InlinePut.PeekAsync(call.Http, clientTimeout) };

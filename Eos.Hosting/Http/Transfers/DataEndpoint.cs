@@ -88,6 +88,8 @@ internal sealed class DataEndpoint(
             return admitted.Refusal;
         if (operation == CapabilityOperation.Restore)
             return await UploadEndpoint.ReceiveStripeAsync(http, admission);
+        if (admission.Grant.Capability.Attempt is not null)
+            return await BulkReplica.ReceiveAsync(admission, request.Body, http.RequestAborted);
         if (BatchEndpoint.Serves(request))
         {
             await BatchEndpoint.RunAsync(http, server);
@@ -117,16 +119,13 @@ internal sealed class DataEndpoint(
         using var share = isOfPeer ? null : TakeShare(http, admission.Grant);
         if (operation == CapabilityOperation.Read)
             return await DownloadAsync(http, admission, alone: request.Query.ContainsKey(FstProtocol.ChainQuery));
-        // Servers after the head receive data at the client's rate, which the head already checks.
-        if (admission.Grant.Position > 0)
+        // Another server forwards data at the client's rate, which it already checks.
+        if (admission.Grant is { Position: > 0 } or { Capability.IsHeld: true })
             http.Features.Get<IHttpMinRequestBodyDataRateFeature>()?.MinDataRate = null;
-        await using var watch = DisconnectOnHang(http, admission);
+        // If the disk hangs, the connection is closed, so that the client retries on another disk.
+        await using var watch = admission.Gate.Meter.Hang.Token.Register(http.Abort);
         return await _uploads.RunAsync(http, admission.Grant);
     }
-
-    /// <summary>Closes an upload's connection if its disk hangs, so that the client retries on another disk.</summary>
-    public static CancellationTokenRegistration DisconnectOnHang(HttpContext http, Admission to) =>
-        to.Gate.Meter.Hang.Token.Register(http.Abort);
 
     /// <summary>Pins a stripe until the reading server closes the connection or this server stops.</summary>
     private static async Task HoldAsync(HttpContext http, Admission at)

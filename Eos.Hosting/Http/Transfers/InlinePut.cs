@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Globalization;
+using Eos.Client;
 using Eos.Fst;
+using Eos.Identity;
 using Eos.Kernel;
 using Eos.Transfers;
 using Microsoft.AspNetCore.Http;
@@ -12,11 +14,14 @@ namespace Eos.Host.Http;
 internal static class InlinePut
 {
     /// <summary>Checks for a small body that is sent at once, and that no data server must verify.</summary>
-    public static bool Accepts(HttpRequest request) =>
-        request is { ContentLength: > 0 and <= Capability.SmallBytes, Headers.Expect.Count: 0 }
+    /// <remarks>Its memory is charged by address, because the uid would cost a request.</remarks>
+    public static bool Accepts(HttpRequest request, UploadSender sender) =>
+        request is { ContentLength: > 0, Headers.Expect.Count: 0 }
+        && UploadPlan.WantsData(request.ContentLength, sender)
         && UpdateRange.Find(request) is null
         && !UploadChecks.OptionKeys.Any(request.Query.ContainsKey)
-        && UploadHeaders.FileSums(request).Count + UploadHeaders.BodySums(request).Count == 0;
+        && UploadHeaders.FileSums(request).Count + UploadHeaders.BodySums(request).Count == 0
+        && BufferedBody.TryReserveUpload(request.HttpContext, VirtualIdentity.NobodyId, request.ContentLength.Value);
 
     /// <summary>Returns a copy of the body, which stays unread in case it must be relayed after all.</summary>
     /// <exception cref="EosException">The client is idle, too slow or gone.</exception>

@@ -1,5 +1,3 @@
-using System.Buffers;
-using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -14,7 +12,8 @@ namespace Eos.Host.Http;
 /// </summary>
 internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transfers, DataParts node)
 {
-    private const int BufferSize = 1 << 20;
+    /// <summary>Sends uploads to their replicas. Null until the node has a disk, and with it the signing keys.</summary>
+    public ReplicaSender? Sender => node.Filesystems?.Invoke().Any() == false ? null : transfers.Sender;
 
     /// <summary>Checks whether this node has the first location or, for a read, any that is not suspect.</summary>
     public bool Serves(Redirect to, bool isRead)
@@ -52,64 +51,6 @@ internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transf
                 return false;
             var refusal = await (part is { } some ? file.SendAsync(some, to, cancel) : file.SendAsync(to, cancel));
             return refusal is null ? true : throw new EosException(refusal.Why, refusal.Text);
-        }
-    }
-
-    /// <inheritdoc cref="PutOptions.StoreHere"/>
-    public Task<Stored>? Store(HttpContext http, Redirect to, Stream source) =>
-        Serves(to, isRead: false) ? StoreAsync(http, to, source) : null;
-
-    private static void Check(TransferRefusal? refusal, Redirect to)
-    {
-        if (refusal is not null)
-            throw new TransferFault(refusal.Failed ?? to.Locations[0], refusal.Why, refusal.Text);
-    }
-
-    private async Task<Stored> StoreAsync(HttpContext http, Redirect to, Stream source)
-    {
-        var (admission, refusal) = transfers.AdmitWrite(to.Capability);
-        Check(refusal, to);
-        var size = (int)Math.Clamp(admission!.Grant.Capability.Content.Size ?? BufferSize, 1, BufferSize);
-        await using var watch = DataEndpoint.DisconnectOnHang(http, admission);
-        (var file, refusal) = await transfers.WriteAsync(
-            admission,
-            grant => endpoint.TakeShare(http, grant),
-            open => CopyAsync(source, open, size, http.RequestAborted),
-            http.RequestAborted
-        );
-        Check(refusal, to);
-        return new Stored(file!.File, (ulong)file.Length, file.Stored?.Checksum ?? Checksum.None);
-    }
-
-    /// <summary>Copies with two buffers, so the source checksums one chunk while the last one is written.</summary>
-    private static async Task<TransferRefusal?> CopyAsync(
-        Stream from,
-        FileHandle to,
-        int size,
-        CancellationToken cancel
-    )
-    {
-        using var buffers = MemoryPool<byte>.Shared.Rent(2 * size);
-        var writing = Task.FromResult<TransferRefusal?>(null);
-        try
-        {
-            for (var (at, half) = (0L, 0); ; half ^= 1)
-            {
-                var buffer = buffers.Memory.Slice(half * size, size);
-                var read = await from.ReadAtLeastAsync(buffer, size, throwOnEndOfStream: false, cancel);
-                if (await writing is var refusal && (refusal is not null || read == 0))
-                    return refusal;
-                var (offset, bytes) = (at, buffer[..read]);
-                writing =
-                    read < BufferSize
-                        ? to.WriteAsync(offset, bytes, cancel)
-                        : Task.Run(() => to.WriteAsync(offset, bytes, cancel), CancellationToken.None);
-                at += read;
-            }
-        }
-        finally
-        {
-            await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // The write uses a buffer.
         }
     }
 }

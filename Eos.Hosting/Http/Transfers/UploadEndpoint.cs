@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Pipelines;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Transfers;
@@ -85,6 +86,8 @@ internal sealed class UploadEndpoint(HandleServer handles)
             FileHeaders.Write(response, stored.File, stored.Checksum, stored.Modified);
         if (file is WriteHandle draft)
             response.Headers[FstProtocol.HandleHeader] = draft.Writer.ReopenCapability;
+        if (file is UploadHandle upload && upload.Lost.Any())
+            response.Headers[PeerPort.LostHeader] = string.Join(' ', upload.Lost.Select(fs => fs.Value));
         var size = file.Stored?.Size ?? (ulong)file.Length;
         response.Headers[FileIdHeader] = file.File.Value.ToString(CultureInfo.InvariantCulture);
         response.Headers[FstProtocol.SizeHeader] = size.ToString(CultureInfo.InvariantCulture);

@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using Eos.Client;
 using Eos.Host.Http;
 using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Cluster;
 
@@ -19,16 +21,10 @@ public sealed class FileJoinTests(ServiceInstance instance) : ServiceTest(instan
             foreach (var to in spaces)
             {
                 var uploads = new List<Fst.Capability>();
-                var options = new PutOptions
-                {
-                    StoreHere = (redirect, _) =>
-                    {
-                        uploads.Add(Fst.SignedCapability.Peek(redirect.Capability)!);
-                        return null;
-                    },
-                };
+                await using var link = new RecordingLink(client, uploads);
+                await using var recorded = new EosClient(link, client.Claim);
 
-                var copy = await FileJoin.StoreAsync(client, to.PathOf("copy"), [source], options, default);
+                var copy = await FileJoin.StoreAsync(recorded, to.PathOf("copy"), [source], new PutOptions(), default);
 
                 var isLocal = from == spaces[0] && to == from;
                 Assert.Equal([(isLocal, !isLocal)], uploads.Select(upload => (upload.IsJoin, upload.IsPull)));
@@ -37,5 +33,28 @@ public sealed class FileJoinTests(ServiceInstance instance) : ServiceTest(instan
                 await client.RemoveAsync(to.PathOf("copy"));
             }
         }
+    }
+
+    private sealed class RecordingLink(EosClient inner, List<Fst.Capability> uploads) : IGatewayLink
+    {
+        public TransferSettings Transfer => inner.Link.Transfer;
+
+        public async ValueTask<Claim> ProveAsync(Claim claim, CancellationToken cancel) =>
+            await inner.ProveAsync(cancel);
+
+        public async IAsyncEnumerable<IReply> AskAsync(
+            IRequest request,
+            [EnumeratorCancellation] CancellationToken cancel
+        )
+        {
+            await foreach (var reply in inner.Link.AskAsync(request, cancel))
+            {
+                if (request is OpenWrite && reply is Redirect redirect)
+                    uploads.Add(Fst.SignedCapability.Peek(redirect.Capability)!);
+                yield return reply;
+            }
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }

@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support.Raft;
 using static Eos.Gateway.GatewayProtocol;
@@ -15,7 +14,10 @@ internal sealed class InlineWorld
 
     private InlineWorld(ulong seed, bool hasPacks, int nodes)
     {
-        Servers = new SimServers(new SimRandom(seed), nodes) { ItemBytes = hasPacks ? Capability.SmallBytes : 0 };
+        Servers = new SimServers(new SimRandom(seed), nodes)
+        {
+            ItemBytes = hasPacks ? Client.UploadPlan.MaxInlineBytes : 0,
+        };
         Eos.Must(h => new MakeDirectory(h, Folder, false, 0x1ff));
         Set(Folder, "sys.forced.layout", "replica");
         Set(Folder, "sys.forced.nstripes", "2");
@@ -52,6 +54,7 @@ internal sealed class InlineWorld
         {
             Bytes = System.Text.Encoding.ASCII.GetBytes(text),
             IsConcurrent = true,
+            Sender = UploadSender.Server,
         };
 
     /// <summary>Creates an empty file as a mount does, and returns the upload of its first data.</summary>

@@ -78,6 +78,13 @@ internal sealed class SimFilesystem : IFilesystemGate
             throw Refused(refused.Refusal);
     }
 
+    Task<bool> IFilesystemGate.StoreInlineAsync(InlineProtocol.StoreReplica order)
+    {
+        var stored = new TaskCompletionSource<bool>();
+        Take(order, response => stored.SetResult(response.IsSuccess));
+        return stored.Task;
+    }
+
     public void Settle(FileId file, OpenId open, Settlement settlement) => Handle(new Settle(file, open, settlement));
 
     public void FoundBad(ChainGrant replica, ReplicaFault fault) => Handle(new FoundBad(replica, fault));

@@ -7,6 +7,7 @@ using Eos.Kv;
 using Eos.Master;
 using Eos.Namespace;
 using Eos.Operations;
+using Eos.Transfers;
 using Eos.Views;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -41,6 +42,9 @@ internal sealed class SimGateway(SimServers world) : IOperationContext
     public int Resends { get; private set; }
 
     public int OpenQuestions => _outstanding;
+
+    private RenewingPeers Peers =>
+        new(new SimPeers(world, () => IsDead), () => new(NamespaceInMemory.Key, null), world.Eos);
 
     /// <returns>The response, or null if there was none in time.</returns>
     public async Task<IFinal?> RunAsync(IRequest request)
@@ -78,13 +82,18 @@ internal sealed class SimGateway(SimServers world) : IOperationContext
         {
             var sent = request is InlineProtocol.StoreReplica store ? _keeps.AttachTo(store) : request;
             var filesystem = world[sent.Fs].Process.Gate;
-            Send(sent, () => filesystem.Take(sent, response => Transmit(response, () => Receive(response))));
+            if (sent is BulkReplica bulk)
+                Send(bulk, () => world.Loop.Start(async () => Respond(await bulk.SendAsync(Peers))));
+            else
+                Send(sent, () => filesystem.Take(sent, Respond));
         }
-        world.Loop.After(InlineFilesystems.Timeout, End);
+        world.Loop.After(InlineFilesystems.TimeoutOf(requests), End);
         var responses = await pending.Responses;
         _outstanding--;
         await HaltIfDeadAsync();
         return responses;
+
+        void Respond(InlineProtocol.Response response) => Transmit(response, () => Receive(response));
 
         void Receive(InlineProtocol.Response response)
         {

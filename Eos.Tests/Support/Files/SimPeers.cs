@@ -38,7 +38,19 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
             return new PeerReplica(0, null);
         }
 
+        if (to.Capability.Attempt is not null)
+        {
+            using var bytes = new MemoryStream();
+            await write(bytes, cancel);
+            bytes.Position = 0;
+            if (await BulkReplica.ReceiveAsync(admission, bytes, default) is { } refusal)
+                throw link.FaultOf(refusal);
+            await link.CrossAsync();
+            return new PeerReplica(0, null);
+        }
+
         var server = link.Process.Server;
+        IEnumerable<FsId> lost = [];
         ReplicaRecord stored;
         if (to.Capability.Updates is not null)
         {
@@ -52,9 +64,10 @@ internal sealed class SimPeers(SimServers world, Func<bool> isDead) : IPeers
             await using var file = link.ValueOf(await server.OpenWriteAsync(admission, checks, modified, default));
             await SendAsync(link, write, body => file.ReceiveAsync(body, default), cancel);
             stored = link.ValueOf(await file.CloseAsync(default));
+            lost = file.Lost;
         }
         await link.CrossAsync();
-        return new PeerReplica(stored.Size, stored.Checksum);
+        return new PeerReplica(stored.Size, stored.Checksum) { Lost = [.. lost] };
     }
 
     public async Task SettleAsync(ChainGrant to, Settlement settlement, CancellationToken cancel) =>

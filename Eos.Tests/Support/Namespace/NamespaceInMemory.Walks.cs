@@ -48,6 +48,8 @@ public sealed partial class NamespaceInMemory
     /// <summary>The storage format, or null for an instance without a roster.</summary>
     public int? Format { get; set; }
 
+    internal Eos.Traffic.TrafficMeter? Traffic { get; set; }
+
     public OperationFacts Facts =>
         new(Settings, _cache, () => View, this, _ops.Next, c => SignedCapability.Sign(c, Key), 1)
         {
@@ -58,6 +60,7 @@ public sealed partial class NamespaceInMemory
             Users = () => Users.With(AccountTable.Of(Instance.State)),
             Locations = _locations,
             Deletion = DeletionGate,
+            Traffic = Traffic,
             Roster = () => Format is { } format ? new(0, [], []) { Format = format } : null,
         };
 

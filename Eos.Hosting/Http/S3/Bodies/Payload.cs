@@ -1,3 +1,4 @@
+using System.Buffers;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -73,13 +74,29 @@ internal sealed class Payload(Stream source, PayloadOptions options) : BodyStrea
     public long? DeclaredLength => options.Length;
 
     /// <summary>Whether any bytes have been read; they cannot be read again.</summary>
-    public bool HasBegun => _count > 0;
+    public bool HasBegun => _count > 0 || Md5 is not null;
 
     /// <summary>The MD5 of the body in hexadecimal, or null until the body has ended.</summary>
     public string? Md5 { get; private set; }
 
     /// <summary>The computed checksum, available after the body has ended.</summary>
     public ObjectChecksum? Checksum { get; private set; }
+
+    /// <summary>The verified body in an array of the shared pool, or null unless it was buffered.</summary>
+    public ArraySegment<byte>? Buffered { get; private set; }
+
+    /// <summary>Whether <see cref="Buffered"/> has been handed to a gateway.</summary>
+    public bool WasSent { get; set; }
+
+    /// <summary>Reads and verifies a body of a declared length.</summary>
+    public async Task BufferAsync(CancellationToken cancel)
+    {
+        var length = (int)DeclaredLength!.Value;
+        var bytes = new ArraySegment<byte>(ArrayPool<byte>.Shared.Rent(length), 0, length);
+        await ReadExactlyAsync(bytes, cancel);
+        await FinishAsync(cancel);
+        Buffered = bytes;
+    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {

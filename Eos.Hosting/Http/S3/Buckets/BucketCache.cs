@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Eos.Api;
-using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Host.Http;
@@ -15,7 +14,7 @@ internal sealed class StaleBucketException : Exception
 }
 
 /// <summary>
-/// Caches buckets to save a lookup on object reads and small uploads. The key lookup or the upload verifies that the
+/// Caches buckets to save a lookup on object reads and plain uploads. The key lookup or the upload verifies that the
 /// cached bucket is still current, so changes take effect immediately.
 /// </summary>
 internal sealed class BucketCache(S3Dependencies dependencies)
@@ -32,13 +31,12 @@ internal sealed class BucketCache(S3Dependencies dependencies)
         now?.Owner == guess.Owner && now.Attributes.SequenceEqual(guess.Record.Attributes);
 
     /// <summary>Returns the cached bucket, or null if there is none or the request needs a current one.</summary>
-    /// <param name="length">The length of the request's body, if it is known.</param>
-    public Bucket? GetCached(S3Request request, long? length) =>
+    public Bucket? GetCached(S3Request request) =>
         request.Key.Length > 0
         && !request.QueryParameters.Any(pair => S3Routes.Subresources.Contains(pair.Name))
         && (request.Header("origin") ?? request.Header("x-amz-expected-bucket-owner")) is null
         && _cache.GetValueOrDefault(request.Bucket) is { } bucket
-        && (request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, length, bucket)))
+        && (request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, bucket)))
             ? bucket
             : null;
 
@@ -60,10 +58,9 @@ internal sealed class BucketCache(S3Dependencies dependencies)
         return bucket;
     }
 
-    /// <summary>Checks for a small upload that uses the bucket's settings for nothing before it is stored.</summary>
-    private static bool IsPlainUpload(S3Request request, long? length, Bucket bucket) =>
+    /// <summary>Checks for an upload that uses the bucket's settings for nothing before it is stored.</summary>
+    private static bool IsPlainUpload(S3Request request, Bucket bucket) =>
         request.Method == "PUT"
-        && length <= Capability.SmallBytes
         && bucket.Versioning == BucketVersioning.Off
         && Encoding.UTF8.GetByteCount(request.Key) <= ObjectNames.MaxKeyLength
         && request.Key.Split('/').All(ObjectNames.IsPlain)

@@ -1,7 +1,7 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
-using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -10,7 +10,7 @@ namespace Eos.Host.Http;
 /// <summary>Stores the body of a request as an object or a part.</summary>
 internal sealed record NewObject(S3Call Call, KeyUpload Upload)
 {
-    /// <summary>The number of bytes buffered for resending to another server if one fails.</summary>
+    /// <summary>The max size of a streamed body that is kept, to resend it if a server fails.</summary>
     private const long ReplayBytes = 1 << 20;
 
     /// <summary>The filesystems to prefer for placement.</summary>
@@ -60,34 +60,13 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         var options = new PutOptions((ulong?)bytes.DeclaredLength)
         {
             Beside = PreferredFilesystems,
-            Replay = ReplayBytes,
+            Replay = bytes.DeclaredLength > ReplayBytes ? 0 : ReplayBytes,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
-            StoreHere = (to, source) => Call.Dependencies.Local()?.Store(Call.Http, to, source),
+            Server = Call.Dependencies.Local()?.Sender,
         };
-        var mayHearNo = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0; // Reject before the body.
-        if (Upload.CanStoreInOneCommit && !mayHearNo && bytes.DeclaredLength <= Capability.SmallBytes)
-        {
-            // If no buffer memory is available, the body is streamed like a large object.
-            using var lease = BufferedBody.OpenLease(Call.Http, Call.UidOrNobody);
-            if (lease.TryGrowTo(bytes.DeclaredLength.Value))
-            {
-                var all = new byte[bytes.DeclaredLength.Value];
-                await bytes.ReadExactlyAsync(all, Call.Cancel);
-                await bytes.FinishAsync(Call.Cancel);
-                return await RecordOfAsync(
-                    Upload.StoreInOneCommitAsync(all, WithSums(attributes, bytes), options, Call.Cancel)
-                );
-            }
-        }
-
-        return await StoreAsync(options, async (path, how) =>
-        {
-            if (bytes.HasBegun)
-                throw new EosException(Errno.TryAgain, "the key's directory was removed during the upload");
-            var stored = await Upload.Client.PutAsync(path, bytes, how, cancel: Call.Cancel);
-            await bytes.FinishAsync(Call.Cancel);
-            return new(stored, WithSums(attributes, bytes));
-        });
+        if (!bytes.HasBegun && TryReserveBuffer(bytes.DeclaredLength, options.Sender))
+            await bytes.BufferAsync(Call.Cancel);
+        return await RecordOfAsync(SendAsync(bytes, WithVersion(attributes), options), bytes);
     }
 
     /// <summary>Copies an object on the data servers. The copy keeps the source's ETag and checksums.</summary>
@@ -102,7 +81,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         );
     }
 
-    /// <inheritdoc cref="KeyUpload.StoreAsync"/>
+    /// <inheritdoc cref="PendingObject.JoinAsync"/>
     public Task<FileRecord> StoreAsync(PutOptions options, Func<string, PutOptions, Task<StoredObject>> upload) =>
         RecordOfAsync(
             Upload.StoreAsync(
@@ -110,15 +89,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
                 async (path, how) =>
                 {
                     var stored = await upload(path, how);
-                    return Upload.Versioning != BucketVersioning.Enabled
-                        ? stored
-                        : stored with
-                        {
-                            Attributes = stored.Attributes.SetItem(
-                                ObjectAttributes.Versioned,
-                                VersionId ?? ObjectAttributes.OwnId
-                            ),
-                        };
+                    return stored with { Attributes = WithVersion(stored.Attributes) };
                 },
                 Call.Cancel
             )
@@ -140,7 +111,52 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         return bytes.Checksum is { } sum ? all.SetItem(ObjectAttributes.Checksum, sum.Text) : all;
     }
 
-    private async Task<FileRecord> RecordOfAsync(Task<StoredObject> storing)
+    private ImmutableSortedDictionary<string, string> WithVersion(
+        ImmutableSortedDictionary<string, string> attributes
+    ) =>
+        Upload.Versioning == BucketVersioning.Enabled
+            ? attributes.SetItem(ObjectAttributes.Versioned, VersionId ?? ObjectAttributes.OwnId)
+            : attributes;
+
+    private bool TryReserveBuffer(long? length, UploadSender sender)
+    {
+        if (length == 0)
+            return true;
+
+        var mayBeRejectedEarly = Call.Signer is null && Call.Http.Request.Headers.Expect.Count > 0;
+        return !mayBeRejectedEarly
+            && UploadPlan.WantsData(length, sender)
+            && BufferedBody.TryReserveUpload(Call.Http, Call.UidOrNobody, length!.Value);
+    }
+
+    private async Task<StoredObject> SendAsync(
+        Payload body,
+        ImmutableSortedDictionary<string, string> attributes,
+        PutOptions options
+    )
+    {
+        // A gateway of the previous release would make a part a version of its bucket.
+        var key = Upload with { MustStage = Call.Bucket.Versioning != BucketVersioning.Off };
+        if (body.Buffered is { } bytes)
+        {
+            var isFirst = !body.WasSent;
+            body.WasSent = true;
+            var whole = await key.StoreAsync(bytes, WithSums(attributes, body), options, Call.Cancel);
+            if (isFirst && !whole.WasRetried) // A request that was given up may still read the buffer.
+                ArrayPool<byte>.Shared.Return(bytes.Array!);
+            return whole;
+        }
+
+        await using var pending = new PendingObject(key);
+        var stored = await pending.SendAsync(body, options, Call.Cancel);
+        await body.FinishAsync(Call.Cancel);
+        var all = WithSums(attributes, body);
+        await pending.PublishAsync(all, Call.Cancel);
+        return new(stored, all);
+    }
+
+    /// <param name="body">The request's body, if it has one. Once it is streamed, the request cannot restart.</param>
+    private async Task<FileRecord> RecordOfAsync(Task<StoredObject> storing, Payload? body = null)
     {
         try
         {
@@ -155,7 +171,10 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
                 attributes
             );
         }
-        catch (EosException refused) when (StaleBucketException.MayExplain(refused, Call.Bucket))
+        catch (EosException refused)
+            when (body is not { HasBegun: true, Buffered: null }
+                && StaleBucketException.MayExplain(refused, Call.Bucket)
+            )
         {
             throw new StaleBucketException();
         }

@@ -14,7 +14,15 @@ internal static class ObjectWrites
     {
         var target = NewObject.Of(call, call.Request.Key);
         var attributes = ObjectHeaders.Read(call, call.Request.Headers);
-        await using var body = OpenBody(call, null);
+
+        // A request that starts again with a fresh bucket continues with the body of its first attempt.
+        if (call.Http.Features.Get<Payload>() is not { } body)
+        {
+            body = OpenBody(call, null);
+            call.Http.Features.Set(body);
+            call.Response.RegisterForDispose(body);
+        }
+
         var file = await target.StoreAsync(body, attributes);
         target.SetResponseHeaders(file);
         call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));

@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using Eos.Api;
+using Eos.Fst;
+
+namespace Eos.Client;
+
+/// <summary>The upload of one object. Disposing it removes whatever has not been published.</summary>
+/// <param name="attributes">The object's attributes, or null if they are known only after its data.</param>
+internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<string, string>? attributes = null)
+    : IAsyncDisposable
+{
+    private readonly KeyTarget _target = new(key, attributes);
+    private readonly Upload _upload = key.Client.NewUpload();
+    private bool _needsCleanup;
+    private bool _hasSentProof;
+
+    /// <summary>Whether an earlier attempt was given up, whose request may still refer to the data.</summary>
+    public bool WasRetried => _upload.Attempts > 1;
+
+    public async Task<Stored> SendAsync(Stream data, PutOptions options, CancellationToken cancel)
+    {
+        await key.CheckAsync(cancel);
+        _needsCleanup = true;
+        return await _upload.RunAsync(_target, data, options, progress: null, cancel);
+    }
+
+    /// <summary>Has the data servers copy or join other files, instead of sending data.</summary>
+    /// <param name="join">Stores and commits the file at the given path.</param>
+    public async Task<StoredObject> JoinAsync(
+        PutOptions options,
+        Func<string, PutOptions, Task<StoredObject>> join,
+        CancellationToken cancel
+    )
+    {
+        await key.CheckAsync(cancel);
+        _needsCleanup = true;
+        return await Conflicts.RetryAsync(AttemptAsync, _target.TryRecover);
+
+        async Task<StoredObject> AttemptAsync()
+        {
+            var (path, wanted) = await _target.ResolveAsync(options, cancel);
+            return await join(path, wanted with { Publishes = false });
+        }
+    }
+
+    /// <summary>Gives a staged object its key and attributes, and commits a direct upload in the same step.</summary>
+    public async Task PublishAsync(ImmutableSortedDictionary<string, string> all, CancellationToken cancel)
+    {
+        if (_target.IsStaged)
+            await Conflicts.RetryAsync(AttemptAsync);
+        _needsCleanup = false;
+        _upload.Held?.Settle(Settlement.Keep);
+
+        async Task<FileRecord?> AttemptAsync()
+        {
+            var change = new KeyChange(KeyAction.Publish, key.Versioning)
+            {
+                Source = _target.HiddenName,
+                Proof = _upload.Held?.Proof ?? "",
+                Attributes = all,
+                Expects = await key.CheckAsync(cancel),
+            };
+            _hasSentProof = true;
+            return await key.Client.ChangeKeyAsync(key.At, change, CancellationToken.None);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (!_needsCleanup)
+            return;
+
+        if (!_hasSentProof)
+            _upload.Held?.Settle(Settlement.Drop);
+        if (_upload.Held is not null)
+            await _upload.AbandonAsync();
+        await _target.DiscardAsync();
+    }
+}

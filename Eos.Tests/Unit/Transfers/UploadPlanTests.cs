@@ -1,0 +1,51 @@
+using Eos.Client;
+using Eos.Kernel;
+using Eos.Scheduling;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Tests.Unit;
+
+public sealed class UploadPlanTests
+{
+    [Theory]
+    [InlineData(1, "Client", "data", "Inline None")]
+    [InlineData(0, "Client", "", "Batch Streamed receipt")]
+    [InlineData(0, "Server", "", "Inline None")]
+    [InlineData(65_536, "Client", "", "Batch Streamed receipt")]
+    [InlineData(65_537, "Client", "data", "Chain Streamed")]
+    [InlineData(1 << 20, "Server", "data", "Inline None")]
+    [InlineData(1 << 21, "Server", "data", "Chain Streamed")]
+    [InlineData(1 << 21, "Publisher", "", "Direct Streamed")]
+    [InlineData(65_536, "Server", "data upgrade", "Inline None")]
+    [InlineData(65_537, "Server", "data upgrade", "Chain Upgrade receipt")]
+    [InlineData(1 << 21, "Publisher", "upgrade", "Chain Upgrade")]
+    [InlineData(1 << 21, "Publisher", "limit", "Chain Limit")]
+    [InlineData(1 << 21, "Publisher", "events", "Chain Events")]
+    [InlineData(65_537, "Publisher", "data distant", "Direct Filesystem")]
+    [InlineData(1, "Server", "data failed", "Batch Failed receipt")]
+    [InlineData(1, "Server", "data doubt", "Batch Directory receipt")]
+    public void The_plan_names_the_way_and_the_reason(int size, string sender, string flags, string expected)
+    {
+        var request = new OpenWrite(null!, "/f", (ulong)size, true, null)
+        {
+            Sender = Enum.Parse<UploadSender>(sender),
+            Bytes = new byte[Has("data") ? size : 0],
+        };
+        var (options, _) = RequestOptions.Parse(NoOptions);
+        var format = Has("upgrade") ? Levels.InlineFormat : Levels.UploadPlanFormat;
+        var plan = UploadPlan.For(
+            new(request, options, new LayoutId(0x00100112), format)
+            {
+                IsLimited = Has("limit"),
+                HasEvents = Has("events"),
+                HasDistantFilesystem = Has("distant"),
+                HasFailedInline = Has("failed"),
+                IsDirectoryInDoubt = Has("doubt"),
+            }
+        );
+
+        Assert.Equal(expected, $"{plan.Way} {plan.Reason}{(plan.HasReceipt ? " receipt" : "")}");
+
+        bool Has(string flag) => flags.Contains(flag, StringComparison.Ordinal);
+    }
+}
