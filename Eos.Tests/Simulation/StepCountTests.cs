@@ -17,11 +17,14 @@ public class StepCountTests
 
     private sealed record Steps(int Messages, int RoundTrips, int Commits, int Syncs);
 
+    /// <remarks>A replaced file is handed to the store of the snapshots with further commits.</remarks>
     [Theory]
-    [InlineData("new")]
-    [InlineData("f")]
-    public void A_PUT_stores_the_replicas_and_commits(string name) =>
-        Check(new(Messages: 8, RoundTrips: 2, Commits: 1, Syncs: 2), world => RunAsync(world, world.Put(name, "x", FirstDay.User)));
+    [InlineData("new", 1)]
+    [InlineData("f", 3)]
+    public void A_PUT_stores_the_replicas_and_commits(string name, int commits) =>
+        Check(new(Messages: 8, RoundTrips: 2, commits, Syncs: 2), world =>
+            RunAsync(world, world.Put(name, "x", FirstDay.User))
+        );
 
     [Fact]
     public void An_S3_PUT_needs_no_step_for_its_bucket() =>
@@ -56,21 +59,24 @@ public class StepCountTests
     public void A_mkdir_waits_for_one_commit() =>
         Check(new(Messages: 4, RoundTrips: 1, Commits: 2, Syncs: 0), async world =>
         {
-            await RunAsync(world, new MakeDirectory(world.Eos.Head(FirstDay.User), $"{InlineWorld.Folder}/sub", false, null));
+            await RunAsync(
+                world,
+                new MakeDirectory(world.Eos.Head(FirstDay.User), $"{InlineWorld.Folder}/sub", false, null)
+            );
             await world.PauseAsync(TimeSpan.FromMilliseconds(2));
         });
 
-    /// <remarks>The replicas are deleted after the response, in batches.</remarks>
+    /// <remarks>Two more commits hand the file to the store of the snapshots.</remarks>
     [Fact]
     public void A_remove_waits_for_one_commit() =>
-        Check(new(Messages: 2, RoundTrips: 1, Commits: 1, Syncs: 0), world =>
+        Check(new(Messages: 2, RoundTrips: 1, Commits: 3, Syncs: 0), world =>
             RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), File))
         );
 
     /// <remarks>The file is looked up after its creation, and again for the ticket of its upload.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
-        Check(new(Messages: 16, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
+        Check(new(Messages: 18, RoundTrips: 7, Commits: 2, Syncs: 2), async world =>
             await RunAsync(world, await world.CreateByMountAsync("new", "x", FirstDay.User))
         );
 

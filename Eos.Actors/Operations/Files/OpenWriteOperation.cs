@@ -84,9 +84,11 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
                 : Refuse(refusal, path);
 
         (var plan, refusal) = await PlanAsync(directory, path.Name, choice, chosen, options, inline);
+        // Wait even after an error, or the order to drop a bulk replica would overtake it.
+        var hasFailed = inline is not null && !await inline.AreReplicasStoredAsync();
         if (refusal is not null)
             return Refuse(refusal, path);
-        if (inline is not null && !await inline.AreReplicasStoredAsync())
+        if (hasFailed)
             return await OpenAsync(path, options, links, mustExist);
 
         var commit = inline?.BeginCommit(request.Bucket?.Id == directory.Directory ? request.Bucket.Digest : null);

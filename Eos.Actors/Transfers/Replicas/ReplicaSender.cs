@@ -160,7 +160,7 @@ internal sealed class ReplicaSender(DataServer server, HandleServer handles)
         try
         {
             onReady();
-            await IdleTimeoutReader.ReadAllAsync(bytes, Timeout.InfiniteTimeSpan, WriteAsync, cancel);
+            await IdleTimeoutReader.ReadAllAsync(bytes, Timeout.InfiniteTimeSpan, WriteAsync, CancellationToken.None);
             cancel.ThrowIfCancellationRequested(); // An aborted link ends its data too.
             Check(await file.CloseAsync(cancel), to);
             return new(file.Stored!.Size, file.Stored.Checksum) { Lost = [.. file.Lost] };

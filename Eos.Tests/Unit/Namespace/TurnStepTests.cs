@@ -67,6 +67,19 @@ public sealed class TurnStepTests
         Assert.Equal(3ul, FileOf("f").Content.Size);
     }
 
+    [Fact, Trait(Step, "PublishingCommitRules.Decide")]
+    public void A_direct_upload_is_committed_and_published_by_one_message()
+    {
+        const string hidden = $"{ObjectNames.Unpublished}1";
+        var upload = SignedCapability.Peek(Open($"{D}/{hidden}").Capability)! with { Modified = _eos.Now };
+        var proof = SignedCapability.Sign(UploadProof.Create(upload, 3, Checksum.None, []), NamespaceInMemory.Key);
+        var change = new KeyChange(KeyAction.Publish, BucketVersioning.Off) { Source = hidden, Proof = proof };
+
+        _eos.Tell(new KeyCommands.AlterKey(_id, Call(), "f", change, default));
+
+        Assert.Equal(3ul, FileOf("f").Content.Size);
+    }
+
     [Fact, Trait(Step, "OpenStateRules.Guard")]
     public void A_truncation_waits_for_the_recall_of_a_delegation()
     {
