@@ -50,7 +50,7 @@ internal static class DirectoryTurn
     {
         if (message is OpenFile { Inline: { } inline } open)
             return InlineCommitRules.Decide(s, open, inline, facts);
-        if (message is KeyCommands.AlterKey { Change.Proof.Length: > 0 } publish)
+        if (message is KeyCommands.AlterKey { Change.Voucher.Length: > 0 } publish)
             return PublishingCommitRules.Decide(s, publish, facts);
 
         var decision = message is ICommand command

@@ -70,16 +70,16 @@ public class ObjectUploadSimulation
                 Assert.True(await new SimObjectPut(world, "f", "old").StoreInlineAsync());
                 snapshots.Create("second");
                 var put = new SimObjectPut(world, "f", New);
-                var proof = (await put.SendAsync())!.Proof;
+                var voucher = (await put.SendAsync())!.Voucher;
 
                 var commits = world.Eos.Commits;
                 Assert.Equal(
                     Errno.Stale,
-                    Assert.IsType<Refused>(world.Eos.Do(put.Publish(proof, default(OpenId)))).Why
+                    Assert.IsType<Refused>(world.Eos.Do(put.Publish(voucher, default(OpenId)))).Why
                 );
                 Assert.Equal(commits, world.Eos.Commits);
 
-                var publish = put.Publish(proof, world.Servers.Find(Path)!.Open) with
+                var publish = put.Publish(voucher, world.Servers.Find(Path)!.Open) with
                 {
                     Head = world.Eos.HeadOfAnother(FirstDay.User),
                 };
@@ -97,18 +97,18 @@ public class ObjectUploadSimulation
         );
 
     [Fact]
-    public void Only_a_servers_proof_commits_and_only_until_the_replicas_are_given_up() =>
+    public void Only_a_servers_voucher_commits_and_only_until_the_replicas_are_given_up() =>
         FirstDay.Run(
             async world =>
             {
                 var put = new SimObjectPut(world, "f", New);
-                var proof = (await put.SendAsync())!.Proof;
-                Assert.All([put.Opened!.Capability, proof + "A", "x"], wrong =>
+                var voucher = (await put.SendAsync())!.Voucher;
+                Assert.All([put.Opened!.Capability, voucher + "A", "x"], wrong =>
                     Assert.Equal(Errno.NotPermitted, Assert.IsType<Refused>(world.Eos.Do(put.Publish(wrong))).Why)
                 );
                 await RecoverAsync(world);
 
-                Assert.IsType<Refused>(world.Eos.Do(put.Publish(proof)));
+                Assert.IsType<Refused>(world.Eos.Do(put.Publish(voucher)));
                 Assert.Empty(world.Eos.Ls(InlineWorld.Folder));
                 world.CheckDisks();
             },

@@ -175,8 +175,8 @@ internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
     /// <summary>The name of the unpublished upload in the key's directory.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>A data server's signed proof that the upload is stored, or empty if it is committed already.</summary>
-    public string Proof { get; init; } = "";
+    /// <summary>A data server's signed statement that the upload is stored, or empty if it is committed already.</summary>
+    public string Voucher { get; init; } = "";
 
     /// <summary>The version id, or empty for the latest version.</summary>
     public string Version { get; init; } = "";

@@ -44,7 +44,7 @@ internal static class KeyWire
             w.Value(6, KernelShapes.Open, v.Expects.GetValueOrDefault());
             w.Map(7, v.Attributes);
             w.Flag(8, v.BypassesGovernance);
-            w.Text(80, v.Proof);
+            w.Text(80, v.Voucher);
         },
         r => new KeyChange((KeyAction)r.UInt(1), (BucketVersioning)r.UInt(2))
         {
@@ -53,7 +53,7 @@ internal static class KeyWire
             Expects = (r.Flag(5), r.Part(6, KernelShapes.Open)) is (true, var open) ? open : null,
             Attributes = r.Map(7),
             BypassesGovernance = r.Flag(8),
-            Proof = r.Text(80),
+            Voucher = r.Text(80),
         }
     );
 

@@ -12,7 +12,7 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
     private readonly KeyTarget _target = new(key, attributes);
     private readonly Upload _upload = key.Client.NewUpload();
     private bool _needsCleanup;
-    private bool _hasSentProof;
+    private bool _hasSentVoucher;
 
     /// <summary>Whether an earlier attempt was given up, whose request may still refer to the data.</summary>
     public bool WasRetried => _upload.Attempts > 1;
@@ -56,11 +56,11 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
             var change = new KeyChange(KeyAction.Publish, key.Versioning)
             {
                 Source = _target.HiddenName,
-                Proof = _upload.Held?.Proof ?? "",
+                Voucher = _upload.Held?.Voucher ?? "",
                 Attributes = all,
                 Expects = await key.CheckAsync(cancel),
             };
-            _hasSentProof = true;
+            _hasSentVoucher = true;
             return await key.Client.ChangeKeyAsync(key.At, change, CancellationToken.None);
         }
     }
@@ -70,7 +70,7 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
         if (!_needsCleanup)
             return;
 
-        if (!_hasSentProof)
+        if (!_hasSentVoucher)
             _upload.Held?.Settle(Settlement.Drop);
         if (_upload.Held is not null)
             await _upload.AbandonAsync();

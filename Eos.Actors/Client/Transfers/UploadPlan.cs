@@ -78,7 +78,7 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
     public static UploadPlan For(UploadContext upload)
     {
         var request = upload.Request;
-        var reason = FindReasonAgainstInline(upload);
+        var reason = FindInlineObstacle(upload);
         if (reason == UploadReason.None)
             return new(UploadWay.Inline, reason, HasReceipt: false);
 
@@ -112,7 +112,7 @@ internal readonly record struct UploadPlan(UploadWay Way, UploadReason Reason, b
         && (ulong)request.Bytes.Length == request.Size
         && WantsData(request.Bytes.Length, request.Sender);
 
-    private static UploadReason FindReasonAgainstInline(UploadContext upload)
+    private static UploadReason FindInlineObstacle(UploadContext upload)
     {
         if (!HasData(upload.Request))
             return UploadReason.Streamed;

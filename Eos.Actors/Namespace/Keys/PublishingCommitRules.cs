@@ -10,8 +10,8 @@ internal static class PublishingCommitRules
 {
     public static Decision Decide(DirectoryState s, AlterKey c, Facts facts)
     {
-        var commit = UploadProof.ToCommit(c.Change.Proof);
-        var change = c.Change with { Proof = "" };
+        var commit = UploadVoucher.ToCommit(c.Change.Voucher);
+        var change = c.Change with { Voucher = "" };
         var publish = c with { Change = change };
         if (s.Opens.GetValueOrDefault(commit.Open)?.Name != change.Source)
             return DirectoryTurn.Decide(s, publish, facts); // This is a retry, or the open has ended.

@@ -33,8 +33,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
 
     protected override async Task<IFinal> RunInBucketAsync()
     {
-        if (Change.Proof.Length > 0 && !UploadProof.IsValid(Change.Proof, Facts.SigningKeys()))
-            return Refuse(Errno.NotPermitted, "the proof of the upload is invalid");
+        if (Change.Voucher.Length > 0 && !UploadVoucher.IsValid(Change.Voucher, Facts.SigningKeys()))
+            return Refuse(Errno.NotPermitted, "the voucher of the upload is invalid");
         if (Change.BypassesGovernance)
         {
             var (bucket, end) = await GetEffectiveDirectoryAsync(Bucket);
@@ -159,8 +159,8 @@ internal sealed class ChangeKeyOperation(ChangeKey request, VirtualIdentity who,
         await AskAsync(Lookup(directory, Change.Source, Op)) switch
         {
             DirectoryProtocol.Found { Entry: FileEntry staged } => staged.File.Id,
-            DirectoryProtocol.Found { Earlier: null } when Change.Proof.Length > 0 => UploadProof
-                .ToCommit(Change.Proof)
+            DirectoryProtocol.Found { Earlier: null } when Change.Voucher.Length > 0 => UploadVoucher
+                .ToCommit(Change.Voucher)
                 .File,
             _ => null,
         };

@@ -9,13 +9,13 @@ internal sealed class HeldUpload(DataServer server, ChainGrant head)
 {
     private ImmutableArray<FsId> _lost = [];
 
-    /// <summary>The <see cref="UploadProof"/> to commit with, or empty before the upload is complete.</summary>
-    public string Proof { get; private set; } = "";
+    /// <summary>The <see cref="UploadVoucher"/> to commit with, or empty before the upload is complete.</summary>
+    public string Voucher { get; private set; } = "";
 
     public void Complete(PeerReplica stored, Instant modified)
     {
         _lost = stored.Lost;
-        var proof = UploadProof.Create(
+        var voucher = UploadVoucher.Create(
             head.Capability with
             {
                 Modified = modified,
@@ -24,11 +24,11 @@ internal sealed class HeldUpload(DataServer server, ChainGrant head)
             stored.Checksum!,
             _lost
         );
-        Proof = SignedCapability.Sign(proof, server.Dependencies.Keys().Current);
+        Voucher = SignedCapability.Sign(voucher, server.Dependencies.Keys().Current);
     }
 
     /// <summary>
-    /// Sends the outcome in the background. Data may be dropped only if the proof was never sent, because a rejected
+    /// Sends the outcome in the background. Data may be dropped only if the voucher was never sent, because a rejected
     /// commit may be the retry of one that succeeded. Locations that are not told query the directory.
     /// </summary>
     public void Settle(Settlement settlement)

@@ -41,8 +41,13 @@ internal static class ReplicaBatch
             w.Text(2, v.Text);
             w.UInt(3, v.Stored.Size);
             w.Part(4, KernelShapes.Sum, v.Stored.Checksum);
+            w.Filesystems(5, v.Stored.Lost);
         },
-        r => new Outcome((Errno)r.UInt(1), r.Text(2), new PeerReplica(r.UInt(3), r.OptionalPart(4, KernelShapes.Sum)))
+        r => new Outcome(
+            (Errno)r.UInt(1),
+            r.Text(2),
+            new PeerReplica(r.UInt(3), r.OptionalPart(4, KernelShapes.Sum)) { Lost = r.Filesystems(5) }
+        )
     );
 
     public static readonly Shape<ImmutableArray<Entry>> Entries = new(

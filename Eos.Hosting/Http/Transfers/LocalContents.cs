@@ -12,7 +12,7 @@ namespace Eos.Host.Http;
 /// </summary>
 internal sealed class LocalContents(DataEndpoint endpoint, LocalTransfers transfers, DataParts node)
 {
-    /// <summary>Sends uploads to their replicas. Null until the node has a disk, and with it the signing keys.</summary>
+    /// <summary>Sends uploads to their replicas. Null until the node has a disk and the signing keys.</summary>
     public ReplicaSender? Sender => node.Filesystems?.Invoke().Any() == false ? null : transfers.Sender;
 
     /// <summary>Checks whether this node has the first location or, for a read, any that is not suspect.</summary>

@@ -5,7 +5,7 @@ using static Eos.Tests.Support.S3User;
 
 namespace Eos.Tests.Processes;
 
-/// <summary>Tests bulk inline and direct uploads on three nodes, so that some have no replica at the endpoint.</summary>
+/// <summary>Tests bulk inline and direct uploads on three nodes, where some have no replica at the endpoint.</summary>
 public sealed class S3UploadWaysTests
 {
     [Fact]

@@ -34,7 +34,7 @@ internal sealed class SimObjectPut(InlineWorld world, string key, string text)
     {
         if (await SendAsync() is not { } held)
             return false;
-        if (await world.Gateway.RunAsync(Publish(held.Proof)) is not KeyProtocol.KeyFound)
+        if (await world.Gateway.RunAsync(Publish(held.Voucher)) is not KeyProtocol.KeyFound)
             return false;
 
         world.Gateway.Stepping();
@@ -66,14 +66,14 @@ internal sealed class SimObjectPut(InlineWorld world, string key, string text)
         return (await TransferStep.Run(sender.SendAsync(Opened.Capability, data, default))).Value.Held;
     }
 
-    public KeyProtocol.ChangeKey Publish(string proof, OpenId? expects = null) =>
+    public KeyProtocol.ChangeKey Publish(string voucher, OpenId? expects = null) =>
         new(
             world.Eos.Head(FirstDay.User),
             _at,
             new(KeyAction.Publish, BucketVersioning.Off)
             {
                 Source = _hidden,
-                Proof = proof,
+                Voucher = voucher,
                 Expects = expects,
                 Attributes = NoOptions.Add(ObjectAttributes.ETag, ETag),
             }

@@ -72,8 +72,8 @@ public sealed class TurnStepTests
     {
         const string hidden = $"{ObjectNames.Unpublished}1";
         var upload = SignedCapability.Peek(Open($"{D}/{hidden}").Capability)! with { Modified = _eos.Now };
-        var proof = SignedCapability.Sign(UploadProof.Create(upload, 3, Checksum.None, []), NamespaceInMemory.Key);
-        var change = new KeyChange(KeyAction.Publish, BucketVersioning.Off) { Source = hidden, Proof = proof };
+        var voucher = SignedCapability.Sign(UploadVoucher.Create(upload, 3, Checksum.None, []), NamespaceInMemory.Key);
+        var change = new KeyChange(KeyAction.Publish, BucketVersioning.Off) { Source = hidden, Voucher = voucher };
 
         _eos.Tell(new KeyCommands.AlterKey(_id, Call(), "f", change, default));
 
