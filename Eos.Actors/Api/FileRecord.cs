@@ -44,6 +44,12 @@ public sealed record Content(ulong Size, Checksum Checksum, LayoutId Layout, Imm
 
     /// <summary>The number of in-place updates since the file was uploaded.</summary>
     public uint Generation { get; init; }
+
+    /// <summary>
+    /// The contents that this data extends by appends, or that it is a copy of. Null if the data begins with its own
+    /// file and generation. Replica records repeat it, so it survives a metadata restore. Requires format 7.
+    /// </summary>
+    internal PreservedName? Lineage { get; init; }
 }
 
 /// <summary>

@@ -16,7 +16,10 @@ internal static class HandleProtocol
         string Capability { get; }
     }
 
-    /// <summary>Reopens a file at its latest generation. Returns <see cref="Redirect"/>, or ENOENT.</summary>
+    /// <summary>
+    /// Reopens a file at its latest generation, or the file that holds a snapshot's data. Returns
+    /// <see cref="Redirect"/>, or ENOENT.
+    /// </summary>
     /// <param name="Modified">The modification time of the changes to commit, or null to only read.</param>
     /// <param name="NewSize">The size of the new file to upload if the id does not exist, or null.</param>
     public sealed record Reopen(Head Head, string Capability, FileId File, Instant? Modified, ulong? NewSize)
@@ -27,6 +30,9 @@ internal static class HandleProtocol
 
         /// <summary>Whether a whole-file upload uses the open's filesystems, reusing the draft's space.</summary>
         public bool IsInPlace { get; init; }
+
+        /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
+        public ulong FirstOffset { get; init; }
 
         string IRequest.Command => "Reopen";
 
@@ -53,6 +59,9 @@ internal static class HandleProtocol
 
     public sealed record UpdateHeld(Head Head, string Capability) : IByHolder
     {
+        /// <inheritdoc cref="OpenUpdate.FirstOffset"/>
+        public ulong FirstOffset { get; init; }
+
         string IRequest.Command => "OpenUpdate";
 
         ImmutableArray<(string Key, string Text)> IRequest.Subject => [];
@@ -78,6 +87,7 @@ internal static class HandleProtocol
                     w.Optional(5, m.NewSize);
                     w.Optional(6, (ulong?)m.GoneSince?.Nanoseconds);
                     w.Flag(7, m.IsInPlace);
+                    w.UInt(70, m.FirstOffset);
                 },
                 r => new Reopen(
                     GatewayWire.HeadOf(r),
@@ -89,6 +99,7 @@ internal static class HandleProtocol
                 {
                     GoneSince = r.Optional(6) is { } since ? new Instant((long)since) : null,
                     IsInPlace = r.Flag(7),
+                    FirstOffset = r.UInt(70),
                 }
             ),
             GatewayWire.Request<Renew>(
@@ -102,8 +113,12 @@ internal static class HandleProtocol
             ),
             GatewayWire.Request<UpdateHeld>(
                 "gw.update-held",
-                (m, w) => w.Text(2, m.Capability),
-                r => new UpdateHeld(GatewayWire.HeadOf(r), r.Text(2))
+                (m, w) =>
+                {
+                    w.Text(2, m.Capability);
+                    w.UInt(70, m.FirstOffset);
+                },
+                r => new UpdateHeld(GatewayWire.HeadOf(r), r.Text(2)) { FirstOffset = r.UInt(70) }
             ),
             GatewayWire.Request<ReadHeld>(
                 "gw.read-held",

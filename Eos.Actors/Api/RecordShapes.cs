@@ -41,6 +41,8 @@ public static class RecordShapes
             w.Flag(6, v.AwaitsReplicas);
             w.Flag(9, v.IsEvicted);
             w.UInt(10, v.Drops);
+            if (v.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
         },
         r => new Content(r.UInt(1), r.Part(2, KernelShapes.Sum), new LayoutId(r.UInt32(3)), r.Filesystems(4))
         {
@@ -48,6 +50,7 @@ public static class RecordShapes
             AwaitsReplicas = r.Flag(6),
             IsEvicted = r.Flag(9),
             Drops = r.UInt32(10),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
         }
     );
 

@@ -21,6 +21,7 @@ internal static class HandleRequests
                 {
                     GoneSince = ask.DisconnectedAt,
                     IsInPlace = ask.IsInPlace,
+                    FirstOffset = (ulong)ask.FirstOffset,
                 },
                 cancel
             )
@@ -36,8 +37,16 @@ internal static class HandleRequests
             .WithoutTimeout()
             .AskAsync<Done>(head => new WorkflowProtocol.FileClosed(head, capability, file), default);
 
-    public static Task<Redirect> UpdateHeldAsync(this EosClient client, string capability, CancellationToken cancel) =>
-        client.AskAsync<Redirect>(head => new HandleProtocol.UpdateHeld(head, capability), cancel);
+    public static Task<Redirect> UpdateHeldAsync(
+        this EosClient client,
+        string capability,
+        long firstOffset,
+        CancellationToken cancel
+    ) =>
+        client.AskAsync<Redirect>(
+            head => new HandleProtocol.UpdateHeld(head, capability) { FirstOffset = (ulong)firstOffset },
+            cancel
+        );
 
     public static Task<Redirect> ReadHeldAsync(
         this EosClient client,

@@ -29,6 +29,9 @@ public sealed class OpenedFile : IAsyncDisposable
     private PutOptions? _newFileOptions;
     private ChangeStream? _changes;
 
+    /// <summary>The lowest offset of the changes since the last sync.</summary>
+    private long _firstOffset = long.MaxValue;
+
     /// <summary>The changes since the last sync, kept for a retry, or null if they exceed the limit.</summary>
     private MemoryStream? _replay = new();
 
@@ -77,11 +80,11 @@ public sealed class OpenedFile : IAsyncDisposable
 
     /// <summary>Writes at the specified offset. A gap after the end of the file is filled with zeros.</summary>
     public Task WriteAsync(ReadOnlyMemory<byte> bytes, long offset, CancellationToken cancel = default) =>
-        ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), bytes.Length, cancel);
+        ChangeAsync(to => UpdateFrames.WriteAsync(to, offset, bytes, cancel), offset, bytes.Length, cancel);
 
     /// <summary>Truncates the file, or extends it with zeros.</summary>
     public Task SetLengthAsync(long length, CancellationToken cancel = default) =>
-        ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), 0, cancel);
+        ChangeAsync(to => UpdateFrames.WriteLengthAsync(to, length, cancel), length, 0, cancel);
 
     /// <summary>Commits all changes and waits until they are durable and visible to all readers.</summary>
     public async Task SyncAsync(CancellationToken cancel = default)
@@ -136,10 +139,7 @@ public sealed class OpenedFile : IAsyncDisposable
             try
             {
                 if (tries > 1)
-                {
-                    _changes = await BeginAsync(failed, cancel);
-                    await _changes.WriteAsync(to => to.WriteAsync(_replay!.ToArray(), cancel), cancel);
-                }
+                    await ResendAsync(failed, cancel);
                 _capability = await _changes!.CommitAsync(cancel) ?? _capability;
                 _newFileOptions = null;
                 return;
@@ -188,15 +188,24 @@ public sealed class OpenedFile : IAsyncDisposable
     private static bool IsTransient(Errno why) =>
         why is Errno.Busy or Errno.Stale or Errno.TryAgain or Errno.Communication or Errno.TimedOut;
 
-    private async Task ChangeAsync(Func<Stream, ValueTask> write, int bytes, CancellationToken cancel)
+    private async Task ChangeAsync(Func<Stream, ValueTask> write, long offset, int bytes, CancellationToken cancel)
     {
         CallerContext.Leave();
         _failure?.Throw();
+        var canResend = _replay?.Length + bytes <= _maxReplayed;
+        // Changes that cannot be sent again need an update that allows any offset.
+        _firstOffset = canResend ? Math.Clamp(offset, 0, _firstOffset) : 0;
         _changes ??= await BeginAsync([], cancel);
         _tokens.Add(cancel);
         try
         {
-            if (_replay?.Length + bytes <= _maxReplayed)
+            if (_firstOffset < _changes.MinOffset)
+            {
+                await _changes.AbortAsync();
+                await ResendAsync([], cancel);
+            }
+
+            if (canResend)
                 await write(_replay!);
             else
                 _replay = null;
@@ -212,12 +221,19 @@ public sealed class OpenedFile : IAsyncDisposable
         }
     }
 
+    private async Task ResendAsync(ImmutableArray<FsId> failed, CancellationToken cancel)
+    {
+        _changes = await BeginAsync(failed, cancel);
+        await _changes.WriteAsync(to => to.WriteAsync(_replay!.ToArray(), cancel), cancel);
+    }
+
     private async Task DropChangesAsync()
     {
         if (_changes is not null)
             await _changes.AbortAsync();
         _changes = null;
         _replay = new MemoryStream();
+        _firstOffset = long.MaxValue;
         _tokens.Clear();
     }
 
@@ -227,7 +243,7 @@ public sealed class OpenedFile : IAsyncDisposable
             _transfer,
             _newFileOptions is { } whole
                 ? await _client.OpenWriteAsync(_path, whole, failed, cancel)
-                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), cancel)
+                : await _client.UpdateHeldAsync(await GetCapabilityAsync(cancel), _firstOffset, cancel)
         );
 
     private async Task<string> GetCapabilityAsync(CancellationToken cancel) =>

@@ -84,6 +84,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with paused schedules, excluded directories and allowances of history.</summary>
     public const int SnapshotSpaceFormat = 7;
 
+    /// <summary>The first format in which a snapshot can show a prefix of a file that has grown.</summary>
+    public const int PrefixFormat = 7;
+
     /// <summary>The first format with public access blocks of buckets.</summary>
     public const int PublicAccessBlockFormat = 7;
 

@@ -116,11 +116,9 @@ public sealed partial class DirectoryActor
     private void ReplyUnknownToAll()
     {
         var unknown = _unstored
-            .Concat(
-                _waiting
-                    .Concat(_awaitingIdIndex)
-                    .Select(waiting => (waiting.Asker, Unknown: UnknownOf(waiting.Message)))
-            )
+            .Concat(_waiting)
+            .Concat(_awaitingIdIndex)
+            .Select(request => (request.Asker, Unknown: UnansweredRequests.UnknownOf(request.Message)))
             .Concat(_afterHandover.Values.SelectMany(answers => answers).Select(a => (a.Asker, a.Unknown)));
         foreach (var (asker, answer) in unknown)
         {
@@ -128,16 +126,4 @@ public sealed partial class DirectoryActor
                 asker.Tell(answer);
         }
     }
-
-    /// <summary>Returns a message's Unknown reply, or null if the sender expects none or retries anyway.</summary>
-    private static object? UnknownOf(object message) =>
-        message switch
-        {
-            ICommand c => new Unknown(c.Directory, c.Call.Op),
-            IQuery q => new Unknown(q.Directory, q.Op),
-            FstProtocol.CommitFile c => new FstProtocol.CommitUnknown(c.Op),
-            FstProtocol.AttachReplica c => new FstProtocol.CommitUnknown(c.Op),
-            FstProtocol.CorrectFile c => new FstProtocol.CommitUnknown(c.Op),
-            _ => null,
-        };
 }

@@ -40,7 +40,7 @@ public sealed partial class DirectoryActor
         _state = _state with { Entries = _state.Entries.WithoutIdIndex() };
         while (_awaitingIdIndex.TryDequeue(out var next))
         {
-            if (UnknownOf(next.Message) is { } unknown)
+            if (UnansweredRequests.UnknownOf(next.Message) is { } unknown)
                 next.Asker.Tell(unknown);
         }
     }

@@ -17,8 +17,8 @@ public sealed partial class DirectoryActor
 
     private readonly Queue<(object Message, IActorRef Asker)> _waiting = new();
 
-    /// <summary>The senders whose events are being persisted, each with the reply to send on failure.</summary>
-    private readonly Queue<(IActorRef Asker, object? Unknown)> _unstored = new();
+    /// <summary>The messages whose events, or those of earlier messages, are being persisted.</summary>
+    private readonly Queue<(object Message, IActorRef Asker)> _unstored = new();
 
     /// <summary>A turn that waits for the journal.</summary>
     /// <param name="Written">The number of events that it has written, including buffered ones.</param>
@@ -103,7 +103,7 @@ public sealed partial class DirectoryActor
             _reportsDue = null;
         if (message is Condense)
             _snapshots.RequestSnapshot();
-        _unstored.Enqueue((asker, UnknownOf(message)));
+        _unstored.Enqueue((message, asker));
         var stored = _opens.Take(turn);
         Store(stored);
         DeferAsync(new PendingTurn(turn, stored.Count, isVisible, _opens.HasBufferedEvents), HandleStored);
@@ -127,7 +127,8 @@ public sealed partial class DirectoryActor
     /// <summary>Completes a turn once its events and all earlier events are persisted.</summary>
     private void HandleStored(PendingTurn pending)
     {
-        var (asker, unknown) = _unstored.Dequeue();
+        var (message, asker) = _unstored.Dequeue();
+        var unknown = UnansweredRequests.UnknownOf(message);
         var turn = pending.Turn;
         var decision = turn.Decision;
         _dependencies.Awake.Publish(_id, Self, turn.After);

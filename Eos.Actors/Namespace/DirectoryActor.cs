@@ -152,6 +152,20 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
+    /// <summary>If the tree has changed since a decision, lets the next activation decide on the stored state.</summary>
+    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
+    {
+        if (cause is not TreeChangedException)
+        {
+            base.OnPersistFailure(cause, @event, sequenceNr);
+            return;
+        }
+
+        Context.Parent.Tell(new Passivate(new Stop())); // The shard keeps new messages until this actor has stopped.
+        UnansweredRequests.Resend(_unstored, Context.System.Scheduler, _dependencies.Directories());
+        UnansweredRequests.Resend(_waiting, Context.System.Scheduler, _dependencies.Directories());
+    }
+
     /// <summary>Stops after a fault, before a new instance reuses the sequence numbers of events in flight.</summary>
     protected override void PreRestart(Exception reason, object message)
     {

@@ -179,10 +179,12 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
     {
         if (
             file.Record is { InSnapshot: { } item, Content.Size: > 0 } shown
-            && await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown))
-                is { File: { } stored }
+            && await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(shown) is { File: { } stored }
         )
-            file = file with { Entry = new(file.Entry.Name, shown with { Content = stored.Content }) };
+            file = file with
+            {
+                Entry = new(file.Entry.Name, shown with { Content = PreservedFiles.ContentOf(shown, stored) }),
+            };
 
         var content = file.Record.Content;
         var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);

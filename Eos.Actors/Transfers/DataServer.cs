@@ -69,7 +69,15 @@ public sealed class DataServer(DataServerParts parts, TransferSettings settings)
     /// <summary>Opens the local replica, or another one if that fails.</summary>
     /// <param name="alone">Whether the caller requested this exact location, which disables failover.</param>
     public Task<TransferOutcome<FileReader>> OpenReadAsync(Admission from, bool alone, CancellationToken cancel) =>
-        TransferStep.Run(FileReader.OpenAsync(_dependencies.Peers, settings, from, alone, cancel));
+        TransferStep.Run(
+            FileReader.OpenAsync(
+                error => SnapshotBytes.OpenAsync(_dependencies, settings, from, alone, error, cancel),
+                settings,
+                from,
+                alone,
+                cancel
+            )
+        );
 
     /// <summary>Applies the head's decision to keep or drop the upload held at this location.</summary>
     public static void Settle(Admission at, Settlement settlement) =>
@@ -98,7 +106,12 @@ public sealed record DataServerParts(
     IPeers Peers,
     IClock Clock,
     Action<string> Notice
-);
+)
+{
+    /// <summary>Asks a gateway for the file that holds the data of a snapshot's capability.</summary>
+    internal ReopenFile Reopen { get; init; } =
+        (_, _) => throw new EosException(Errno.Stale, "this server has no gateway to find the snapshot's data");
+}
 
 /// <summary>A validated capability and the local filesystem that it refers to.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -47,8 +47,9 @@ public sealed class FileReader : IAsyncDisposable
     /// <inheritdoc cref="IFileBytes.IsLocal"/>
     internal bool IsLocal => _replica.IsLocal;
 
+    /// <param name="open">Opens the contents, given the reason why the local copy can't be opened, or null.</param>
     internal static async Task<FileReader> OpenAsync(
-        IPeers peers,
+        Func<EosException?, Task<IFileBytes>> open,
         TransferSettings settings,
         Admission from,
         bool alone,
@@ -69,7 +70,7 @@ public sealed class FileReader : IAsyncDisposable
 
         try
         {
-            var replica = await OpenBytesAsync(peers, settings, from, alone, refusal, cancel);
+            var replica = await open(refusal);
             return new FileReader(settings, from, transfer, replica);
         }
         catch

@@ -175,7 +175,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         _sums = [.. types.Where(other => other != type || _stripes is not null).Select(ChecksumStream.Create)];
         var reserve = capability.IsJoin ? 0 : Math.Max(_checks.Size ?? 0, _grant.Booking);
         if (_stripes is null)
-            _upload = await Lane.RunAsync(() => _gate.Disk.Begin(capability.File, capability.Open, reserve, type));
+            _upload = await Lane.RunAsync(() => PreservedUpload.Begin(_gate.Disk, _grant, reserve, type));
     }
 
     /// <summary>
@@ -267,6 +267,7 @@ public sealed partial class FileWriter : IAsyncDisposable
         )
         {
             Generation = capability.Generation,
+            Lineage = capability.Lineage,
             Stripe = _grant.TakesStripe ? _grant.Stripe : null,
             IsConversion = capability.IsConversion,
         };

@@ -48,7 +48,7 @@ internal sealed class PartJoin(
         var (path, content) = (part.Capability.Path, part.Capability.Content);
         var elsewhere = part.Position < 0 ? new EosException(Errno.NoDevice, "the part is on other filesystems") : null;
         await using var bytes = await FromSourceAsync(
-            FileReader.OpenBytesAsync(server.Peers, settings, new(part, gate), alone: false, elsewhere, cancel)
+            SnapshotBytes.OpenAsync(server, settings, new(part, gate), alone: false, elsewhere, cancel)
         );
         if (bytes.Record.Generation > part.Capability.Generation)
             throw new EosException(Errno.CrossDevice, $"{path} was changed during the copy");

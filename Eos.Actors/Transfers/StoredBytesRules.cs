@@ -44,6 +44,7 @@ internal static class StoredBytesRules
         )
         {
             Generation = c.Generation,
+            Lineage = c.Lineage,
         };
 
     private static string? FindStripeMismatch(ReplicaRecord record, CapabilityContent content)

@@ -178,6 +178,11 @@ internal sealed class FileCommit(OpenFile file, MountContext mount, Changes chan
             {
                 Modified = changes.Modified,
                 IsAppend = changes.AreAppends,
+                FirstOffset = (ulong)
+                    Math.Min(
+                        changes.RetainedLength ?? long.MaxValue,
+                        changes.Written.All is [var first, ..] ? first.Start : long.MaxValue
+                    ),
             },
             default
         );

@@ -25,6 +25,9 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     private const int MaxPageChars = 40_000;
     private const uint RootOnlyMode = 0x1c0;
 
+    /// <summary>Starts the position of the last pages, which check snapshots once all files have their data.</summary>
+    private const string InSnapshots = "snapshots:";
+
     private HashSet<FsId> _online = [];
 
     /// <summary>The filesystems that are offline but may return with their data.</summary>
@@ -35,8 +38,15 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     private bool IsDryRun => admin.Has("dry-run");
 
+    private TreeSnapshotCheck SnapshotCheck => field ??= new(Facts, Context);
+
+    private TreeSnapshotSalvage Snapshots => field ??= new(Facts, Context);
+
     protected override async Task<IFinal> RunAsync()
     {
+        if (admin.Option("after").StartsWith(InSnapshots, StringComparison.Ordinal))
+            return await CheckSnapshotsAsync(admin.Option("after")[InSnapshots.Length..]);
+
         _ = ulong.TryParse(admin.Option("after"), NumberStyles.None, CultureInfo.InvariantCulture, out var after);
         var places = Facts.Places;
         _online = [.. places.View.Filesystems.Keys.Where(fs => places.PresenceOf(fs) == Presence.Online)];
@@ -128,7 +138,37 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             return new Report(Op, [.. records], [last.ToString(CultureInfo.InvariantCulture)]);
         var warning =
             $"these filesystems are offline and were not compared: {string.Join(' ', _offline.Order().Take(100))}. Specify those that were retired or lost with --gone";
-        return new Report(Op, [.. records], _offline.Count == 0 ? [""] : ["", warning]);
+        var next = Facts.Snapshots.Trees.IsEmpty ? "" : InSnapshots;
+        return new Report(Op, [.. records], _offline.Count == 0 ? [next] : [next, warning]);
+    }
+
+    private async Task<IFinal> CheckSnapshotsAsync(string after)
+    {
+        if (after.Length % 2 != 0 || !after.All(char.IsAsciiHexDigit))
+            return Refuse(Errno.Invalid, $"'{after}' is not a valid position to resume a salvage from");
+
+        var (lost, next) = await SnapshotCheck.FindLostAsync(Convert.FromHexString(after));
+        var records = new List<AdminRecord>();
+        foreach (var past in lost)
+        {
+            var preserved = await Snapshots.FindAsync(past.Mark, PreservedName.Of(past.File));
+            if (preserved is { Content.Locations.IsEmpty: true })
+                continue; // This loss has been listed already.
+
+            var record = RecordOf("lost", past.File.Id, past.File.Content.Size, [], past.Path);
+            records.Add(
+                IsDryRun || preserved is not null ? record : WithOutcome(record, await Snapshots.RecordLossAsync(past))
+            );
+        }
+
+        return new Report(Op, [.. records], [next is null ? "" : InSnapshots + Convert.ToHexString(next)]);
+    }
+
+    private async Task<AdminRecord> AdoptCopyAsync(DirectoryId mark, FileRecord copy)
+    {
+        var name = PreservedName.Of(copy);
+        var record = await RecordOfAsync("snapshot", name.DirectoryIn(mark), new FileEntry($"{name}", copy));
+        return IsDryRun ? record : WithOutcome(record, await Snapshots.AdoptAsync(mark, name, copy));
     }
 
     /// <summary>
@@ -139,6 +179,16 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
     {
         if (SalvageRules.FindVersion(found, Facts.Now) is not { } file)
             return RecordOf("fragment", id, 0, found.Select(copy => copy.Fs), "");
+        if (PreservedName.Of(file).File != id)
+        {
+            var mark = SnapshotCheck.MarkOfStore(found.First().Record.Directory);
+            if (mark != default && await Snapshots.IsNeededAsync(mark, file))
+                return await AdoptCopyAsync(mark, file);
+
+            var content = file.Content with { Lineage = null };
+            file = file with { Content = content };
+        }
+
         var path = Folder.Child(id.ToString());
         var record = RecordOf("nameless", id, file.Content.Size, file.Content.Locations, path.ToString());
         if (IsDryRun)
@@ -214,8 +264,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             return await ChangeAsync("evicted", directory, entry, file.WithLocations([]));
 
         var state = SalvageRules.Archives(await EffectiveAsync(parent)) ? "ask-tape" : "lost";
-        var path = await PathOfAsync(directory, entry);
-        return RecordOf(state, file.Id, file.Content.Size, file.Content.Locations, path.ToString());
+        return await RecordOfAsync(state, directory, entry with { File = file });
     }
 
     private Task<AdminRecord> ApplyFoundVersionAsync(DirectoryId directory, FileEntry entry, FileRecord found) =>
@@ -225,8 +274,7 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
 
     private async Task<AdminRecord> ChangeAsync(string state, DirectoryId directory, FileEntry entry, FileRecord next)
     {
-        var path = await PathOfAsync(directory, entry);
-        var record = RecordOf(state, next.Id, next.Content.Size, next.Content.Locations, path.ToString());
+        var record = await RecordOfAsync(state, directory, entry with { File = next });
         if (IsDryRun)
             return record;
         var reply = await ChangeWithOwnIdAsync(call => new TakeVersion(
@@ -237,6 +285,16 @@ internal sealed class SalvageOperation(AdminFacts admin, OperationFacts facts)
             next
         ));
         return WithOutcome(record, reply);
+    }
+
+    private async Task<AdminRecord> RecordOfAsync(string state, DirectoryId directory, FileEntry entry)
+    {
+        var content = entry.File.Content;
+        var path = await PathOfAsync(directory, entry);
+        var record = RecordOf(state, entry.File.Id, content.Size, content.Locations, path.ToString());
+        return await SnapshotCheck.FindOldPathAsync(directory, entry.Name) is { } old
+            ? record.Add("old-path", old)
+            : record;
     }
 
     private async Task<EosPath> PathOfAsync(DirectoryId directory, FileEntry entry) =>

@@ -82,6 +82,7 @@ internal static class SalvageRules
             content with
             {
                 Generation = record.Generation,
+                Lineage = copies.Select(copy => copy.Record.Lineage).FirstOrDefault(known => known is not null),
             },
             ImmutableSortedDictionary<string, string>.Empty
         );

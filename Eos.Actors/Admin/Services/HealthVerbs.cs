@@ -118,7 +118,7 @@ internal static class HealthVerbs
             var faults = health
                 .Bad.Select(place => new Finding(place.Fs, place.Fault))
                 .Concat(health.Offline.Concat(health.Dead).Select(place => new Finding(place.Fs, CopyFault.Offline)));
-            return AdminRecord
+            var record = AdminRecord
                 .Empty.Add("state", DegradedFiles.StateName(health.State))
                 .Add("fxid", item.File.ToString())
                 .Add("good", (ulong)health.Good.Length)
@@ -127,6 +127,8 @@ internal static class HealthVerbs
                 .Add("nstripes", (ulong)health.Layout.Stripes)
                 .Add("faults", string.Join(',', faults.Select(found => $"{found.Fs}:{found.Tag}")))
                 .Add("path", directory?.Child(item.Entry!.Name).ToString() ?? item.Entry!.Name);
+            var old = await new TreeSnapshotCheck(Facts, Context).FindOldPathAsync(item.Directory, item.Entry!.Name);
+            return old is null ? record : record.Add("old-path", old);
         }
     }
 }

@@ -164,6 +164,9 @@ public static partial class GatewayProtocol
         /// <summary>Whether the update only appends. It is then recorded in <see cref="AppendMarks"/>.</summary>
         internal bool IsAppend { get; init; }
 
+        /// <summary>The offset below which nothing is written or cut. An append needs no copy for snapshots.</summary>
+        internal ulong FirstOffset { get; init; }
+
         /// <summary>Whether the client of a transfer can commit repeatedly, as over <c>root://</c>.</summary>
         internal bool MaySync { get; init; }
 

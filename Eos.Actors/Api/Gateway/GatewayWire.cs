@@ -202,6 +202,7 @@ public static partial class GatewayWire
                     w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
                     w.Flag(40, m.IsAppend);
                     w.Flag(41, m.MaySync);
+                    w.UInt(70, m.FirstOffset);
                 },
                 r => new OpenUpdate(HeadOf(r), r.Text(2))
                 {
@@ -209,6 +210,7 @@ public static partial class GatewayWire
                     Modified = MountProtocol.TimeOf(r, 30),
                     IsAppend = r.Flag(40),
                     MaySync = r.Flag(41),
+                    FirstOffset = r.UInt(70),
                 }
             ),
             Request<OpenRead>(

@@ -1,16 +1,30 @@
 using System.Globalization;
 using Eos.Kernel;
+using Eos.Wire;
 
 namespace Eos.Api;
 
-/// <summary>Identifies the contents that a snapshot shows, and names the file that preserves them.</summary>
+/// <summary>
+/// Identifies the contents that a snapshot shows, and names the file that preserves them. Appends keep the name, so of
+/// two contents with the same name, the shorter is a prefix of the longer.
+/// </summary>
 internal readonly record struct PreservedName(FileId File, uint Generation)
 {
+    public static readonly Shape<PreservedName> Codec = new(
+        "preserved-name",
+        (v, w) =>
+        {
+            w.UInt(1, v.File.Value);
+            w.UInt(2, v.Generation);
+        },
+        r => new(new(r.UInt(1)), r.UInt32(2))
+    );
+
     private const int Length = 25;
 
     public byte Shard => TreeSnapshotIds.ShardOf(File);
 
-    public static PreservedName Of(FileRecord file) => new(file.Id, file.Content.Generation);
+    public static PreservedName Of(FileRecord file) => file.Content.Lineage ?? new(file.Id, file.Content.Generation);
 
     /// <summary>Parses an entry's name. Returns null for a duplicate, whose name has a suffix.</summary>
     public static PreservedName? Parse(string name) =>

@@ -18,9 +18,13 @@ internal sealed class ChangeStream
 
     public ChangeStream(Transfer transfer, Gateway.GatewayProtocol.Redirect redirect)
     {
+        MinOffset = Fst.SignedCapability.Peek(redirect.Capability)?.Lineage is null ? 0 : (long)redirect.Size;
         _sent = SendAsync(transfer, redirect);
         _ = KeepAliveAsync();
     }
+
+    /// <summary>The lowest offset that the server lets this request change.</summary>
+    public long MinOffset { get; }
 
     /// <summary>Whether the request has failed. If so, <see cref="CommitAsync"/> throws the error.</summary>
     public bool HasFailed => _sent.IsFaulted;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Layouts;
 using Eos.Traffic;
@@ -107,6 +108,14 @@ public sealed record Capability(
     /// <summary>The file's number of updates; see <see cref="ReplicaRecord.Generation"/>.</summary>
     public uint Generation { get; init; }
 
+    /// <summary>
+    /// The <see cref="Api.Content.Lineage"/> of the data that is read or written. An update with one can only append.
+    /// </summary>
+    internal PreservedName? Lineage { get; init; }
+
+    /// <summary>Set if a client reads from a snapshot. The content then describes what the snapshot shows.</summary>
+    internal SnapshotRead? Snapshot { get; init; }
+
     public ImmutableArray<FsId> Locations => [.. Places.Select(place => place.Fs)];
 
     /// <summary>Returns the capability to read the version that this update changes.</summary>
@@ -147,6 +156,8 @@ public sealed record Capability(
         && Client == other.Client
         && Receipt == other.Receipt
         && IsSmall == other.IsSmall
+        && Lineage == other.Lineage
+        && Snapshot == other.Snapshot
         && Generation == other.Generation;
 
     public override int GetHashCode() => HashCode.Combine(Operation, Open, File);

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Traffic;
 using Eos.Wire;
@@ -136,6 +137,9 @@ internal static class CapabilityWire
             if (c.Converts is { } converted)
                 w.Value(18, KernelShapes.Open, converted);
             w.UInt(13, c.Generation);
+            if (c.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
+            w.Part(71, SnapshotRead.Codec, c.Snapshot);
             w.Flag(15, c.IsWriteOnly);
             w.Optional(16, c.Allowed);
             w.Part(17, Handle, c.Handle);
@@ -167,6 +171,8 @@ internal static class CapabilityWire
             IsConversion = r.Flag(14),
             Converts = r.OptionalValue(18, KernelShapes.Open),
             Generation = r.UInt32(13),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
+            Snapshot = r.OptionalPart(71, SnapshotRead.Codec),
             IsWriteOnly = r.Flag(15),
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),

@@ -94,10 +94,14 @@ internal sealed class FolderUpload : IResumableUpload
     void IResumableUpload.WriteHole(long offset) =>
         Guarded(() =>
         {
-            if (_reserved > _written)
+            _written = offset + BlockTable.UsualBlockSize;
+            if (_written > _shared)
+            {
+                if (_reserved > offset)
+                    _handle.SetLength(offset);
+                _reserved = _written;
                 _handle.SetLength(_written);
-            _reserved = _written = offset + BlockTable.UsualBlockSize;
-            _handle.SetLength(_written);
+            }
             _summer.AppendHoles(1);
         });
 

@@ -153,14 +153,15 @@ public static class HoldRules
     /// the head is already overdue, the disk is drained as dead, or the upload is inline and waits for no client.
     /// </summary>
     private static TimeSpan Timeout(FilesystemState s, Transfer held, FilesystemFacts facts) =>
-        (
+        held is { Refused: not null, Restores: false } ? facts.Settings.RetryInterval // Its client is waiting.
+        : (
             held.Awaiting!.IsOverdue
             || held.Attempt is not null
             || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead
         )
         && ShortTimeout < facts.Settings.SettleTimeout
             ? ShortTimeout
-            : facts.Settings.SettleTimeout;
+        : facts.Settings.SettleTimeout;
 
     /// <summary>Keeps a rejected copy, as an earlier attach may still succeed. Otherwise fsck finds it.</summary>
     private static FilesystemStep KeepRefusedCopy(FilesystemState s, TransferId id, Transfer transfer, Refusal why)

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 
 namespace Eos.Fst;
@@ -24,6 +25,9 @@ public sealed record ReplicaRecord(
 
     /// <summary>The number of updates since the file was uploaded. A higher value is newer.</summary>
     public uint Generation { get; init; }
+
+    /// <inheritdoc cref="Content.Lineage"/>
+    internal PreservedName? Lineage { get; init; }
 
     /// <summary>The update whose blocks are still stored apart from the older data, or null if none.</summary>
     public ReplicaUpdate? Update { get; init; }

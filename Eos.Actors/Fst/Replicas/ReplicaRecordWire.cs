@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
 
@@ -69,6 +70,8 @@ internal static class ReplicaRecordWire
             w.UInt(8, v.Uid);
             w.Part(9, BlockTable.Codec, IsFormat2(v) ? null : v.Blocks);
             w.UInt(10, v.Generation);
+            if (v.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
             w.Optional(11, (ulong?)v.Stripe?.Index);
             w.Optional(12, (ulong?)v.Stripe?.Format);
             w.Flag(13, v.IsConversion);
@@ -90,6 +93,7 @@ internal static class ReplicaRecordWire
         {
             Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, TableDescriptionCodec),
             Generation = r.UInt32(10),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),
             Update = r.OptionalPart(20, ReplicaUpdate.Codec),

@@ -77,6 +77,8 @@ public static class EntryShapes
             w.Flag(61, v.IsInline);
             w.UInt(62, v.SnapshotEpoch);
             w.Flag(63, v.IsPreserved);
+            if (v.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
             w.Part(64, FileImport.Codec, v.Restored);
         },
         r => new OpenPlan(new FileId(r.UInt(1)), new LayoutId(r.UInt32(2)), r.Filesystems(3), r.Optional(4))
@@ -101,6 +103,7 @@ public static class EntryShapes
             IsInline = r.Flag(61),
             SnapshotEpoch = r.UInt(62),
             IsPreserved = r.Flag(63),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
             Restored = r.OptionalPart(64, FileImport.Codec),
         }
     );

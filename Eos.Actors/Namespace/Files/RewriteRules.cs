@@ -115,6 +115,7 @@ internal static class RewriteRules
                 Size = x.Size,
                 Checksum = x.Checksum,
                 Generation = file.Content.Generation + 1,
+                Lineage = open.Plan.Lineage,
                 Locations = file.Content.Locations.RemoveRange(left),
                 AwaitsReplicas = left.IsEmpty
                     ? file.Content.AwaitsReplicas

@@ -175,6 +175,9 @@ public static class HandoverRules
     /// <summary>Stores a file that was handed over. Runs in the target directory.</summary>
     public static Decision Adopt(DirectoryState s, Adopt c, Facts facts)
     {
+        if (PreservationRules.AdoptLonger(s, c, facts) is { } superseding)
+            return superseding;
+
         var existing = s.Entries.Find(c.Name);
         var becomesVersion = c.Versions is not null && existing is FileEntry && AgainstVersions(s, c.Name) is null;
         var leaves = becomesVersion

@@ -113,6 +113,9 @@ public static partial class DirectoryProtocol
         /// <summary>Whether the tree's preserved files have a copy of the data that an update changes.</summary>
         internal bool IsPreserved { get; init; }
 
+        /// <inheritdoc cref="Capability.Lineage"/>
+        internal PreservedName? Lineage { get; init; }
+
         /// <summary>The properties of a file that is restored from a snapshot, which the gateway has checked.</summary>
         internal FileImport? Restored { get; init; }
 

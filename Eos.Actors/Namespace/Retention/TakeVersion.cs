@@ -47,7 +47,9 @@ internal sealed record TakeVersion(DirectoryId Directory, Call Call, string Name
         if (Found.Content.Locations.Any(fs => directory.Unlinked.GetValueOrDefault(fs)?.Contains(file.Id) == true))
             return this.Refuse(Errno.Busy, $"the data found for '{Name}' is waiting for deletion on a filesystem");
         var times = file.Times with { Changed = facts.Now, Modified = Found.Times.Modified };
-        var taken = file with { Open = Found.Open, Content = Found.Content, Times = times };
+        var isSameData = Found.Content.Generation == file.Content.Generation;
+        var content = isSameData ? Found.Content with { Lineage = file.Content.Lineage } : Found.Content;
+        var taken = file with { Open = Found.Open, Content = content, Times = times };
         return Decision.Accept(new FileMade(this.StampAt(facts), Name, taken), this.Done());
     }
 }

@@ -20,6 +20,29 @@ internal static class PreservationRules
     public static FileRecord Leaving(DirectoryRecord directory, FileRecord file) =>
         directory.Snapshots == default ? file : file with { Snapshots = directory.Snapshots };
 
+    /// <summary>Checks whether a file of the right lineage has the data of a state with this size.</summary>
+    public static bool Covers(FileRecord file, ulong size) =>
+        file.Content.Size >= size && !file.Content.Locations.IsEmpty;
+
+    /// <summary>
+    /// Checks whether a file takes the name of a preserved one, such as the copy for an update that was aborted before
+    /// the file grew.
+    /// </summary>
+    public static bool Supersedes(FileRecord arriving, FileRecord preserved) =>
+        !arriving.Content.Locations.IsEmpty && !Covers(preserved, arriving.Content.Size);
+
+    /// <summary>Returns the adoption of a file that supersedes a preserved one, or null for any other.</summary>
+    public static Decision? AdoptLonger(DirectoryState s, Adopt c, Facts facts) =>
+        TreeSnapshotIds.IsStore(s.Self!.Snapshots, s.Self.Id)
+        && s.Entries.Find(c.Name) is FileEntry { File: var shorter }
+        && Supersedes(c.File, shorter)
+            ? Decision.Accept(
+                new FileAdopted(c.StampAt(facts), c.Name, c.File, []) { Unlinked = c.Unlinked },
+                c.Done(),
+                [.. DeletionRules.OrdersFor(c.Directory, shorter)]
+            )
+            : null;
+
     /// <summary>Appends the events that turn a decision's deletions of marked files into handovers.</summary>
     /// <param name="after">The state after the decision's events.</param>
     public static Decision Add(DirectoryState before, Decision decision, DirectoryState after)

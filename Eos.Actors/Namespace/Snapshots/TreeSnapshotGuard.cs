@@ -44,7 +44,8 @@ internal static class TreeSnapshotGuard
     /// </summary>
     public static (DirectoryId Mark, ulong Epoch)? FindUnpreservedUpdate(DirectoryState s, object message) =>
         message is FstProtocol.CommitFile commit
-        && s.Opens.GetValueOrDefault(commit.Open) is { Plan: { Updates: not null, IsPreserved: false } plan } open
+        && s.Opens.GetValueOrDefault(commit.Open)
+            is { Plan: { Updates: not null, Lineage: null, IsPreserved: false } plan } open
         && s.Entries.Find(open.Name) is FileEntry { File: { Content.Size: > 0 } file }
         && PreservationRules.MarkOf(s.Self!, file) is { Value: > 0 } mark
             ? (mark, plan.SnapshotEpoch)

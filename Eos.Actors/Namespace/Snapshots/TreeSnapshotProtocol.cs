@@ -31,11 +31,25 @@ internal static class TreeSnapshotProtocol
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
-        Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
-            directory.Entries.Find(Name) is not null ? Decision.Answer(this.Done())
-            : WriterRules.FindOpen(directory, Name) is { } open && open.Expires > facts.Now
-                ? Decision.Answer(new FileOpened(Directory, Call.Op, open))
-            : OpenRules.OpenFile(directory, new OpenFile(Directory, Call, Name, Overwrite: false, Plan), facts);
+        Decision ICommand.Decide(DirectoryState directory, Facts facts)
+        {
+            var earlier = (directory.Entries.Find(Name) as FileEntry)?.File;
+            if (earlier is not null && PreservationRules.Covers(earlier, Plan.Size ?? 0))
+                return Decision.Answer(this.Done());
+            if (
+                WriterRules.FindOpen(directory, Name) is { } open
+                && open.Expires > facts.Now
+                && open.Plan.Size >= Plan.Size
+            )
+                return Decision.Answer(new FileOpened(Directory, Call.Op, open));
+
+            var plan = Plan with { Replaces = earlier?.Id };
+            return OpenRules.OpenFile(
+                directory,
+                new OpenFile(Directory, Call, Name, Overwrite: earlier is not null, plan),
+                facts
+            );
+        }
     }
 
     public sealed record SnapshotsMarked(Stamp Stamp, DirectoryId Mark) : IDoneEvent

@@ -2,6 +2,7 @@ using System.ComponentModel;
 using Eos.Fst;
 using Eos.Identity;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
 using static Eos.Operations.CheckPosition;
@@ -56,7 +57,7 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
         return report.Done;
     }
 
-    /// <summary>Compares the index rows. The range with the last slot also compares the filesystems.</summary>
+    /// <summary>Compares the index rows. The range with the last slot also checks snapshots and filesystems.</summary>
     private async Task CompareRowsAsync(TreeReport report, IndexCheck rows, InRows first)
     {
         foreach (var index in IndexCheck.Indexes.SkipWhile(index => index != first.Index))
@@ -66,8 +67,24 @@ public sealed class CheckOperation(CheckNamespace request, VirtualIdentity who, 
             await rows.CompareRowsAsync(index, from.After);
         }
 
-        if (first.Range.Last == SlotRange.All.Last)
-            await CompareFilesystemsAsync(report, rows);
+        if (first.Range.Last != SlotRange.All.Last)
+            return;
+
+        await CheckSnapshotsAsync(report, first.Range, first.Index == UndoRows.Index ? first.After : []);
+        await CompareFilesystemsAsync(report, rows);
+    }
+
+    private async Task CheckSnapshotsAsync(TreeReport report, SlotRange range, byte[] after)
+    {
+        var check = new TreeSnapshotCheck(Facts, Context);
+        while (await check.FindLostAsync(after) is (var lost, { } next))
+        {
+            foreach (var file in lost)
+                report.Fail(file.Path, Errno.BadMessage, $"{file.Path}: the snapshot's data is lost");
+            after = next;
+            report.At = new InRows(range, UndoRows.Index, after).ToString();
+            await report.SendIfDueAsync();
+        }
     }
 
     /// <summary>

@@ -64,8 +64,9 @@ internal abstract record CheckPosition(SlotRange Range)
             [""] => new InSlots(range, range.First),
             ["slot", var slot, .. var rest] => ParseInSlots(range, slot, rest),
             [var index, var key]
-                when IndexCheck.Indexes.Contains(index) && key.Length % 2 == 0 && key.All(char.IsAsciiHexDigit) =>
-                new InRows(range, index, Convert.FromHexString(key)),
+                when (index == UndoRows.Index || IndexCheck.Indexes.Contains(index))
+                    && key.Length % 2 == 0
+                    && key.All(char.IsAsciiHexDigit) => new InRows(range, index, Convert.FromHexString(key)),
             _ => null,
         };
 

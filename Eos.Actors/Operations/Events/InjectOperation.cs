@@ -68,6 +68,7 @@ internal sealed class InjectOperation(Head head, OpenWrite request, VirtualIdent
             Modified = file.Times.Modified,
             IsConversion = true,
             Generation = content.Generation,
+            Lineage = content.Lineage,
             Handle = HandleHolder.Direct(Who),
             Client = new(Who.Name, Who.Host, Who.Protocol, Who.App) { ReportsClose = PolicyConversions.AreOn(Facts) },
         };

@@ -72,7 +72,10 @@ internal sealed record HandleHolder(VirtualIdentity Who)
     {
         var claim = request.Head.Claim;
         var opened = SignedCapability.Open(request.Capability, keys, Instant.Epoch);
-        return claim.Door.Length == 0 && claim.Ticket.Length == 0 && opened.Capability?.Handle is { } terms
+        var isServer = claim.Door.Length == 0 && claim.Ticket.Length == 0;
+        if (isServer && request is HandleProtocol.Reopen && opened.Capability?.Snapshot is not null)
+            return new Mapped(HeldFileOperation.RootIdentity, null);
+        return isServer && opened.Capability?.Handle is { } terms
             ? new Mapped(Read(terms).Who, null)
             : new Mapped(
                 VirtualIdentity.Nobody(claim.Host, claim.App),

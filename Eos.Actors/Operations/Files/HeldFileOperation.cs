@@ -43,8 +43,12 @@ internal abstract class HeldFileOperation(Head head, Capability opened, Operatio
     }
 
     /// <summary>Opens the latest generation of the file for updating or reading.</summary>
-    protected Task<IFinal> UpdateAsync(HeldFile held) =>
-        new OpenUpdateOperation(new OpenUpdate(Head, held.Path.ToString()), RootIdentity, Facts)
+    protected Task<IFinal> UpdateAsync(HeldFile held, ulong firstOffset) =>
+        new OpenUpdateOperation(
+            new OpenUpdate(Head, held.Path.ToString()) { FirstOffset = firstOffset },
+            RootIdentity,
+            Facts
+        )
         {
             Held = held,
         }.RunAsync(Context);

@@ -28,7 +28,7 @@ internal sealed class OpenHeldOperation(HandleProtocol.IByHolder request, Virtua
     {
         var held = new HeldFile(who, real, found, null);
         if (request is not HandleProtocol.ReadHeld read)
-            return await UpdateAsync(held);
+            return await UpdateAsync(held, ((HandleProtocol.UpdateHeld)request).FirstOffset);
         var open = new OpenRead(request.Head, real.ToString()) { Excluded = read.Excluded };
         return await new OpenReadOperation(open, who, Facts) { Held = held }.RunAsync(Context);
     }

@@ -26,6 +26,9 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     /// <summary>Whether the file is a snapshot's, whose data may still be that of the live file.</summary>
     private bool _isInSnapshot;
 
+    /// <inheritdoc cref="Capability.Snapshot"/>
+    private SnapshotRead? _snapshot;
+
     /// <summary>The file if it is already open; if null, the path is resolved and permissions are checked.</summary>
     internal HeldFile? Held { get; init; }
 
@@ -135,13 +138,21 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         var data =
             shown.Content.Size == 0
                 ? new(found.Directory, shown.WithLocations([]))
-                : await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(PreservedName.Of(shown));
+                : await new PreservedFiles(item.Mark, Facts, Context).FindDataAsync(shown);
         if (data.File is not { } stored)
             return data.IsInTransit
                 ? new Unknown(Op, $"{path}: its data is being moved")
                 : Refuse(Errno.InputOutput, $"{path}: the snapshot's data was not found");
 
         var file = shown with { Id = stored.Id, Open = stored.Open, Content = stored.Content, InSnapshot = null };
+        // A lineage proves format 7, even if this node has not seen the upgrade finish.
+        if (shown.Content.Size > 0 && (Facts.Format >= Levels.PrefixFormat || stored.Content.Lineage is not null))
+        {
+            var isPrefix = stored.Content.Size > shown.Content.Size;
+            _snapshot = new(item.Mark, PreservedName.Of(shown), isPrefix ? null : stored.Content.Generation);
+            file = file with { Content = PreservedFiles.ContentOf(shown, stored) };
+        }
+
         var holder = found with
         {
             Self = found.Self with { Id = data.Directory },
@@ -186,6 +197,8 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
     {
         if (!request.TakesBytes || holders.IsEmpty || file.Content.Size is 0 or > Capability.SmallBytes)
             return null;
+        if (_snapshot is { IsPrefix: true })
+            return null; // The data server would wait for a gateway, while this one waits for the data server.
         foreach (var fs in holders.Where(fs => IsLocal(fs) && !IsSuspect(fs) && Facts.ForwardedFrom is null))
             return fs;
         return !IsSuspect(holders[0]) && Facts.Inline.CanUse([holders[0]], Facts) ? holders[0] : null;
@@ -339,8 +352,10 @@ public sealed class OpenReadOperation(OpenRead request, VirtualIdentity who, Ope
         )
         {
             Generation = file.Content.Generation,
+            Lineage = file.Content.Lineage,
             IsExactVersion = _isInSnapshot,
-            Modified = file.Content.Size == 0 ? file.Times.Modified : null,
+            Snapshot = _snapshot,
+            Modified = file.Content.Size == 0 || _snapshot is not null ? file.Times.Modified : null,
             Client = client,
             Pace = Pace(
                 SpaceAttributes.SpaceOf(attributes) is { Length: > 0 } named

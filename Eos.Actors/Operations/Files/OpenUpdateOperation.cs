@@ -126,8 +126,12 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
     )
     {
         var file = ((FileEntry)found.Entry!).File;
-        var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts);
-        if (await preservation.RunAsync(Context) is not Done and var unpreserved)
+        var lineage = KeepsSnapshotData(found.Self, file) ? PreservedName.Of(file) : default(PreservedName?);
+        var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts)
+        {
+            Updated = capability.Locations,
+        };
+        if (lineage is null && await preservation.RunAsync(Context) is not Done and var unpreserved)
             return unpreserved;
 
         var entry = new FileEntry(real.Name, file);
@@ -151,6 +155,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
             Preserves = copy,
             SnapshotEpoch = preservation.Epoch,
             IsPreserved = preservation.IsPreserved,
+            Lineage = lineage,
         };
         var call = Held is null ? Call : Call with { Caller = Writer.Caller with { SpaceRules = Caller.SpaceRules } };
         var ((_, reply), gone) = await AskAtAsync(real.Parent, parent => new DirectoryProtocol.OpenFile(
@@ -169,12 +174,26 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         if (reply is DirectoryProtocol.FileOpened first && capability.Locations.Except(first.Open.Plan.Locations).Any())
             return Refuse(Errno.Busy, $"{path}: its replicas have moved while it was being opened");
         return reply is DirectoryProtocol.FileOpened opened
-            ? RedirectTo(capability with { Open = opened.Open.Id, Directory = opened.Directory }) with
+            ? RedirectTo(
+                capability with
+                {
+                    Open = opened.Open.Id,
+                    Directory = opened.Directory,
+                    Lineage = opened.Open.Plan.Lineage,
+                }
+            ) with
             {
                 Appends = request.IsAppend ? file.Appends : "",
             }
             : Refuse(reply, path);
     }
+
+    /// <summary>Checks for an append, after which snapshots show a prefix of the file and need no copy.</summary>
+    private bool KeepsSnapshotData(DirectoryRecord directory, FileRecord file) =>
+        Facts.Format >= Levels.PrefixFormat
+        && PreservationRules.MarkOf(directory, file) != default
+        && file.Content is { Layout.IsCoded: false, Size: > 0 }
+        && (request.IsAppend || request.FirstOffset >= file.Content.Size);
 
     /// <summary>Returns the file's read-only filesystems, whose copies an update replaces like lost ones.</summary>
     private ImmutableArray<FsId> MountedReadOnly(Content content)

@@ -13,6 +13,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
 {
     protected override async Task<IFinal> RunAsync()
     {
+        if (Opened.Snapshot is not null)
+            return await new FindSnapshotDataOperation(Head, Opened, Facts).RunAsync(Context);
         if (await WithFileAsync(request.File, ChangeAsync) is { } answer)
             return answer;
         if (request.NewSize is not { } size)
@@ -30,7 +32,8 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
             {
                 IsReadOnly = request.Modified is null,
                 Modified = request.Modified,
-            }
+            },
+            request.FirstOffset
         );
     }
 

@@ -73,6 +73,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             )
             {
                 Generation = file.Content.Generation,
+                Lineage = file.Content.Lineage,
                 IoClass = IoClass,
                 Pace = new CapabilityPace(Bandwidth, SyncsEach: false),
             }
@@ -192,6 +193,7 @@ public abstract class ReplicaOperation(Head head, VirtualIdentity who, Operation
             Converts = file.Open,
             IoClass = IoClass,
             Generation = content.Generation,
+            Lineage = content.Lineage,
         };
         return Facts.Sign(capability);
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
@@ -25,6 +26,9 @@ internal sealed class PreserveFileOperation(
 
     private readonly DirectoryId _mark = PreservationRules.MarkOf(found.Self, file);
     private readonly PreservedName _name = PreservedName.Of(file);
+
+    /// <summary>The filesystems whose replicas or stripes the update changes.</summary>
+    public required ImmutableArray<FsId> Updated { get; init; }
 
     /// <inheritdoc cref="DirectoryProtocol.OpenPlan.SnapshotEpoch"/>
     public ulong Epoch { get; private set; }
@@ -58,16 +62,13 @@ internal sealed class PreserveFileOperation(
     private async Task<IFinal> CopyAsync()
     {
         var (store, content) = (_name.DirectoryIn(_mark), file.Content);
-        var space = Facts.CandidatesAmong(content.Locations).Select(candidate => candidate.Space).FirstOrDefault();
-        var request = PlacementRequest.For(
-            space ?? Facts.Settings.Usual.Space,
-            content.Layout,
-            content.Size,
-            Facts.Turn
-        );
-        var (chosen, full) = Facts.PlaceUpload(request, []);
+        var (chosen, full) = PlaceCopy();
         var id = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        var plan = new DirectoryProtocol.OpenPlan(id, content.Layout, chosen, content.Size) { Booking = content.Size };
+        var plan = new DirectoryProtocol.OpenPlan(id, content.Layout, chosen, content.Size)
+        {
+            Booking = content.Size,
+            Lineage = Facts.Format >= Levels.PrefixFormat ? _name : null,
+        };
         var reply = await ChangeWithOwnIdAsync(call => new TreeSnapshotProtocol.OpenCopy(
             store,
             call,
@@ -75,10 +76,32 @@ internal sealed class PreserveFileOperation(
             plan
         ));
         if (reply is DirectoryProtocol.FileOpened { Open: var open })
-            return await AwaitCopyAsync(store, open);
+            return open.Plan.Size == content.Size
+                ? await AwaitCopyAsync(store, open)
+                : new Unknown(Op, $"{path}: the file changed while it was being opened");
 
         IsPreserved = reply is DirectoryProtocol.Done;
         return IsPreserved ? new Done(Op) : Failed(full ?? RefusalOf(reply, $"{_name}"));
+    }
+
+    /// <summary>
+    /// Prefers the file's own disks, where the copy can share its blocks. They are also the last resort if they are
+    /// few or short of space, since the update needs no others, and shared blocks and holes need no space.
+    /// </summary>
+    private (ImmutableArray<FsId> Chosen, Refusal? Refusal) PlaceCopy()
+    {
+        var (size, _, layout, locations) = file.Content;
+        var own = Facts.CandidatesAmong(Updated).ToList();
+        var usable = own.FindAll(fs => fs.Writable && fs.Usable > 0);
+        // The order of the locations is that of the stripes, unless one has moved.
+        ImmutableArray<FsId> beside = [.. locations.Intersect(usable.Select(fs => fs.Fs)).Take(layout.Stripes)];
+        if (beside.Length == layout.Stripes && usable.TrueForAll(fs => fs.Usable > size / (ulong)layout.Needed))
+            return (beside, null);
+
+        var space = own.FirstOrDefault()?.Space ?? Facts.Settings.Usual.Space;
+        var elsewhere = Facts.PlaceUpload(PlacementRequest.For(space, layout, size, Facts.Turn), []);
+        var minCopies = OpenRules.MinCopiesToUpdate(layout, places: 1);
+        return elsewhere.Refusal is not null && beside.Length >= minCopies ? (beside, null) : elsewhere;
     }
 
     private async Task<IFinal> AwaitCopyAsync(DirectoryId store, DirectoryProtocol.OpenRecord open)
@@ -96,6 +119,7 @@ internal sealed class PreserveFileOperation(
         )
         {
             Modified = file.Times.Modified,
+            Lineage = open.Plan.Lineage,
             IsSmall = content.Size <= Fst.Capability.SmallBytes,
         };
         var source = Capability(path, found.Directory, file, Serving(file));
@@ -113,7 +137,9 @@ internal sealed class PreserveFileOperation(
                 path
             );
 
-        IsPreserved = await AskAsync(Lookup(store, $"{_name}")) is DirectoryProtocol.Found { Entry: not null };
+        IsPreserved =
+            await AskAsync(Lookup(store, $"{_name}")) is DirectoryProtocol.Found { Entry: FileEntry copy }
+            && PreservationRules.Covers(copy.File, content.Size);
         if (IsPreserved)
             return new Done(Op);
 

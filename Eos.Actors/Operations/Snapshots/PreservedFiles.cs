@@ -24,16 +24,31 @@ internal sealed class PreservedFiles(DirectoryId mark, OperationFacts facts, IOp
             ? record
             : null;
 
-    /// <summary>Finds the data of a file that is not empty.</summary>
-    public async Task<Location> FindDataAsync(PreservedName name)
+    /// <summary>Describes the data of a snapshot's entry, with the layout and locations of the file that holds it.</summary>
+    public static Content ContentOf(FileRecord shown, FileRecord stored) =>
+        stored.Content with
+        {
+            Size = shown.Content.Size,
+            Checksum = (stored.Content.Size == shown.Content.Size ? stored : shown).Content.Checksum,
+            Generation = shown.Content.Generation,
+            Lineage = null,
+        };
+
+    /// <summary>Finds the data of a file that is not empty. The file that holds it may be longer.</summary>
+    public Task<Location> FindDataAsync(FileRecord shown) => FindDataAsync(PreservedName.Of(shown), shown.Content.Size);
+
+    /// <inheritdoc cref="FindDataAsync(FileRecord)"/>
+    public async Task<Location> FindDataAsync(PreservedName name, ulong size)
     {
         // An update stores its copy before it commits, so the live file must be read first.
         var live = await LocateAsync(name.File);
-        if (live.File?.Content.Generation == name.Generation)
+        if (live.File is { } file && PreservedName.Of(file) == name && file.Content.Size >= size)
             return live;
 
         var store = name.DirectoryIn(mark);
-        return await _session.AskAsync(_session.Lookup(store, $"{name}")) is Found { Entry: FileEntry copy }
+        return
+            await _session.AskAsync(_session.Lookup(store, $"{name}")) is Found { Entry: FileEntry copy }
+            && PreservationRules.Covers(copy.File, size)
             ? new(store, copy.File)
             : live with
             {

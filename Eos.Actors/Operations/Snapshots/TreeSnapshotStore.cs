@@ -167,7 +167,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         if (named.Count > 0)
             await RemoveReferencedAsync(shard, named);
         foreach (var (name, file) in named)
-            if (file.File.Id == name.File || await IsUnusedCopyAsync(name))
+            if (file.File.Id == name.File || await IsUnusedCopyAsync(name, file.File))
                 unused.Add(file);
         return unused;
     }
@@ -195,11 +195,13 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
     /// Checks a copy that an update has made. It is needed as long as that update can commit, which then adds the
     /// reference, so the references are read after the file.
     /// </summary>
-    private async Task<bool> IsUnusedCopyAsync(PreservedName name)
+    private async Task<bool> IsUnusedCopyAsync(PreservedName name, FileRecord copy)
     {
         var live = await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File);
+        var isUnchanged =
+            live.File is { } file && PreservedName.Of(file) == name && file.Content.Size <= copy.Content.Size;
         return !live.IsInTransit
-            && (live.File?.Content.Generation != name.Generation || TreeSnapshotIds.IsStore(mark, live.Directory))
+            && (!isUnchanged || TreeSnapshotIds.IsStore(mark, live.Directory))
             && (await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;
     }
 

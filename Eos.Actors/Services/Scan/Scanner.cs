@@ -329,6 +329,7 @@ internal sealed class Scanner(
         )
         {
             Generation = file.Content.Generation,
+            Lineage = file.Content.Lineage,
             IoClass = IoClass.Background,
         };
 

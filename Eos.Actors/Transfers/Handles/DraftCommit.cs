@@ -55,6 +55,10 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
                 {
                     DisconnectedAt = goneSince,
                     IsInPlace = _isInPlace,
+                    FirstOffset = Math.Min(
+                        draft.MinLength ?? long.MaxValue,
+                        draft.Extents is [var first, ..] ? first.Start : long.MaxValue
+                    ),
                 };
                 await StoreAsync(DraftReopenRequest.GrantOf(await dependencies.Reopen(ask, CancellationToken.None)));
                 return;

@@ -61,5 +61,8 @@ internal sealed record DraftReopenRequest(string Capability, FileId File, Instan
     /// <summary>Whether a whole file goes to the open's own filesystems without reserving space.</summary>
     public bool IsInPlace { get; init; }
 
+    /// <inheritdoc cref="Gateway.GatewayProtocol.OpenUpdate.FirstOffset"/>
+    public long FirstOffset { get; init; }
+
     public static ChainGrant GrantOf(string answer) => new(SignedCapability.Peek(answer)!, answer, 0);
 }

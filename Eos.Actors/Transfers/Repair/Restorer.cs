@@ -303,6 +303,7 @@ internal sealed class Restorer(IFilesystemGate gate, IPeers peers)
             )
             {
                 Generation = c.Generation,
+                Lineage = c.Lineage,
             };
         }
     }

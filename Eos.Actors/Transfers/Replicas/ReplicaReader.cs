@@ -100,8 +100,11 @@ internal sealed class ReplicaReader : IFileBytes
         _local = new LocalReplica(stored, _lane);
         if (stored.Head.Generation > capability.Generation)
         {
+            // The reader of a snapshot needs only a prefix, which appends leave as it is.
+            var hasPrefix =
+                capability is { IsExactVersion: true, Lineage: { } lineage } && stored.Head.Lineage == lineage;
             // A caller that reads this location alone may already have data from another one.
-            if (alone || capability.IsExactVersion)
+            if ((alone || capability.IsExactVersion) && !hasPrefix)
             {
                 CloseLocal();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");

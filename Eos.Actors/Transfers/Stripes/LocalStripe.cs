@@ -23,7 +23,15 @@ internal sealed class LocalStripe(FileReader file, FsId fs, long offset) : IPeer
         CancellationToken cancel
     )
     {
-        var opened = await TransferStep.Run(FileReader.OpenAsync(peers, settings, from, alone: true, cancel));
+        var opened = await TransferStep.Run(
+            FileReader.OpenAsync(
+                error => FileReader.OpenBytesAsync(peers, settings, from, alone: true, error, cancel),
+                settings,
+                from,
+                alone: true,
+                cancel
+            )
+        );
         var file = ValueOf(opened, from.Gate.Id);
         if (file.ChecksBlocks)
             return new LocalStripe(file, from.Gate.Id, offset);

@@ -92,6 +92,7 @@ internal sealed class StripeMaker(IFilesystemGate gate, IPeers peers)
         new(file.File, file.Directory, file.Open, length, sum, file.Content.Layout, modified, file.Grant.Uid)
         {
             Generation = file.Generation,
+            Lineage = file.Lineage,
             Stripe = new StripeMark(index, StripeGeometry.Format),
             OfFile = (file.Content.Size ?? 0, file.Content.Checksum),
         };

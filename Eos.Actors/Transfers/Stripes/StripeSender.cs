@@ -81,12 +81,7 @@ internal sealed class StripeSender : IAsyncDisposable
             var layout = head.Capability.Content.Layout;
             ulong? length = size is { } known ? (ulong)StripeGeometry.Of(layout, known).StripeLength : null;
             sender._own = await sender._lane.RunAsync(() =>
-                gate.Disk.Begin(
-                    head.Capability.File,
-                    head.Capability.Open,
-                    Math.Max(length ?? 0, head.Booking),
-                    StripeMark.Checksum
-                )
+                PreservedUpload.Begin(gate.Disk, head, Math.Max(length ?? 0, head.Booking), StripeMark.Checksum)
             );
             if (!head.Capability.IsSmall)
                 await sender.OpenLinksAsync(length);

@@ -149,6 +149,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task StoreAsync(long at, ReadOnlySequence<byte> bytes, CancellationToken cancel)
     {
         CheckSize((ulong)at + (ulong)bytes.Length);
+        CheckOffset(at);
         _isChanged = true;
         var began = Stopwatch.GetTimestamp();
         foreach (var piece in bytes)
@@ -165,6 +166,7 @@ public sealed class FileUpdater : IAsyncDisposable
     private async Task ResizeAsync(long length, CancellationToken cancel)
     {
         CheckSize((ulong)length);
+        CheckOffset(length);
         _isChanged = true;
         await _changes!.SetLengthAsync(length, cancel);
     }
@@ -258,6 +260,16 @@ public sealed class FileUpdater : IAsyncDisposable
             await _to.DiscardAsync(record);
             throw;
         }
+    }
+
+    /// <summary>Protects the stored bytes in an append, because snapshots may show them and have no copy.</summary>
+    private void CheckOffset(long offset)
+    {
+        if (IsHead && Capability is { Lineage: not null, Content.Size: { } size } && (ulong)offset < size)
+            throw new EosException(
+                Errno.Invalid,
+                $"the update was opened to append at {size}, but changes offset {offset}"
+            );
     }
 
     /// <summary>Checks limits at the head only. Other locations get whole blocks or stripes it has checked.</summary>

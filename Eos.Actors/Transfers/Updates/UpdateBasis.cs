@@ -64,6 +64,7 @@ internal sealed class UpdateBasis(Admission to, TransferSettings settings)
             Modified = modified,
             Uid = capability.Grant.Uid,
             Generation = capability.Generation,
+            Lineage = capability.Lineage,
             Blocks = null,
             Update = null,
             OfFile = null,

@@ -101,7 +101,11 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
     private Task UpdateAsync(NamespaceCall call) => TransferAsync(call, async _ =>
         {
             await Preconditions.CheckAsync(call);
-            var redirect = await call.Client.OpenUpdateAsync(call.Path, call.Cancel);
+            var range = call.Request.ContentType == UpdateFrames.MediaType ? null : UpdateRange.Find(call.Request);
+            var redirect = await call.Client.AskAsync<GatewayProtocol.Redirect>(
+                head => new GatewayProtocol.OpenUpdate(head, call.Path) { FirstOffset = range?.MinOffset ?? 0 },
+                call.Cancel
+            );
             await Preconditions.CheckAsync(call); // The commit detects any later change.
             return redirect;
         });

@@ -36,10 +36,13 @@ public sealed record DataParts(Func<FsId, IFilesystemGate?> Find, Func<Capabilit
     internal DeletionGate Deletion { get; init; } = new();
 
     internal DataServerParts With(IPeers peers, ILogger log) =>
-        new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text));
+        new(Find, Keys, peers, Clock, text => log.LogInformation("{Text}", text))
+        {
+            Reopen = (ask, cancel) => Gateway().ReopenAsync(ask, cancel),
+        };
 
     internal HandleDependencies ForHandles(DataServerParts server, Transfers.TransferSettings settings) =>
-        new(server, settings, (ask, cancel) => Gateway().ReopenAsync(ask, cancel), Task.Delay, CommitTimeout)
+        new(server, settings, server.Reopen, Task.Delay, CommitTimeout)
         {
             Deletion = Deletion,
             Renew = (capability, file, cancel) => Gateway().RenewAsync(capability, file, cancel),

@@ -15,6 +15,9 @@ internal readonly record struct UpdateRange(long? First, long? Last)
     /// <summary>The final length of the file, or null if the client does not declare it.</summary>
     public long? Total { get; private init; }
 
+    /// <summary>The offset below which no stored byte changes, whatever the length of the file.</summary>
+    public ulong MinOffset => (ulong)Math.Max(0, First ?? long.MaxValue);
+
     /// <summary>
     /// Parses <c>Content-Range</c> of a PUT or PATCH, or SabreDAV's <c>X-Update-Range</c>: <c>bytes=3-6</c>,
     /// <c>bytes=4-</c>, <c>bytes=-2</c> or <c>append</c>. Returns null if there is no range or it covers the whole
