@@ -1,16 +1,18 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Security.Cryptography;
 using Eos.Client;
 
 namespace Eos.Benchmarks;
 
-/// <summary>Measures what snapshots cost small writes, and how long it takes to create one.</summary>
+/// <summary>Measures what snapshots cost a growing log and small writes, and how long it takes to create one.</summary>
 public sealed class SnapshotBench : IBenchmark
 {
     private const string Plain = $"{SmallServer.Folder}/plain",
         Small = $"{SmallServer.Folder}/1000",
         Large = $"{SmallServer.Folder}/100000",
-        Busy = $"{SmallServer.Folder}/busy";
+        Busy = $"{SmallServer.Folder}/busy",
+        Logs = $"{SmallServer.Folder}/logs";
 
     private const int Clients = 16,
         OverwrittenKeys = 500;
@@ -20,16 +22,22 @@ public sealed class SnapshotBench : IBenchmark
     public string Name => "snapshots";
 
     public string Purpose =>
-        "4 KiB writes with and without snapshots, and their creation: [seconds per round, default 3]";
+        "a growing log, 4 KiB writes and the creation of snapshots: [seconds per round, default 3 | log]";
 
     public async Task Run(string[] args)
     {
-        var time = TimeSpan.FromSeconds(args is [var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 3);
+        var time = TimeSpan.FromSeconds(
+            args is [not "log" and var arg, ..] ? double.Parse(arg, CultureInfo.InvariantCulture) : 3
+        );
         var folder = Directory.CreateTempSubdirectory("eos-bench-").FullName;
         try
         {
             await using var server = await SmallServer.StartEosAsync(folder, 1);
             await using var client = ((HostNodes)server.Processes[0]).Connect();
+            await GrowLogAsync(client, Path.Combine(folder, "node1", "fst"));
+            if (args is ["log", ..])
+                return;
+
             foreach (var directory in (string[])[Plain, Small, Large, Busy])
                 await client.MakeDirectoryAsync(directory);
             await EnableAsync(client, Busy);
@@ -57,6 +65,52 @@ public sealed class SnapshotBench : IBenchmark
                 $"{noun} {verb}"
             );
         }
+    }
+
+    /// <summary>Appends to a log after each hourly snapshot of a month, and keeps 24 hourly and 30 daily ones.</summary>
+    private static async Task GrowLogAsync(EosClient client, string disks)
+    {
+        const int hours = 30 * 24;
+        const int bytesPerHour = 100_000;
+        await client.MakeDirectoryAsync(Logs);
+        await EnableAsync(client, Logs);
+        var data = RandomNumberGenerator.GetBytes(hours * bytesPerHour);
+        var before = await MeasureDisksAsync(disks);
+        var times = new List<double>();
+        await using var log = await client.OpenAsync($"{Logs}/log", OpenIntent.Create);
+        for (var hour = 0; hour < hours; hour++)
+        {
+            var clock = Stopwatch.StartNew();
+            await log.WriteAsync(data.AsMemory(hour * bytesPerHour, bytesPerHour), hour * bytesPerHour);
+            await log.SyncAsync();
+            times.Add(clock.Elapsed.TotalMilliseconds);
+            await client.AdministerAsync("snapshot", "create", [Logs, $"h{hour}"]);
+            if (hour > 24 && hour % 24 != 0)
+                await client.AdministerAsync("snapshot", "rm", [Logs, $"h{hour - 24}"]);
+        }
+
+        var used = await MeasureDisksAsync(disks) - before;
+        for (var hour = 0; hour < hours; hour += 24)
+        {
+            using var shown = new MemoryStream();
+            await client.GetAsync($"{Logs}/.snap/h{hour}/log", shown);
+            if (!data.AsSpan(0, (hour + 1) * bytesPerHour).SequenceEqual(shown.ToArray()))
+                throw new InvalidOperationException($"the snapshot of hour {hour} shows wrong data");
+        }
+
+        Console.WriteLine(
+            $"a month of a log: {data.Length / 1e6:F1} MB, {used / 1e6:F1} MB on disk; ratio {used / data.Length:F2}"
+        );
+        Console.WriteLine($"an append after a snapshot: {Report.MedianOf(times):F1} ms");
+    }
+
+    /// <summary>Returns the allocated bytes, without backups of the metadata.</summary>
+    private static async Task<double> MeasureDisksAsync(string folder)
+    {
+        using var du = Process.Start(
+            new ProcessStartInfo("du", ["-sB1", "--exclude=.eosbackup", folder]) { RedirectStandardOutput = true }
+        )!;
+        return double.Parse((await du.StandardOutput.ReadToEndAsync()).Split('\t')[0], CultureInfo.InvariantCulture);
     }
 
     private static async Task FillAsync(EosClient client, string tree, int files)

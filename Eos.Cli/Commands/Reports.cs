@@ -9,6 +9,11 @@ namespace Eos.Cli.Commands;
 /// <summary>Sends administrative commands and prints their reports.</summary>
 internal static class Reports
 {
+    /// <summary>Formats the path of a file's record, and its path in a snapshot if it is a preserved file.</summary>
+    public static string PathsOf(AdminRecord file) =>
+        PlainText.Name(file.ValueOf("path"))
+        + (file.ValueOf("old-path") is { Length: > 0 } old ? $" for {PlainText.Name(old)}" : "");
+
     /// <summary>Returns the records of a paged command. Each page's only line is the next <c>after</c> value.</summary>
     public static async IAsyncEnumerable<AdminRecord> PagesAsync(
         Session session,

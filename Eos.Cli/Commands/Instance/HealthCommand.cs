@@ -102,6 +102,6 @@ internal static class HealthCommand
     private static string LineOf(AdminRecord file)
     {
         var faults = file.ValueOf("faults") is { Length: > 0 } known ? $" ({known})" : "";
-        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {PlainText.Name(file.ValueOf("path"))}{faults}";
+        return $"{file.ValueOf("state"), -8} {file.ValueOf("good")}/{file.ValueOf("nstripes")} {Reports.PathsOf(file)}{faults}";
     }
 }

@@ -105,6 +105,6 @@ internal static class NsSalvageCommand
     {
         var error = file.ValueOf("error") is { Length: > 0 } text ? $" failed: {PlainText.OneLine(text)}" : "";
         var facts = $"fxid={file.ValueOf("fxid")} size={file.ValueOf("size")} fs={file.ValueOf("locations")}";
-        return $"{file.ValueOf("state"), -8} {facts} {PlainText.Name(file.ValueOf("path"))}{error}";
+        return $"{file.ValueOf("state"), -8} {facts} {Reports.PathsOf(file)}{error}";
     }
 }

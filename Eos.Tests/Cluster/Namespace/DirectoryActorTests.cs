@@ -20,6 +20,7 @@ public sealed class DirectoryActorTests : ActorTest
     private readonly IActorRef _journal;
     private readonly IActorRef _directory;
     private ulong _number;
+    private volatile IActorRef? _directories;
     private volatile bool _isSessionValid = true;
 
     public DirectoryActorTests()
@@ -91,6 +92,33 @@ public sealed class DirectoryActorTests : ActorTest
         var stored = ExpectMsg<Page>(Soon).Entries.Select(e => e.Name).ToList();
         Assert.Contains("before", stored); // "after" got Unknown, so it may or may not be stored
         Assert.DoesNotContain(name, stored);
+    }
+
+    [Theory]
+    [InlineData("its tree has a new snapshot")]
+    [InlineData("its tree is Demoted by now")]
+    public void Requests_that_a_change_of_the_tree_overtakes_are_sent_again_without_an_error(string text)
+    {
+        var region = CreateTestProbe();
+        _directories = region.Ref;
+        Sys.EventStream.Subscribe(TestActor, typeof(Akka.Event.Error));
+        _journal.Tell(
+            new ScriptedJournal.FailWith(
+                Eos.Journal.RaftJournal.ToException("dir", new Eos.Kv.SystemProtocol.Refused(Errno.Stale, text))
+            )
+        );
+        Watch(_directory);
+        HoldJournal();
+        Tell(Make("fail"));
+        Tell(Make("after"));
+        _journal.Tell(new ScriptedJournal.Release());
+
+        ExpectTerminated(_directory, Soon);
+        foreach (var name in (string[])["fail", "after"])
+        {
+            region.FishForMessage(message => (message as MakeChild)?.Name == name, Soon);
+            Assert.Equal(TestActor, region.LastSender);
+        }
     }
 
     /// <summary>By default the supervisor would restart the actor while a write is still in progress.</summary>
@@ -242,7 +270,7 @@ public sealed class DirectoryActorTests : ActorTest
             DirectoryActor.Props(
                 DirectoryModel.Id.ToString(),
                 new DirectoryParts(
-                    () => Sys.DeadLetters,
+                    () => _directories ?? Sys.DeadLetters,
                     TestActor,
                     new DirectorySettings(
                         TimeSpan.FromHours(1),

@@ -35,6 +35,9 @@ public sealed class ScriptedJournal : WriteJournalBase
     /// <summary>Makes the journal hold all further writes. Echoed back as an acknowledgement.</summary>
     public sealed record Hold : INoSerializationVerificationNeeded;
 
+    /// <summary>Sets the exception for the writes that fail.</summary>
+    public sealed record FailWith(Exception Cause) : INoSerializationVerificationNeeded;
+
     /// <summary>Makes the journal process the held writes and stop holding new ones.</summary>
     public sealed record Release : INoSerializationVerificationNeeded;
 
@@ -42,6 +45,7 @@ public sealed class ScriptedJournal : WriteJournalBase
     private readonly Queue<WriteMessages> _held = [];
     private IActorRef? _report;
     private bool _hold;
+    private Exception _failure = new IOException("told to fail");
 
     protected override bool Receive(object message)
     {
@@ -54,6 +58,9 @@ public sealed class ScriptedJournal : WriteJournalBase
             case Hold:
                 _hold = true;
                 Sender.Tell(message);
+                return true;
+            case FailWith m:
+                _failure = m.Cause;
                 return true;
             case Release:
                 _hold = false;
@@ -83,7 +90,6 @@ public sealed class ScriptedJournal : WriteJournalBase
     private void Write(WriteMessages m)
     {
         var fails = m.Messages.OfType<AtomicWrite>().Any(w => Events(w).Any(e => Matches(e, "fail")));
-        var failure = new IOException("told to fail");
         foreach (var envelope in m.Messages)
         {
             if (envelope is not AtomicWrite write)
@@ -97,14 +103,14 @@ public sealed class ScriptedJournal : WriteJournalBase
                 if (!fails && !rejects)
                     Stream(e.PersistenceId).Add(e);
                 object reply =
-                    fails ? new WriteMessageFailure(e, failure, m.ActorInstanceId)
-                    : rejects ? new WriteMessageRejected(e, failure, m.ActorInstanceId)
+                    fails ? new WriteMessageFailure(e, _failure, m.ActorInstanceId)
+                    : rejects ? new WriteMessageRejected(e, _failure, m.ActorInstanceId)
                     : new WriteMessageSuccess(e, m.ActorInstanceId);
                 m.PersistentActor.Tell(reply, e.Sender);
             }
         }
         m.PersistentActor.Tell(
-            fails ? new WriteMessagesFailed(failure, m.Messages.Count()) : WriteMessagesSuccessful.Instance
+            fails ? new WriteMessagesFailed(_failure, m.Messages.Count()) : WriteMessagesSuccessful.Instance
         );
     }
 

@@ -23,6 +23,9 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
     public bool FailsReads { get; set; }
 
+    /// <summary>The bytes of the files that do not count as used.</summary>
+    public long HoleBytes { get; set; }
+
     public ulong FreeInodes { get; set; } = 1000;
 
     /// <summary>All opens and measurements block while this event is not set.</summary>
@@ -45,7 +48,13 @@ internal sealed class SmallVolume() : ForwardingVolume(LocalVolume.Instance)
 
         var files = new DirectoryInfo(root).EnumerateFiles("*", SearchOption.AllDirectories);
         var used = files.Where(file => !file.Name.Contains('.', StringComparison.Ordinal)).Sum(LengthOf);
-        return new DiskSpace(Capacity, Capacity - (ulong)used, 1000, FreeInodes, TimeSpan.Zero);
+        return new DiskSpace(
+            Capacity,
+            Capacity - (ulong)Math.Max(0, used - HoleBytes),
+            1000,
+            FreeInodes,
+            TimeSpan.Zero
+        );
     }
 
     public override IVolumeFile Open(

@@ -236,6 +236,23 @@ public class HoldRulesTests
     }
 
     [Fact]
+    public void A_head_whose_retried_commit_is_rejected_asks_again_soon_after_ending_the_open()
+    {
+        var c = FilesystemCase.Booted();
+        var capability = FilesystemCase.Capability(5);
+        var finish = new Finish(c.Begin(capability), FilesystemCase.Record(capability));
+        var commit = (FstProtocol.CommitFile)c.Only<FilesystemEffect.ToDirectory>(finish).Message;
+        c.Now += FilesystemCase.Settings.RetryInterval;
+        c.Take(new RetryTick());
+        var refused = new FstProtocol.CommitRefused(commit.Op, Errno.Busy, "a snapshot was created");
+        var asked = (FstProtocol.WhoOwns)c.Only<FilesystemEffect.ToDirectory>(refused).Message;
+        c.Take(Answer(asked, FstProtocol.Ownership.Wait));
+
+        c.Now += FilesystemCase.Settings.RetryInterval;
+        Assert.IsType<FstProtocol.WhoOwns>(c.Only<FilesystemEffect.ToDirectory>(new RetryTick()).Message);
+    }
+
+    [Fact]
     public void A_held_upload_is_kept_and_queried_again_if_its_directory_is_unknown()
     {
         var (c, _) = Held();
