@@ -102,9 +102,11 @@ internal sealed class ReplicaReader : IFileBytes
         {
             // The reader of a snapshot needs only a prefix, which appends leave as it is.
             var hasPrefix =
-                capability is { IsExactVersion: true, Lineage: { } lineage } && stored.Head.Lineage == lineage;
+                capability is { IsExactVersion: true, Content.Layout.IsCoded: false, Lineage: { } lineage }
+                && stored.Head.Lineage == lineage;
             // A caller that reads this location alone may already have data from another one.
-            if ((alone || capability.IsExactVersion) && !hasPrefix)
+            var needsOld = (alone || capability.IsExactVersion) && !hasPrefix;
+            if (needsOld || stored.Head.Stripe is not null) // A conversion may have followed the update.
             {
                 CloseLocal();
                 throw new EosException(Errno.Stale, $"file {capability.File} was changed since it was opened");

@@ -63,7 +63,7 @@ public sealed class SnapshotSalvageTests : IDisposable
 
         await RunAsync("snapshot rm /eos/dev removed");
         await Eventually.Is(() => RunAsync("health files lost"), list => list == "", "nothing is lost");
-        await RunAsync("ns check");
+        Assert.Contains(" 0 differences", (await node.CliAsync("ns", "check")).Output);
         Assert.Equal("first", await ReadAsync(".snap/kept/overwritten"));
 
         async Task<string> RunAsync(string line)
