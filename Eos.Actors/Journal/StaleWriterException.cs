@@ -14,8 +14,8 @@ public sealed class StaleWriterException(string why) : Exception(why);
 public sealed class UnknownOutcomeException(string why) : Exception(why);
 
 /// <summary>
-/// The exception thrown when the store rejects a write because the writer's tree has a new snapshot or role. Nothing was
-/// stored, so the request can be decided again.
+/// The exception thrown when the store rejects a write because the writer's tree has a new snapshot or role. Nothing
+/// was stored, so the request can be decided again.
 /// </summary>
 internal sealed class TreeChangedException(string why) : Exception(why)
 {

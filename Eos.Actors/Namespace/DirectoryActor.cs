@@ -152,7 +152,7 @@ public sealed partial class DirectoryActor : ReceivePersistentActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>If the tree has changed since a decision, lets the next activation decide on the stored state.</summary>
+    /// <summary>If the tree has changed since a decision, lets the next activation decide again.</summary>
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr)
     {
         if (cause is not TreeChangedException)

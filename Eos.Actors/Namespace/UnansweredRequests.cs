@@ -8,7 +8,7 @@ namespace Eos.Namespace;
 /// <summary>Handles the requests that a directory has not answered when it stops.</summary>
 internal static class UnansweredRequests
 {
-    /// <summary>The time for a change of the configuration to reach this node, after the store has applied it.</summary>
+    /// <summary>The time for a configuration change to reach this node, after the store has applied it.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Empties the queue, and sends its requests to the directory's next activation.</summary>

@@ -67,7 +67,7 @@ public sealed class SnapshotBench : IBenchmark
         }
     }
 
-    /// <summary>Appends to a log after each hourly snapshot of a month, and keeps 24 hourly and 30 daily ones.</summary>
+    /// <summary>Appends to a log after each hour of a month, and keeps 24 hourly and 30 daily snapshots.</summary>
     private static async Task GrowLogAsync(EosClient client, string disks)
     {
         const int hours = 30 * 24;

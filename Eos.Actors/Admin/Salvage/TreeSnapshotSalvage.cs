@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Admin;
 
-/// <summary>Puts the copies that were made for snapshots back among the preserved files, and records lost ones.</summary>
+/// <summary>Puts the copies made for snapshots back among the preserved files, and records lost ones.</summary>
 internal sealed class TreeSnapshotSalvage(OperationFacts facts, IOperationContext context)
     : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), TreeSnapshotStore.Keeper, facts, context)
 {

@@ -4,7 +4,7 @@ using Eos.Wire;
 
 namespace Eos.Fst;
 
-/// <summary>Identifies the data of a file in a snapshot, so that a data server can find it after it has moved.</summary>
+/// <summary>Identifies the data of a file in a snapshot, so that a data server can find it after a move.</summary>
 /// <param name="StoredGeneration">
 /// The generation of the replicas, or null if they are longer than the file in the snapshot. A client can decode its
 /// capability, so that has neither their size nor their checksum.

@@ -130,6 +130,7 @@ public sealed class OpenUpdateOperation(OpenUpdate request, VirtualIdentity who,
         var preservation = new PreserveFileOperation(request.Head with { Anchors = [] }, path, found, file, Facts)
         {
             Updated = capability.Locations,
+            Writer = (Writer.Uid, real),
         };
         if (lineage is null && await preservation.RunAsync(Context) is not Done and var unpreserved)
             return unpreserved;

@@ -5,10 +5,10 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Operations;
 
-/// <summary>Gives a data server a capability for the file that now holds what its client reads from a snapshot.</summary>
+/// <summary>Gives a data server a capability for the file that holds what its client reads from a snapshot.</summary>
 /// <param name="read">The client's capability.</param>
 internal sealed class FindSnapshotDataOperation(Head head, Capability read, OperationFacts facts)
-    : ReplicaOperation(head, HeldFileOperation.RootIdentity, facts)
+    : ReplicaOperation(head, TreeSnapshotStore.Keeper, facts)
 {
     protected override async Task<IFinal> RunAsync()
     {

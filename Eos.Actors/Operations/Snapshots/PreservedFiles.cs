@@ -18,13 +18,11 @@ internal sealed class PreservedFiles(DirectoryId mark, OperationFacts facts, IOp
     /// <param name="IsInTransit">Whether the file is between two directories, or is being deleted.</param>
     public sealed record Location(DirectoryId Directory, FileRecord? File, bool IsInTransit = false);
 
-    /// <summary>Returns today's record of a file that has not been deleted, or null.</summary>
-    public async Task<FileRecord?> FindLiveAsync(FileId file) =>
-        await LocateAsync(file) is { File: { } record } found && !TreeSnapshotIds.IsStore(mark, found.Directory)
-            ? record
-            : null;
+    /// <summary>Checks whether a file begins with the contents that have this name and size.</summary>
+    public static bool Holds(FileRecord file, PreservedName name, ulong size) =>
+        PreservedName.Of(file) == name && file.Content.Size >= size;
 
-    /// <summary>Describes the data of a snapshot's entry, with the layout and locations of the file that holds it.</summary>
+    /// <summary>Describes a snapshot's data, with the layout and locations of the file that holds it.</summary>
     public static Content ContentOf(FileRecord shown, FileRecord stored) =>
         stored.Content with
         {
@@ -42,7 +40,7 @@ internal sealed class PreservedFiles(DirectoryId mark, OperationFacts facts, IOp
     {
         // An update stores its copy before it commits, so the live file must be read first.
         var live = await LocateAsync(name.File);
-        if (live.File is { } file && PreservedName.Of(file) == name && file.Content.Size >= size)
+        if (live.File is { } file && Holds(file, name, size))
             return live;
 
         var store = name.DirectoryIn(mark);

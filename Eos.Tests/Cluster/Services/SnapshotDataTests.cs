@@ -12,7 +12,7 @@ namespace Eos.Tests.Cluster;
 /// <summary>Tests what data servers store and serve for snapshots.</summary>
 public sealed class SnapshotDataTests(ServiceInstance instance) : IClassFixture<ServiceInstance>, IDisposable
 {
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
     private TestSpace _space = null!;
     private byte[] _old = [];
 

@@ -9,7 +9,7 @@ namespace Eos.Tests.Processes;
 public sealed class SnapshotSalvageTests : IDisposable
 {
     private readonly HttpFiles _files = new();
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
 
     public void Dispose()
     {
@@ -79,7 +79,8 @@ public sealed class SnapshotSalvageTests : IDisposable
         async Task PatchAsync(string name, string range)
         {
             using var body = new StringContent("+") { Headers = { { "X-Update-Range", range } } };
-            using var response = await _http.PatchAsync(new Uri($"http://{node.Status.Http}/eos/dev/{name}"), body);
+            using var redirect = await _http.PatchAsync(new Uri($"http://{node.Status.Http}/eos/dev/{name}"), body);
+            using var response = await _http.PatchAsync(redirect.Headers.Location, body);
             Assert.Equal(HttpStatusCode.NoContent, response.StatusCode);
         }
     }
