@@ -75,6 +75,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a disk stores the file counts and end times of its scans.</summary>
     public const int ScanProgressFormat = 7;
 
+    /// <summary>The first format in which snapshots keep the last permissions of entries, and can be purged.</summary>
+    public const int SnapshotPrivacyFormat = 7;
+
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 
@@ -89,6 +92,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
 
     /// <summary>The first format with paused schedules, excluded directories and allowances of history.</summary>
     public const int SnapshotSpaceFormat = 7;
+
+    /// <summary>The first format in which a snapshot can show a prefix of a file that has grown.</summary>
+    public const int PrefixFormat = 7;
 
     /// <summary>The first format with public access blocks of buckets.</summary>
     public const int PublicAccessBlockFormat = 7;

@@ -1,7 +1,7 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Fst;
 using Eos.Kernel;
-using Eos.Kv;
 using Eos.Namespace;
 using Eos.Scheduling;
 using Eos.Views;
@@ -26,48 +26,48 @@ internal sealed class PreserveFileOperation(
     private readonly DirectoryId _mark = PreservationRules.MarkOf(found.Self, file);
     private readonly PreservedName _name = PreservedName.Of(file);
 
+    /// <summary>The filesystems whose replicas or stripes the update changes.</summary>
+    public required ImmutableArray<FsId> Updated { get; init; }
+
     /// <inheritdoc cref="DirectoryProtocol.OpenPlan.SnapshotEpoch"/>
     public ulong Epoch { get; private set; }
 
     /// <inheritdoc cref="DirectoryProtocol.OpenPlan.IsPreserved"/>
     public bool IsPreserved { get; private set; }
 
+    /// <summary>The writing user, and the path with links resolved, which selects the allowance of history.</summary>
+    public required (uint Uid, EosPath Path) Writer { get; init; }
+
     /// <returns>Done if the update may proceed.</returns>
-    protected override async Task<IFinal> RunAsync() =>
-        _mark == default || file.Content.Size == 0 || !await MayBeShownAsync() ? new Done(Op) : await CopyAsync();
-
-    /// <summary>
-    /// Checks for a file that has had its name since the latest snapshot, or that an undo row refers to.
-    /// </summary>
-    private async Task<bool> MayBeShownAsync()
+    protected override async Task<IFinal> RunAsync()
     {
-        var rows = await UndoPage.ReadAsync(Context, UndoKeys.Tree(_mark), limit: 1);
-        Epoch = rows.Epochs.Latest;
-        if (Epoch == 0)
-            return false;
+        if (_mark == default || file.Content.Size == 0)
+            return new Done(Op);
+        (var mayBeShown, Epoch) = await new ShownFiles(Context).CheckAsync(found.Self, found.Entry!.Name, file);
+        if (!mayBeShown)
+            return new Done(Op);
 
-        var entry = UndoKeys.Entry(_mark, found.Directory, found.Entry!.Name);
-        if (found.Self.Snapshots == _mark && !await HasRowAsync(entry, UndoKeys.At(entry, Epoch - 1)))
-            return true;
-        return await HasRowAsync(UndoKeys.Contents(_mark, _name), default);
+        var quota = new HistoryQuota(_mark, Facts, Context);
+        var (booking, exceeded) = await quota.BookCopyAsync(Writer.Path, file, Writer.Uid);
+        if (exceeded is not null)
+            return Failed(exceeded);
+
+        var answer = await CopyAsync();
+        if (booking is not null && IsPreserved)
+            await quota.StoreAsync(booking);
+        return answer;
     }
-
-    private async Task<bool> HasRowAsync(byte[] prefix, ReadOnlyMemory<byte> after) =>
-        !(await UndoPage.ReadAsync(Context, prefix, after, limit: 1)).Rows.IsEmpty;
 
     private async Task<IFinal> CopyAsync()
     {
         var (store, content) = (_name.DirectoryIn(_mark), file.Content);
-        var space = Facts.CandidatesAmong(content.Locations).Select(candidate => candidate.Space).FirstOrDefault();
-        var request = PlacementRequest.For(
-            space ?? Facts.Settings.Usual.Space,
-            content.Layout,
-            content.Size,
-            Facts.Turn
-        );
-        var (chosen, full) = Facts.PlaceUpload(request, []);
+        var (chosen, full) = PlaceCopy();
         var id = new FileId(await Context.NextNumberAsync(IdProtocol.Counter.File));
-        var plan = new DirectoryProtocol.OpenPlan(id, content.Layout, chosen, content.Size) { Booking = content.Size };
+        var plan = new DirectoryProtocol.OpenPlan(id, content.Layout, chosen, content.Size)
+        {
+            Booking = content.Size,
+            Lineage = Facts.Format >= Levels.PrefixFormat ? _name : null,
+        };
         var reply = await ChangeWithOwnIdAsync(call => new TreeSnapshotProtocol.OpenCopy(
             store,
             call,
@@ -75,10 +75,32 @@ internal sealed class PreserveFileOperation(
             plan
         ));
         if (reply is DirectoryProtocol.FileOpened { Open: var open })
-            return await AwaitCopyAsync(store, open);
+            return open.Plan.Size == content.Size
+                ? await AwaitCopyAsync(store, open)
+                : new Unknown(Op, $"{path}: the file changed while it was being opened");
 
         IsPreserved = reply is DirectoryProtocol.Done;
         return IsPreserved ? new Done(Op) : Failed(full ?? RefusalOf(reply, $"{_name}"));
+    }
+
+    /// <summary>
+    /// Prefers the file's own disks, where the copy can share its blocks. They are also the last resort if they are
+    /// few or short of space, since the update needs no others, and shared blocks and holes need no space.
+    /// </summary>
+    private (ImmutableArray<FsId> Chosen, Refusal? Refusal) PlaceCopy()
+    {
+        var (size, _, layout, locations) = file.Content;
+        var own = Facts.CandidatesAmong(Updated).ToList();
+        var usable = own.FindAll(fs => fs.Writable && fs.Usable > 0);
+        // The order of the locations is that of the stripes, unless one has moved.
+        ImmutableArray<FsId> beside = [.. locations.Intersect(usable.Select(fs => fs.Fs)).Take(layout.Stripes)];
+        if (beside.Length == layout.Stripes && usable.TrueForAll(fs => fs.Usable > size / (ulong)layout.Needed))
+            return (beside, null);
+
+        var space = own.FirstOrDefault()?.Space ?? Facts.Settings.Usual.Space;
+        var elsewhere = Facts.PlaceUpload(PlacementRequest.For(space, layout, size, Facts.Turn), []);
+        var minCopies = OpenRules.MinCopiesToUpdate(layout, places: 1);
+        return elsewhere.Refusal is not null && beside.Length >= minCopies ? (beside, null) : elsewhere;
     }
 
     private async Task<IFinal> AwaitCopyAsync(DirectoryId store, DirectoryProtocol.OpenRecord open)
@@ -96,6 +118,7 @@ internal sealed class PreserveFileOperation(
         )
         {
             Modified = file.Times.Modified,
+            Lineage = open.Plan.Lineage,
             IsSmall = content.Size <= Fst.Capability.SmallBytes,
         };
         var source = Capability(path, found.Directory, file, Serving(file));
@@ -113,7 +136,9 @@ internal sealed class PreserveFileOperation(
                 path
             );
 
-        IsPreserved = await AskAsync(Lookup(store, $"{_name}")) is DirectoryProtocol.Found { Entry: not null };
+        IsPreserved =
+            await AskAsync(Lookup(store, $"{_name}")) is DirectoryProtocol.Found { Entry: FileEntry copy }
+            && PreservationRules.Covers(copy.File, content.Size);
         if (IsPreserved)
             return new Done(Op);
 

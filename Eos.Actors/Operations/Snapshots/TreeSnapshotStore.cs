@@ -102,7 +102,10 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         foreach (var key in page.Rows.Select(row => row.Key))
         {
             // A row serves the snapshots after the previous row of its item, up to its own epoch.
-            var isSameItem = !after.IsEmpty && UndoKeys.ItemOf(after.Span).SequenceEqual(UndoKeys.ItemOf(key.Span));
+            var isSameItem =
+                !after.IsEmpty
+                && !UndoKeys.IsDeparture(key.Span)
+                && UndoKeys.ItemOf(after.Span).SequenceEqual(UndoKeys.ItemOf(key.Span));
             var (previous, own) = (isSameItem ? UndoKeys.EpochOf(after.Span) : 0, UndoKeys.EpochOf(key.Span));
             if (!page.Epochs.Snapshots.Any(epoch => epoch > previous && epoch <= own))
                 unused.Add(key);
@@ -167,7 +170,7 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
         if (named.Count > 0)
             await RemoveReferencedAsync(shard, named);
         foreach (var (name, file) in named)
-            if (file.File.Id == name.File || await IsUnusedCopyAsync(name))
+            if (file.File.Id == name.File || await IsUnusedCopyAsync(name, file.File))
                 unused.Add(file);
         return unused;
     }
@@ -195,11 +198,13 @@ internal sealed class TreeSnapshotStore(DirectoryId mark, OperationFacts facts, 
     /// Checks a copy that an update has made. It is needed as long as that update can commit, which then adds the
     /// reference, so the references are read after the file.
     /// </summary>
-    private async Task<bool> IsUnusedCopyAsync(PreservedName name)
+    private async Task<bool> IsUnusedCopyAsync(PreservedName name, FileRecord copy)
     {
         var live = await new PreservedFiles(mark, Facts, Context).LocateAsync(name.File);
+        var isUnchanged =
+            live.File is { } file && PreservedName.Of(file) == name && file.Content.Size <= copy.Content.Size;
         return !live.IsInTransit
-            && (live.File?.Content.Generation != name.Generation || TreeSnapshotIds.IsStore(mark, live.Directory))
+            && (!isUnchanged || TreeSnapshotIds.IsStore(mark, live.Directory))
             && (await UndoPage.ReadAsync(Context, UndoKeys.Contents(mark, name), limit: 1)).Rows.IsEmpty;
     }
 
