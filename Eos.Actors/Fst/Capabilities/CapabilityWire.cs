@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Traffic;
 using Eos.Wire;
@@ -136,6 +137,9 @@ internal static class CapabilityWire
             if (c.Converts is { } converted)
                 w.Value(18, KernelShapes.Open, converted);
             w.UInt(13, c.Generation);
+            if (c.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
+            w.Part(71, SnapshotRead.Codec, c.Snapshot);
             w.Flag(15, c.IsWriteOnly);
             w.Optional(16, c.Allowed);
             w.Part(17, Handle, c.Handle);
@@ -144,6 +148,9 @@ internal static class CapabilityWire
             w.Part(24, Client, c.Client);
             w.Text(32, c.Receipt);
             w.Flag(33, c.IsSmall);
+            w.Flag(80, c.IsHeld);
+            if (c.Attempt is { } attempt)
+                w.Value(81, KernelShapes.Op, attempt);
             w.Flag(40, c.IsPull);
             w.Part(41, Rebuilt, c.Rebuilt);
             w.Flag(42, c.IsExactVersion);
@@ -167,6 +174,8 @@ internal static class CapabilityWire
             IsConversion = r.Flag(14),
             Converts = r.OptionalValue(18, KernelShapes.Open),
             Generation = r.UInt32(13),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
+            Snapshot = r.OptionalPart(71, SnapshotRead.Codec),
             IsWriteOnly = r.Flag(15),
             Allowed = r.Optional(16),
             Handle = r.OptionalPart(17, Handle),
@@ -182,6 +191,8 @@ internal static class CapabilityWire
             Client = r.OptionalPart(24, Client),
             Receipt = r.Text(32),
             IsSmall = r.Flag(33),
+            IsHeld = r.Flag(80),
+            Attempt = r.OptionalValue(81, KernelShapes.Op),
             IsPull = r.Flag(40),
             Rebuilt = r.OptionalPart(41, Rebuilt),
             IsExactVersion = r.Flag(42),

@@ -44,7 +44,8 @@ internal static class TreeSnapshotGuard
     /// </summary>
     public static (DirectoryId Mark, ulong Epoch)? FindUnpreservedUpdate(DirectoryState s, object message) =>
         message is FstProtocol.CommitFile commit
-        && s.Opens.GetValueOrDefault(commit.Open) is { Plan: { Updates: not null, IsPreserved: false } plan } open
+        && s.Opens.GetValueOrDefault(commit.Open)
+            is { Plan: { Updates: not null, Lineage: null, IsPreserved: false } plan } open
         && s.Entries.Find(open.Name) is FileEntry { File: { Content.Size: > 0 } file }
         && PreservationRules.MarkOf(s.Self!, file) is { Value: > 0 } mark
             ? (mark, plan.SnapshotEpoch)
@@ -67,6 +68,10 @@ internal static class TreeSnapshotGuard
         const string reserved = TreeSnapshotSettings.DirectoryName;
         if (trees[s.Self!.Snapshots] is null)
             return null;
+        if (c is TreeSnapshotSpaceProtocol.SetExclusion change && trees[s.Self.Snapshots]!.LatestEpoch > change.Epoch)
+            return new(Errno.Busy, "a snapshot was created meanwhile");
+        if (c is ChangeTape tape && s.Self.Exclusion.ForFile(tape.Name).IsActive)
+            return null; // The gateway has checked the earlier snapshots.
         if (c is Seal)
             return trees.CheckRemoval(s.Self.Id);
 
