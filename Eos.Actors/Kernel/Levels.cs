@@ -75,6 +75,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The format from which records have journals, and appends go directly into replicas.</summary>
     public const int UpdateJournalFormat = 7;
 
+    /// <summary>The format in which new directories and recycled files share later journal writes.</summary>
+    public const int DeferredEventsFormat = 7;
+
     /// <summary>The first format in which a disk stores the file counts and end times of its scans.</summary>
     public const int ScanProgressFormat = 7;
 
@@ -87,11 +90,17 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 
+    /// <summary>The first format with direct uploads, and with inline replicas at the data ports.</summary>
+    public const int UploadPlanFormat = 7;
+
     /// <summary>The first format with snapshots of trees, and with a tree that is the whole instance.</summary>
     public const int SnapshotsFormat = 6;
 
     /// <summary>The first format with paused schedules, excluded directories and allowances of history.</summary>
     public const int SnapshotSpaceFormat = 7;
+
+    /// <summary>The first format in which a snapshot can show a prefix of a file that has grown.</summary>
+    public const int PrefixFormat = 7;
 
     /// <summary>The first format with public access blocks of buckets.</summary>
     public const int PublicAccessBlockFormat = 7;

@@ -99,6 +99,7 @@ public static partial class GatewayWire
                     w.Flag(35, m.IsConcurrent);
                     w.Text(36, m.Abandons);
                     w.Part(37, CachedBucket.Codec, m.Bucket);
+                    w.UInt(80, (ulong)m.Sender);
                 },
                 r => new OpenWrite(HeadOf(r), r.Text(2), r.Optional(3), r.Flag(4), (ChecksumType?)r.Optional(5))
                 {
@@ -118,6 +119,7 @@ public static partial class GatewayWire
                     IsConcurrent = r.Flag(35),
                     Abandons = r.Text(36),
                     Bucket = r.OptionalPart(37, CachedBucket.Codec),
+                    Sender = (UploadSender)r.UInt(80),
                 }
             ),
             Request<AdjustReplicas>(
@@ -192,24 +194,6 @@ public static partial class GatewayWire
                     w.UInt(3, m.Fs.Value);
                 },
                 r => new DropReplica(HeadOf(r), r.Text(2), new FsId(r.UInt32(3)))
-            ),
-            Request<OpenUpdate>(
-                "gw.open-update",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.UInt(3, (ulong)m.Opening);
-                    w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
-                    w.Flag(40, m.IsAppend);
-                    w.Flag(41, m.MaySync);
-                },
-                r => new OpenUpdate(HeadOf(r), r.Text(2))
-                {
-                    Opening = (Opening)r.UInt(3),
-                    Modified = MountProtocol.TimeOf(r, 30),
-                    IsAppend = r.Flag(40),
-                    MaySync = r.Flag(41),
-                }
             ),
             Request<OpenRead>(
                 "gw.open-read",

@@ -85,7 +85,7 @@ internal static class UndoRules
     public static IndexOp Row(byte[] item, UndoRow row) =>
         new(UndoRows.Index, item, IndexChange.Set, UndoRow.Codec.Encode(row), 0);
 
-    /// <summary>Subdirectories are always recorded, as a hard link's reader needs the ancestors of its target.</summary>
+    /// <summary>Subdirectories are always recorded, as a hard link's reader needs its target's ancestors.</summary>
     private static TreeSnapshotExclusion ExclusionOf(DirectoryState after, string name, DirectoryEntry? old) =>
         after.Self!.Exclusion == default || old is ChildEntry || after.Entries.Find(name) is ChildEntry
             ? default
