@@ -88,16 +88,24 @@ internal sealed class FolderUpload : IResumableUpload
         Guarded(() =>
         {
             if (next is StoredFile { SingleFile: { } bytes } && _handle.TryClone(bytes, _written))
+            {
                 _reserved = Math.Max(_reserved, _shared = _written + next.Length);
+                if (_handle.Length > _shared)
+                    _handle.SetLength(_reserved = _shared); // The source had a later append.
+            }
         });
 
     void IResumableUpload.WriteHole(long offset) =>
         Guarded(() =>
         {
-            if (_reserved > _written)
+            _written = offset + BlockTable.UsualBlockSize;
+            if (_written > _shared)
+            {
+                if (_reserved > offset)
+                    _handle.SetLength(offset);
+                _reserved = _written;
                 _handle.SetLength(_written);
-            _reserved = _written = offset + BlockTable.UsualBlockSize;
-            _handle.SetLength(_written);
+            }
             _summer.AppendHoles(1);
         });
 

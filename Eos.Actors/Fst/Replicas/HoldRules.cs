@@ -71,6 +71,7 @@ public static class HoldRules
             case FstProtocol.Ownership.Drop or FstProtocol.Ownership.GivenUp:
                 return Settle(s, id, transfer, Settlement.Drop);
             case FstProtocol.Ownership.Unknown:
+            case FstProtocol.Ownership.Stranger when transfer.Attempt is not null: // A new directory has restarted.
                 return FilesystemStep.To(s, new FilesystemEffect.Locate(x.Asked, transfer.Capability.File));
             case FstProtocol.Ownership.Wait:
                 var c = transfer.Capability;
@@ -153,14 +154,15 @@ public static class HoldRules
     /// the head is already overdue, the disk is drained as dead, or the upload is inline and waits for no client.
     /// </summary>
     private static TimeSpan Timeout(FilesystemState s, Transfer held, FilesystemFacts facts) =>
-        (
+        held is { Refused: not null, Restores: false } ? facts.Settings.RetryInterval // Its client is waiting.
+        : (
             held.Awaiting!.IsOverdue
             || held.Attempt is not null
             || facts.StatusOf(s) == FstProtocol.ConfigStatus.DrainDead
         )
         && ShortTimeout < facts.Settings.SettleTimeout
             ? ShortTimeout
-            : facts.Settings.SettleTimeout;
+        : facts.Settings.SettleTimeout;
 
     /// <summary>Keeps a rejected copy, as an earlier attach may still succeed. Otherwise fsck finds it.</summary>
     private static FilesystemStep KeepRefusedCopy(FilesystemState s, TransferId id, Transfer transfer, Refusal why)

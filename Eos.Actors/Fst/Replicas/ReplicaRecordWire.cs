@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
 
@@ -69,6 +70,8 @@ internal static class ReplicaRecordWire
             w.UInt(8, v.Uid);
             w.Part(9, BlockTable.Codec, IsFormat2(v) ? null : v.Blocks);
             w.UInt(10, v.Generation);
+            if (v.Lineage is { } lineage)
+                w.Value(70, PreservedName.Codec, lineage);
             w.Optional(11, (ulong?)v.Stripe?.Index);
             w.Optional(12, (ulong?)v.Stripe?.Format);
             w.Flag(13, v.IsConversion);
@@ -90,6 +93,7 @@ internal static class ReplicaRecordWire
         {
             Blocks = r.OptionalPart(9, BlockTable.Codec) ?? r.OptionalPart(21, TableDescriptionCodec),
             Generation = r.UInt32(10),
+            Lineage = r.OptionalValue(70, PreservedName.Codec),
             Stripe = r.Optional(11) is { } index ? new StripeMark((int)index, (int)r.UInt(12)) : null,
             IsConversion = r.Flag(13),
             Update = r.OptionalPart(20, ReplicaUpdate.Codec),
@@ -107,6 +111,18 @@ internal static class ReplicaRecordWire
         Span<byte> lead = [LeadTag, 0, 0, 0, 0];
         BinaryPrimitives.WriteInt32LittleEndian(lead[1..], head.Length);
         return AppendChecksum([.. lead, .. head, .. PackedSumsCodec.Encode(record.Blocks!.Pack())]);
+    }
+
+    /// <summary>Encodes a record in the format whose length is known, so that a journal can follow it.</summary>
+    public static byte[] WriteFormat2(ReplicaRecord record) =>
+        Write(record with { Blocks = record.Blocks! with { IsSeparate = true } });
+
+    /// <summary>Returns the length of a format 2 record, in bytes.</summary>
+    public static long LengthOf(int headerLength, UnreadSums sums)
+    {
+        // The packed checksums have a tag of two bytes and a varint for their length, unless there are none.
+        var framing = sums.Bytes == 0 ? 0 : 2 + (long.Log2(sums.Bytes) / 7) + 1;
+        return LeadBytes + headerLength + framing + sums.Bytes + SumBytes;
     }
 
     /// <summary>Decodes a record, or a header without its block checksums. Returns null if it is torn.</summary>
@@ -131,7 +147,7 @@ internal static class ReplicaRecordWire
         lead[0] == LeadTag ? BinaryPrimitives.ReadInt32LittleEndian(lead[1..]) : null;
 
     private static bool IsFormat2(ReplicaRecord record) =>
-        record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false };
+        record.Blocks is { Crcs.Length: > MaxInFormat1 } or { Holes.Runs.IsEmpty: false } or { IsSeparate: true };
 
     private static byte[] AppendChecksum(ReadOnlySpan<byte> body)
     {

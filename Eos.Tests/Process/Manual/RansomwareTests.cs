@@ -56,7 +56,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
               "Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::ann-data/*"}]}'
             admin -b <<END
             chown -r ann:ann $H/bob
-            chmod -r 777 $T
+            chmod -r --files 777 $T
             quota set -g 99 -v 1k -p $H/ann
             quota rmnode --really-want -p $T
             rm -r -F --no-confirmation $H/cem

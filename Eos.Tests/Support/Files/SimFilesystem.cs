@@ -38,7 +38,11 @@ internal sealed class SimFilesystem : IFilesystemGate
         _incarnation = (ulong)world.Eos.Now.Nanoseconds;
         _state = FilesystemState.Empty with { Memory = node.Memory };
         _lane = new SimLane(world.Loop);
-        Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, () => world.ItemBytes, SmallPacks);
+        Disk = new PackedDisk(
+            new FolderDisk(SimDisk.Root) { Volume = volume, JournalsUpdates = () => true },
+            () => world.ItemBytes,
+            SmallPacks
+        );
         _restorer = new SimRestorer(world, this);
     }
 
@@ -76,6 +80,13 @@ internal sealed class SimFilesystem : IFilesystemGate
     {
         if (await AskAsync(new Hold(transfer, record)) is NotStored refused)
             throw Refused(refused.Refusal);
+    }
+
+    Task<bool> IFilesystemGate.StoreInlineAsync(InlineProtocol.StoreReplica order)
+    {
+        var stored = new TaskCompletionSource<bool>();
+        Take(order, response => stored.SetResult(response.IsSuccess));
+        return stored.Task;
     }
 
     public void Settle(FileId file, OpenId open, Settlement settlement) => Handle(new Settle(file, open, settlement));
