@@ -1,5 +1,4 @@
 using Eos.Api;
-using Eos.Fst;
 using Eos.Transfers;
 using static Eos.Gateway.GatewayProtocol;
 
