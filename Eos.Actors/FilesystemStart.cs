@@ -120,8 +120,13 @@ internal static class FilesystemStart
 
     private static PackedDisk WithPacks(FolderDisk folder, EosHandles handles, FsId id, FilesystemSettings settings)
     {
+        folder.Offers.AreEnabled = () => handles.Format() >= Levels.SegmentsFormat;
         var traffic = handles.Traffic;
-        folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
+        folder.Deleting = (file, path) =>
+        {
+            if (traffic is not null && folder.Volume.Stat(path) is { } data)
+                traffic.Deleting(file, id, (ulong)data.Length, folder.Volume.ChangedAt(path));
+        };
         return new PackedDisk(
             folder,
             () => handles.Format() >= Levels.PacksFormat ? settings.ItemBytes : 0,

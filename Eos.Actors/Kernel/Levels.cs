@@ -72,6 +72,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a disk stores the file counts and end times of its scans.</summary>
     public const int ScanProgressFormat = 7;
 
+    /// <summary>The first format in which replicas take over the files of parts and drafts.</summary>
+    public const int SegmentsFormat = 7;
+
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 

@@ -36,13 +36,6 @@ internal sealed class TrafficMeter(IClock clock)
         Enqueue(_ended, (account, clock.Now));
     }
 
-    /// <summary>Records a deletion. Call this while the file at <c>path</c> still exists.</summary>
-    public void Deleting(FileId file, FsId fs, string path)
-    {
-        if (new FileInfo(path) is { Exists: true } bytes)
-            Deleting(file, fs, (ulong)bytes.Length, Instant.From(bytes.LastWriteTimeUtc));
-    }
-
     public void Deleting(FileId file, FsId fs, ulong size, Instant written) =>
         Enqueue(_deleted, new(file, fs, size, written, clock.Now));
 

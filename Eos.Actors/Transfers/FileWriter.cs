@@ -183,7 +183,10 @@ public sealed partial class FileWriter : IAsyncDisposable
     /// </summary>
     private async Task JoinAsync(PipeReader source, CancellationToken cancel)
     {
-        var join = new PartJoin(_dependencies, _settings, _gate, bytes => StoreAsync(new(bytes), cancel));
+        var join = new PartJoin(_dependencies, _settings, _gate, bytes => StoreAsync(new(bytes), cancel))
+        {
+            Linked = _grant.Capability.LinksParts && _sums.Length == 0 ? bytes => _size += bytes : null,
+        };
         await IdleTimeoutReader.ReadAllAsync(source, WaitTimeout, join.AddToListAsync, cancel);
         if (_next is not null && _grant.Capability.IsJoin)
             await _next.SendAllAsync(join.List, cancel);
@@ -191,6 +194,8 @@ public sealed partial class FileWriter : IAsyncDisposable
             await (
                 _grant.Capability.IsJoin ? join.AppendAsync(_upload!, part.Capability) : join.PullAsync(part, cancel)
             );
+        if ((ulong)_size > _limit)
+            throw TooLarge();
     }
 
     private async Task StoreAsync(ReadOnlySequence<byte> bytes, CancellationToken cancel)

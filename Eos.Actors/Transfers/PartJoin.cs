@@ -24,6 +24,9 @@ internal sealed class PartJoin(
     /// <summary>The part list, with one read capability per line.</summary>
     public ReadOnlyMemory<byte> List => _list.WrittenMemory;
 
+    /// <summary>Counts bytes that the upload has taken over unread. Null if all must be read and verified.</summary>
+    public Action<long>? Linked { get; init; }
+
     public Task AddToListAsync(ReadOnlySequence<byte> bytes)
     {
         if (_list.WrittenCount + bytes.Length > MaxListBytes)
@@ -69,7 +72,7 @@ internal sealed class PartJoin(
             throw new EosException(Errno.CrossDevice, $"{path} does not match its checksum");
     }
 
-    /// <summary>Appends a local part, verifying even shared blocks. Fails with EXDEV if it is not local.</summary>
+    /// <summary>Appends a local part. Fails with EXDEV if it is not local.</summary>
     public async Task AppendAsync(IResumableUpload upload, Capability part)
     {
         var lane = gate.Meter.Scheduler.For(part);
@@ -84,10 +87,16 @@ internal sealed class PartJoin(
                 Errno.CrossDevice,
                 $"{part.Path}: this filesystem has no complete replica of the file"
             );
-        if (bytes.Length > 0)
+        if (bytes.Length == 0)
+            return;
+
+        var at = 0L;
+        if (Linked is null)
             await lane.RunAsync(() => upload.Share(bytes));
+        else
+            Linked(at = await lane.RunAsync(() => upload.Link(bytes)));
         using var buffer = MemoryPool<byte>.Shared.Rent(DiskLane.TurnBytes);
-        for (var at = 0L; at < bytes.Length; )
+        while (at < bytes.Length)
         {
             var read = await lane.RunAsync(() => bytes.Read(buffer.Memory.Span, at));
             await write(buffer.Memory[..read]);

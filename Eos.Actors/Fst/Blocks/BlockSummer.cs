@@ -42,6 +42,25 @@ internal sealed class BlockSummer(ChecksumType type, PageSums? pages = null) : I
         _table.AddHoles(count);
     }
 
+    /// <summary>Appends the full blocks of another replica by their checksums, without the data.</summary>
+    /// <returns>Their length, or 0 if the blocks do not line up or the checksums can't be combined.</returns>
+    public long AppendKnown(ReplicaRecord other, PageSums otherPages)
+    {
+        const int size = BlockTable.UsualBlockSize;
+        var isCombinable = other.Checksum.Type == type && (_table.CanCombine || type == ChecksumType.None);
+        if (_inBlock > 0 || !isCombinable || other.Blocks is not { BlockSize: size, Holes.Runs.IsEmpty: true } blocks)
+            return 0;
+
+        var count = (long)other.Size / size;
+        for (var block = 0; block < count; block++)
+        {
+            if (otherPages.TryReadAny(block, _row))
+                pages?.Write(_table.Count, _row);
+            _table.Add(blocks.Crcs[block], _table.NeedsSums ? blocks.Sums[block] : 0, size);
+        }
+        return count * size;
+    }
+
     /// <summary>Ends the data, and returns the file checksum and the block checksums.</summary>
     public (Checksum Whole, BlockTable Blocks) Finish()
     {

@@ -16,7 +16,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     public const int PagesOfBlock = BlockTable.UsualBlockSize / PageSize;
     private const int RowBytes = PagesOfBlock * sizeof(uint);
 
-    /// <summary>The first block that has a row, so that small files need no extra inode.</summary>
+    /// <summary>The block at which the file is created, so that small files need no extra inode.</summary>
     private const int FirstBlock = 4;
 
     /// <summary>The number of rows per disk read. The ranges of a vector read are mostly in order.</summary>
@@ -24,6 +24,9 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
 
     private IVolumeFile? _handle;
     private uint[]? _rows;
+
+    /// <summary>The rows that wait for <see cref="FirstBlock"/>. A join moves them to where readers use them.</summary>
+    private List<uint>? _leadingRows;
     private long _group = -1;
     private bool _isUnusable;
 
@@ -39,11 +42,15 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
 
     public void Write(long block, ReadOnlySpan<uint> row)
     {
+        if (block < FirstBlock && block * PagesOfBlock == (_leadingRows ??= []).Count)
+            _leadingRows.AddRange(row);
         if (block < FirstBlock || _isUnusable)
             return;
         try
         {
             _handle ??= volume.Open(path, FileMode.OpenOrCreate, FileAccess.Write);
+            if (block == FirstBlock && _leadingRows is not null)
+                _handle.Write(MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(_leadingRows)), 0);
             _handle.Write(MemoryMarshal.AsBytes(row), block * RowBytes);
         }
         catch (Exception failure) when (DiskFault.Covers(failure))
@@ -53,9 +60,12 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     }
 
     /// <summary>Reads the page checksums of a block. Returns false if they are not available.</summary>
-    public bool TryRead(long block, Span<uint> row)
+    public bool TryRead(long block, Span<uint> row) => block >= FirstBlock && TryReadAny(block, row);
+
+    /// <summary>Like <see cref="TryRead"/>, but also for the first blocks, where the file rarely exists.</summary>
+    public bool TryReadAny(long block, Span<uint> row)
     {
-        if (block < FirstBlock || _isUnusable)
+        if (_isUnusable)
             return false;
         try
         {

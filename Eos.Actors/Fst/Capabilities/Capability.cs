@@ -68,6 +68,9 @@ public sealed record Capability(
     /// <summary>Whether the body lists files to copy locally at each location, one read capability per line.</summary>
     internal bool IsJoin { get; init; }
 
+    /// <summary>Whether the files of a join are parts that will be removed, whose data the result takes over.</summary>
+    internal bool LinksParts { get; init; }
+
     /// <summary>Whether the body lists read capabilities of files for the head to fetch and store.</summary>
     internal bool IsPull { get; init; }
 
@@ -139,6 +142,7 @@ public sealed record Capability(
         && IsWriteOnly == other.IsWriteOnly
         && IsExactVersion == other.IsExactVersion
         && IsJoin == other.IsJoin
+        && LinksParts == other.LinksParts
         && IsPull == other.IsPull
         && Rebuilt == other.Rebuilt
         && IoClass == other.IoClass

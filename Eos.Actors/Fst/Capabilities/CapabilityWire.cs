@@ -141,6 +141,7 @@ internal static class CapabilityWire
             w.Part(17, Handle, c.Handle);
             w.Flag(30, c.IsBackground);
             w.Flag(31, c.IsJoin);
+            w.Flag(50, c.LinksParts);
             w.Part(24, Client, c.Client);
             w.Text(32, c.Receipt);
             w.Flag(33, c.IsSmall);
@@ -179,6 +180,7 @@ internal static class CapabilityWire
                 _ => IoClass.Repair,
             },
             IsJoin = r.Flag(31),
+            LinksParts = r.Flag(50),
             Client = r.OptionalPart(24, Client),
             Receipt = r.Text(32),
             IsSmall = r.Flag(33),

@@ -18,6 +18,9 @@ public interface IDisk
 
     internal IVolume Volume => LocalVolume.Instance;
 
+    /// <summary>Null if replicas cannot take over the data of drafts.</summary>
+    internal DraftOffers? Offers => null;
+
     /// <summary>Verifies that the mount holds the expected filesystem, or labels an empty mount.</summary>
     /// <param name="labelled">Whether it was labeled before, so that no label means it is not mounted.</param>
     void Attach(FsId id, string uuid, bool labelled);
@@ -161,6 +164,10 @@ public interface IResumableUpload : IUpload
     /// follow then only compute checksums.
     /// </summary>
     internal void Share(IStoredBytes next) { }
+
+    /// <summary>Like <see cref="Share"/>, but takes over the file and the checksums of a part.</summary>
+    /// <returns>The number of bytes that were appended with known checksums. The rest must still be written.</returns>
+    internal long Link(IStoredBytes part) => 0;
 
     /// <summary>Appends a hole of one block at the offset, and releases reserved space.</summary>
     internal void WriteHole(long offset) => Write(new byte[BlockTable.UsualBlockSize], offset);

@@ -13,6 +13,8 @@ public sealed class FolderDisk : IDisk
     {
         Root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
         Paths = new FolderPaths(Root);
+        Segments = new SegmentVolume(LocalVolume.Instance, Root);
+        Offers = new DraftOffers(this);
         Reader = new FolderReader(this, Paths);
         Writer = new FolderWriter(this, Paths);
         Updates = new FolderUpdates(this, Paths);
@@ -34,7 +36,16 @@ public sealed class FolderDisk : IDisk
 
     IVolume IDisk.Volume => Volume;
 
-    internal IVolume Volume { get; init; } = LocalVolume.Instance;
+    DraftOffers IDisk.Offers => Offers;
+
+    internal IVolume Volume
+    {
+        get => Segments;
+        init => Segments = new SegmentVolume(value, Root);
+    }
+
+    internal SegmentVolume Segments { get; private init; }
+    internal DraftOffers Offers { get; }
     internal FolderPaths Paths { get; }
     internal FolderReader Reader { get; }
     internal FolderWriter Writer { get; }
@@ -102,7 +113,11 @@ public sealed class FolderDisk : IDisk
 
     IEnumerable<ReplicaRecord> IDisk.ListRecords(FileId after) => Listing.ListRecords(after);
 
-    void IDisk.RunMaintenance() => Census.Step();
+    void IDisk.RunMaintenance()
+    {
+        Guard(Segments.Temp.Clean);
+        Census.Step();
+    }
 
     ulong? IDisk.CountReplicas() => Census.Read();
 

@@ -17,9 +17,10 @@ internal sealed class FolderUpload : IResumableUpload
     private readonly FolderDisk _disk;
     private readonly FileId _file;
     private readonly OpenId _open;
-    private readonly IVolumeFile _handle;
+    private readonly string _path;
     private readonly BlockSummer _summer;
     private readonly PageSums _pages;
+    private IVolumeFile _handle;
     private long _reserved;
     private long _written;
     private long _writtenBack;
@@ -36,6 +37,7 @@ internal sealed class FolderUpload : IResumableUpload
         _disk = disk;
         _file = file;
         _open = open;
+        _path = path;
         try
         {
             _handle = disk.Volume.Open(path, FileMode.CreateNew, FileAccess.Write);
@@ -47,6 +49,7 @@ internal sealed class FolderUpload : IResumableUpload
 
         try
         {
+            disk.Offers.TryTake(open, path, 0, ref _handle);
             Reserve((long)Math.Min(reserve, long.MaxValue));
         }
         catch
@@ -90,6 +93,30 @@ internal sealed class FolderUpload : IResumableUpload
             if (next is StoredFile { SingleFile: { } bytes } && _handle.TryClone(bytes, _written))
                 _reserved = Math.Max(_reserved, _shared = _written + next.Length);
         });
+
+    long IResumableUpload.Link(IStoredBytes part)
+    {
+        var start = _written;
+        Guarded(() =>
+        {
+            if (_written > _shared) // The previous part was copied.
+            {
+                _handle.SetLength(_reserved = _written);
+                _handle.Sync();
+            }
+            if (!TryLink(part))
+            {
+                if (_written > 0 && _written == _shared)
+                    _disk.Segments.TryAttach(_path, source: null, _written, ref _handle);
+                return;
+            }
+
+            _reserved = _writtenBack = _shared = _written + part.Length;
+            using var pages = new PageSums(_disk.Volume, _disk.Paths.PagesPath(part.Head.File));
+            _written += _summer.AppendKnown(part.Record, pages);
+        });
+        return _written - start;
+    }
 
     void IResumableUpload.WriteHole(long offset) =>
         Guarded(() =>
@@ -138,6 +165,29 @@ internal sealed class FolderUpload : IResumableUpload
             ForgetProgress();
             _keepOnDispose = true;
         });
+
+    /// <summary>Links a part's file, unless it is packed or has ever been updated.</summary>
+    private bool TryLink(IStoredBytes part)
+    {
+        if (part is not StoredFile { Head: { Generation: 0 } head })
+            return false;
+
+        lock (_disk.Writer.LockOf(head.File)) // The part may not have its final name yet.
+        {
+            var source = IsKept() ? _disk.PathOf(head.File) : _disk.Paths.PartPath(head.File, head.Open);
+            if (_disk.Volume.Stat(source)?.Length != part.Length)
+                return false;
+            if (!_disk.Segments.TryAttach(_path, source, _written, ref _handle))
+                return false;
+
+            // An update that begins from now on sees the link, and leaves the data alone.
+            if (_disk.Updates.Has(head.File) || !(IsKept() || _disk.IsUnsettled(head.File, head.Open)))
+                throw new EosException(Errno.CrossDevice, $"file {head.File} was changed during the join");
+            return true;
+        }
+
+        bool IsKept() => _disk.Reader.FindRecord(head.File)?.Open == head.Open;
+    }
 
     private void ReserveAhead(long end)
     {

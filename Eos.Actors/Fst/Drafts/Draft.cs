@@ -15,21 +15,30 @@ internal sealed class Draft : IDisposable
     private const int OpenRecordOffset = DraftLog.HeadSize + BasisSize;
     private const int BootIdSize = 16;
 
+    /// <summary>Limits the work of <see cref="TrySeal"/>, which takes one turn of the disk.</summary>
+    private const int MaxPartialPieces = 1024;
+
     private readonly IDraftStore _store;
     private readonly string _name;
     private readonly DraftLog _log;
+    private readonly DraftData _data;
     private readonly DraftExtents _extents = new();
 
     /// <summary>The start and end offsets of the change records in the log.</summary>
     private long _first;
     private long _end;
+    private long _referencedBytes;
+
+    /// <summary>Whether appended bytes go to the data file, which begins at the length of the basis.</summary>
+    private bool _collectsData;
 
     private Draft(IDraftStore shelf, string name, IDraftFile file)
     {
         _store = shelf;
         _name = name;
         _log = new DraftLog(file);
-        Space = new DraftSpace(shelf, file, () => _end);
+        _data = new DraftData(shelf, name);
+        Space = new DraftSpace(shelf, file, _data, () => _end);
     }
 
     /// <summary>The capability with which the file was opened.</summary>
@@ -46,12 +55,14 @@ internal sealed class Draft : IDisposable
     /// <summary>The time of the last change.</summary>
     public Instant Modified { get; private set; }
 
-    /// <summary>The size of the change records on disk, in bytes.</summary>
-    public long Bytes => _end - _first;
+    /// <summary>The size of the changes on disk, in bytes.</summary>
+    public long Bytes => _end - _first + _referencedBytes;
 
     public DraftSpace Space { get; }
 
     public IReadOnlyList<DraftExtent> Extents => _extents.All;
+
+    private long DataEnd => Basis.Length + _data.End;
 
     public static Draft Create(IDraftStore shelf, string name, string capability, DraftBasis basis, Instant now)
     {
@@ -62,6 +73,7 @@ internal sealed class Draft : IDisposable
             byte[] terms = [.. shelf.BootId.ToByteArray(), .. Encoding.ASCII.GetBytes(capability)];
             draft._first = draft._end = draft._log.Write(OpenRecordOffset, new(DraftKind.Terms, 0, now), terms);
             draft.Length = basis.Length;
+            draft._collectsData = shelf.Offers is not null;
             return draft;
         }
         catch
@@ -115,24 +127,72 @@ internal sealed class Draft : IDisposable
 
     public void Write(ReadOnlyMemory<byte> bytes, long at, Instant now)
     {
-        for (var done = 0; done < bytes.Length; done += DraftLog.MaxBodySize)
+        while (!bytes.IsEmpty)
         {
-            var body = bytes.Slice(done, Math.Min(bytes.Length - done, DraftLog.MaxBodySize));
-            Append(new DraftRecord(DraftKind.Write, at + done, now), body);
+            var overwritten = _collectsData ? DataEnd - at : long.MaxValue;
+            var max = overwritten > 0 ? Math.Min(overwritten, DraftLog.MaxBodySize) : DraftLog.MaxBodySize;
+            var piece = bytes[..(int)Math.Min(bytes.Length, max)];
+            if (overwritten <= 0)
+                _collectsData = _data.TryWrite(piece, at - Basis.Length);
+
+            if (overwritten <= 0 && _collectsData)
+                AppendReference(piece, at, now);
+            else
+                Append(new DraftRecord(DraftKind.Write, at, now), piece);
+            bytes = bytes[piece.Length..];
+            at += piece.Length;
         }
     }
 
-    public void SetLength(long length, Instant now) => Append(new DraftRecord(DraftKind.Length, length, now), default);
+    public void SetLength(long length, Instant now)
+    {
+        _collectsData &= length >= DataEnd;
+        Append(new DraftRecord(DraftKind.Length, length, now), default);
+    }
+
+    /// <summary>
+    /// Completes the data file for <see cref="Offer"/>, and never changes it again. Returns false if it is of no use.
+    /// </summary>
+    public bool TrySeal()
+    {
+        var isUseful = _collectsData && Length == DataEnd && _data.Bytes > _store.Offers?.CopiedBytes;
+        _collectsData = false;
+        if (!isUseful)
+            return false;
+
+        var partial = Extents.Where(extent => extent.PieceLength > extent.Length).ToList();
+        if (
+            partial.Count > MaxPartialPieces
+            || !Space.TryReserve(partial.Count * (long)(DraftLog.HeadSize + DraftData.ReferenceSize))
+        )
+            return false;
+
+        // The rest of a partly overwritten piece needs its own checksum before the piece is changed.
+        var buffer = new byte[DraftLog.MaxBodySize];
+        foreach (var extent in partial)
+            AppendReference(Read(extent, buffer), extent.Start, Modified);
+        return Extents
+            .Where(extent => extent.PieceLength == 0 && extent.End > Basis.Length)
+            .Select(extent => extent.From(Math.Max(extent.Start, Basis.Length)))
+            .All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length));
+    }
+
+    /// <summary>Offers the sealed data to the open that commits it, until the result is disposed.</summary>
+    public IDisposable? Offer(OpenId open) => _store.Offers?.Add(open, _store.PathOf(_data.Name), Basis.Length);
 
     /// <summary>Returns the first written range at or after the offset, clipped to the offset, or null.</summary>
     public DraftExtent? FindFrom(long at) =>
         _extents.FindFrom(at) is { } next ? next.From(Math.Max(at, next.Start)) : null;
 
     /// <param name="buffer">Receives the result. Must hold <see cref="DraftLog.MaxBodySize"/> bytes.</param>
-    public ReadOnlyMemory<byte> Read(DraftExtent extent, byte[] buffer) =>
-        _log.Read(extent.Record, buffer) is null
-            ? throw DraftLog.Damaged()
-            : buffer.AsMemory(extent.Skip, extent.Length);
+    public ReadOnlyMemory<byte> Read(DraftExtent extent, byte[] buffer)
+    {
+        if (_log.Read(extent.Record, buffer) is null)
+            throw DraftLog.Damaged();
+        if (extent.PieceLength > 0)
+            _data.Resolve(buffer);
+        return buffer.AsMemory(extent.Skip, extent.Length);
+    }
 
     /// <summary>Changes the file that the draft applies to.</summary>
     public void Rebase(DraftBasis basis)
@@ -151,28 +211,47 @@ internal sealed class Draft : IDisposable
         _extents.CutAt(0);
         (_end, MinLength, Length) = (_first, null, basis.Length);
         Space.Release();
+        _data.Remove();
+        _referencedBytes = 0;
+        _collectsData = _store.Offers is not null;
     }
 
     public void Remove()
     {
         Dispose();
-        _store.Remove(_name);
+        Remove(_store, _name);
+    }
+
+    public static void Remove(IDraftStore shelf, string name)
+    {
+        shelf.Remove(name + DraftData.Suffix); // Only the log leads to it.
+        shelf.Remove(name);
     }
 
     /// <summary>Closes the draft and leaves it on disk.</summary>
-    public void Dispose() => _log.Dispose();
+    public void Dispose()
+    {
+        _log.Dispose();
+        _data.Dispose();
+    }
+
+    private void AppendReference(ReadOnlyMemory<byte> piece, long at, Instant now) =>
+        Append(new DraftRecord(DraftKind.Reference, at, now), DraftData.ReferenceTo(piece.Span, at - Basis.Length));
 
     private void Append(DraftRecord record, ReadOnlyMemory<byte> body)
     {
         _log.Write(_end, record, body);
-        Apply(record, body.Length);
+        Apply(record, body.Span);
     }
 
-    private void Apply(DraftRecord record, int length)
+    private void Apply(DraftRecord record, ReadOnlySpan<byte> body)
     {
-        if (record.Kind == DraftKind.Write)
+        if (record.Kind is DraftKind.Write or DraftKind.Reference)
         {
-            _extents.Add(new DraftExtent(record.Number, length, _end, 0));
+            var piece = record.Kind == DraftKind.Reference ? DraftData.LengthOf(body) : 0;
+            var length = piece > 0 ? piece : body.Length;
+            _extents.Add(new DraftExtent(record.Number, length, _end, 0) { PieceLength = piece });
+            _referencedBytes += piece;
             Length = Math.Max(Length, record.Number + length);
         }
         else
@@ -182,7 +261,7 @@ internal sealed class Draft : IDisposable
             Length = record.Number;
         }
         Modified = record.At;
-        _end += DraftLog.HeadSize + length;
+        _end += DraftLog.HeadSize + body.Length;
     }
 
     private void Replay(byte[] buffer)
@@ -201,7 +280,9 @@ internal sealed class Draft : IDisposable
         Capability = Encoding.ASCII.GetString(buffer, BootIdSize, length - BootIdSize);
         _first = _end = OpenRecordOffset + DraftLog.HeadSize + length;
         while (_log.Read(_end, buffer) is var (record, body))
-            Apply(record, body);
+            Apply(record, buffer.AsSpan(0, body));
+        foreach (var extent in Extents.Where(extent => extent.PieceLength > 0).DistinctBy(extent => extent.Record))
+            Read(extent, buffer);
         _log.TruncateTornRecord(_end);
     }
 }

@@ -51,5 +51,14 @@ internal readonly record struct DraftExtent(long Start, int Length, long Record,
 {
     public long End => Start + Length;
 
-    public DraftExtent From(long at) => new(at, (int)(End - at), Record, Skip + (int)(at - Start));
+    /// <summary>The length of the piece of <see cref="DraftData"/> that the record refers to, or 0 if none.</summary>
+    public int PieceLength { get; init; }
+
+    public DraftExtent From(long at) =>
+        this with
+        {
+            Start = at,
+            Length = (int)(End - at),
+            Skip = Skip + (int)(at - Start),
+        };
 }

@@ -78,4 +78,7 @@ internal enum DraftKind : byte
 
     /// <summary>A change of the file's length.</summary>
     Length = 4,
+
+    /// <summary>A write, with its offset and a reference to its <see cref="DraftData"/>.</summary>
+    Reference = 5,
 }

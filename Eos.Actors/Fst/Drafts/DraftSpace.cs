@@ -4,7 +4,7 @@ namespace Eos.Fst;
 
 /// <summary>Manages the disk space that a draft uses and reserves for its commit. Not thread-safe.</summary>
 /// <param name="end">Returns the end offset of the draft's records.</param>
-internal sealed class DraftSpace(IDraftStore store, IDraftFile file, Func<long> end)
+internal sealed class DraftSpace(IDraftStore store, IDraftFile file, DraftData data, Func<long> end)
 {
     /// <summary>The max number of extra bytes to reserve. Up to this limit, the reservation doubles.</summary>
     private const long MaxAhead = 4 << 20;
@@ -51,8 +51,10 @@ internal sealed class DraftSpace(IDraftStore store, IDraftFile file, Func<long> 
     /// Returns a callback to invoke after the last read of each extent. It frees the space of records that no extent
     /// needs any more, which leaves the draft unusable.
     /// </summary>
+    /// <param name="extents">The extents of a whole file, which are read in order.</param>
     public Action<DraftExtent> Consume(IEnumerable<DraftExtent> extents)
     {
+        data.Dispose(); // An earlier attempt may have linked it.
         var uses = extents.CountBy(extent => extent.Record).ToDictionary();
         var needed = new SortedSet<long>(uses.Keys) { end() };
         var freedFrom = new Dictionary<long, long>();
@@ -60,6 +62,8 @@ internal sealed class DraftSpace(IDraftStore store, IDraftFile file, Func<long> 
         {
             if (--uses[extent.Record] > 0)
                 return;
+            if (extent.PieceLength > 0)
+                data.FreeUpTo(extent.End);
             needed.Remove(extent.Record);
             var next = needed.GetViewBetween(extent.Record, end()).Min;
             // Only whole disk blocks can be freed, so merge the range with the one freed before it.

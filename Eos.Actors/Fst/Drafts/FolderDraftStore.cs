@@ -22,6 +22,10 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
         }
     }
 
+    public DraftOffers? Offers => disk.Offers?.AreEnabled() == true ? disk.Offers : null;
+
+    public string PathOf(string name) => Path.Combine(_folder, name);
+
     public IDraftFile Create(string name) =>
         Guarded(() =>
         {
@@ -37,7 +41,13 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
     public IReadOnlyList<(string Name, Instant Changed)> List() =>
         Guarded<(string, Instant)[]>(() =>
             _volume.Exists(_folder)
-                ? [.. _volume.List(_folder).Select(file => (file.Name, _volume.ChangedAt(PathOf(file.Name))))]
+                ?
+                [
+                    .. _volume
+                        .List(_folder)
+                        .Where(file => !file.Name.EndsWith(DraftData.Suffix, StringComparison.Ordinal))
+                        .Select(file => (file.Name, _volume.ChangedAt(PathOf(file.Name)))),
+                ]
                 : []
         );
 
@@ -63,8 +73,6 @@ internal sealed class FolderDraftStore(IDisk disk) : IDraftStore
 
         _volume.CreateFolder(_folder);
     }
-
-    private string PathOf(string name) => Path.Combine(_folder, name);
 
     private OpenDraft Open(string name, FileMode mode) => new(_volume.Open(PathOf(name), mode, FileAccess.ReadWrite));
 

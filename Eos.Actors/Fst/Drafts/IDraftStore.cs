@@ -11,6 +11,11 @@ internal interface IDraftStore
     /// <summary>The free bytes, excluding the headroom.</summary>
     ulong FreeBytes { get; }
 
+    /// <summary>Null if replicas cannot take over the data of drafts.</summary>
+    DraftOffers? Offers { get; }
+
+    string PathOf(string name);
+
     IDraftFile Create(string name);
 
     /// <summary>Returns null if the draft does not exist.</summary>

@@ -47,6 +47,8 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     IVolume IDisk.Volume => _folder.Volume;
 
+    DraftOffers IDisk.Offers => _folder.Offers;
+
     /// <summary>Whether to mark clean shutdowns. False while an older release might leave a stale marker.</summary>
     public Func<bool> MarksCleanStop { get; init; } = () => true;
 
@@ -77,7 +79,7 @@ internal sealed class PackedDisk : IDisk, IDisposable
     void IDisk.RunMaintenance()
     {
         DiskFault.Guard(_maintenance.Run);
-        _folder.Census.Step();
+        ((IDisk)_folder).RunMaintenance();
     }
 
     ulong? IDisk.CountReplicas() => _folder.Census.Read() + _log.CountKept();

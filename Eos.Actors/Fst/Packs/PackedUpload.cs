@@ -51,6 +51,8 @@ internal sealed class PackedUpload(
 
     void IResumableUpload.Share(IStoredBytes next) => AsFile().Share(next);
 
+    long IResumableUpload.Link(IStoredBytes part) => _file is null && part is PackedItem ? 0 : AsFile().Link(part);
+
     void IResumableUpload.WriteHole(long offset) => AsFile().WriteHole(offset);
 
     public void Sync() => AsFile().Sync();

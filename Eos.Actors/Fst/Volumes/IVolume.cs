@@ -41,7 +41,19 @@ internal interface IVolume
     /// <inheritdoc cref="StableStorage.WriteFile"/>
     void WriteFile(string path, ReadOnlySpan<byte> bytes);
 
-    /// <summary>Renames a file, replacing any file at the destination.</summary>
+    /// <summary>Returns null if the path does not exist.</summary>
+    VolumeEntry? Stat(string path);
+
+    /// <summary>Creates a hard link. Returns false if the source is missing or cannot be linked.</summary>
+    bool TryLink(string from, string to);
+
+    /// <summary>Swaps two names atomically. Returns false if that is not supported.</summary>
+    bool TryExchange(string first, string second);
+
+    /// <summary>Removes a folder and its files.</summary>
+    void RemoveFolder(string path);
+
+    /// <summary>Renames a file or folder. A file replaces any file at the destination.</summary>
     void Move(string from, string to);
 
     /// <summary>Removes a file, if it exists.</summary>
@@ -71,6 +83,9 @@ internal interface IVolume
     (ulong Free, ulong Device) GetFreeSpace(string root);
 }
 
+/// <param name="Links">The number of hard links of a file.</param>
+internal readonly record struct VolumeEntry(bool IsFolder, uint Links, long Length);
+
 /// <summary>A source of raw bytes, without length or metadata.</summary>
 internal interface IByteSource : IDisposable
 {
@@ -86,7 +101,14 @@ internal interface IVolumeFile : IByteSource
     void Write(ReadOnlySpan<byte> bytes, long at);
 
     /// <summary>Writes the buffers consecutively, starting at an offset.</summary>
-    void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at);
+    void Write(IReadOnlyList<ReadOnlyMemory<byte>> pieces, long at)
+    {
+        foreach (var piece in pieces)
+        {
+            Write(piece.Span, at);
+            at += piece.Length;
+        }
+    }
 
     /// <summary>Sets the length, and releases any space that is reserved beyond it.</summary>
     void SetLength(long length);

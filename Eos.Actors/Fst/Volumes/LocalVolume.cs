@@ -49,7 +49,28 @@ internal sealed class LocalVolume : IVolume
 
     public void WriteFile(string path, ReadOnlySpan<byte> bytes) => StableStorage.WriteFile(path, bytes);
 
-    public void Move(string from, string to) => File.Move(from, to, overwrite: true);
+    public VolumeEntry? Stat(string path)
+    {
+        if (OperatingSystem.IsLinux())
+            return Posix.Stat(path);
+        if (Directory.Exists(path))
+            return new(IsFolder: true, Links: 1, Length: 0);
+        return new FileInfo(path) is { Exists: true } file ? new(IsFolder: false, Links: 1, file.Length) : null;
+    }
+
+    public bool TryLink(string from, string to) => OperatingSystem.IsLinux() && Posix.Link(from, to);
+
+    public bool TryExchange(string first, string second) => OperatingSystem.IsLinux() && Posix.Exchange(first, second);
+
+    public void RemoveFolder(string path) => Directory.Delete(path, recursive: true);
+
+    public void Move(string from, string to)
+    {
+        if (Directory.Exists(from))
+            Directory.Move(from, to);
+        else
+            File.Move(from, to, overwrite: true);
+    }
 
     public void Remove(string path)
     {
@@ -165,7 +186,9 @@ internal sealed class LocalVolume : IVolume
         }
 
         public bool TryClone(IVolumeFile source, long at) =>
-            OperatingSystem.IsLinux() && source is LocalFile other && Posix.Clone(other.Handle, Handle, at);
+            source is SegmentedFile segments
+                ? segments.TryCloneInto(this, at)
+                : OperatingSystem.IsLinux() && source is LocalFile other && Posix.Clone(other.Handle, Handle, at);
 
         public void StartWriteBack(long at, long length)
         {

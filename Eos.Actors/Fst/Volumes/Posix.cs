@@ -12,6 +12,9 @@ internal static partial class Posix
     private const int KeepSize = 1;
     private const int PunchHole = 2;
     private const nuint CloneRange = 0x4020940d;
+    private const int CurrentDirectory = -100;
+    private const uint RenameExchange = 2;
+    private const uint TypeLinksAndSize = 0x205;
 
     /// <summary>Reserves disk space without changing the length. Returns false if not supported.</summary>
     public static bool Reserve(SafeFileHandle file, long offset, long length)
@@ -66,6 +69,31 @@ internal static partial class Posix
         return (Errno)Marshal.GetLastPInvokeError() is Errno.NoEntry or Errno.NotADirectory ? false : throw Fault(path);
     }
 
+    /// <inheritdoc cref="IVolume.Stat"/>
+    public static unsafe VolumeEntry? Stat(string path)
+    {
+        var fields = stackalloc uint[64]; // struct statx, whose layout is the same on all architectures
+        if (statx(CurrentDirectory, path, 0, TypeLinksAndSize, fields) == 0)
+            return new(IsFolder: *(ushort*)(fields + 7) >> 12 == 4, Links: fields[4], Length: *(long*)(fields + 10));
+        return (Errno)Marshal.GetLastPInvokeError() is Errno.NoEntry or Errno.NotADirectory ? null : throw Fault(path);
+    }
+
+    /// <inheritdoc cref="IVolume.TryLink"/>
+    public static bool Link(string from, string to) => link(from, to) == 0;
+
+    /// <inheritdoc cref="IVolume.TryExchange"/>
+    public static bool Exchange(string first, string second)
+    {
+        try
+        {
+            return renameat2(CurrentDirectory, first, CurrentDirectory, second, RenameExchange) == 0;
+        }
+        catch (EntryPointNotFoundException)
+        {
+            return false; // Not every C library has this call.
+        }
+    }
+
     private static DiskFault Fault(string path)
     {
         var error = (Errno)Marshal.GetLastPInvokeError();
@@ -74,6 +102,15 @@ internal static partial class Posix
 
     [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int access(string path, int mode);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static unsafe partial int statx(int directory, string path, int flags, uint mask, uint* result);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int link(string from, string to);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int renameat2(int fromDirectory, string from, int toDirectory, string to, uint flags);
 
     [LibraryImport("libc", SetLastError = true)]
     private static unsafe partial int ioctl(SafeFileHandle handle, nuint request, long* argument);

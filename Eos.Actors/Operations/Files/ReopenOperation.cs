@@ -53,6 +53,7 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
             Options = holder.Options,
             Mode = holder.Mode,
             Replaces = replaces,
+            Beside = Opened.Locations, // The first of them can take over the data of the draft.
         };
         var operation = new OpenWriteOperation(upload, who, Facts)
         {

@@ -25,6 +25,9 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     /// </summary>
     private bool _isInPlace;
 
+    /// <summary>Only one attempt gets the draft's data: after a failed sync, another would falsely succeed.</summary>
+    private bool _mayOffer;
+
     /// <summary>Whether freeing the draft has begun, which rules out a retry.</summary>
     public bool IsConsumed { get; private set; }
 
@@ -39,6 +42,7 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
     {
         var clock = dependencies.Server.Clock;
         var began = clock.Now;
+        _mayOffer = await (draft.Bytes > DiskLane.TurnBytes ? lane : lane.Express).RunAsync(draft.TrySeal);
         await lane.Express.RunAsync(() =>
         {
             if (draft.Space.IsReserved || IsLowOnSpace)
@@ -96,22 +100,24 @@ internal sealed class DraftCommit(HandleDependencies dependencies, Draft draft, 
         if (isWhole) // Lets the next attempt check whether this one succeeded.
             await lane.Express.RunAsync(() => draft.Rebase(draft.Basis with { File = file }));
         var damage = default(DiskFault);
+        var isEncodedOnTheWay = isWhole && to.Capability.Content.Layout.IsCoded;
+        var offer = _mayOffer && !_isInPlace && !isEncodedOnTheWay ? draft.Offer(to.Capability.Open) : null;
+        _mayOffer = false;
+        PeerReplica stored;
         try
         {
             var size = isWhole && !_isInPlace ? (ulong?)draft.Length : null;
-            var stored = await dependencies.Server.Peers.StoreAsync(
-                to,
-                size,
-                SendAsync,
-                Modified,
-                CancellationToken.None
-            );
-            await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true)));
+            stored = await dependencies.Server.Peers.StoreAsync(to, size, SendAsync, Modified, CancellationToken.None);
         }
         catch (PeerFault fault)
         {
             throw damage is null ? new EosException(ErrnoOf(fault), fault.Message) : damage;
         }
+        finally
+        {
+            await lane.CloseAsync(offer);
+        }
+        await lane.Express.RunAsync(() => draft.Restart(new DraftBasis(file, (long)stored.Size, IsStored: true)));
 
         async Task SendAsync(Stream into, CancellationToken cancel)
         {

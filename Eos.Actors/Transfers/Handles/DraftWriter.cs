@@ -262,7 +262,7 @@ internal sealed class DraftWriter
         const int size = BlockTable.UsualBlockSize;
         var blocks = Math.Min((IsChanged ? _blocks : 0) + NewBlocksIn(at, bytes), Math.Max(Length, at + bytes) / size);
         var forCommit = size * (_draft.Basis.IsStored ? (2 * blocks / _capability.Content.Layout.Needed) + 3 : 1);
-        var heads = DraftLog.HeadSize * (1 + (bytes / DraftLog.MaxBodySize));
+        var heads = (DraftLog.HeadSize + DraftData.ReferenceSize) * (2 + (bytes / DraftLog.MaxBodySize));
         return bytes == 0 || _draft.Space.TryReserve(bytes + heads + forCommit);
     }
 

@@ -160,7 +160,7 @@ internal sealed class OpenHandles(HandleDependencies dependencies, TimeSpan resu
         catch (DiskFault fault)
         {
             dependencies.Server.Notice($"draft {name} of filesystem {gate.Id} is discarded: {fault.Message}");
-            await lane.RunAsync(() => shelf.Remove(name));
+            await lane.RunAsync(() => Draft.Remove(shelf, name));
         }
         finally
         {

@@ -26,7 +26,15 @@ internal abstract class ForwardingVolume(IVolume real) : IVolume
 
     public virtual void WriteFile(string path, ReadOnlySpan<byte> bytes) => real.WriteFile(path, bytes);
 
-    public void Move(string from, string to) => real.Move(from, to);
+    public VolumeEntry? Stat(string path) => real.Stat(path);
+
+    public virtual bool TryLink(string from, string to) => real.TryLink(from, to);
+
+    public virtual bool TryExchange(string first, string second) => real.TryExchange(first, second);
+
+    public void RemoveFolder(string path) => real.RemoveFolder(path);
+
+    public virtual void Move(string from, string to) => real.Move(from, to);
 
     public virtual void Remove(string path) => real.Remove(path);
 

@@ -56,7 +56,7 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
 
     public long Free => _capacity == Plenty ? Plenty : Math.Max(0, _capacity - Used);
 
-    private long Used => _names.Values.Sum(inode => inode?.Space ?? 0);
+    private long Used => _names.Values.Distinct().Sum(inode => inode?.Space ?? 0);
 
     /// <summary>Limits the free space to the given number of bytes, or removes the limit if null.</summary>
     public void LimitFreeSpace(long? bytes) => _capacity = Used + bytes ?? Plenty;
@@ -64,6 +64,8 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
     public void Add(string path, SimInode? inode) => Change(new NameChange(null, path, inode));
 
     public void Move(string from, string to) => Change(new NameChange(from, to, _names[from]));
+
+    public void Exchange(string first, string second) => Change(new NameChange(first, second, null, IsExchange: true));
 
     public void Remove(string path) => Change(new NameChange(path, null, null));
 
@@ -109,14 +111,32 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
         _journal.RemoveRange(0, count);
     }
 
-    private sealed record NameChange(string? From, string? To, SimInode? Inode)
+    private sealed record NameChange(string? From, string? To, SimInode? Inode, bool IsExchange = false)
     {
         public void ApplyTo(OrderedDictionary<string, SimInode?> names)
         {
+            if (From is not null && To is not null && Inode is null)
+            {
+                foreach (var (path, inode) in Take(names, From, To).Concat(IsExchange ? Take(names, To, From) : []))
+                    names[path] = inode;
+                return;
+            }
             if (From is not null)
                 names.Remove(From);
             if (To is not null)
                 names[To] = Inode;
+        }
+
+        /// <summary>Removes a name and all below it, and returns them with their new paths.</summary>
+        private static List<(string, SimInode?)> Take(
+            OrderedDictionary<string, SimInode?> names,
+            string from,
+            string to
+        )
+        {
+            var taken = names.Where(name => name.Key == from || IsIn(name.Key, from)).ToList();
+            taken.ForEach(name => names.Remove(name.Key));
+            return taken.ConvertAll(name => (to + name.Key[from.Length..], name.Value));
         }
     }
 }

@@ -77,6 +77,37 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         SyncFolder(Path.GetDirectoryName(path)!);
     }
 
+    public VolumeEntry? Stat(string path)
+    {
+        if (!Exists(path))
+            return null;
+        return Disk.Names[path] is { } inode
+            ? new(IsFolder: false, (uint)Disk.Names.Values.Count(other => other == inode), inode.Length)
+            : new(IsFolder: true, Links: 1, Length: 0);
+    }
+
+    public bool TryLink(string from, string to)
+    {
+        if (!Exists(from) || Disk.Names[from] is not { } inode || Disk.Names.ContainsKey(to))
+            return false;
+        Add(to, inode);
+        return true;
+    }
+
+    public bool TryExchange(string first, string second)
+    {
+        MayFail();
+        Disk.Exchange(first, second);
+        return true;
+    }
+
+    public void RemoveFolder(string path)
+    {
+        foreach (var (name, _) in List(path))
+            Remove($"{path}/{name}");
+        Remove(path);
+    }
+
     public void Move(string from, string to)
     {
         if (!Exists(from))

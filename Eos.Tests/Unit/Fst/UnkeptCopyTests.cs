@@ -13,15 +13,16 @@ public sealed class UnkeptCopyTests
     public void A_repair_copy_whose_rename_failed_is_deleted_with_its_replica()
     {
         using var folder = new TemporaryFolder();
-        var disk = new FolderDisk(folder.Path);
+        var volume = new FailingRenames();
+        var disk = new FolderDisk(folder.Path) { Volume = volume };
         Complete(disk);
         disk.Keep(Id, Open);
 
         Complete(disk);
         File.Delete(disk.PathOf(Id));
-        var obstacle = Directory.CreateDirectory(disk.PathOf(Id));
+        volume.Fails = true;
         Assert.Throws<DiskFault>(() => disk.Keep(Id, Open));
-        obstacle.Delete();
+        volume.Fails = false;
         Assert.True(disk.IsUnsettled(Id, Open));
 
         disk.Delete([Id]);
@@ -35,5 +36,17 @@ public sealed class UnkeptCopyTests
         using var upload = disk.BeginAnew(Id, Open, 5, ChecksumType.Adler32);
         upload.Write("hello"u8, 0);
         upload.Complete(new ReplicaRecord(Id, new DirectoryId(17), Open, 5, sum, layout, default, 0));
+    }
+
+    private sealed class FailingRenames() : ForwardingVolume(LocalVolume.Instance)
+    {
+        public bool Fails { get; set; }
+
+        public override void Move(string from, string to)
+        {
+            if (Fails)
+                throw new IOException("the rename fails");
+            base.Move(from, to);
+        }
     }
 }
