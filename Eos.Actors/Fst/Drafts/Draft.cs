@@ -209,10 +209,10 @@ internal sealed class Draft : IDisposable
     {
         Rebase(basis); // Rebase first, or an empty draft would replace the file.
         _extents.CutAt(0);
+        _referencedBytes = 0;
         (_end, MinLength, Length) = (_first, null, basis.Length);
         Space.Release();
         _data.Remove();
-        _referencedBytes = 0;
         _collectsData = _store.Offers is not null;
     }
 

@@ -9,13 +9,15 @@ namespace Eos.Fst;
 /// </summary>
 internal sealed class DraftOffers(FolderDisk disk)
 {
+    public const int DefaultCopiedBytes = 1 << 20;
+
     private readonly ConcurrentDictionary<OpenId, Offer> _offers = new();
 
     /// <summary>Whether drafts store their data so that it can be offered.</summary>
     public Func<bool> AreEnabled { get; set; } = () => false;
 
     /// <summary>The size up to which data is copied, because it is not worth a segment.</summary>
-    public long CopiedBytes { get; set; } = 1 << 20;
+    public long CopiedBytes { get; set; } = DefaultCopiedBytes;
 
     /// <summary>Offers a file to an open. Once the result is disposed, which may block, no link is made.</summary>
     /// <param name="start">The offset from which the file has all the contents that the open will commit.</param>

@@ -48,12 +48,14 @@ internal sealed class ReopenOperation(HandleProtocol.Reopen request, VirtualIden
                 return Refuse(Errno.Exists, $"{path}: another file has taken the name since it was opened");
         }
         var overwrites = request.GoneSince is null ? holder.Overwrites : replaces is not null;
+        // On the first attempt, a replica on the disk of the draft can take over its data.
+        var mayTakeDraft = request.File == Opened.File && size > DraftOffers.DefaultCopiedBytes;
         var upload = new OpenWrite(request.Head, path.ToString(), size, overwrites, null)
         {
             Options = holder.Options,
             Mode = holder.Mode,
             Replaces = replaces,
-            Beside = Opened.Locations, // The first of them can take over the data of the draft.
+            Beside = mayTakeDraft ? Opened.Locations : [],
         };
         var operation = new OpenWriteOperation(upload, who, Facts)
         {
