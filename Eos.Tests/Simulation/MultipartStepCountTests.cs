@@ -58,7 +58,7 @@ public class MultipartStepCountTests
 
             Assert.Equal(page.Length, stored.Read(page, 2 * MiB));
 
-            Assert.Equal(bytes.AsSpan(2 * MiB, page.Length), page);
+            Assert.Equal(bytes.AsSpan(2 * MiB, page.Length).ToArray(), page);
             Assert.InRange(BytesRead(world) - read, page.Length, 3 * page.Length);
         });
 

@@ -38,6 +38,9 @@ internal sealed class ListUploadsOperation(ListUploads request, VirtualIdentity 
 internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity who, OperationFacts facts)
     : KeyOperation(request, who, facts)
 {
+    /// <summary>The max number of passes. Inline parts can arrive between a pass and the directory's removal.</summary>
+    private const int MaxPasses = 8;
+
     protected override async Task<IFinal> RunInBucketAsync()
     {
         var (reply, end) = await AskFolderAsync(Bucket, at => Lookup(at, request.At.PartsName));
@@ -47,6 +50,21 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
             return Refuse(denied, Bucket);
 
         Learn(bucket.Directory, parts);
+        for (var pass = 1; ; pass++)
+        {
+            if (await RemovePartsAsync(parts) is { } kept)
+                return Refuse(kept);
+            var left = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{Folder}", bucket.Self, parts, call));
+            if (left?.Why == Errno.NotEmpty && pass < MaxPasses)
+                continue;
+
+            // A part still being uploaded keeps the directory alive, and removes it on finding the upload aborted.
+            return left is null or { Why: Errno.Busy or Errno.NotEmpty or Errno.NoEntry } ? new Done(Op) : Refuse(left);
+        }
+    }
+
+    private async Task<Refusal?> RemovePartsAsync(ChildEntry parts)
+    {
         while (
             await AskAsync(new DirectoryProtocol.ReadPage(parts.Id, Facts.NewOp(), "", EntryPages.MaxEntries))
                 is DirectoryProtocol.Page { Entries.IsEmpty: false } page
@@ -56,11 +74,8 @@ internal sealed class DropUploadOperation(DropUpload request, VirtualIdentity wh
                 new DirectoryProtocol.RemoveFile(parts.Id, call, part.Name)
             );
             if (replies.Select(one => FailureOf(one, $"{Folder}")).OfType<Refusal>().FirstOrDefault() is { } kept)
-                return Refuse(kept);
+                return kept;
         }
-
-        // A part still being uploaded keeps the directory alive, and removes it on finding the upload aborted.
-        var left = await WithOwnIdAsync(call => RemoveDirectoryAsync($"{Folder}", bucket.Self, parts, call));
-        return left is null or { Why: Errno.Busy or Errno.NotEmpty or Errno.NoEntry } ? new Done(Op) : Refuse(left);
+        return null;
     }
 }

@@ -11,6 +11,13 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
 {
     public long Size => (long)File.Content.Size;
 
+    /// <summary>The data location if the lookup also opened this version; otherwise null.</summary>
+    public Redirect? Opened
+    {
+        get => field is not null && IsSameVersion(field) ? field : null;
+        init;
+    }
+
     /// <summary>Opens the file for reading. Fails with ESTALE if it has been replaced or removed.</summary>
     public async Task<Redirect> OpenAsync(ImmutableArray<FsId> excluded, CancellationToken cancel)
     {
@@ -36,7 +43,7 @@ internal record FileSnapshot(EosClient Client, string Path, FileRecord File)
                 .CreateDownload(Path, range, excluded => OpenAsync(excluded, cancel))
                 .RunAsync(target, null, cancel);
 
-    protected bool IsSameVersion(Redirect place) => place.File == File.Id && place.Open == File.Open;
+    private bool IsSameVersion(Redirect place) => place.File == File.Id && place.Open == File.Open;
 }
 
 /// <summary>An S3 or ownCloud multipart upload: a hidden directory with a file for each part.</summary>

@@ -182,6 +182,9 @@ internal sealed record S3Call(
         await client.AskAsync<Done>(head => new KeyProtocol.CheckOwner(head, Bucket.At("")), Cancel);
     }
 
+    /// <summary>Returns this call after a lookup has shown that its bucket is current.</summary>
+    public S3Call WithVerifiedBucket() => this with { RequestedBucket = Bucket with { IsCached = false } };
+
     public bool Owns(Owner owner) => Uid == 0 || Uid == owner.Uid;
 
     /// <summary>Checks whether the bucket's ACL grants a right to a caller other than the owner.</summary>

@@ -73,7 +73,7 @@ internal sealed class S3Endpoint(S3Dependencies dependencies, HttpMeter meter, I
         var isProbe = IsHealthCheck(request) && request.Header("authorization") is null && !HasSignedUrl(request);
         if (!isProbe && _buckets.GetCached(request, http.Request.ContentLength) is { } guess)
         {
-            var isUpload = HttpMethods.IsPut(request.Method);
+            var isUpload = HttpMethods.IsPut(request.Method) && !request.Has("uploadId"); // A part verifies first.
             if (isUpload)
                 http.Request.EnableBuffering(bufferThreshold: (int)http.Request.ContentLength! + 1);
             try

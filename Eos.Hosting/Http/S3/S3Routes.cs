@@ -33,7 +33,7 @@ internal static class S3Routes
     public static Func<S3Call, Task> Find(S3Request request)
     {
         CheckHeaders(request.Headers);
-        var part = string.Join('&', request.QueryParameters.Select(pair => pair.Name).Where(Subresources.Contains));
+        var part = SubresourceOf(request);
         var route = request switch
         {
             { Bucket: "", Method: "GET" } when part.Length == 0 => Buckets.ListAsync,
@@ -49,6 +49,10 @@ internal static class S3Routes
                     : new S3Error(405, "MethodNotAllowed", $"{request.Method} is not allowed for this resource")
             );
     }
+
+    /// <summary>Returns the subresource that a request selects, or an empty string.</summary>
+    public static string SubresourceOf(S3Request request) =>
+        string.Join('&', request.QueryParameters.Select(pair => pair.Name).Where(Subresources.Contains));
 
     public static void CheckHeaders(IReadOnlyDictionary<string, string> headers)
     {

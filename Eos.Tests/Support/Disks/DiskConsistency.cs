@@ -32,6 +32,7 @@ internal static class DiskConsistency
             .Where(f => Path.GetFileName(f) is not (".eosscan" or ".eosclean" or ".eosstore" or ".eosprobe"))
             .Where(f => !f.Contains(Host.DiskBackups.FolderName, StringComparison.Ordinal))
             .Where(f => !f.Contains(PackFiles.FolderName, StringComparison.Ordinal))
+            .Select(f => wanted.Contains(Path.GetDirectoryName(f)!) ? Path.GetDirectoryName(f)! : f) // A segment.
             .ToHashSet();
         var folders = disk.Survey().ToList();
         var strangers = folders.SelectMany(some => some.Kept).ExceptBy(listed.Select(f => f.Id), record => record.File);

@@ -234,6 +234,7 @@ internal sealed class FileNemesis
             return;
         var item = node.Inspector.Locate(file.Id);
         var victim = item?.Path ?? path + Chances.Pick(["", "", "", ".rec", ".pages"]);
+        victim = node.Disk.Names.Keys.LastOrDefault(segment => SimDisk.IsIn(segment, victim)) ?? victim;
         if (item is null && Chances.Chance(0.2) && node.Disk.Names.ContainsKey(victim))
             node.Disk.Remove(victim);
         else if (!node.Disk.Flip(victim, item?.Place))

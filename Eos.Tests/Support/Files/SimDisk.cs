@@ -51,6 +51,8 @@ internal sealed class SimDisk(SimRandom chances, IClock clock)
 
     public long BytesWritten { get; set; }
 
+    public long BytesRead { get; set; }
+
     public IReadOnlyDictionary<string, SimInode?> Names => _names;
 
     /// <summary>Whether all name changes of replicas are durable, so that a power cut would not undo them.</summary>

@@ -40,6 +40,8 @@ internal sealed class SimFilesystem : IFilesystemGate
         _lane = new SimLane(world.Loop);
         Disk = new PackedDisk(new FolderDisk(SimDisk.Root) { Volume = volume }, () => world.ItemBytes, SmallPacks);
         _restorer = new SimRestorer(world, this);
+        Disk.Offers!.AreEnabled = () => true;
+        Disk.Offers.CopiedBytes = SimInode.PageSize;
     }
 
     public FsId Id => _node.Id;

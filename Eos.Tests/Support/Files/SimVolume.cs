@@ -12,6 +12,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     /// <summary>The number of calls until the process crashes, or 0 for no crash.</summary>
     public int CallsUntilCrash { get; set; }
 
+    /// <summary>Called before each call.</summary>
+    public Action? Calling { get; set; }
+
     public Guid Boot => own.Boot;
 
     private SimDisk Disk => dies is not null && own.IsUnmounted ? own.MountPoint : own;
@@ -174,6 +177,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     {
         if (IsDead)
             throw Failure(Errno.InputOutput);
+        Calling?.Invoke();
         var isLast = CallsUntilCrash > 0 && --CallsUntilCrash == 0;
         if (!isLast && (dies is null || !Disk.Chances.Chance(Disk.FailureProbability)))
             return;
@@ -199,7 +203,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         public int Read(Span<byte> into, long at)
         {
             Begin();
-            return inode.Read(into, at);
+            var read = inode.Read(into, at);
+            disk.BytesRead += read;
+            return read;
         }
 
         public void Write(ReadOnlySpan<byte> bytes, long at) => Write([bytes.ToArray()], at);

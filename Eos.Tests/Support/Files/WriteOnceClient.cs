@@ -24,7 +24,9 @@ internal sealed class WriteOnceClient(InlineWorld world)
         world.Servers.Ask(h => new MakeDirectory(h, Parts, false, null), FirstDay.User);
         var parts = sizes.Select((size, index) => HttpFiles.Bytes(index, size)).ToArray();
         foreach (var (index, bytes) in parts.Index().Reverse())
-            Assert.True(await StoreAsync(h => new OpenWrite(h, PartPath(index), (ulong)bytes.Length, true, null), bytes));
+            Assert.True(
+                await StoreAsync(h => new OpenWrite(h, PartPath(index), (ulong)bytes.Length, true, null), bytes)
+            );
         _parts = parts.Length;
         return [.. parts.SelectMany(part => part)];
     }
@@ -34,7 +36,12 @@ internal sealed class WriteOnceClient(InlineWorld world)
         var parts = Enumerable.Range(0, _parts).Select(index => Open(h => new OpenRead(h, PartPath(index))).Text);
         var beside = world.Servers.Find(PartPath(0))!.Content.Locations;
         return StoreAsync(
-            h => new OpenWrite(h, path, (ulong)size, true, null) { Opening = Opening.Join, Beside = beside, Parts = Parts },
+            h => new OpenWrite(h, path, (ulong)size, true, null)
+            {
+                Opening = Opening.Join,
+                Beside = beside,
+                Parts = Parts,
+            },
             Encoding.ASCII.GetBytes(string.Join('\n', parts))
         );
     }
@@ -48,12 +55,8 @@ internal sealed class WriteOnceClient(InlineWorld world)
     public Task<(WriteHandle Handle, SimNode Node)> CreateAsync() =>
         OpenHandleAsync(h => new OpenWrite(h, Path, null, true, null) { Opening = Opening.Handle });
 
-    public async Task ChangeAsync(string path, params FileChange[] changes)
-    {
-        var (handle, _) = await OpenHandleAsync(h => new OpenUpdate(h, path) { Opening = Opening.Handle });
-        Assert.Equal(changes.Length, await WriteAsync(handle, changes));
-        Assert.Null(await handle.CloseAsync(default));
-    }
+    public Task<(WriteHandle Handle, SimNode Node)> OpenAsync(string path) =>
+        OpenHandleAsync(h => new OpenUpdate(h, path) { Opening = Opening.Handle });
 
     /// <summary>Returns the number of acknowledged changes.</summary>
     public static async Task<int> WriteAsync(WriteHandle handle, params FileChange[] changes)
@@ -137,7 +140,13 @@ internal sealed class WriteOnceClient(InlineWorld world)
     {
         using var peers = new SimPeers(world.Servers, () => false);
         var to = Open(request);
-        Task storing = peers.StoreAsync(to, to.Capability.Content.Size, (stream, end) => stream.WriteAsync(body, end).AsTask(), world.Eos.Now, default);
+        Task storing = peers.StoreAsync(
+            to,
+            to.Capability.Content.Size,
+            (stream, end) => stream.WriteAsync(body, end).AsTask(),
+            world.Eos.Now,
+            default
+        );
         return await TransferStep.Run(storing) is null;
     }
 }

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Eos.Api;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -31,14 +33,40 @@ internal sealed class BucketCache(S3Dependencies dependencies)
     public static bool IsCurrent(Bucket guess, DirectoryRecord? now) =>
         now?.Owner == guess.Owner && now.Attributes.SequenceEqual(guess.Record.Attributes);
 
+    /// <summary>Looks up a key, and verifies the bucket with the same request if it is cached.</summary>
+    public static async Task<KeyProtocol.KeyFound> FindKeyAsync(
+        EosClient client,
+        Bucket bucket,
+        Func<Head, KeyProtocol.FindKey> request,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            var found = await client.AskAsync<KeyProtocol.KeyFound>(
+                head => request(head) with { WantsBucket = bucket.IsCached },
+                cancel
+            );
+            return !bucket.IsCached || IsCurrent(bucket, found.Bucket) ? found : throw new StaleBucketException();
+        }
+        catch (EosException refused) when (StaleBucketException.MayExplain(refused, bucket))
+        {
+            throw new StaleBucketException();
+        }
+    }
+
     /// <summary>Returns the cached bucket, or null if there is none or the request needs a current one.</summary>
     /// <param name="length">The length of the request's body, if it is known.</param>
     public Bucket? GetCached(S3Request request, long? length) =>
         request.Key.Length > 0
-        && !request.QueryParameters.Any(pair => S3Routes.Subresources.Contains(pair.Name))
         && (request.Header("origin") ?? request.Header("x-amz-expected-bucket-owner")) is null
         && _cache.GetValueOrDefault(request.Bucket) is { } bucket
-        && (request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, length, bucket)))
+        && S3Routes.SubresourceOf(request) switch
+        {
+            "" => request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, length, bucket)),
+            "uploadId" => request.Method is "PUT" or "POST" && request.Header("x-amz-copy-source") is null,
+            _ => false,
+        }
             ? bucket
             : null;
 

@@ -3,7 +3,6 @@ using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Eos.Transfers;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -12,9 +11,6 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
 {
     /// <inheritdoc cref="KeyProtocol.KeyFound.TakesVersionIds"/>
     public bool TakesVersionIds { get; private init; }
-
-    /// <summary>The data location if the lookup also opened the file; otherwise null.</summary>
-    private Redirect? Opened { get; init; }
 
     /// <param name="opens">Whether to also open the file because its contents will be sent.</param>
     public static Task<FoundObject> FindAsync(S3Call call, S3Right right, bool opens = false) =>
@@ -58,7 +54,7 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
     /// <summary>Writes a range of the object, or all of it if the range is null, to the response.</summary>
     public async Task SendAsync(S3Call call, ByteSpan? part)
     {
-        var known = Opened is not null && IsSameVersion(Opened) ? Opened : null;
+        var known = Opened;
         if (known is { Bytes.IsEmpty: false })
         {
             await call.Response.Body.WriteAsync(known.Bytes, call.Cancel);
@@ -79,32 +75,21 @@ internal sealed record FoundObject(EosClient Client, string Path, FileRecord Fil
             .RunAsync(call.Response.Body, null, call.Cancel);
     }
 
-    private static async Task<KeyProtocol.KeyFound> LookUpKeyAsync(
+    private static Task<KeyProtocol.KeyFound> LookUpKeyAsync(
         S3Call call,
         Bucket bucket,
         GrantQuery grant,
         bool opens
-    )
-    {
-        try
-        {
-            var found = await call.ClientFor(bucket, grant)
-                .AskAsync<KeyProtocol.KeyFound>(
-                    head => new KeyProtocol.FindKey(head, grant.At, grant.Version!)
-                    {
-                        WantsBucket = bucket.IsCached,
-                        Opens = opens,
-                        TakesBytes = opens && call.Request.Header("range") is null && !call.Request.Has("partNumber"),
-                    },
-                    call.Cancel
-                );
-            return !bucket.IsCached || BucketCache.IsCurrent(bucket, found.Bucket)
-                ? found
-                : throw new StaleBucketException();
-        }
-        catch (EosException refused) when (StaleBucketException.MayExplain(refused, bucket))
-        {
-            throw new StaleBucketException();
-        }
-    }
+    ) =>
+        BucketCache.FindKeyAsync(
+            call.ClientFor(bucket, grant),
+            bucket,
+            head =>
+                new(head, grant.At, grant.Version!)
+                {
+                    Opens = opens,
+                    TakesBytes = opens && call.Request.Header("range") is null && !call.Request.Has("partNumber"),
+                },
+            call.Cancel
+        );
 }

@@ -16,6 +16,9 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
     /// <summary>The filesystems to prefer for placement.</summary>
     public ImmutableArray<FsId> PreferredFilesystems { get; init; } = [];
 
+    /// <inheritdoc cref="PutOptions.OnOpened"/>
+    public Action? OnOpened { get; init; }
+
     /// <summary>The path of the source file if the object is a copy; otherwise null.</summary>
     public string? CopyOf { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         {
             Beside = PreferredFilesystems,
             Replay = ReplayBytes,
+            OnOpened = OnOpened,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             StoreHere = (to, source) => Call.Dependencies.Local()?.Store(Call.Http, to, source),
         };
@@ -89,6 +93,13 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             return new(stored, WithSums(attributes, bytes));
         });
     }
+
+    /// <summary>Stores a small object whose attributes are complete, in a bucket without versioning.</summary>
+    public Task<FileRecord> StoreAsync(
+        byte[] bytes,
+        ImmutableSortedDictionary<string, string> attributes,
+        PutOptions options
+    ) => RecordOfAsync(Upload.StoreInOneCommitAsync(bytes, attributes, options, Call.Cancel));
 
     /// <summary>Copies an object on the data servers. The copy keeps the source's ETag and checksums.</summary>
     public Task<FileRecord> StoreCopyAsync(FileSnapshot source, ImmutableSortedDictionary<string, string> attributes)

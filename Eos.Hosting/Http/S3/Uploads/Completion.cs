@@ -19,6 +19,8 @@ internal static class Completion
 
     public static async Task RunAsync(S3Call call)
     {
+        var upload = await OpenUpload.FindAsync(call);
+        call = call.WithVerifiedBucket();
         var target = NewObject.Of(call, call.Request.Key);
         await call.RequireEntryAsync();
         var named = (await S3Xml.ReadAsync(call, "CompleteMultipartUpload", S3Xml.MaxListBytes))
@@ -27,9 +29,8 @@ internal static class Completion
         if (named.Count is 0 or > PartSizes.MaxParts)
             throw S3Error.Malformed($"an upload must have 1 to {PartSizes.MaxParts} parts");
 
-        var upload = await OpenUpload.FindAsync(call);
-        var file = await FindCompletedAsync(target)
-            ?? await CompleteAsync(target, upload ?? throw S3Error.NoSuchUpload(), named);
+        var file = upload is not null && IsRepeatable(target, named) ? null : await FindCompletedAsync(target);
+        file ??= await CompleteAsync(target, upload ?? throw S3Error.NoSuchUpload(), named);
         if (upload is not null)
             await upload.DropAsync();
         target.SetResponseHeaders(file);
@@ -44,6 +45,10 @@ internal static class Completion
             S3Xml.Optional("ChecksumType", sum?.Type)
         );
     }
+
+    /// <summary>Checks whether completing twice is cheap and has the same result as completing once.</summary>
+    private static bool IsRepeatable(NewObject target, List<XElement> named) =>
+        named.Count == 1 && target.Upload is { Versioning: BucketVersioning.Off, Condition: null };
 
     /// <summary>Returns the already completed object, or null if there is none or the caller may not read it.</summary>
     private static async Task<FileRecord?> FindCompletedAsync(NewObject target)
@@ -79,6 +84,13 @@ internal static class Completion
         {
             var parts = await SelectPartsAsync(upload, named, call.Cancel);
             var attributes = BuildAttributes(call.Request, upload, parts);
+            if (IsRepeatable(target, named) && parts is [{ Opened.Bytes: { IsEmpty: false } bytes }])
+                return await target.StoreAsync(
+                    bytes.ToArray(),
+                    attributes,
+                    new((ulong)bytes.Length) { Parts = upload.Folder }
+                );
+
             target = upload.TakesVersionIds ? target.WithVersionId(upload.At.Upload) : target;
             return await S3Xml.KeepAliveAsync(
                 call,
@@ -110,10 +122,7 @@ internal static class Completion
         );
         if (numbers.Zip(numbers.Skip(1)).Any(pair => pair.First > pair.Second))
             throw new S3Error(400, "InvalidPartOrder", "the parts must be in ascending order of part number");
-        var stored = (await upload.ListPartsAsync(OpenUpload.NameOf(1), PartSizes.MaxParts, cancel)).ToDictionary(
-            part => (long)part.Number,
-            part => part.Part
-        );
+        var stored = await FindPartsAsync(upload, numbers, cancel);
         var parts = new List<FileSnapshot>();
         foreach (
             var (index, number) in numbers
@@ -133,6 +142,19 @@ internal static class Completion
                 $"each part except the last must have at least {MinPartBytes} bytes"
             )
             : parts;
+    }
+
+    private static async Task<Dictionary<long, FileSnapshot>> FindPartsAsync(
+        OpenUpload upload,
+        List<long> numbers,
+        CancellationToken cancel
+    )
+    {
+        if (numbers is [>= 1 and <= PartSizes.MaxParts and var only])
+            return await upload.OpenPartAsync((int)only, cancel) is { } one ? new() { [only] = one } : [];
+
+        var all = await upload.ListPartsAsync(OpenUpload.NameOf(1), PartSizes.MaxParts, cancel);
+        return all.ToDictionary(part => (long)part.Number, part => part.Part);
     }
 
     private static bool MatchesStoredPart(XElement named, FileRecord part) =>

@@ -67,8 +67,9 @@ internal static class Multipart
     {
         var number = PartNumberOf(call.Request);
         var upload = await OpenUpload.FindAsync(call) ?? throw S3Error.NoSuchUpload();
+        call = call.WithVerifiedBucket();
         await using var body = ObjectWrites.OpenBody(call, upload.Checksum);
-        var file = await WhileOpenAsync(call, upload, upload.Part(call, number).StoreAsync(body, NoOptions));
+        var file = await WhileOpenAsync(call, upload, number, part => part.StoreAsync(body, NoOptions));
         call.SetHeader("ETag", ObjectHeaders.QuotedTag(file));
         if (body.Checksum is { } sum)
             call.SetHeader(sum.Header, sum.Value);
@@ -84,10 +85,8 @@ internal static class Multipart
         var range = call.Request.Header("x-amz-copy-source-range") is { } text
             ? RangeOf(text, source.Size)
             : default(ByteRange?);
-        var file = await WhileOpenAsync(
-            call,
-            upload,
-            ObjectWrites.CopyAsync(upload.Part(call, number), source, range, upload.Checksum, NoOptions)
+        var file = await WhileOpenAsync(call, upload, number, part =>
+            ObjectWrites.CopyAsync(part, source, range, upload.Checksum, NoOptions)
         );
         await ObjectWrites.AnswerCopyAsync(call, "CopyPartResult", file);
     }
@@ -108,13 +107,20 @@ internal static class Multipart
         call.AnswerNoContent();
     }
 
-    /// <summary>Waits for a part to be stored, and discards it if the upload has ended meanwhile.</summary>
-    private static async Task<FileRecord> WhileOpenAsync(S3Call call, OpenUpload upload, Task<FileRecord> storing)
+    /// <summary>Stores a part, and discards it if the upload has ended meanwhile.</summary>
+    private static async Task<FileRecord> WhileOpenAsync(
+        S3Call call,
+        OpenUpload upload,
+        int number,
+        Func<NewObject, Task<FileRecord>> store
+    )
     {
         try
         {
-            var file = await storing;
-            if (await OpenUpload.FindAsync(call) is not null)
+            // Only an open keeps the end of the upload from removing the part, and an inline upload has none.
+            var hadOpen = false;
+            var file = await store(upload.Part(call, number) with { OnOpened = () => hadOpen = true });
+            if (!hadOpen || await OpenUpload.FindAsync(call) is not null)
                 return file;
         }
         catch (EosException gone) when (gone.Why == Errno.NoEntry)

@@ -49,12 +49,18 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
             .Add(KeyAttribute, key);
 
     /// <summary>Returns the upload that the request names, or null if there is none.</summary>
+    /// <exception cref="StaleBucketException">The call's bucket is cached, and may have changed.</exception>
     public static async Task<OpenUpload?> FindAsync(S3Call call)
     {
         var client = call.ClientFor(S3Right.WRITE);
         if (AddressOf(call) is not { } at)
-            return null;
-        var found = await client.FindKeyAsync(at with { Key = PlanName }, "", call.Cancel);
+            return call.Bucket.IsCached ? throw new StaleBucketException() : null;
+        var found = await BucketCache.FindKeyAsync(
+            client,
+            call.Bucket,
+            head => new(head, at with { Key = PlanName }, ""),
+            call.Cancel
+        );
         return found.File?.Attributes.GetValueOrDefault(KeyAttribute) == call.Request.Key
             ? new(client, at, found.Path[..found.Path.LastIndexOf('/')], found.File!)
             {
@@ -71,6 +77,17 @@ internal sealed record OpenUpload(EosClient Client, KeyAddress At, string Folder
                 Upload = id,
             }
             : null;
+
+    /// <summary>Looks up and opens a part. Returns null if there is none.</summary>
+    public async Task<FileSnapshot?> OpenPartAsync(int number, CancellationToken cancel)
+    {
+        var at = At with { Key = NameOf(number) };
+        var found = await Client.AskAsync<KeyProtocol.KeyFound>(
+            head => new KeyProtocol.FindKey(head, at, "") { Opens = true, TakesBytes = true },
+            cancel
+        );
+        return found.File is { } file ? new(Client, found.Path, file) { Opened = found.Opened } : null;
+    }
 
     public static NewObject Part(S3Call call, MultipartUpload upload, string name) =>
         new(
