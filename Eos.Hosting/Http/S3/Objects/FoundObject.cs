@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Client;
-using Eos.Kernel;
 using Eos.Transfers;
 
 namespace Eos.Host.Http;

@@ -1,10 +1,8 @@
 using System.Collections.Immutable;
-using System.Text;
 using System.Xml.Linq;
 using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
-using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
@@ -100,7 +98,7 @@ internal static class Completion
             );
         }
         catch (Exception failure)
-            when (failure is S3Error or EosException { Why: Errno.Stale or Errno.NoEntry or Errno.InputOutput })
+            when (failure is S3Error or EosException { Why: not (Errno.NoNetwork or Errno.TimedOut) })
         {
             // A concurrent request may have completed the upload and removed the parts.
             if (await FindCompletedAsync(target) is { } file)

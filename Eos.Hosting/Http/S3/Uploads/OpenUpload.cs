@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Eos.Api;
 using Eos.Client;
-using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
