@@ -127,11 +127,7 @@ internal static class FilesystemStart
             if (traffic is not null && folder.Volume.Stat(path) is { } data)
                 traffic.Deleting(file, id, (ulong)data.Length, folder.Volume.ChangedAt(path));
         };
-        return new PackedDisk(
-            folder,
-            () => handles.Format() >= Levels.PacksFormat ? settings.ItemBytes : 0,
-            PackLimits.Default
-        )
+        return new PackedDisk(folder, () => settings.ItemBytesAt(handles.Format()), PackLimits.Default)
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
             ChecksumsIndex = () => handles.Format() >= Levels.VerifiedMetadata,
