@@ -127,6 +127,7 @@ internal static class FilesystemStart
             if (traffic is not null && folder.Volume.Stat(path) is { } data)
                 traffic.Deleting(file, id, (ulong)data.Length, folder.Volume.ChangedAt(path));
         };
+        folder.JournalsUpdates = () => handles.Format() >= Levels.UpdateJournalFormat;
         return new PackedDisk(folder, () => settings.ItemBytesAt(handles.Format()), PackLimits.Default)
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),
