@@ -36,6 +36,47 @@ public sealed class PartJoinTests
     }
 
     [Fact]
+    public async Task Parts_are_written_once_and_a_tiny_upload_takes_nine_requests()
+    {
+        await using var node = new EosProcess();
+        await node.StartAsync();
+        using var user = await S3User.CreateAsync(node, 2001);
+        await user.PutBucketAsync("once");
+        var bytes = HttpFiles.Bytes(3, (12 << 20) + 1);
+        var parts = await user.PutPartsAsync("once", "large", bytes);
+        var written = WrittenBy(node);
+        await user.CompleteMultipartUploadAsync(parts);
+        Assert.InRange(WrittenBy(node) - written, 0, bytes.Length / 10);
+        Assert.True((await user.ReadBytesAsync("once", "large")).AsSpan().SequenceEqual(bytes));
+
+        var counts = new List<int>();
+        for (var round = 0; round < 5; round++)
+        {
+            var before = await CountRequestsAsync(node);
+            parts = await user.PutPartsAsync("once", $"tiny{round}", bytes[..8000]);
+            var tag = (await user.CompleteMultipartUploadAsync(parts)).ETag;
+            counts.Add(await CountRequestsAsync(node) - before);
+            Assert.EndsWith("-1\"", tag);
+            Assert.Equal(tag, (await user.CompleteMultipartUploadAsync(parts)).ETag);
+            Assert.Equal(bytes[..8000], await user.ReadBytesAsync("once", parts.Key));
+        }
+        Assert.InRange(counts.Min(), 1, 9); // The node sends requests of its own too.
+        Assert.Empty((await user.ListMultipartUploadsAsync("once")).MultipartUploads ?? []);
+
+        // The cached bucket must not hide a change.
+        parts = await user.PutPartsAsync("once", "tiny0", bytes[..10]);
+        await user.PutBucketVersioningAsync(
+            new()
+            {
+                BucketName = "once",
+                VersioningConfig = new() { Status = Amazon.S3.VersionStatus.Enabled },
+            }
+        );
+        Assert.NotNull((await user.CompleteMultipartUploadAsync(parts)).VersionId);
+        Assert.Equal(bytes[..8000], await user.ReadBytesAsync("once", "tiny0", "null"));
+    }
+
+    [Fact]
     public async Task Striped_parts_are_joined_and_a_damaged_part_is_read_from_its_other_replica()
     {
         await using var nodes = await EosNodes.StartedAsync(3, "--set", "eos.fst.filesystems=2");
@@ -65,6 +106,13 @@ public sealed class PartJoinTests
             Assert.True((await user.ReadBytesAsync(layout, "f")).AsSpan().SequenceEqual(bytes), layout);
             (await node.CliAsync("fileinfo", $"/eos/dev/s3/{layout}/f")).MustBe(Errno.None, $"Layout: {layout}");
         }
+    }
+
+    private static async Task<int> CountRequestsAsync(EosProcess node)
+    {
+        using var http = OwnHttp.Client($"http://{node.Status.Fst}");
+        var lines = (await http.GetStringAsync($"http://{node.Status.Fst}/metrics")).Split('\n');
+        return lines.Where(line => line.StartsWith("eos_requests_total")).Sum(line => int.Parse(line.Split(' ')[^1]));
     }
 
     /// <summary>Returns the number of bytes that the node has written to files and sockets.</summary>

@@ -1,5 +1,7 @@
+using Eos.Api;
 using Eos.Kernel;
 using Eos.Tests.Support.Files;
+using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Tests.Simulation;
 
@@ -60,6 +62,36 @@ public class MultipartStepCountTests
 
             Assert.Equal(bytes.AsSpan(2 * MiB, page.Length).ToArray(), page);
             Assert.InRange(BytesRead(world) - read, page.Length, 3 * page.Length);
+        });
+
+    /// <remarks>These are the requests of the S3 endpoint that change something.</remarks>
+    [Fact]
+    public void A_tiny_upload_stores_its_plan_its_part_and_its_object_with_one_commit_each() =>
+        FirstDay.Run(async world =>
+        {
+            var at = new KeyAddress(InlineWorld.Folder, world.Home().Id, "f") { Upload = "1" };
+            var text = new string('x', 8000);
+            await PutAsync("first", text);
+            await world.PauseAsync(TimeSpan.FromSeconds(1));
+
+            var steps = await world.CountAsync(async () =>
+            {
+                Assert.IsType<KeyProtocol.KeyFound>(
+                    await world.Gateway.RunAsync(new KeyProtocol.PrepareKey(world.Eos.Head(FirstDay.User), at))
+                );
+                await PutAsync($"{at.PartsName}/+plan", "");
+                await PutAsync($"{at.PartsName}/00001", text);
+                await PutAsync("f", text);
+                Assert.IsType<Done>(
+                    await world.Gateway.RunAsync(new KeyProtocol.DropUpload(world.Eos.Head(FirstDay.User), at))
+                );
+            });
+
+            Assert.Equal((0, 0), (steps.Commits, steps.Syncs));
+            Assert.InRange(steps.Bytes, 4 * text.Length, 8 * text.Length);
+
+            async Task PutAsync(string name, string contents) =>
+                Assert.True(await new SimObjectPut(world, name, contents).StoreInlineAsync(), name);
         });
 
     private static long BytesRead(InlineWorld world) => world.Servers.Nodes.Sum(node => node.Disk.BytesRead);

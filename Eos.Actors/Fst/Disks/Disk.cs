@@ -208,6 +208,9 @@ public interface IUpdate : IUpload
     /// <summary>Truncates the file, or extends it with zeros.</summary>
     void SetLength(long length);
 
+    /// <summary>Fills an unused scratch file from an offset on with the draft that an open commits, if any.</summary>
+    internal void TakeDraft(OpenId open, long at) { }
+
     /// <summary>The offset from which the original data is no longer used.</summary>
     long BasisEnd { get; }
 

@@ -7,10 +7,10 @@ namespace Eos.Fst;
 /// An update that can't use the replica's journal. Changed blocks are stored whole, at their own offsets in a separate
 /// sparse file, until the update is finalized. Not thread-safe.
 /// </summary>
-internal sealed class FolderUpdate : BlockUpdate
+internal sealed class FolderUpdate : BlockUpdate, IUpdate
 {
-    private readonly IVolumeFile _handle;
     private readonly OpenId _basisOpen;
+    private IVolumeFile _handle;
     private long _reservedBytes;
     private bool _isComplete;
     private (Checksum Whole, BlockTable Blocks)? _sums;
@@ -31,6 +31,13 @@ internal sealed class FolderUpdate : BlockUpdate
 
     /// <summary>Whether this is scratch data that never becomes a replica.</summary>
     public bool IsScratch { get; init; }
+
+    void IUpdate.TakeDraft(OpenId open, long at) =>
+        Guarded(() =>
+        {
+            _handle.SetLength(at);
+            Disk.Offers.TryTake(open, Disk.Paths.PartPath(Record.File, Record.Open), at, ref _handle);
+        });
 
     public override int Read(Span<byte> into, long offset)
     {

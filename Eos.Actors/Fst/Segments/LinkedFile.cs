@@ -35,6 +35,8 @@ internal sealed class LinkedFile(IVolume real, TempFolder temp, Lock names, Func
 
     public void Sync() => _file.Sync();
 
+    public void SyncData() => _file.SyncData();
+
     public bool Reserve(long at, long length) => _file.Reserve(at, length);
 
     public void Free(long at, long length)

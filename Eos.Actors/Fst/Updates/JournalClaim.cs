@@ -9,10 +9,11 @@ namespace Eos.Fst;
 internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : IDisposable
 {
     private RecordFile? _record;
+    private IVolumeFile _data = null!;
 
     public OpenId Open => open;
 
-    public IVolumeFile Data { get; private set; } = null!;
+    public IVolumeFile Data => _data;
 
     public RecordJournal Journal => _record!.Journal!;
 
@@ -41,6 +42,9 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : 
         }
     }
 
+    /// <inheritdoc cref="DraftOffers.TryTake"/>
+    public bool TryTakeDraft(long length) => disk.Offers.TryTake(open, disk.Paths.PathOf(file), length, ref _data);
+
     public void Dispose()
     {
         Data?.Dispose();
@@ -58,7 +62,7 @@ internal sealed class JournalClaim(FolderDisk disk, FileId file, OpenId open) : 
 
         var data = disk.Volume.Open(disk.Paths.PathOf(file), FileMode.Open, FileAccess.ReadWrite);
         Dispose();
-        Data = data;
+        _data = data;
         _record = null;
         _record = disk.Journals.OpenToWrite(file);
         NeedsOpen = false;

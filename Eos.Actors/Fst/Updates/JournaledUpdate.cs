@@ -24,6 +24,7 @@ internal sealed class JournaledUpdate : BlockUpdate
     private long _spaceCredit;
     private bool _hasWrittenTail;
     private bool _hasGaps;
+    private bool _hasDraft;
     private bool _isComplete;
 
     /// <param name="claim">The claim to the replica. The update takes ownership of it.</param>
@@ -222,9 +223,17 @@ internal sealed class JournaledUpdate : BlockUpdate
         _spaceCredit -= needed;
     }
 
+    /// <summary>Takes over the draft that this update commits, if any. The tail then has its final contents.</summary>
+    private void BeginTail()
+    {
+        if (!_hasWrittenTail && Record.Stripe is null)
+            _hasDraft = _claim.TryTakeDraft(TailStart);
+        _hasWrittenTail = true;
+    }
+
     private void WriteTail(ReadOnlySpan<byte> bytes, long offset)
     {
-        _hasWrittenTail = true;
+        BeginTail();
         _claim.Data.Write(bytes, offset);
         var end = (offset + bytes.Length + PageSize - 1) / PageSize * PageSize;
         for (var at = offset / PageSize * PageSize; at < end; )
@@ -233,9 +242,10 @@ internal sealed class JournaledUpdate : BlockUpdate
 
     private void ResizeTail(long length)
     {
-        _hasWrittenTail = true;
+        BeginTail();
         _claim.Tail.CutAt(length);
-        _claim.Data.SetLength(length);
+        if (!_hasDraft || length < Length || length > _claim.Data.Length)
+            _claim.Data.SetLength(length);
         // After a failed sync, the disk may have an aborted tail in the last page although the cache has zeros.
         if (length > Length && Length == TailStart && Length % PageSize != 0)
             WriteTail(new byte[Math.Min(length - Length, PageSize - (Length % PageSize))], Length);

@@ -42,6 +42,15 @@ internal sealed class StripeChanges : IFileChanges
         _old = old;
         _oldEnd = Length = old.Length;
         _scratch = to.Gate.Disk.BeginScratch(next.File, new OpenId(OpSource.Fresh().Next()));
+        try
+        {
+            _scratch.TakeDraft(next.Open, Length);
+        }
+        catch
+        {
+            _scratch.Dispose();
+            throw;
+        }
     }
 
     public long Length { get; private set; }
