@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using Eos.Api;
 using Eos.Client;
-using Eos.Fst;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
@@ -17,7 +16,7 @@ internal sealed class StaleBucketException : Exception
 }
 
 /// <summary>
-/// Caches buckets to save a lookup on object reads and small uploads. The key lookup or the upload verifies that the
+/// Caches buckets to save a lookup on object reads and plain uploads. The key lookup or the upload verifies that the
 /// cached bucket is still current, so changes take effect immediately.
 /// </summary>
 internal sealed class BucketCache(S3Dependencies dependencies)
@@ -56,14 +55,13 @@ internal sealed class BucketCache(S3Dependencies dependencies)
     }
 
     /// <summary>Returns the cached bucket, or null if there is none or the request needs a current one.</summary>
-    /// <param name="length">The length of the request's body, if it is known.</param>
-    public Bucket? GetCached(S3Request request, long? length) =>
+    public Bucket? GetCached(S3Request request) =>
         request.Key.Length > 0
         && (request.Header("origin") ?? request.Header("x-amz-expected-bucket-owner")) is null
         && _cache.GetValueOrDefault(request.Bucket) is { } bucket
         && S3Routes.SubresourceOf(request) switch
         {
-            "" => request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, length, bucket)),
+            "" => request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, bucket)),
             "uploadId" => request.Method is "PUT" or "POST" && request.Header("x-amz-copy-source") is null,
             _ => false,
         }
@@ -88,10 +86,9 @@ internal sealed class BucketCache(S3Dependencies dependencies)
         return bucket;
     }
 
-    /// <summary>Checks for a small upload that uses the bucket's settings for nothing before it is stored.</summary>
-    private static bool IsPlainUpload(S3Request request, long? length, Bucket bucket) =>
+    /// <summary>Checks for an upload that uses the bucket's settings for nothing before it is stored.</summary>
+    private static bool IsPlainUpload(S3Request request, Bucket bucket) =>
         request.Method == "PUT"
-        && length <= Capability.SmallBytes
         && bucket.Versioning == BucketVersioning.Off
         && Encoding.UTF8.GetByteCount(request.Key) <= ObjectNames.MaxKeyLength
         && request.Key.Split('/').All(ObjectNames.IsPlain)
