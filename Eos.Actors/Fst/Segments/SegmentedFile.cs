@@ -72,11 +72,14 @@ internal sealed class SegmentedFile(SegmentFolder folder, FileAccess access) : I
         _segment?.StartWriteBack(Math.Max(0, at - _start), length);
     }
 
-    /// <summary>Clones all segments into another file. After a failure, some of them may be there.</summary>
+    /// <summary>Clones all segments to the end of another file, or none of them.</summary>
     public bool TryCloneInto(IVolumeFile target, long at)
     {
         using var alone = _lock.EnterScope();
-        return folder.Starts.All(start => target.TryClone(Select(start), at + start));
+        if (folder.Starts.All(start => target.TryClone(Select(start), at + start)))
+            return true;
+        target.SetLength(at);
+        return false;
     }
 
     public void Dispose()
