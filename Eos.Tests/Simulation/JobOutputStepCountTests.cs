@@ -4,48 +4,62 @@ using Eos.Tests.Support.Files;
 namespace Eos.Tests.Simulation;
 
 /// <summary>Holds the cost of a file that is written in order without a size, and whose header comes last.</summary>
+/// <remarks>The syncs include those with which new disks create their folders and packs.</remarks>
 public class JobOutputStepCountTests
 {
     private const int Basket = 300_000;
     private const int Baskets = 20;
 
     [Theory]
-    [InlineData("replica", 2, false, false, 1.1, 0, 0)]
-    [InlineData("replica", 2, false, true, 1.1, 0, 0)]
-    [InlineData("replica", 2, true, false, 1.1, 0, 0)]
-    [InlineData("replica", 2, true, true, 1.1, 0, 0)]
-    [InlineData("raid6", 5, false, false, 2, 0, 0)]
-    [InlineData("raid6", 5, false, true, 2, 0, 0)]
-    [InlineData("raid6", 5, true, false, 2, 0, 0)]
-    public void The_draft_is_not_copied_on_its_own_disk(string layout, int stripes, bool replaces, bool syncsHeader, double maxRatio, int commits, int syncs) =>
-        FirstDay.Run(async world =>
-        {
-            world.Set(InlineWorld.Folder, "sys.forced.layout", layout);
-            world.Set(InlineWorld.Folder, "sys.forced.nstripes", $"{stripes}");
-            var client = new WriteOnceClient(world);
-            if (replaces)
-                Assert.Null(await (await client.CreateAsync()).Handle.CloseAsync(default));
-            FileChange[] changes =
-            [
-                new(0, HttpFiles.Bytes(100, 64)),
-                .. Enumerable.Range(0, Baskets).Select(n => new FileChange(100 + (n * Basket), HttpFiles.Bytes(n, Basket))),
-                new(0, HttpFiles.Bytes(101, 200)),
-            ];
-
-            var steps = await world.CountAsync(async () =>
+    [InlineData("replica", 2, false, false, 1.1, 4, 39)]
+    [InlineData("replica", 2, false, true, 1.1, 6, 51)]
+    [InlineData("replica", 2, true, false, 1.1, 6, 20)]
+    [InlineData("replica", 2, true, true, 1.1, 7, 48)]
+    [InlineData("raid6", 5, false, false, 2, 4, 93)]
+    [InlineData("raid6", 5, false, true, 2, 6, 116)]
+    [InlineData("raid6", 5, true, false, 2, 9, 45)]
+    public void The_draft_is_not_copied_on_its_own_disk(
+        string layout,
+        int stripes,
+        bool replaces,
+        bool syncsHeader,
+        double maxRatio,
+        int commits,
+        int syncs
+    ) =>
+        FirstDay.Run(
+            async world =>
             {
-                var (handle, _) = await client.CreateAsync();
-                await WriteOnceClient.WriteAsync(handle, changes[0]);
-                if (syncsHeader)
-                    Assert.Null(await handle.SyncAsync(default));
-                await WriteOnceClient.WriteAsync(handle, changes[1..]);
-                Assert.Null(await handle.CloseAsync(default));
-                await world.PauseAsync(TimeSpan.FromSeconds(1));
-            });
+                world.Set(InlineWorld.Folder, "sys.forced.layout", layout);
+                world.Set(InlineWorld.Folder, "sys.forced.nstripes", $"{stripes}");
+                var client = new WriteOnceClient(world);
+                if (replaces)
+                    Assert.Null(await (await client.CreateAsync()).Handle.CloseAsync(default));
+                FileChange[] changes =
+                [
+                    new(0, HttpFiles.Bytes(100, 64)),
+                    .. Enumerable
+                        .Range(0, Baskets)
+                        .Select(n => new FileChange(100 + (n * Basket), HttpFiles.Bytes(n, Basket))),
+                    new(0, HttpFiles.Bytes(101, 200)),
+                ];
 
-            await client.CheckAsync(FileChange.Apply([], changes));
-            var content = world.Servers.Find(WriteOnceClient.Path)!.Content;
-            Assert.InRange((double)steps.Bytes / content.Layout.PhysicalOf(content.Size), 1, maxRatio);
-            Assert.Equal((commits, syncs), (steps.Commits, steps.Syncs));
-        }, nodes: SimNode.GroupSize);
+                var steps = await world.CountAsync(async () =>
+                {
+                    var (handle, _) = await client.CreateAsync();
+                    await WriteOnceClient.WriteAsync(handle, changes[0]);
+                    if (syncsHeader)
+                        Assert.Null(await handle.SyncAsync(default));
+                    await WriteOnceClient.WriteAsync(handle, changes[1..]);
+                    Assert.Null(await handle.CloseAsync(default));
+                    await world.PauseAsync(TimeSpan.FromSeconds(1));
+                });
+
+                await client.CheckAsync(FileChange.Apply([], changes));
+                var content = world.Servers.Find(WriteOnceClient.Path)!.Content;
+                Assert.InRange((double)steps.Bytes / content.Layout.PhysicalOf(content.Size), 1, maxRatio);
+                Assert.Equal((commits, syncs), (steps.Commits, steps.Syncs));
+            },
+            nodes: SimNode.GroupSize
+        );
 }

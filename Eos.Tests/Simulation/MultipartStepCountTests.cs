@@ -87,11 +87,19 @@ public class MultipartStepCountTests
                 );
             });
 
-            Assert.Equal((0, 0), (steps.Commits, steps.Syncs));
             Assert.InRange(steps.Bytes, 4 * text.Length, 8 * text.Length);
+            Assert.Equal((9, 6), (steps.Commits, steps.Syncs));
 
             async Task PutAsync(string name, string contents) =>
-                Assert.True(await new SimObjectPut(world, name, contents).StoreInlineAsync(), name);
+                Assert.IsType<Status>(
+                    await world.Gateway.RunAsync(
+                        world.Put(name, contents, FirstDay.User) with
+                        {
+                            OfNewKey = NoOptions.Add(ObjectAttributes.ETag, "00"),
+                            Sender = UploadSender.Publisher,
+                        }
+                    )
+                );
         });
 
     private static long BytesRead(InlineWorld world) => world.Servers.Nodes.Sum(node => node.Disk.BytesRead);

@@ -49,6 +49,7 @@ public class WriteOnceSimulation
             Assert.True(await client.JoinAsync((await client.PutPartsAsync(5000, 5000)).Length));
             arm(world.Servers.Nodes[0]);
             world.Servers.Ask(h => new Eos.Gateway.GatewayProtocol.RemoveFile(h, WriteOnceClient.Path));
+            await world.PauseAsync(TimeSpan.FromSeconds(3));
             await RecoverAsync(world, fault);
             return client;
         });
@@ -63,7 +64,12 @@ public class WriteOnceSimulation
             var client = new WriteOnceClient(world);
             var old = await client.PutPartsAsync(5000, 5000, 5000);
             Assert.True(await client.JoinAsync(old.Length));
-            FileChange[] changes = [new(4000, HttpFiles.Bytes(7, 2000)), new(9000, null), new(9500, HttpFiles.Bytes(8, 2000))];
+            FileChange[] changes =
+            [
+                new(4000, HttpFiles.Bytes(7, 2000)),
+                new(9000, null),
+                new(9500, HttpFiles.Bytes(8, 2000)),
+            ];
             var (handle, node) = await client.OpenAsync(WriteOnceClient.Path);
             await WriteOnceClient.WriteAsync(handle, changes);
             arm(node);
@@ -91,7 +97,13 @@ public class WriteOnceSimulation
             var client = new WriteOnceClient(world);
             if (file == "replaced")
                 Assert.Null(await (await client.CreateAsync()).Handle.CloseAsync(default));
-            FileChange[] changes = [new(0, HttpFiles.Bytes(1, 64)), new(100, HttpFiles.Bytes(2, 9000)), new(9100, HttpFiles.Bytes(3, 9000)), new(0, HttpFiles.Bytes(4, 200))];
+            FileChange[] changes =
+            [
+                new(0, HttpFiles.Bytes(1, 64)),
+                new(100, HttpFiles.Bytes(2, 9000)),
+                new(9100, HttpFiles.Bytes(3, 9000)),
+                new(0, HttpFiles.Bytes(4, 200)),
+            ];
             var (handle, node) = await client.CreateAsync();
             var synced = file == "synced" ? await WriteOnceClient.WriteAsync(handle, changes[0]) : 0;
             Assert.Null(await handle.SyncAsync(default));
@@ -103,7 +115,9 @@ public class WriteOnceSimulation
 
             var stored = await client.ReadAsync();
             var min = isClosed || fault == Fault.Crash ? written : synced;
-            Assert.Contains(Enumerable.Range(min, changes.Length + 1 - min), count => FileChange.Apply([], changes[..count]).AsSpan().SequenceEqual(stored));
+            Assert.Contains(Enumerable.Range(min, changes.Length + 1 - min), count =>
+                FileChange.Apply([], changes[..count]).AsSpan().SequenceEqual(stored)
+            );
             return client;
         });
 
@@ -131,7 +145,11 @@ public class WriteOnceSimulation
     }
 
     /// <param name="test">Calls its second argument with the node whose later disk calls are counted.</param>
-    private static void AtEachStep(Fault fault, int nodes, Func<InlineWorld, Action<SimNode>, Task<WriteOnceClient>> test)
+    private static void AtEachStep(
+        Fault fault,
+        int nodes,
+        Func<InlineWorld, Action<SimNode>, Task<WriteOnceClient>> test
+    )
     {
         var step = 0;
         for (var left = -1; left < 0; step++)
@@ -143,10 +161,10 @@ public class WriteOnceSimulation
             async Task RunAsync(InlineWorld world)
             {
                 var client = await test(world, node => node.Process.Volume.Calling = () =>
-                {
-                    if (left-- == 0)
-                        Inject(fault, node);
-                });
+                    {
+                        if (left-- == 0)
+                            Inject(fault, node);
+                    });
                 await client.CheckRemovalAsync();
             }
         }
