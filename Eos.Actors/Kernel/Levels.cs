@@ -81,6 +81,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which replicas take over the files of parts and drafts.</summary>
     public const int SegmentsFormat = 7;
 
+    /// <summary>The first format in which snapshots keep the last permissions of entries, and can be purged.</summary>
+    public const int SnapshotPrivacyFormat = 7;
+
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 

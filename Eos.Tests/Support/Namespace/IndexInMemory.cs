@@ -27,6 +27,9 @@ public sealed class IndexInMemory(InstanceInMemory instance)
     /// <summary>The number of undo rows, references and notes of all trees.</summary>
     public int UndoCount => instance.Rows.Under("h"u8.ToArray()).Count();
 
+    /// <summary>The number of reads so far.</summary>
+    public int Scans { get; private set; }
+
     /// <summary>The changes that were appended to any feed.</summary>
     internal List<FeedRow> Feed { get; } = [];
 
@@ -47,7 +50,7 @@ public sealed class IndexInMemory(InstanceInMemory instance)
         {
             if (op is { Index: Feeds.Index, Change: IndexChange.Set, Key.Length: sizeof(ulong) })
                 Feed.Add(FeedRow.Codec.Decode(op.Value.ToArray()));
-            if (op.Index is Feeds.Index or UndoRows.Index or NamespaceIndex.Crowded)
+            if (op.Index is Feeds.Index or UndoRows.Index or Eos.Operations.TreeRows.Index or NamespaceIndex.Crowded)
                 continue;
 
             var at = (op.Index, Convert.ToHexString(op.Key.Span), owner);
@@ -58,6 +61,9 @@ public sealed class IndexInMemory(InstanceInMemory instance)
         }
     }
 
-    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max) =>
-        (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+    public IndexRows Scan(string index, ReadOnlyMemory<byte> prefix, ReadOnlyMemory<byte> after, int max)
+    {
+        Scans++;
+        return (IndexRows)_indexes.Scan(new(index, prefix, after, max));
+    }
 }
