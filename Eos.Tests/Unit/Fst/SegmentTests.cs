@@ -22,10 +22,16 @@ public sealed class SegmentTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void Any_parts_give_the_checksums_of_the_whole_even_if_links_fail() =>
-        Seeds.ForAll(30, random =>
+    public void Any_parts_give_the_checksums_of_the_whole_even_if_links_fail() => Seeds.ForAll(30, random =>
         {
-            ChecksumType[] types = [ChecksumType.Adler32, ChecksumType.Crc32C, ChecksumType.Crc64, ChecksumType.Md5, ChecksumType.None];
+            ChecksumType[] types =
+            [
+                ChecksumType.Adler32,
+                ChecksumType.Crc32C,
+                ChecksumType.Crc64,
+                ChecksumType.Md5,
+                ChecksumType.None,
+            ];
             var type = types[random.Next(types.Length)];
             _volume.Works = () => random.Next(4) > 0;
             var sizes = random.GetItems([1, 5000, Block, Block, 2 * Block, Block - 1, Block + 1], random.Next(1, 6));
@@ -42,8 +48,7 @@ public sealed class SegmentTests : IDisposable
         });
 
     [Fact]
-    public void Segments_change_like_one_file_and_the_parts_do_not() =>
-        Seeds.ForAll(20, random =>
+    public void Segments_change_like_one_file_and_the_parts_do_not() => Seeds.ForAll(20, random =>
         {
             var sizes = random.GetItems([100, 200], random.Next(1, 5));
             using var model = new MemoryStream();
@@ -175,7 +180,9 @@ public sealed class SegmentTests : IDisposable
     {
         using var upload = _disk.BeginAnew(file, Open, 0, type);
         write(upload);
-        upload.Complete(new ReplicaRecord(file, new DirectoryId(1), Open, (ulong)size, upload.Sum(), default, default, 0));
+        upload.Complete(
+            new ReplicaRecord(file, new DirectoryId(1), Open, (ulong)size, upload.Sum(), default, default, 0)
+        );
         _disk.Keep(file, Open);
     }
 
