@@ -98,8 +98,8 @@ public sealed class OpenFileTests(OneNode one) : IClassFixture<OneNode>, IAsyncL
     {
         var path = $"{await FolderAsync(name)}/f";
         var bytes = new Pipe();
-        var upload = As(uid).PutAsync(path, bytes.Reader.AsStream(), new PutOptions(Size: 100_001));
-        await bytes.Writer.WriteAsync(new byte[100_000]);
+        var upload = As(uid).PutAsync(path, bytes.Reader.AsStream(), new PutOptions(Size: 1_100_001));
+        await bytes.Writer.WriteAsync(new byte[1_100_000]);
         var disk = Path.Combine(one.Node.Data, "fst");
         await Eventually.Is(
             () => Task.FromResult(Directory.GetFiles(disk, "*.part", SearchOption.AllDirectories)),
