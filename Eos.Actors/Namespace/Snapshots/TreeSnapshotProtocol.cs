@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Eos.Api;
 using Eos.Kernel;
 using Eos.Wire;
@@ -14,11 +15,11 @@ internal static class TreeSnapshotProtocol
     public const string KeeperApp = "eos-snapshots";
 
     /// <summary>Sets the mark of the directory and its new subdirectories.</summary>
-    /// <param name="Mark">The mark, or 0 for none.</param>
+    /// <param name="Mark">The mark, or 0 to remove it, and with it any exclusion.</param>
     public sealed record MarkSnapshots(DirectoryId Directory, Call Call, DirectoryId Mark) : IWholeCommand
     {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
-            directory.Self!.Snapshots == Mark
+            directory.Self!.Snapshots == Mark && (Mark != default || !directory.Self.Exclusion.IsActive)
                 ? Decision.Answer(this.Done())
                 : Decision.Accept(new SnapshotsMarked(this.StampAt(facts), Mark), this.Done());
     }
@@ -31,11 +32,55 @@ internal static class TreeSnapshotProtocol
     {
         LinkedAttributes ICommand.LinkedAttributes => LinkedAttributes.Unused;
 
+        Decision ICommand.Decide(DirectoryState directory, Facts facts)
+        {
+            var earlier = (directory.Entries.Find(Name) as FileEntry)?.File;
+            if (earlier is not null && PreservationRules.Covers(earlier, Plan.Size ?? 0))
+                return Decision.Answer(this.Done());
+            if (
+                WriterRules.FindOpen(directory, Name) is { } open
+                && open.Expires > facts.Now
+                && open.Plan.Size >= Plan.Size
+            )
+                return Decision.Answer(new FileOpened(Directory, Call.Op, open));
+
+            var plan = Plan with { Replaces = earlier?.Id };
+            return OpenRules.OpenFile(
+                directory,
+                new OpenFile(Directory, Call, Name, Overwrite: earlier is not null, plan),
+                facts
+            );
+        }
+    }
+
+    /// <summary>A name to take out of the snapshots of a range of epochs.</summary>
+    /// <param name="Entry">The entry that the first of them shows.</param>
+    public sealed record PurgedEntry(DirectoryId Directory, DirectoryEntry Entry, ulong First, ulong Last)
+    {
+        public static readonly Shape<PurgedEntry> Codec = new(
+            "purged-entry",
+            (v, w) =>
+            {
+                w.UInt(1, v.Directory.Value);
+                w.Part(2, EntryShapes.Entry, v.Entry);
+                w.UInt(3, v.First);
+                w.UInt(4, v.Last);
+            },
+            r => new PurgedEntry(new(r.UInt(1)), r.Part(2, EntryShapes.Entry), r.UInt(3), r.UInt(4))
+        );
+    }
+
+    /// <summary>
+    /// Takes names out of snapshots. It goes to the directory whose id is the tree's mark, because those of the names
+    /// may be gone. Its event changes nothing, and only carries the undo rows. Requires format 7.
+    /// </summary>
+    public sealed record PurgeEntries(DirectoryId Directory, Call Call, ImmutableArray<PurgedEntry> Entries)
+        : IWholeCommand
+    {
         Decision ICommand.Decide(DirectoryState directory, Facts facts) =>
-            directory.Entries.Find(Name) is not null ? Decision.Answer(this.Done())
-            : WriterRules.FindOpen(directory, Name) is { } open && open.Expires > facts.Now
-                ? Decision.Answer(new FileOpened(Directory, Call.Op, open))
-            : OpenRules.OpenFile(directory, new OpenFile(Directory, Call, Name, Overwrite: false, Plan), facts);
+            Call.Caller is { IsRoot: true, App: KeeperApp } && directory.Self!.Snapshots == Directory
+                ? Decision.Accept(new SnapshotsMarked(this.StampAt(facts), Directory), this.Done())
+                : this.Refuse(Errno.NotPermitted, "only 'eos snapshot purge' can change a snapshot");
     }
 
     public sealed record SnapshotsMarked(Stamp Stamp, DirectoryId Mark) : IDoneEvent
@@ -43,7 +88,11 @@ internal static class TreeSnapshotProtocol
         DirectoryState IEvent.ApplyTo(DirectoryState directory) =>
             directory with
             {
-                Self = directory.Self! with { Snapshots = Mark },
+                Self = directory.Self! with
+                {
+                    Snapshots = Mark,
+                    Exclusion = Mark == default ? default : directory.Self.Exclusion,
+                },
             };
 
         Touched IEvent.TouchedIn(DirectoryState before) => Touched.Nothing;
@@ -72,6 +121,11 @@ internal static class TreeSnapshotProtocol
                     w.Part(4, EntryShapes.Plan, m.Plan);
                 },
                 r => new OpenCopy(To(r), CallOf(r), r.Text(3), r.Part(4, EntryShapes.Plan))
+            ),
+            Command<PurgeEntries>(
+                "dir.purge-entries",
+                (m, w) => w.Parts(3, PurgedEntry.Codec, m.Entries),
+                r => new PurgeEntries(To(r), CallOf(r), r.Parts(3, PurgedEntry.Codec))
             ),
             Event<SnapshotsMarked>(
                 "dir.e.snapshots-marked",

@@ -66,9 +66,10 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
         {
             Query = ContentTypes.AddToOptions(query, call),
             Replaces = isAllSaid ? null : await Preconditions.CheckAsync(call),
+            Server = call.IsRelayed && AnnouncedSize(request) != 0 ? relay.Sender : null,
         };
         GatewayProtocol.Redirect? opened = null;
-        if (call.IsRelayed && InlinePut.Accepts(request))
+        if (call.IsRelayed && InlinePut.Accepts(request, options.Sender))
         {
             RequireTls(request);
             var inline = options with { Bytes = await InlinePut.PeekAsync(call.Http, clientTimeout) };
@@ -101,7 +102,11 @@ internal sealed class ContentsRequests(ContentsRelay relay, bool needsTls, TimeS
     private Task UpdateAsync(NamespaceCall call) => TransferAsync(call, async _ =>
         {
             await Preconditions.CheckAsync(call);
-            var redirect = await call.Client.OpenUpdateAsync(call.Path, call.Cancel);
+            var range = call.Request.ContentType == UpdateFrames.MediaType ? null : UpdateRange.Find(call.Request);
+            var redirect = await call.Client.AskAsync<GatewayProtocol.Redirect>(
+                head => new GatewayProtocol.OpenUpdate(head, call.Path) { FirstOffset = range?.MinOffset ?? 0 },
+                call.Cancel
+            );
             await Preconditions.CheckAsync(call); // The commit detects any later change.
             return redirect;
         });
