@@ -72,6 +72,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which a space can assign the groups of new disks.</summary>
     public const int AutoGroupsFormat = 7;
 
+    /// <summary>The format from which records have journals, and appends go directly into replicas.</summary>
+    public const int UpdateJournalFormat = 7;
+
     /// <summary>The format in which new directories and recycled files share later journal writes.</summary>
     public const int DeferredEventsFormat = 7;
 

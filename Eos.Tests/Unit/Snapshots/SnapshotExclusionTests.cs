@@ -116,6 +116,7 @@ public class SnapshotExclusionTests
         Assert.Equal(Errno.None, Evict($"{Scratch}/d/inner/new"));
         Assert.Equal((Errno.NotPermitted, Errno.NotPermitted), (Evict($"{Scratch}/old"), Evict($"{Scratch}/moved")));
         _tree.Remove("before");
+        _tree.Clean();
         Assert.Equal((Errno.None, Errno.NotPermitted), (Evict($"{Scratch}/old"), Evict($"{Scratch}/moved")));
 
         Assert.Equal(Errno.None, Move($"{Scratch}/old", $"{Scratch}/d/inner/old"));
@@ -149,7 +150,8 @@ public class SnapshotExclusionTests
 
     private Errno Evict(string path)
     {
-        Eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", "1"));
+        var file = Assert.IsType<FileInformation>(Eos.Do(head => new Inform(head, path))).File;
+        Eos.Must(head => new WorkflowProtocol.CauseEvent(head, path, "default", "archived", TapeCopy.VersionOf(file)));
         return ErrorOf(Eos.Do(head => new WorkflowProtocol.Prepare(head, path, TapeStep.EvictNow, "")));
     }
 
