@@ -195,24 +195,6 @@ public static partial class GatewayWire
                 },
                 r => new DropReplica(HeadOf(r), r.Text(2), new FsId(r.UInt32(3)))
             ),
-            Request<OpenUpdate>(
-                "gw.open-update",
-                (m, w) =>
-                {
-                    w.Text(2, m.Path);
-                    w.UInt(3, (ulong)m.Opening);
-                    w.Optional(30, (ulong?)m.Modified?.Nanoseconds);
-                    w.Flag(40, m.IsAppend);
-                    w.Flag(41, m.MaySync);
-                },
-                r => new OpenUpdate(HeadOf(r), r.Text(2))
-                {
-                    Opening = (Opening)r.UInt(3),
-                    Modified = MountProtocol.TimeOf(r, 30),
-                    IsAppend = r.Flag(40),
-                    MaySync = r.Flag(41),
-                }
-            ),
             Request<OpenRead>(
                 "gw.open-read",
                 (m, w) =>
