@@ -93,8 +93,8 @@ public sealed class OpenHandleTests : IDisposable
     {
         var first = await CreateAsync(new string('a', 1000));
         var draft = Draft.NameOf(SignedCapability.Peek(_capability)!.Open);
-        using (var file = Gate.Drafts.Open(draft)!)
-            file.Free(1000, 100);
+        using (var file = Gate.Drafts.Open(draft + DraftData.Suffix)!)
+            file.Free(500, 100);
         var second = await OpenAsync(h => new OpenUpdate(h, Path) { Opening = Opening.Handle });
 
         await WriteAsync(second, 0, "b");
