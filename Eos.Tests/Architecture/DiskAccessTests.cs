@@ -31,6 +31,8 @@ public sealed class DiskAccessTests
         "get_Headroom",
         "set_Headroom",
         "get_Volume",
+        "get_Offers",
+        "PathOf",
         "get_Boot",
         "get_BootId",
         "get_Head",
