@@ -25,8 +25,15 @@ internal sealed class DirectoryRequests(MountContext mount)
     {
         var client = request.Caller;
         var directory = mount.Nodes[request.Node];
+        mount.SoughtSnapshotLists.Remove((request.Pid, directory.Id), out var sought);
         var first = await mount.Walker.RunInAsync([directory], request, () => ReadFirstAsync(directory, client));
-        while (!_listings.TryAdd(++_lastId, new OpenListing(client) { FirstPage = first, Directory = directory }))
+        var listing = new OpenListing(client)
+        {
+            FirstPage = first,
+            Directory = directory,
+            SnapshotList = sought,
+        };
+        while (!_listings.TryAdd(++_lastId, listing))
         {
             // Skip ids that the previous worker has assigned.
         }
@@ -148,6 +155,8 @@ internal sealed class DirectoryRequests(MountContext mount)
         {
             var above = directory.Names is [.., var named] ? named.Parent : directory;
             listing.Rows = new([Dot(directory, "."), Dot(above, "..")]);
+            if (listing.SnapshotList is { } list)
+                listing.Rows.Enqueue(new(list, Stamp: null));
             listing.Offset = 0;
             listing.After = "";
             listing.HasMore = true;
@@ -193,7 +202,7 @@ internal sealed class DirectoryRequests(MountContext mount)
         }
     }
 
-    /// <param name="Stamp">The request that fetched the entry, or null for <c>.</c> and <c>..</c>.</param>
+    /// <param name="Stamp">The request that fetched the entry, or null if the mount has added it.</param>
     private sealed record Row(Entry Entry, RequestStamp? Stamp);
 
     /// <summary>The journal record of a listing: the names in its last response and their starting offset.</summary>
@@ -227,6 +236,9 @@ internal sealed class DirectoryRequests(MountContext mount)
 
         /// <summary>The first page as fetched by the open, or null once it has been used.</summary>
         public ListedPage? FirstPage { get; set; }
+
+        /// <summary>The entry <c>.snap</c> if the kernel is looking for it, or null.</summary>
+        public Entry? SnapshotList { get; init; }
 
         public Queue<Row> Rows { get; set; } = [];
 

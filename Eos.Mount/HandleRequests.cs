@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Kernel;
 using static Eos.Api.MountProtocol;
 using static Eos.Gateway.GatewayProtocol;
@@ -29,7 +30,10 @@ internal sealed class HandleRequests(MountContext mount)
         await mount.Locator.LocateAsync(directory, request.Caller);
         var (askedAt, path) = (mount.Nodes.Tick(), NodeTable.PathOf(directory) ?? throw NodeTable.StaleError());
         var parent = path[..(path.LastIndexOf('/') + 1)];
-        return await AddAsync(await NodeLocator.FindAsync(request.Caller, parent, Rights.None), request, askedAt);
+        var node = await AddAsync(await NodeLocator.FindAsync(request.Caller, parent, Rights.None), request, askedAt);
+        if (TreeSnapshotIds.SlotOf(directory.Stored.Id) == TreeSnapshotIds.ListSlot)
+            mount.SoughtSnapshotLists[(request.Pid, node.Id)] = directory.Stored;
+        return node;
     }
 
     private async Task<Node> AddAsync(Status? found, FuseRequest request, long askedAt) =>

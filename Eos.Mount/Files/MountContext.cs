@@ -58,6 +58,12 @@ internal sealed record MountContext(
 
     public ListingCache Listings => field ??= new ListingCache(Leases);
 
+    /// <summary>
+    /// The <c>.snap</c> whose parent a thread has just asked for, by thread and parent. To connect a file handle, the
+    /// kernel next lists the parent, and must find the name there.
+    /// </summary>
+    public Dictionary<(uint Thread, ulong Parent), Entry> SoughtSnapshotLists { get; } = [];
+
     public LeasedOpens LeasedOpens => field ??= new LeasedOpens(this);
 
     public InlineUploadPolicy InlineUploads { get; } = new();

@@ -23,7 +23,10 @@ internal static class SnapshotPurgeCommand
             {
                 var (target, form) = (session.Path(parsed.GetValue(path)!), printing.Form(parsed, session));
                 var client = session.Client.WithoutTimeout();
-                Reports.Print(session, form, await client.AdministerAsync("snapshot", "purge", [target], null, cancel));
+                var plan = await client.AdministerAsync("snapshot", "purge", [target], null, cancel);
+                Reports.Print(session, form, plan with { Lines = [] });
+                if (form == Form.Human)
+                    Reports.WriteLines(session.Out, plan.Lines);
                 if (parsed.GetValue(dryRun))
                     return 0;
                 if (!parsed.GetValue(yes))
