@@ -37,7 +37,7 @@ internal sealed class PresentDirectories(OperationFacts facts, IOperationContext
         );
         return Cache.Find<PresentDirectory>(id, facts.Now) is { } known && IsSame(known, fresh)
             ? known
-            : Cache.AddPresent(fresh, facts.Now + facts.Cache.TimeToLive);
+            : Cache.Add(id, fresh, facts.Now + facts.Cache.TimeToLive);
     }
 
     public async ValueTask<List<StoredDeparture>> ReadDeparturesAsync(PresentDirectory directory) =>

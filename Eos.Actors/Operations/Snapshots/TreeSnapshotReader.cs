@@ -38,6 +38,8 @@ internal sealed class TreeSnapshotReader(
     /// <summary>The size of an entry's attributes, in characters, above which it is not cached.</summary>
     private const int MaxCachedAttributes = 1024;
 
+    private static readonly TimeSpan CacheTime = TimeSpan.FromMinutes(1);
+
     private readonly NameHistories _histories = new(mark, facts, context);
     private readonly PresentDirectories _present = new(facts, context);
 
@@ -180,14 +182,14 @@ internal sealed class TreeSnapshotReader(
 
     /// <param name="at">The epoch, or 0 for a value that covers all snapshots.</param>
     private T? FindCached<T>(DirectoryId directory, ulong at = 0, string name = "")
-        where T : class => facts.Cache.Snapshots.Find<T>(KeyOf(directory, at, name), facts.Now);
+        where T : class => facts.Cache.Snapshots.Find<T>(KeyOf<T>(directory, at, name), facts.Now);
 
     private T Cache<T>(T value, DirectoryId directory, ulong at = 0, string name = "")
         where T : class =>
-        IsRemoved ? value : facts.Cache.Snapshots.AddPast(KeyOf(directory, at, name), value, facts.Now);
+        IsRemoved ? value : facts.Cache.Snapshots.Add(KeyOf<T>(directory, at, name), value, facts.Now + CacheTime);
 
-    private CacheKey KeyOf(DirectoryId directory, ulong at, string name) =>
-        new(mark, settings.LastEpoch, settings.Removals, directory, at, name);
+    private CacheKey KeyOf<T>(DirectoryId directory, ulong at, string name) =>
+        new(typeof(T), mark, settings.LastEpoch, settings.Removals, directory, at, name);
 
     private void CacheEntry(DirectoryId directory, DirectoryEntry entry)
     {
@@ -241,6 +243,7 @@ internal sealed class TreeSnapshotReader(
     }
 
     private sealed record CacheKey(
+        Type Kind,
         DirectoryId Mark,
         ulong LastEpoch,
         ulong Removals,

@@ -166,8 +166,7 @@ internal sealed class TreeSnapshotWorker(TreeDependencies dependencies, Director
             var (unused, next) = await InStoreAsync(store => store.FindUnusedRowsAsync(row), cancel);
             await dependencies.WriteAsync(unused.Select(key => TreeDependencies.Delete(UndoRows.Index, key)));
             _rowCursor = next.IsEmpty ? default(ReadOnlyMemory<byte>?) : next;
-            if (unused.Count > 0)
-                _pacer.RequirePass();
+            _pacer.RequirePass(); // A purge frees files without leaving unused rows.
             return true;
         }
 

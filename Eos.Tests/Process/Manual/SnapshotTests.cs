@@ -127,6 +127,7 @@ public sealed class SnapshotTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               click:Restore see:overwritten 'click:Restore from the snapshot' see:restored
             as max diff -r /mnt/tree m/tree
 
+            admin snapshot purge $H/tree/large --yes; soon holds 61
             admin snapshot rm /eos/dev then
             soon holds 0; admin ns check
             admin snapshot disable /eos/dev; soon lacks . admin ls /eos/dev/proc/snapshots

@@ -179,6 +179,18 @@ public sealed class TurnStepTests
         Assert.Contains(_id, _eos.ListDue());
     }
 
+    [Fact, Trait(Step, "DepartureRules.RowsFor")]
+    public void A_snapshot_keeps_the_last_mode_of_a_removed_directory()
+    {
+        _eos.Must(head => new MakeDirectory(head, $"{D}/closed", false, null));
+        new SnapshotsInMemory(_eos, D).Enable().Create("s");
+        Assert.Empty(_eos.Ls($"{D}/.snap/s/closed", uid: 4001));
+
+        _eos.Must(head => new ChangeMode(head, $"{D}/closed", 0));
+        _eos.Must(head => new RemoveDirectory(head, $"{D}/closed"));
+        Assert.Equal(Errno.AccessDenied, _eos.Refusal(head => new List(head, $"{D}/.snap/s/closed", "", false), 4001));
+    }
+
     [Fact, Trait(Step, "PreservationRules.Add")]
     [Trait(Step, "UndoRules.RowsFor")]
     public void A_snapshot_keeps_the_entry_and_the_data_of_a_removed_file()
