@@ -120,9 +120,14 @@ internal static class FilesystemStart
 
     private static PackedDisk WithPacks(FolderDisk folder, EosHandles handles, FsId id, FilesystemSettings settings)
     {
+        folder.Offers.AreEnabled = () => handles.Format() >= Levels.SegmentsFormat;
         var traffic = handles.Traffic;
+        folder.Deleting = (file, path) =>
+        {
+            if (traffic is not null && folder.Volume.Stat(path) is { } data)
+                traffic.Deleting(file, id, (ulong)data.Length, folder.Volume.ChangedAt(path));
+        };
         folder.JournalsUpdates = () => handles.Format() >= Levels.UpdateJournalFormat;
-        folder.Deleting = (file, path) => traffic?.Deleting(file, id, path);
         return new PackedDisk(folder, () => settings.ItemBytesAt(handles.Format()), PackLimits.Default)
         {
             Deleting = item => traffic?.Deleting(item.File, id, item.Size, item.Modified),

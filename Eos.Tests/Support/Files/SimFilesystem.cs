@@ -44,6 +44,8 @@ internal sealed class SimFilesystem : IFilesystemGate
             SmallPacks
         );
         _restorer = new SimRestorer(world, this);
+        Disk.Offers!.AreEnabled = () => true;
+        Disk.Offers.CopiedBytes = SimInode.PageSize;
     }
 
     public FsId Id => _node.Id;

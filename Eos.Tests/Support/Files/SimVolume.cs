@@ -12,6 +12,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     /// <summary>The number of calls until the process crashes, or 0 for no crash.</summary>
     public int CallsUntilCrash { get; set; }
 
+    /// <summary>Called before each call.</summary>
+    public Action? Calling { get; set; }
+
     public Guid Boot => own.Boot;
 
     private SimDisk Disk => dies is not null && own.IsUnmounted ? own.MountPoint : own;
@@ -75,6 +78,37 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
             throw;
         }
         SyncFolder(Path.GetDirectoryName(path)!);
+    }
+
+    public VolumeEntry? Stat(string path)
+    {
+        if (!Exists(path))
+            return null;
+        return Disk.Names[path] is { } inode
+            ? new(IsFolder: false, (uint)Disk.Names.Values.Count(other => other == inode), inode.Length)
+            : new(IsFolder: true, Links: 1, Length: 0);
+    }
+
+    public bool TryLink(string from, string to)
+    {
+        if (!Exists(from) || Disk.Names[from] is not { } inode || Disk.Names.ContainsKey(to))
+            return false;
+        Add(to, inode);
+        return true;
+    }
+
+    public bool TryExchange(string first, string second)
+    {
+        MayFail();
+        Disk.Exchange(first, second);
+        return true;
+    }
+
+    public void RemoveFolder(string path)
+    {
+        foreach (var (name, _) in List(path))
+            Remove($"{path}/{name}");
+        Remove(path);
     }
 
     public void Move(string from, string to)
@@ -143,6 +177,7 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
     {
         if (IsDead)
             throw Failure(Errno.InputOutput);
+        Calling?.Invoke();
         var isLast = CallsUntilCrash > 0 && --CallsUntilCrash == 0;
         if (!isLast && (dies is null || !Disk.Chances.Chance(Disk.FailureProbability)))
             return;
@@ -168,7 +203,9 @@ internal sealed class SimVolume(SimDisk own, Action? dies) : IVolume
         public int Read(Span<byte> into, long at)
         {
             Begin();
-            return inode.Read(into, at);
+            var read = inode.Read(into, at);
+            disk.BytesRead += read;
+            return read;
         }
 
         public void Write(ReadOnlySpan<byte> bytes, long at) => Write([bytes.ToArray()], at);
