@@ -260,12 +260,12 @@ internal sealed class FolderJournals(FolderDisk disk, FolderPaths paths)
     {
         using var record = OpenToWrite(file);
         using var data = disk.Volume.Open(paths.PathOf(file), FileMode.Open, FileAccess.Write);
+        if ((ulong)data.Length >= record.Head.Size) // Patches may have reserved space beyond an unchanged length.
+        {
+            data.SetLength((long)record.Head.Size);
+            Change(file, data.SyncData);
+        }
         record.Journal!.Trim();
-        if ((ulong)data.Length <= record.Head.Size)
-            return;
-
-        data.SetLength((long)record.Head.Size);
-        Change(file, data.SyncData);
     }
 
     private void CopyJournal(RecordJournal from, ReplicaRecord copy)

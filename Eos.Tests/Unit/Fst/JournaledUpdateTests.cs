@@ -173,6 +173,19 @@ public sealed class JournaledUpdateTests
     }
 
     [Fact]
+    public void A_dropped_rewrite_frees_the_space_that_it_reserved()
+    {
+        var before = _replica.Data.Space;
+        var rewrite = _replica.Prepare(Resize(0), Write(0, 4 * Block));
+        Assert.Equal(4 * Block, _replica.Data.Space);
+
+        _replica.Disk.Discard(Id, rewrite.Open);
+
+        Assert.Equal(before, _replica.Data.Space);
+        _replica.VerifySettled();
+    }
+
+    [Fact]
     public void Scattered_bytes_make_a_bounded_number_of_patches_whose_space_is_freed()
     {
         using var writer = _replica.Begin();
