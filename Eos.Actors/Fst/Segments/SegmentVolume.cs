@@ -152,7 +152,10 @@ internal sealed class SegmentVolume(IVolume real, string root) : IVolume
     {
         using var folder = Temp.Reserve();
         real.CreateFolder(folder.Path);
-        var isMade = real.TryLink(path, SegmentFolder.PathOf(folder.Path, 0)) && real.TryExchange(path, folder.Path);
+        var isLinked = real.TryLink(path, SegmentFolder.PathOf(folder.Path, 0));
+        if (isLinked && !path.EndsWith(FolderPaths.PartSuffix, StringComparison.Ordinal))
+            real.SyncFolder(folder.Path); // The link becomes the only name of committed data.
+        var isMade = isLinked && real.TryExchange(path, folder.Path);
         folder.Remove();
         return isMade;
     }

@@ -139,6 +139,19 @@ public sealed class SegmentTests : IDisposable
         Assert.Equal(bytes, read[..bare.Read(read, 0)]);
     }
 
+    [Fact]
+    public void The_link_to_committed_data_is_synced_before_it_replaces_the_file()
+    {
+        Store(Whole, ChecksumType.Adler32, 100, upload => upload.Write(new byte[100], 0));
+        var file = _disk.Volume.Open(_disk.PathOf(Whole), FileMode.Open, FileAccess.ReadWrite);
+
+        var isAttached = _disk.Segments.TryAttach(_disk.PathOf(Whole), source: null, 100, ref file);
+        file.Dispose();
+
+        Assert.True(isAttached);
+        Assert.True(_volume.WasSyncedBeforeExchange);
+    }
+
     private static FileId Part(int index) => new((ulong)index + 1);
 
     private static void Check(byte[] expected, IStoredBytes stored)
@@ -188,10 +201,20 @@ public sealed class SegmentTests : IDisposable
 
     private sealed class Links() : ForwardingVolume(LocalVolume.Instance)
     {
+        private string? _lastSynced;
+
         public Func<bool> Works { get; set; } = () => true;
+
+        public bool WasSyncedBeforeExchange { get; private set; }
+
+        public override void SyncFolder(string path) => base.SyncFolder(_lastSynced = path);
 
         public override bool TryLink(string from, string to) => Works() && base.TryLink(from, to);
 
-        public override bool TryExchange(string first, string second) => Works() && base.TryExchange(first, second);
+        public override bool TryExchange(string first, string second)
+        {
+            WasSyncedBeforeExchange = _lastSynced == second;
+            return Works() && base.TryExchange(first, second);
+        }
     }
 }
