@@ -78,8 +78,14 @@ internal sealed class PackedDisk : IDisk, IDisposable
 
     void IDisk.RunMaintenance()
     {
-        DiskFault.Guard(_maintenance.Run);
-        ((IDisk)_folder).RunMaintenance();
+        try
+        {
+            DiskFault.Guard(_maintenance.Run);
+        }
+        finally
+        {
+            ((IDisk)_folder).RunMaintenance(); // This may free the space that the packs lack.
+        }
     }
 
     ulong? IDisk.CountReplicas() => _folder.Census.Read() + _log.CountKept();

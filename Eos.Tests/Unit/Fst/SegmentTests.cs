@@ -152,6 +152,22 @@ public sealed class SegmentTests : IDisposable
         Assert.True(_volume.WasSyncedBeforeExchange);
     }
 
+    [Fact]
+    public void Removed_segments_are_freed_although_the_packs_have_no_space()
+    {
+        var folder = new FolderDisk(_folder.Path) { Volume = new NoBallast() };
+        using var packed = new PackedDisk(folder, () => Block, new PackLimits(1 << 20));
+        packed.Attach(new(1), "uuid", labelled: false);
+        using var upload = packed.Begin(Whole, Open, 1, ChecksumType.Adler32);
+        upload.Write([1], 0);
+        upload.Complete(new ReplicaRecord(Whole, new DirectoryId(1), Open, 1, upload.Sum(), default, default, 0));
+        var removed = Directory.CreateDirectory(Path.Combine(_folder.Path, ".eostemp", "1")).FullName;
+
+        Assert.Equal(Errno.NoSpace, Assert.Throws<DiskFault>(((IDisk)packed).RunMaintenance).Why);
+
+        Assert.False(Directory.Exists(removed));
+    }
+
     private static FileId Part(int index) => new((ulong)index + 1);
 
     private static void Check(byte[] expected, IStoredBytes stored)
@@ -197,6 +213,20 @@ public sealed class SegmentTests : IDisposable
             new ReplicaRecord(file, new DirectoryId(1), Open, (ulong)size, upload.Sum(), default, default, 0)
         );
         _disk.Keep(file, Open);
+    }
+
+    private sealed class NoBallast() : ForwardingVolume(LocalVolume.Instance)
+    {
+        public override IVolumeFile Open(
+            string path,
+            FileMode mode,
+            FileAccess access,
+            bool isExclusive,
+            FileOptions options
+        ) =>
+            Path.GetFileName(path) == "ballast"
+                ? throw new DiskFault(Errno.NoSpace, "the disk is full")
+                : base.Open(path, mode, access, isExclusive, options);
     }
 
     private sealed class Links() : ForwardingVolume(LocalVolume.Instance)
