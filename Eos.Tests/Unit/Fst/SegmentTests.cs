@@ -139,6 +139,35 @@ public sealed class SegmentTests : IDisposable
         Assert.Equal(bytes, read[..bare.Read(read, 0)]);
     }
 
+    [Fact]
+    public void The_link_to_committed_data_is_synced_before_it_replaces_the_file()
+    {
+        Store(Whole, ChecksumType.Adler32, 100, upload => upload.Write(new byte[100], 0));
+        var file = _disk.Volume.Open(_disk.PathOf(Whole), FileMode.Open, FileAccess.ReadWrite);
+
+        var isAttached = _disk.Segments.TryAttach(_disk.PathOf(Whole), source: null, 100, ref file);
+        file.Dispose();
+
+        Assert.True(isAttached);
+        Assert.True(_volume.WasSyncedBeforeExchange);
+    }
+
+    [Fact]
+    public void Removed_segments_are_freed_although_the_packs_have_no_space()
+    {
+        var folder = new FolderDisk(_folder.Path) { Volume = new NoBallast() };
+        using var packed = new PackedDisk(folder, () => Block, new PackLimits(1 << 20));
+        packed.Attach(new(1), "uuid", labelled: false);
+        using var upload = packed.Begin(Whole, Open, 1, ChecksumType.Adler32);
+        upload.Write([1], 0);
+        upload.Complete(new ReplicaRecord(Whole, new DirectoryId(1), Open, 1, upload.Sum(), default, default, 0));
+        var removed = Directory.CreateDirectory(Path.Combine(_folder.Path, ".eostemp", "1")).FullName;
+
+        Assert.Equal(Errno.NoSpace, Assert.Throws<DiskFault>(((IDisk)packed).RunMaintenance).Why);
+
+        Assert.False(Directory.Exists(removed));
+    }
+
     private static FileId Part(int index) => new((ulong)index + 1);
 
     private static void Check(byte[] expected, IStoredBytes stored)
@@ -186,12 +215,36 @@ public sealed class SegmentTests : IDisposable
         _disk.Keep(file, Open);
     }
 
+    private sealed class NoBallast() : ForwardingVolume(LocalVolume.Instance)
+    {
+        public override IVolumeFile Open(
+            string path,
+            FileMode mode,
+            FileAccess access,
+            bool isExclusive,
+            FileOptions options
+        ) =>
+            Path.GetFileName(path) == "ballast"
+                ? throw new DiskFault(Errno.NoSpace, "the disk is full")
+                : base.Open(path, mode, access, isExclusive, options);
+    }
+
     private sealed class Links() : ForwardingVolume(LocalVolume.Instance)
     {
+        private string? _lastSynced;
+
         public Func<bool> Works { get; set; } = () => true;
+
+        public bool WasSyncedBeforeExchange { get; private set; }
+
+        public override void SyncFolder(string path) => base.SyncFolder(_lastSynced = path);
 
         public override bool TryLink(string from, string to) => Works() && base.TryLink(from, to);
 
-        public override bool TryExchange(string first, string second) => Works() && base.TryExchange(first, second);
+        public override bool TryExchange(string first, string second)
+        {
+            WasSyncedBeforeExchange = _lastSynced == second;
+            return Works() && base.TryExchange(first, second);
+        }
     }
 }
