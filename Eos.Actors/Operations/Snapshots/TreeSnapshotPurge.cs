@@ -1,5 +1,6 @@
 using Eos.Api;
 using Eos.Kernel;
+using Eos.Kv;
 using Eos.Namespace;
 using static Eos.Namespace.DirectoryProtocol;
 using static Eos.Namespace.TreeSnapshotProtocol;
@@ -31,6 +32,7 @@ internal sealed class TreeSnapshotPurge(
 
     /// <summary>The hard links in those directories, by target: one of their directories, and their epochs.</summary>
     private readonly Dictionary<string, (DirectoryId Near, List<ulong> Epochs)> _links = [];
+    private readonly Dictionary<DirectoryId, UndoHistory<DirectoryRecord>> _records = [];
     private readonly Dictionary<PreservedName, ulong> _sizes = [];
     private readonly List<PurgedEntry> _targets = [];
     private readonly List<PurgedEntry> _tops = [];
@@ -101,6 +103,9 @@ internal sealed class TreeSnapshotPurge(
         {
             if (entry is FileEntry { File: { IsHardLink: true } link })
             {
+                // An excluded directory has no rows for its newer links, which the target's count does not include.
+                if (await IsExcludedAsync(history.Name.Directory, epoch))
+                    continue;
                 _links.TryAdd(link.Link, (history.Name.Directory, []));
                 _links[link.Link].Epochs.Add(epoch);
             }
@@ -111,6 +116,21 @@ internal sealed class TreeSnapshotPurge(
         var children = states.Where(state => state.Entry is ChildEntry);
         foreach (var child in children.GroupBy(state => ((ChildEntry)state.Entry!).Id, state => state.Epoch))
             await AddDirectoryAsync(child.Key, [.. child]);
+    }
+
+    private async Task<bool> IsExcludedAsync(DirectoryId directory, ulong epoch)
+    {
+        if (!_records.TryGetValue(directory, out var records))
+        {
+            var live = await TreeSnapshotReader.LookupLiveAsync(new(directory, ""), facts, context) as Found;
+            _records[directory] = records = await _histories.ReadItemAsync(
+                UndoKeys.Record(mark, directory),
+                live?.Self,
+                row => RecordShapes.Directory.Decode(row.Previous)
+            );
+        }
+
+        return records.At(epoch) is { Exclusion.IsActive: true };
     }
 
     private async Task AddDirectoryAsync(DirectoryId directory, List<ulong> epochs)

@@ -74,6 +74,21 @@ public class TreeSnapshotPurgeTests
     }
 
     [Fact]
+    public void Newer_links_in_an_excluded_folder_do_not_take_a_file_out_of_other_folders()
+    {
+        _eos.Put($"{Top}/g", size: 20);
+        Link("g", "h");
+        _tree.Must($"exclude {Top}/d");
+        _tree.Create("b");
+        Link("g", "d/one");
+        Link("g", "d/two");
+
+        Purge("d");
+        Assert.Equal(["g", "h"], _eos.Ls($"{Snap}/b"));
+        Assert.Equal(20ul, _tree.Read($"{Snap}/b/g"));
+    }
+
+    [Fact]
     public void A_folder_frees_the_space_that_it_held_while_in_the_bin()
     {
         _eos.Must(head => new MakeDirectory(head, "/eos/dev/proc/recycle", true, null));
