@@ -38,6 +38,15 @@ public sealed class HardLinkTests
     }
 
     [Fact]
+    public void An_acl_that_is_set_through_one_link_is_that_of_the_file()
+    {
+        Set($"{D}/b", "sys.acl", "u:4321:r");
+
+        var (_, _, attributes) = Assert.IsType<AttributeList>(_eos.Do(h => new ReadAttributes(h, $"{D}/a")));
+        Assert.Equal("u:4321:r", attributes["sys.acl"]);
+    }
+
+    [Fact]
     public void The_cleanup_of_leftover_files_skips_a_hard_linked_file()
     {
         _eos.Now += TimeSpan.FromDays(3);
