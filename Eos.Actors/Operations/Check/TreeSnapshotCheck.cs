@@ -58,8 +58,8 @@ internal sealed class TreeSnapshotCheck(OperationFacts facts, IOperationContext 
         var page = await UndoPage.ReadAsync(context, UndoKeys.Contents(mark, preserved));
         foreach (var reference in page.Rows.OrderByDescending(row => UndoKeys.EpochOf(row.Key.Span)))
         {
-            if (await ReadShownAsync(mark, reference.Key) is var (_, snapshot))
-                return await PathOfAsync(mark, snapshot, reference.Key);
+            if (await ReadShownAsync(mark, reference.Key) is var (file, snapshot))
+                return await PathOfAsync(mark, snapshot, file, reference.Key);
         }
 
         return null;
@@ -81,7 +81,7 @@ internal sealed class TreeSnapshotCheck(OperationFacts facts, IOperationContext 
         // The snapshot may have been removed meanwhile, and its data with it.
         if (await ReadShownAsync(mark, reference) is not var (_, snapshot))
             return null;
-        return new(mark, file, await PathOfAsync(mark, snapshot, reference));
+        return new(mark, file, await PathOfAsync(mark, snapshot, file, reference));
     }
 
     /// <summary>Reads the row of a reference. Returns null if it serves no snapshot.</summary>
@@ -107,9 +107,17 @@ internal sealed class TreeSnapshotCheck(OperationFacts facts, IOperationContext 
             : null;
     }
 
-    private async Task<string> PathOfAsync(DirectoryId mark, TreeSnapshot snapshot, ReadOnlyMemory<byte> reference)
+    private async Task<string> PathOfAsync(
+        DirectoryId mark,
+        TreeSnapshot snapshot,
+        FileRecord file,
+        ReadOnlyMemory<byte> reference
+    )
     {
         var at = UndoKeys.NameOf(reference.Span, NameLength);
+        if (SharedNames.HasLinks(file))
+            at = await new NameHistories(mark, facts, context).FindNameAsync(file.Inode, snapshot.Epoch) ?? at;
+
         var path = at.Name;
         while (at.Directory.Value != facts.Snapshots[mark]?.Top)
         {

@@ -123,6 +123,24 @@ internal sealed class NameHistories(DirectoryId mark, OperationFacts facts, IOpe
         );
     }
 
+    /// <summary>Returns a name under which users saw a file at the time of a snapshot, or null.</summary>
+    public async Task<TreeName?> FindNameAsync(ulong inode, ulong epoch)
+    {
+        foreach (var (name, entries) in await OfFileAsync(inode, new(inode)))
+        {
+            if (entries.At(epoch) is not FileEntry { File: var file } || file.Inode != inode)
+                continue;
+            return SharedNames.Of(file) switch
+            {
+                { Local: [var link, ..] } => name with { Name = link },
+                { Remote: [.., var link] } => await FindNameAsync(link.Value, epoch),
+                _ => name,
+            };
+        }
+
+        return null;
+    }
+
     private async Task<List<NameHistory>> ReadAllAsync(TreeName?[] today, params Task<List<TreeName>>[] earlier)
     {
         var names = today.OfType<TreeName>().Union((await Task.WhenAll(earlier)).SelectMany(some => some));

@@ -43,29 +43,12 @@ internal sealed class TreeSnapshotPaths(DirectorySession session, PathWalker wal
         {
             if (settings.Snapshots.FirstOrDefault(one => one.Slot == slot) is not { } snapshot)
                 continue;
-            var name = number.File is null ? new(real, "") : await FindFileAsync(mark, snapshot, real.Value);
+            var name = number.File is null
+                ? new(real, "")
+                : await new NameHistories(mark, Facts, session.Context).FindNameAsync(real.Value, snapshot.Epoch);
             var reader = new TreeSnapshotReader(mark, settings, snapshot.Epoch, Facts, session.Context);
             if (name is { } at && await reader.ReadWayAsync(at.Directory) is { } way)
                 return await PathOfAsync(snapshot, way, at.Name);
-        }
-
-        return null;
-    }
-
-    private async Task<TreeName?> FindFileAsync(DirectoryId mark, TreeSnapshot snapshot, ulong inode)
-    {
-        foreach (
-            var (name, entries) in await new NameHistories(mark, Facts, session.Context).OfFileAsync(inode, new(inode))
-        )
-        {
-            if (entries.At(snapshot.Epoch) is not FileEntry { File: var file } || file.Inode != inode)
-                continue;
-            return SharedNames.Of(file) switch
-            {
-                { Local: [var link, ..] } => name with { Name = link },
-                { Remote: [.., var link] } => await FindFileAsync(mark, snapshot, link.Value),
-                _ => name,
-            };
         }
 
         return null;
