@@ -62,4 +62,41 @@ public class JobOutputStepCountTests
             },
             nodes: SimNode.GroupSize
         );
+
+    [Theory]
+    [InlineData(50_000, false)] // The file begins in a pack.
+    [InlineData(2_000_000, false)]
+    [InlineData(2_000_000, true)]
+    public void An_append_to_an_existing_file_writes_each_byte_once(int size, bool rewritesHeader) =>
+        FirstDay.Run(async world =>
+        {
+            const int replicas = 2;
+            var client = new WriteOnceClient(world);
+            var bytes = await client.PutPartsAsync(size);
+            var path = WriteOnceClient.PartPath(0);
+            await world.PauseAsync(TimeSpan.FromSeconds(5));
+
+            // The second append finds a journal and segments.
+            for (var round = 0; round < 2; round++)
+            {
+                var changes = Enumerable
+                    .Range(0, Baskets)
+                    .Select(n => new FileChange(bytes.Length + (n * Basket), HttpFiles.Bytes(n, Basket)))
+                    .ToArray();
+                if (rewritesHeader)
+                    changes = [.. changes, new(0, HttpFiles.Bytes(100 + round, 200))];
+
+                var steps = await world.CountAsync(async () =>
+                {
+                    var (handle, _) = await client.OpenAsync(path);
+                    Assert.Equal(changes.Length, await WriteOnceClient.WriteAsync(handle, changes));
+                    Assert.Null(await handle.CloseAsync(default));
+                    await world.PauseAsync(TimeSpan.FromSeconds(5));
+                });
+
+                bytes = FileChange.Apply(bytes, changes);
+                await client.CheckAsync(bytes, path);
+                Assert.InRange((double)steps.Bytes / (replicas * Baskets * Basket), 1, 1.1);
+            }
+        });
 }
