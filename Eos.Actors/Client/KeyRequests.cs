@@ -15,8 +15,12 @@ internal static class KeyRequests
     ) => client.AskAsync<KeyFound>(head => new FindKey(head, at, version), cancel);
 
     /// <returns>The path of the key's directory.</returns>
-    public static async Task<string> PrepareKeyAsync(this EosClient client, KeyAddress at, CancellationToken cancel) =>
-        (await client.AskAsync<KeyFound>(head => new PrepareKey(head, at), cancel)).Path;
+    public static async Task<string> PrepareKeyAsync(
+        this EosClient client,
+        KeyAddress at,
+        CachedBucket? cached,
+        CancellationToken cancel
+    ) => (await client.AskAsync<KeyFound>(head => new PrepareKey(head, at) { Bucket = cached }, cancel)).Path;
 
     public static async Task<FileRecord?> ChangeKeyAsync(
         this EosClient client,

@@ -135,7 +135,7 @@ internal sealed class BucketDirectory(
     public async Task CreateAsync(SyncEntry entry, CancellationToken cancel) =>
         await (
             entry.IsDirectory
-                ? tree.Client.PrepareKeyAsync((await LocateAsync($"{entry.Name}/", cancel)).At, cancel)
+                ? tree.Client.PrepareKeyAsync((await LocateAsync($"{entry.Name}/", cancel)).At, cached: null, cancel)
                 : folder.CreateAsync(entry, cancel)
         );
 

@@ -36,6 +36,9 @@ internal static class KeyProtocol
     /// </summary>
     public sealed record PrepareKey(Head Head, KeyAddress At) : IKeyRequest
     {
+        /// <summary>The bucket to verify first, or null. Before format 7, a gateway may ignore it.</summary>
+        internal CachedBucket? Bucket { get; init; }
+
         string IRequest.Command => "Mkdir";
     }
 

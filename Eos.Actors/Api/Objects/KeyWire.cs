@@ -147,7 +147,11 @@ internal static class KeyWire
                         TakesBytes = r.Flag(6),
                     }
             ),
-            KeyRequest<PrepareKey>("gw.prepare-key", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
+            KeyRequest<PrepareKey>(
+                "gw.prepare-key",
+                (m, w) => w.Part(3, CachedBucket.Codec, m.Bucket),
+                r => new(HeadOf(r), ReadAddress(r)) { Bucket = r.OptionalPart(3, CachedBucket.Codec) }
+            ),
             KeyRequest<CheckOwner>("gw.check-owner", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
             KeyRequest<DropUpload>("gw.drop-upload", (_, _) => { }, r => new(HeadOf(r), ReadAddress(r))),
             KeyRequest<ChangeKey>(

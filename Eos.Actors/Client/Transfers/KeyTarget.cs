@@ -29,7 +29,7 @@ internal sealed class KeyTarget(KeyUpload key, ImmutableSortedDictionary<string,
     )
     {
         _hasPreparedFolder |= _folder is null;
-        _folder ??= await key.Client.PrepareKeyAsync(key.At, cancel);
+        _folder ??= await key.Client.PrepareKeyAsync(key.At, key.Cached, cancel);
         return IsStaged
             ? ($"{_folder}/{HiddenName}", options with { Bucket = key.Cached, Supersedes = key.Name, Publishes = true })
             : (

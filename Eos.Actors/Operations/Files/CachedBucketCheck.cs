@@ -18,14 +18,18 @@ internal sealed class CachedBucketCheck(Head head, OperationFacts facts, IOperat
         if (end is not null || top.Directory != bucket.Id || top.Links != directory.Links)
             return false;
         if (directory.Directory == bucket.Id)
-            return isInline || Matches(await AskAsync(Lookup(bucket.Id, "")));
+            return isInline || Matches(bucket, await AskAsync(Lookup(bucket.Id, "")));
 
-        var parent = await AskAsync(Lookup(directory.Record.Parent, directory.Path.Name));
-        return parent is DirectoryProtocol.Found { Entry: ChildEntry child }
+        var inParent = Lookup(directory.Record.Parent, directory.Path.Name);
+        var replies = await AskAllAsync(
+            directory.Record.Parent == bucket.Id ? [inParent] : [inParent, Lookup(bucket.Id, "")]
+        );
+        return replies[0] is DirectoryProtocol.Found { Entry: ChildEntry child }
             && child.Id == directory.Directory
-            && Matches(parent.Directory == bucket.Id ? parent : await AskAsync(Lookup(bucket.Id, "")));
-
-        bool Matches(DirectoryProtocol.IReply? reply) =>
-            reply is DirectoryProtocol.Found found && CachedBucket.DigestOf(found.Self) == bucket.Digest;
+            && Matches(bucket, replies[^1]);
     }
+
+    /// <summary>Checks whether a lookup in the bucket shows the cached settings.</summary>
+    public static bool Matches(CachedBucket bucket, DirectoryProtocol.IReply? reply) =>
+        reply is DirectoryProtocol.Found found && CachedBucket.DigestOf(found.Self) == bucket.Digest;
 }

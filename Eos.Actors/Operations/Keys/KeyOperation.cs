@@ -233,8 +233,13 @@ internal sealed class PrepareKeyOperation(PrepareKey request, VirtualIdentity wh
         var name = ObjectNames.IsPlain(Name) ? Name : ObjectNames.EscapedFile + Name;
         if ((EosPath.CheckName(name) ?? EosPath.Parse($"{Folder}").Refusal) is { } bad)
             return Refuse(bad);
+        if (request.Bucket is { } cached && !await IsCurrentAsync(cached))
+            return Refuse(CachedBucket.StaleError);
         return await MakeFoldersAsync() ?? new KeyFound(Op, $"{Folder}", null);
     }
+
+    private async Task<bool> IsCurrentAsync(CachedBucket cached) =>
+        CachedBucketCheck.Matches(cached, await AskAsync(Lookup(request.At.BucketId, "")));
 }
 
 internal sealed class CheckOwnerOperation(CheckOwner request, VirtualIdentity who, OperationFacts facts)

@@ -53,8 +53,12 @@ internal record MultipartUpload(EosClient Client, KeyAddress At, string Folder)
     public const int MaxParts = 10_000;
 
     /// <summary>Creates the upload's directory, unless an earlier request has created it.</summary>
-    public static async Task<MultipartUpload> BeginAsync(EosClient client, KeyAddress at, CancellationToken cancel) =>
-        new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cancel));
+    public static async Task<MultipartUpload> BeginAsync(
+        EosClient client,
+        KeyAddress at,
+        CachedBucket? cached,
+        CancellationToken cancel
+    ) => new(client, at with { Key = "" }, await client.PrepareKeyAsync(at, cached, cancel));
 
     /// <summary>Lists the parts and their numbers in name order, starting at the name <c>first</c>.</summary>
     public async Task<List<(int Number, FileSnapshot Part)>> ListPartsAsync(

@@ -105,7 +105,7 @@ internal static partial class ChunkedUploads
         var at = new KeyAddress(parent, new DirectoryId(above.Id), name) { Upload = id, UploadOf = name };
         var upload =
             above.Kind == EntryKind.Directory
-                ? await MultipartUpload.BeginAsync(call.Client, at, call.Cancel)
+                ? await MultipartUpload.BeginAsync(call.Client, at, cached: null, call.Cancel)
                 : throw new EosException(Errno.NotADirectory, $"{parent}: is not a directory");
         var owner = (await call.Client.StatStoredAsync(upload.Folder, call.Cancel)).Attributes.Owner.Uid;
         return owner == above.Attributes.Owner.Uid || owner == await call.UidAsync()

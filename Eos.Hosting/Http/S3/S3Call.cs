@@ -58,6 +58,9 @@ internal sealed record Bucket(string Name, string Path, DirectoryRecord Record)
     /// <summary>Whether the bucket came from <see cref="BucketCache"/> and may be out of date.</summary>
     public bool IsCached { get; init; }
 
+    /// <summary>What a gateway must verify before it writes, or null if the bucket is current.</summary>
+    public CachedBucket? Unverified => IsCached ? new(Path, Record.Id, CachedBucket.DigestOf(Record)) : null;
+
     public Owner Owner => Record.Owner;
 
     public bool HasPolicy => this[BucketPolicy.Key] is not null;

@@ -37,16 +37,20 @@ public sealed class S3CachedBucketTests(OneNode one) : S3Test(one)
     {
         await Ann.PutAsync(B, key, "first");
         await Ann.PutAsync(B, key, "second");
-        await Ann.PutBucketPolicyAsync(
-            B,
-            $$"""
-            {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject",
-            "Resource": "arn:aws:s3:::{{B}}/*"}]}
-            """
-        );
+        await DenyUploadsAsync();
 
         await RefusedAsync("AccessDenied", Ann.PutAsync(B, key, "third"));
         Assert.Equal("second", await Ann.ReadAsync(B, key));
+    }
+
+    [Fact]
+    public async Task A_Deny_applies_to_the_next_multipart_upload()
+    {
+        var first = await Ann.InitiateMultipartUploadAsync(B, "key");
+        await DenyUploadsAsync();
+
+        await RefusedAsync("AccessDenied", Ann.InitiateMultipartUploadAsync(B, "key"));
+        Assert.Equal(first.UploadId, Assert.Single((await Ann.ListMultipartUploadsAsync(B)).MultipartUploads).UploadId);
     }
 
     [Fact]
@@ -61,4 +65,13 @@ public sealed class S3CachedBucketTests(OneNode one) : S3Test(one)
         await Assert.ThrowsAsync<AmazonS3Exception>(() => Ann.PutAsync(B, "link/fourth", "4"));
         Assert.Equal(["a/third", "b/first", "b/second"], await Ann.KeysAsync(B));
     }
+
+    private async Task DenyUploadsAsync() =>
+        await Ann.PutBucketPolicyAsync(
+            B,
+            $$"""
+            {"Version": "2012-10-17", "Statement": [{"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject",
+            "Resource": "arn:aws:s3:::{{B}}/*"}]}
+            """
+        );
 }

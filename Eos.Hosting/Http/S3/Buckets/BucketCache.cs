@@ -25,8 +25,8 @@ internal sealed class BucketCache(S3Dependencies dependencies)
 
     private readonly ConcurrentDictionary<string, Bucket> _cache = new();
 
-    /// <summary>Whether all gateways are known to verify a <see cref="CachedBucket"/>.</summary>
-    private volatile bool _servesUploads;
+    /// <summary>The last known format, which tells where all gateways verify a <see cref="CachedBucket"/>.</summary>
+    private volatile uint _format;
 
     /// <summary>Checks whether a cached bucket's settings and owner are unchanged.</summary>
     public static bool IsCurrent(Bucket guess, DirectoryRecord? now) =>
@@ -61,7 +61,10 @@ internal sealed class BucketCache(S3Dependencies dependencies)
         && _cache.GetValueOrDefault(request.Bucket) is { } bucket
         && S3Routes.SubresourceOf(request) switch
         {
-            "" => request.Method is "GET" or "HEAD" || (_servesUploads && IsPlainUpload(request, bucket)),
+            "" when request.Method == "PUT" => _format >= Levels.InlineFormat && IsPlainUpload(request, bucket),
+            "" => request.Method is "GET" or "HEAD",
+            "uploads" when request.Method == "POST" => _format >= Levels.UploadPlanFormat
+                && IsPlainUpload(request, bucket),
             "uploadId" => request.Method is "PUT" or "POST" && request.Header("x-amz-copy-source") is null,
             _ => false,
         }
@@ -71,8 +74,8 @@ internal sealed class BucketCache(S3Dependencies dependencies)
     /// <inheritdoc cref="Bucket.FindAsync"/>
     public async Task<Bucket?> FindAsync(string name, CancellationToken cancel)
     {
-        if (!_servesUploads)
-            _servesUploads = (await dependencies.RootClient.VersionAsync(cancel)).Format >= Levels.InlineFormat;
+        if (_format < Levels.UploadPlanFormat)
+            _format = (await dependencies.RootClient.VersionAsync(cancel)).Format;
         var bucket = await Bucket.FindAsync(dependencies, name, cancel);
         if (bucket is not { IsLink: false }) // The owner of a link affects access, and a key lookup does not return it.
         {
@@ -88,8 +91,7 @@ internal sealed class BucketCache(S3Dependencies dependencies)
 
     /// <summary>Checks for an upload that uses the bucket's settings for nothing before it is stored.</summary>
     private static bool IsPlainUpload(S3Request request, Bucket bucket) =>
-        request.Method == "PUT"
-        && bucket.Versioning == BucketVersioning.Off
+        bucket.Versioning == BucketVersioning.Off
         && Encoding.UTF8.GetByteCount(request.Key) <= ObjectNames.MaxKeyLength
         && request.Key.Split('/').All(ObjectNames.IsPlain)
         && !request.Headers.Keys.Any(name =>

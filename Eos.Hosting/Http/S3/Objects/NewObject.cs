@@ -38,9 +38,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
                     bucket.IsCached ? NamespaceCall.ParentOf($"{bucket.Path}/{key}")
                     : key.Contains('/') || bucket.IsLink ? null
                     : bucket.Path,
-                Cached = bucket.IsCached
-                    ? new(bucket.Path, bucket.Record.Id, CachedBucket.DigestOf(bucket.Record))
-                    : null,
+                Cached = bucket.Unverified,
             }
         );
     }

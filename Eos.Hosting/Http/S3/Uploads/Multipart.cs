@@ -32,14 +32,8 @@ internal static class Multipart
 
         // Upload ids sort by creation time.
         var id = $"{call.Now.ToUnixTimeMilliseconds():x12}{RandomNumberGenerator.GetHexString(20, lowercase: true)}";
-        var upload = await MultipartUpload.BeginAsync(
-            call.ClientFor(S3Right.WRITE),
-            call.Bucket.At(request.Key) with
-            {
-                Upload = id,
-            },
-            call.Cancel
-        );
+        var upload = await CreateFolderAsync(call, id);
+        call = call.WithVerifiedBucket();
         try
         {
             await using var nothing = new Payload(Stream.Null, new PayloadOptions { Length = 0 });
@@ -105,6 +99,21 @@ internal static class Multipart
         }
 
         call.AnswerNoContent();
+    }
+
+    /// <summary>Creates an upload's directory, and verifies the bucket with the same request if it is cached.</summary>
+    private static async Task<MultipartUpload> CreateFolderAsync(S3Call call, string id)
+    {
+        var client = call.ClientFor(S3Right.WRITE);
+        var at = call.Bucket.At(call.Request.Key) with { Upload = id };
+        try
+        {
+            return await MultipartUpload.BeginAsync(client, at, call.Bucket.Unverified, call.Cancel);
+        }
+        catch (EosException refused) when (StaleBucketException.MayExplain(refused, call.Bucket))
+        {
+            throw new StaleBucketException();
+        }
     }
 
     /// <summary>Stores a part, and discards it if the upload has ended meanwhile.</summary>
