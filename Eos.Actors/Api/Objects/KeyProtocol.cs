@@ -178,7 +178,7 @@ internal sealed record KeyChange(KeyAction Action, BucketVersioning Versioning)
     /// <summary>The name of the unpublished upload in the key's directory.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>A data server's signed statement that the upload is stored, or empty if it is committed already.</summary>
+    /// <summary>A data server's signed statement that the upload is stored, or empty if it is committed.</summary>
     public string Voucher { get; init; } = "";
 
     /// <summary>The version id, or empty for the latest version.</summary>

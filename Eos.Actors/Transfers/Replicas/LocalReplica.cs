@@ -22,6 +22,23 @@ internal sealed class LocalReplica(IStoredBytes stored, DiskLane lane) : IDispos
 
     public ReplicaRecord Head => stored.Head;
 
+    /// <summary>Opens the grant's version, or a newer one. This is a disk call.</summary>
+    public static IStoredBytes Open(IFilesystemGate gate, ChainGrant grant)
+    {
+        var capability = grant.Capability;
+        try
+        {
+            return gate.Meter.Pins.Open(grant)
+                ?? gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
+        }
+        catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
+        {
+            if (gate.Disk.OpenNewer(capability.File, capability.Generation) is { } justUpdated)
+                return justUpdated;
+            throw;
+        }
+    }
+
     /// <summary>Reads at the offset, and returns 0 at the end. Throws <see cref="DiskFault"/>.</summary>
     /// <param name="end">The offset up to which the caller expects to read on.</param>
     /// <param name="isAbortable">Whether cancellation must end the read even if the disk hangs.</param>

@@ -120,20 +120,7 @@ internal sealed class ReplicaReader : IFileBytes
         }
         Record = stored.Head;
 
-        IStoredBytes Open()
-        {
-            try
-            {
-                return _gate.Meter.Pins.Open(_grant)
-                    ?? _gate.Disk.OpenCurrent(capability.File, capability.Open, capability.Generation);
-            }
-            catch (DiskFault missing) when (missing.Why == Errno.NoEntry)
-            {
-                if (_gate.Disk.OpenNewer(capability.File, capability.Generation) is { } justUpdated)
-                    return justUpdated;
-                throw;
-            }
-        }
+        IStoredBytes Open() => LocalReplica.Open(_gate, _grant);
     }
 
     /// <summary>

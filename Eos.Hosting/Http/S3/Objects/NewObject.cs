@@ -10,7 +10,7 @@ namespace Eos.Host.Http;
 /// <summary>Stores the body of a request as an object or a part.</summary>
 internal sealed record NewObject(S3Call Call, KeyUpload Upload)
 {
-    /// <summary>The max size of a streamed body that is kept, to resend it if a server fails.</summary>
+    /// <summary>The number of bytes buffered for resending to another server if one fails.</summary>
     private const long ReplayBytes = 1 << 20;
 
     /// <summary>The filesystems to prefer for placement.</summary>
@@ -62,7 +62,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
         {
             Beside = PreferredFilesystems,
             OnOpened = OnOpened,
-            Replay = bytes.DeclaredLength > ReplayBytes ? 0 : ReplayBytes,
+            Replay = ReplayBytes,
             Query = CopyOf is null ? NoOptions : NoOptions.Add(CopyOptions.Source, CopyOf),
             Server = Call.Dependencies.Local()?.Sender,
         };
