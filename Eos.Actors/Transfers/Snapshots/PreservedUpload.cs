@@ -16,6 +16,12 @@ internal sealed class PreservedUpload(IResumableUpload upload) : IResumableUploa
     private Checksum? _shared;
     private long _length;
 
+    /// <summary>
+    /// The only blocks of a stripe that may become holes, or null for a replica. A hole in one stripe stands for zeros
+    /// in all of them, which only the original's holes show.
+    /// </summary>
+    private BlockHoles? _stripeHoles;
+
     /// <summary>The number of zeros at the start of the current block that are not written yet.</summary>
     private int _zeros;
 
@@ -47,7 +53,8 @@ internal sealed class PreservedUpload(IResumableUpload upload) : IResumableUploa
         {
             var inBlock = (int)(_length % BlockSize);
             var piece = bytes[..Math.Min(bytes.Length, BlockSize - inBlock)];
-            if (_zeros == inBlock && !piece.ContainsAnyExcept((byte)0))
+            var mayBeHole = _zeros == inBlock && _stripeHoles?.CountFrom(_length / BlockSize) != 0;
+            if (mayBeHole && !piece.ContainsAnyExcept((byte)0))
                 _zeros += piece.Length;
             else
             {
@@ -104,13 +111,19 @@ internal sealed class PreservedUpload(IResumableUpload upload) : IResumableUploa
     private void ShareOriginal(IDisk disk, ChainGrant to, PreservedName name)
     {
         var content = to.Capability.Content;
+        _stripeHoles = to.Stripe is null ? null : BlockHoles.None;
         using var original = TryOpen(disk, name.File);
         if (
             original?.Head is not { } head
             || (head.Lineage ?? new(head.File, head.Generation)) != name
-            || (head.Layout, head.Stripe) != (content.Layout, to.Stripe)
+            || head.Layout != content.Layout
             || StoredBytesRules.FindMismatch(original, content) is not null
         )
+            return;
+
+        if (to.Stripe is not null)
+            _stripeHoles = head.Blocks?.Holes ?? BlockHoles.None;
+        if (head.Stripe != to.Stripe)
             return;
 
         upload.Share(original);

@@ -59,6 +59,26 @@ public class PreservedUploadTests
             }
         });
 
+    [Fact]
+    public void Zeros_in_one_stripe_do_not_become_a_hole()
+    {
+        using var folder = new TemporaryFolder();
+        var disk = new FolderDisk(folder.Path);
+        disk.Attach(new(1), "uuid", labelled: false);
+        var layout = LayoutId.CreateCoded(CodedLayout.Parse("rs:2+1")!.Type, 3, 1, ChecksumType.Adler32, 4);
+        var write = FilesystemCase.Capability(2) with { Lineage = new PreservedName(new(1), 0) };
+        write = write with { Content = write.Content with { Layout = layout, Booking = 2 * Block } };
+
+        using (var upload = PreservedUpload.Begin(disk, new(write, "", 0), 0, ChecksumType.Adler32))
+        {
+            upload.Write(new byte[Block], 0);
+            upload.Complete(FilesystemCase.Record(write, Block) with { Checksum = upload.Sum() });
+        }
+
+        using var stripe = disk.Open(write.File, write.Open);
+        Assert.Empty(stripe.Record.Blocks!.Holes.Runs);
+    }
+
     /// <summary>Counts the data that is written to uploads. A clone is a copy that does not count.</summary>
     private sealed class CloningVolume(bool canClone) : ForwardingVolume(LocalVolume.Instance)
     {
