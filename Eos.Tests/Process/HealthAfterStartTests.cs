@@ -9,7 +9,7 @@ public sealed class HealthAfterStartTests
     public async Task Health_is_OK_right_after_startup_only_if_the_disk_still_has_its_files()
     {
         await using var node = await EosProcess.StartedAsync();
-        await File.WriteAllBytesAsync(node.Scratch("f"), HttpFiles.Bytes(1, 300_000));
+        await File.WriteAllBytesAsync(node.Scratch("f"), HttpFiles.Bytes(1, 1_100_000));
         (await node.CliAsync("cp", node.Scratch("f"), "/eos/dev/f")).MustBe(Errno.None, "");
         await node.StopAsync();
         await node.StartAsync();

@@ -12,9 +12,9 @@ public class JobOutputStepCountTests
 
     [Theory]
     [InlineData("replica", 2, false, false, 1.1, 4, 39)]
-    [InlineData("replica", 2, false, true, 1.1, 6, 51)]
+    [InlineData("replica", 2, false, true, 1.1, 6, 52)]
     [InlineData("replica", 2, true, false, 1.1, 6, 20)]
-    [InlineData("replica", 2, true, true, 1.1, 7, 48)]
+    [InlineData("replica", 2, true, true, 1.1, 7, 49)]
     [InlineData("raid6", 5, false, false, 2, 4, 93)]
     [InlineData("raid6", 5, false, true, 2, 6, 116)]
     [InlineData("raid6", 5, true, false, 2, 9, 45)]

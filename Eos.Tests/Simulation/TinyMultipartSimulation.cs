@@ -85,6 +85,7 @@ public class TinyMultipartSimulation
         async Task RecoverAsync(params string[] allowed)
         {
             await world.PauseAsync(TimeSpan.FromSeconds(1));
+            world.Eos.Has($"{parts}/{Part}"); // The sweep keeps the replicas of a directory that has no journal.
             await world.RecoverAsync();
             gateway = new SimGateway(world.Servers);
             var file = world.Servers.Find($"{InlineWorld.Folder}/f")!;

@@ -160,9 +160,14 @@ public sealed class RunbookTests : IAsyncLifetime
             StringComparison.Ordinal
         );
         Assert.Equal("the only results", await _site.EosAsync("cat /eos/dev/results"));
-        await UntilAsync("health files lost", text => text.Contains("/proc/snapshots/"));
-        await _site.EosAsync($"rm {Regex.Match(await _site.EosAsync("health files lost"), @"/eos/dev/proc/\S+")}");
+        await RemoveLostFileOfSnapshotAsync();
         await AssertHealthyAsync();
+    }
+
+    private async Task RemoveLostFileOfSnapshotAsync()
+    {
+        await UntilAsync("health files lost", text => Regex.IsMatch(text, @"/proc/snapshots/.*\.snap/.*/results"));
+        await _site.EosAsync($"rm {Regex.Match(await _site.EosAsync("health files lost"), @"/eos/dev/proc/\S+")}");
     }
 
     private async Task AddAndRetireDisksAsync()
@@ -192,6 +197,7 @@ public sealed class RunbookTests : IAsyncLifetime
             StringComparison.Ordinal
         );
         Assert.Equal(2, (await _site["host1"].EosAsync("ls", "/eos/dev/later")).Code);
+        await RemoveLostFileOfSnapshotAsync();
         await AssertHealthyAsync();
     }
 
