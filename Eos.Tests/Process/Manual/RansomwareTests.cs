@@ -18,7 +18,7 @@ public sealed class RansomwareTests(SiteNetwork site) : IClassFixture<SiteNetwor
         look() {
           for user in ann bob cem; do
             lab $user describe m/home m/teams
-            bucket $user 'data?policy=' 2>&1 || true
+            bucket $user 'data?policy=' 2>&1 | sed 's,<RequestId>[^<]*,,' || true
             for key in $(bucket $user data | grep -oP '<Key>\K[^<]+'); do
               echo $key; bucket $user data/$key -i | grep -viE '^(date|x-amz-(request-id|id-2|version-id)):'
             done
