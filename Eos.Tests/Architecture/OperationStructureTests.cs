@@ -1,5 +1,7 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Eos.Operations;
+using Eos.Tests.Support;
 
 namespace Eos.Tests.Architecture;
 
@@ -12,6 +14,18 @@ public sealed class OperationStructureTests
     [Fact]
     public void Only_the_removal_plan_asks_whether_the_bin_applies() =>
         Assert.Equal(["RemovalPlan.For"], CallersOf(typeof(RecycleBin), nameof(RecycleBin.Takes)));
+
+    /// <remarks>A task resumes only its first awaiter inline. Any other would leave the worker's thread.</remarks>
+    [Fact]
+    public void Operations_cache_results_instead_of_tasks()
+    {
+        var cachingTasks = Directory
+            .GetFiles(RepositoryFile.Path("Eos.Actors/Operations"), "*.cs", SearchOption.AllDirectories)
+            .Where(path => Regex.IsMatch(File.ReadAllText(path), @"Dictionary<.*, Task<|Task<.*>\? _"))
+            .Select(path => Path.GetFileName(path));
+
+        Assert.Equal("TreeWalk.cs", Assert.Single(cachingTasks)); // It has only one awaiter.
+    }
 
     [Theory]
     [InlineData("ResolveAsync", "ResolveDirectoryIdAsync")]

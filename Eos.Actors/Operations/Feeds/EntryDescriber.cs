@@ -16,7 +16,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
 
     private static readonly Description Gone = new(null, Errno.NoEntry, "the directory no longer exists");
 
-    private Task<bool>? _hasFindings;
+    private bool? _hasFindings;
 
     /// <summary>Whether earlier S3 versions and delete markers are described too.</summary>
     public bool HasHistory { get; init; }
@@ -110,7 +110,7 @@ internal sealed class EntryDescriber(DirectoryId? tree, OperationFacts facts, IO
             return entry;
 
         var findings =
-            file.Content.Size > 0 && await (_hasFindings ??= HasFindingsAsync())
+            file.Content.Size > 0 && (_hasFindings ??= await HasFindingsAsync())
                 ? await ServiceRows.ReadFindingsAsync(Context, file.Id)
                 : [];
         var isLost =

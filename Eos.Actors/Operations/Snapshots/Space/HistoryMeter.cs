@@ -15,7 +15,7 @@ internal sealed record MeasuredFile(HistoryHolder Holder, Usage Usage, ulong Onl
 internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOperationContext context)
 {
     private readonly DirectorySession _session = DirectorySession.OfRoot(facts, context);
-    private readonly Dictionary<(DirectoryId, ulong), Task<TreeName?>> _locations = [];
+    private readonly Dictionary<(DirectoryId, ulong), TreeName?> _locations = [];
 
     /// <summary>An undo row that refers to a file.</summary>
     private sealed record Reference(TreeName At, ulong Epoch);
@@ -117,8 +117,8 @@ internal sealed class HistoryMeter(DirectoryId mark, OperationFacts facts, IOper
         while (directory != DirectoryId.Root)
         {
             if (!_locations.TryGetValue((directory, epoch), out var location))
-                _locations[(directory, epoch)] = location = LocateAsync(directory, epoch);
-            if (await location is not { } at || names.Count > EosPath.MaxPath)
+                _locations[(directory, epoch)] = location = await LocateAsync(directory, epoch);
+            if (location is not { } at || names.Count > EosPath.MaxPath)
                 return HistoryHolder.Other;
             names.Push(at.Name);
             directory = at.Directory;
