@@ -64,7 +64,7 @@ internal sealed class FirstDayNodes(string folder) : IAsyncDisposable
 
         await Admin.RetryAsync("vid", "anonymous", "off");
         var invitation = await Admin.RunAsync(["user", "add", "ann"]);
-        await Admin.RetryAsync("snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30");
+        await Admin.RetryAsync("snapshot", "schedule", "/eos/dev", "hourly=24", "daily=30", "--allowance", "100%");
         await User.RunAsync(["login", Regex.Match(invitation, @"https://\S+").Value], $"{Guid.NewGuid()}\n");
     }
 

@@ -172,6 +172,11 @@ internal static class SnapshotCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var locked = Lock("Prevent the removal of each scheduled snapshot for this time, such as 7d.");
+        var allowance = new Option<string>("--allowance")
+        {
+            Description = "Also set the allowance of history, as 'snapshot allowance' does.",
+            HelpName = "size",
+        };
         var command = new Command(
             "schedule",
             "Create snapshots from now on, and remove the older ones. Enables snapshots if necessary."
@@ -180,6 +185,7 @@ internal static class SnapshotCommand
             directory,
             periods,
             locked,
+            allowance,
         };
         command.SetAction(
             async (parsed, cancel) =>
@@ -189,6 +195,8 @@ internal static class SnapshotCommand
                 await session.Client.AdministerAsync(Noun, "check", counts, options, cancel);
                 if (counts is not ["off"])
                     await EnableAsync(session, path, [], cancel);
+                if (parsed.GetValue(allowance) is { } size)
+                    await session.Client.AdministerAsync(Noun, "allowance", [path, size], [], cancel);
                 Reports.WriteLines(
                     session.Out,
                     (await session.Client.AdministerAsync(Noun, "schedule", [path, .. counts], options, cancel)).Lines

@@ -13,6 +13,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             await site.FollowAsync(Guide.FirstDay, "Work as a user", user);
         await site.RunAsync(
             """
+            has allowance=100% "$(admin snapshot ls -m)"
             for pair in ann:bob bob:cem cem:ann; do
               u=${pair%:*} other=${pair#*:}; H=/eos/dev/home/$u O=/eos/dev/home/$other
               has " $u " "$(as $u eos ls -l $H)"
