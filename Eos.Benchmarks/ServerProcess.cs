@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
@@ -8,6 +9,8 @@ namespace Eos.Benchmarks;
 /// <summary>A server process that a benchmark starts, with its memory and CPU usage.</summary>
 internal sealed class ServerProcess : IAsyncDisposable
 {
+    private static readonly ConcurrentDictionary<int, bool> AssignedPorts = [];
+
     private readonly Process _process;
 
     private ServerProcess(Process process) => _process = process;
@@ -53,13 +56,14 @@ internal sealed class ServerProcess : IAsyncDisposable
             .Split(':')
             .Any(folder => File.Exists(Path.Combine(folder, program)));
 
+    /// <summary>Returns each port only once, because the server that got it may not be listening yet.</summary>
     public static int[] FreePorts(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
         listeners.ForEach(l => l.Start());
         var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
         listeners.ForEach(l => l.Stop());
-        return ports;
+        return [.. ports.Select(port => AssignedPorts.TryAdd(port, true) ? port : FreePorts(1)[0])];
     }
 
     /// <summary>Polls a condition until it is true, and times out after two minutes.</summary>
