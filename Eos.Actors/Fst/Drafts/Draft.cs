@@ -160,6 +160,13 @@ internal sealed class Draft : IDisposable
         if (!isUseful)
             return false;
 
+        var logged = Extents
+            .Where(extent => extent.PieceLength == 0 && extent.End > Basis.Length)
+            .Select(extent => extent.From(Math.Max(extent.Start, Basis.Length)))
+            .ToList();
+        if (Space.FreeBytes / 2 < (ulong)logged.Sum(extent => (long)extent.Length))
+            return false; // Copying them would take the space that the commit needs.
+
         var partial = Extents.Where(extent => extent.PieceLength > extent.Length).ToList();
         if (
             partial.Count > MaxPartialPieces
@@ -171,10 +178,7 @@ internal sealed class Draft : IDisposable
         var buffer = new byte[DraftLog.MaxBodySize];
         foreach (var extent in partial)
             AppendReference(Read(extent, buffer), extent.Start, Modified);
-        return Extents
-            .Where(extent => extent.PieceLength == 0 && extent.End > Basis.Length)
-            .Select(extent => extent.From(Math.Max(extent.Start, Basis.Length)))
-            .All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length));
+        return logged.All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length));
     }
 
     /// <summary>Offers the sealed data to the open that commits it, until the result is disposed.</summary>
