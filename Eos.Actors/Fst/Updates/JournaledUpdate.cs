@@ -262,6 +262,8 @@ internal sealed class JournaledUpdate : BlockUpdate
     private void ReserveSparseBlocks()
     {
         using var alone = _claim.Enter();
+        if (IsCut && Length > (long)_before.Size)
+            _claim.Journal.RequestTrim(); // If the update is dropped, no tail shows that it has reserved space.
         var sparse = Changed.Where(block =>
             block >= BasisEnd / BlockSize ? _hasGaps || IsCut : _before.Blocks!.Holes.CountFrom(block) > 0
         );

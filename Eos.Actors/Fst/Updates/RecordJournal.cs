@@ -93,6 +93,13 @@ internal sealed class RecordJournal(IVolumeFile file, long recordLength)
             file.SetLength(PatchesStart);
     }
 
+    /// <summary>Makes <see cref="HasExcess"/> true, without using space.</summary>
+    public void RequestTrim()
+    {
+        if (file.Length <= PatchesStart + RetainedPatchBytes)
+            file.SetLength(PatchesStart + RetainedPatchBytes + 1);
+    }
+
     /// <summary>Checks whether <see cref="Trim"/> would free space.</summary>
     public bool HasExcess() => Root.Kept.Offset < PatchesOffset && file.Length > PatchesStart + RetainedPatchBytes;
 

@@ -186,6 +186,20 @@ public sealed class JournaledUpdateTests
     }
 
     [Fact]
+    public void A_dropped_rewrite_with_few_bytes_frees_its_blocks_even_after_a_restart()
+    {
+        var before = _replica.Data.Space;
+        _replica.Prepare(Resize(0), Write((4 * Block) - 1, 1));
+        Assert.Equal(before + Block, _replica.Data.Space);
+
+        _replica.Restart();
+        _replica.Sweep();
+
+        Assert.Equal(before, _replica.Data.Space);
+        _replica.VerifySettled();
+    }
+
+    [Fact]
     public void Scattered_bytes_make_a_bounded_number_of_patches_whose_space_is_freed()
     {
         using var writer = _replica.Begin();
