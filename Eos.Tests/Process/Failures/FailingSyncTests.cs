@@ -25,7 +25,7 @@ public sealed class FailingSyncTests
         );
         using var http = new HttpFiles();
         await using var line = new CommandLineInProcess([node.Status.Remoting], node.Keytab, TimeSpan.FromSeconds(5));
-        var bytes = HttpFiles.Bytes(1, 300_000);
+        var bytes = HttpFiles.Bytes(1, DiskInspector.UnpackedSize);
         var source = node.Scratch("source");
         await File.WriteAllBytesAsync(source, bytes);
         var turn = 0;
@@ -107,7 +107,7 @@ public sealed class FailingSyncTests
         using var faults = await SyncFaults.CreateAsync();
         await using var nodes = await EosNodes.StartedAsync(3, i => i == Ill ? faults.Environment : []);
         using var http = new HttpFiles();
-        var bytes = HttpFiles.Bytes(2, 300_000);
+        var bytes = HttpFiles.Bytes(2, DiskInspector.UnpackedSize);
         var source = nodes[0].Scratch("source");
         await File.WriteAllBytesAsync(source, bytes);
         await Eventually.Is(

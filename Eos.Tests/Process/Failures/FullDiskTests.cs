@@ -70,7 +70,7 @@ public sealed class FullDiskTests
             Assert.Equal("", DiskConsistency.Differences(Path.Combine(node.Data, "fst", "1"), []));
         }
 
-        var small = HttpFiles.Bytes(2, 1_000_000);
+        var small = HttpFiles.Bytes(2, DiskInspector.UnpackedSize);
         await Eventually.Is(
             () => http.PutAsync(node.Status.Http, "/eos/dev/small", small),
             answer => answer.Status == HttpStatusCode.Created,
@@ -267,7 +267,14 @@ public sealed class FullDiskTests
     }
 
     [ThinDiskFact]
-    public async Task Acknowledged_uploads_survive_on_a_thin_disk_that_was_temporarily_out_of_space()
+    public Task Acknowledged_uploads_survive_on_a_thin_disk_that_was_temporarily_out_of_space() =>
+        StoreOnThinDiskAsync(DiskInspector.UnpackedSize);
+
+    [ThinDiskFact]
+    public Task Packed_uploads_survive_on_a_thin_disk_that_was_temporarily_out_of_space() =>
+        StoreOnThinDiskAsync(300_000);
+
+    private static async Task StoreOnThinDiskAsync(int size)
     {
         using var disk = new ThinDisk(60);
         await using var node = new EosProcess();
@@ -275,7 +282,7 @@ public sealed class FullDiskTests
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "fst", "1"), disk.Path);
         await node.StartAsync();
         using var http = new HttpFiles();
-        var bytes = HttpFiles.Bytes(1, 300_000);
+        var bytes = HttpFiles.Bytes(1, size);
         var stored = new List<string>();
         async Task<HttpAnswer> Store(string name)
         {

@@ -12,7 +12,7 @@ namespace Eos.Tests.Processes;
 public sealed class LostStoreTests : IDisposable
 {
     /// <summary>File sizes in bytes that cover both pack items and ordinary replicas.</summary>
-    private static readonly int[] Sizes = [0, 1000, 200_000];
+    private static readonly int[] Sizes = [0, 1000, 200_000, DiskInspector.UnpackedSize];
 
     private readonly HttpFiles _http = new();
 

@@ -14,7 +14,7 @@ public sealed class RestartSweepTests
         var disk = Path.Combine(node.Data, "fst", "1");
         var cutOff = Path.Combine(disk, "00000000", $"00000999.{Guid.Empty:n}-8.part");
         await Eventually.True(() => node.LastLines(1000).Contains("sweep done"), "the first start sweeps");
-        foreach (var size in new[] { 10, 100_000 })
+        foreach (var size in new[] { 10, DiskInspector.UnpackedSize })
             await Eventually.Is(
                 () => files.PutAsync(node.Status.Http, $"/eos/dev/f{size}", new byte[size]),
                 answer => answer.Status == HttpStatusCode.Created,

@@ -6,6 +6,9 @@ namespace Eos.Tests.Support;
 /// <summary>Gives read-only access to a disk that a node may be using. Does not read the index.</summary>
 internal static class DiskInspector
 {
+    /// <summary>The size of a replica that is too large for a pack.</summary>
+    public const int UnpackedSize = PackFrame.MaxBytes + 100_000;
+
     /// <summary>Opens a view of a disk that shows the packs as they are when the view is first used.</summary>
     public static PackedDisk Of(string root, IVolume? volume = null) =>
         new(
