@@ -45,7 +45,13 @@ internal sealed class ChaosUser(EosClient client, string directory, Random chanc
         var fresh = $"{directory}{(chance.Next(2) == 0 ? "/sub" : "")}/f{++_names}";
         if (chance.Next(MaxFiles) >= Files.Count)
         {
-            var content = HttpFiles.Bytes(_names, chance.Next(1000, chance.Next(3) == 0 ? 60_000 : 600_000));
+            var size = chance.Next(4) switch
+            {
+                0 => chance.Next(1000, 60_000),
+                1 => DiskInspector.UnpackedSize,
+                _ => chance.Next(1000, 600_000),
+            };
+            var content = HttpFiles.Bytes(_names, size);
             return ("upload", new(fresh, null), new(fresh, content), () =>
                 client.PutAsync(fresh, new MemoryStream(content))
             );

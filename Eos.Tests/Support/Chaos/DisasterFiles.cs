@@ -21,7 +21,7 @@ internal sealed class DisasterFiles(Random random)
     public async Task ChangeAsync(CommandLineInProcess line)
     {
         foreach (var directory in Directories)
-        foreach (var size in (int[])[1000, 200_000])
+        foreach (var size in (int[])[1000, DiskInspector.UnpackedSize])
             await StoreAsync(line, $"{directory}/f{++_created}", size);
         var snapshot = $"s{_created}";
         (await line.RunAsync(["snapshot", "create", "/eos/dev", snapshot])).MustBe(0, "");

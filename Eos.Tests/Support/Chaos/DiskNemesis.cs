@@ -93,15 +93,18 @@ internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks
     public async Task FlipItemsAsync()
     {
         var (fs, mount) = _disks[chance.Next(_disks.Count)];
-        var harmed = new Dictionary<FileId, byte[]?>();
+        var harmed = new Dictionary<FileId, (int At, byte[] Bytes)>();
         try
         {
             var disk = DiskInspector.Of(mount.Path);
             var kept = disk.Survey().SelectMany(folder => folder.Kept).ToList();
             foreach (var item in kept.Where(copy => copy.Size > 0 && disk.Locate(copy.File) is not null))
             {
-                DiskInspector.Damage(disk, item.File, chance.Next((int)item.Size));
-                harmed[item.File] = DiskInspector.BytesOf(mount.Path, item.File);
+                var at = chance.Next((int)item.Size);
+                DiskInspector.Damage(disk, item.File, at);
+                // Only the bytes at the damage count, as an update of another block repairs nothing.
+                if (DiskInspector.BytesOf(disk, item.File) is { } bytes)
+                    harmed[item.File] = (at, [.. bytes.Skip(at).Take(Window)]);
             }
         }
         catch (IOException)
@@ -110,11 +113,14 @@ internal sealed class DiskNemesis(EosClient client, SimulatedHardDisks hardDisks
         }
 
         Console.WriteLine($"  {harmed.Count} items on filesystem {fs}");
-        foreach (var (file, damaged) in harmed.Where(item => item.Value is not null))
+        foreach (var (file, damaged) in harmed)
             await Eventually.Is(
                 async () =>
                     !await IsLocationAsync(fs, $"{file}")
-                    || DiskInspector.BytesOf(mount.Path, file)?.SequenceEqual(damaged) == false,
+                    || (
+                        DiskInspector.BytesOf(mount.Path, file) is { } now
+                        && !now.Skip(damaged.At).Take(Window).SequenceEqual(damaged.Bytes)
+                    ),
                 done => done,
                 $"the item of {file} is made again"
             );

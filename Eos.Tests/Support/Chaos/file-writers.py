@@ -88,6 +88,12 @@ def write(number, folder):
             time.sleep(0.2)
 
 
+def has_copy(disk, name, data):
+    """A repaired replica may be in a pack although the other one is a separate file."""
+    paths = glob.glob(f"{disk}/*/{name}") or glob.glob(f"{disk}/.eospacks/*.*")
+    return any(data in open(path, "rb").read() for path in paths)
+
+
 def is_stored(path, states):
     data = read(path)
     if data not in states or data is None or "/ec/" in path:
@@ -95,9 +101,13 @@ def is_stored(path, states):
     info = read(f"/proc/user/?mgm.cmd=fileinfo&mgm.file.info.option=-m&mgm.path={path}").decode()
     name = re.search(r"fxid=(\w+)", info)[1]
     replicas = [found for node in NODES for found in glob.glob(f"{node}/fst/*/*/{name}")]
-    packs = [found for node in NODES for found in glob.glob(f"{node}/fst/*/.eospacks/*.*")]
-    items = {pack.rsplit("/", 1)[0] for pack in packs if not replicas and data in open(pack, "rb").read()}
-    return len(replicas) + len(items) >= 2 and all(open(replica, "rb").read() == data for replica in replicas)
+    ids = set(re.findall(r"\bfsid=(\d+)", info))
+    disks = [found for node in NODES for fsid in ids for found in glob.glob(f"{node}/fst/{fsid}")]
+    try:
+        copies = sum(has_copy(disk, name, data) for disk in disks)
+        return copies >= 2 and all(open(replica, "rb").read() == data for replica in replicas)
+    except FileNotFoundError:  # A pack was compacted, or a surplus replica deleted.
+        return False
 
 
 writers = [threading.Thread(target=write, args=(i, "/eos/dev/ec" if i == 0 else "/eos/dev")) for i in range(4)]

@@ -21,9 +21,11 @@ internal static class DiskInspector
     public static EosHandles WithoutPacks(this EosHandles node) => node with { Format = () => Levels.PacksFormat - 1 };
 
     /// <summary>Returns the unverified bytes of a committed replica or stripe, or null if there is none.</summary>
-    public static byte[]? BytesOf(string root, FileId file)
+    public static byte[]? BytesOf(string root, FileId file) => BytesOf(Of(root), file);
+
+    /// <inheritdoc cref="BytesOf(string, FileId)"/>
+    public static byte[]? BytesOf(IDisk disk, FileId file)
     {
-        IDisk disk = Of(root);
         try
         {
             if (disk.FindRecord(file) is not { } record)
