@@ -9,9 +9,10 @@ public static class Eventually
     /// Repeats a query until its result satisfies <paramref name="good"/>. A query that throws is retried. The timeout
     /// message includes the last result.
     /// </summary>
-    public static async Task<T> Is<T>(Func<Task<T>> question, Func<T, bool> good, string what)
+    public static async Task<T> Is<T>(Func<Task<T>> question, Func<T, bool> good, string what, TimeSpan? within = null)
     {
-        using var timeout = new CancellationTokenSource(Timeout);
+        var limit = within ?? Timeout;
+        using var timeout = new CancellationTokenSource(limit);
         var clock = System.Diagnostics.Stopwatch.StartNew();
         object last = "nothing";
         try
@@ -34,7 +35,7 @@ public static class Eventually
             } while (await PauseAsync(clock.Elapsed, timeout.Token));
         }
         catch (OperationCanceledException) { }
-        throw new TimeoutException($"{what}: not within {Timeout.TotalSeconds:N0} s; last seen: {last}");
+        throw new TimeoutException($"{what}: not within {limit.TotalSeconds:N0} s; last seen: {last}");
     }
 
     /// <summary>Polls for the given time and asserts that the condition holds throughout.</summary>

@@ -19,6 +19,9 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
     private const int Gateways = 3;
     private const int DiskNodes = 2;
 
+    /// <summary>A suspect disk's probation and the pauses between failed repairs double, and can add up.</summary>
+    private static readonly TimeSpan SuspectDiskRecovery = TimeSpan.FromMinutes(3);
+
     private static readonly string[] Layouts = ["replica", "raid6"];
 
     private static readonly string[] Settings =
@@ -170,16 +173,18 @@ internal sealed class ServiceChaos(EosNodes nodes, EosClient client, DiskNemesis
         _harm = name;
         _harms[name] = _harms.GetValueOrDefault(name) + 1;
         await run();
-        await WaitUntilHealthyAsync();
+        var maySuspectDisk = name is "disk slow" or "disk hanging" or "disk failing";
+        await WaitUntilHealthyAsync(maySuspectDisk ? SuspectDiskRecovery : null);
         await DelayAsync(2); // Let operations that began during the fault finish.
         _harm = NoFault;
     }
 
-    private Task WaitUntilHealthyAsync() =>
+    private Task WaitUntilHealthyAsync(TimeSpan? within = null) =>
         Eventually.Is(
             () => nodes.CliAsync("health"),
             said => said.Output.StartsWith("health: OK\n", StringComparison.Ordinal),
-            "the instance is healthy"
+            "the instance is healthy",
+            within
         );
 
     private Task<int> FindMasterAsync() =>
