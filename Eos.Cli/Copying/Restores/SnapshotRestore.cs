@@ -15,10 +15,14 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
     private const int MaxConcurrency = 8;
 
     private const uint OwnerBits = 0x1c0,
-        OwnerWrite = 0x80;
+        OwnerRead = 0x100,
+        OwnerWrite = 0x80,
+        GroupRead = 0x20,
+        OthersRead = 0x4;
 
     private readonly Lock _errorLock = new();
     private bool _isCopy;
+    private bool _locksOwnerOut;
     private int _restored;
     private int _unchanged;
     private int _different;
@@ -70,9 +74,9 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
             counts += $", {_failed} failed";
         if (_different > 0)
             counts += $", {_different} with other permissions" + (_isCopy ? "" : "; --exact restores those too");
-        if (_failed + _different > 0)
+        if (_failed > 0 || _locksOwnerOut)
             throw new EosException(_error, $"{target}: {counts}");
-        session.Out.WriteLine($"success: {PlainText.OneLine(target)}: {counts}");
+        session.Out.WriteLine($"{(_different == 0 ? "success" : "warning")}: {PlainText.OneLine(target)}: {counts}");
         return 0;
     }
 
@@ -145,6 +149,7 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
         lock (_errorLock)
         {
             _different++;
+            _locksOwnerOut |= !_isCopy && LocksOwnerOut(item.Entry, restored);
             session.Terminal.Error.WriteLine(PlainText.OneLine($"warning: {item.Target}: not restored: {differences}"));
         }
     }
@@ -305,6 +310,17 @@ internal sealed class SnapshotRestore(Session session, bool overwrites, Cancella
 
     private static bool IsReadOnly(Entry? existing, EosException error) =>
         error.Why is Errno.AccessDenied or Errno.NotPermitted && (existing?.Attributes.Mode & OwnerWrite) == 0;
+
+    /// <summary>Checks whether today's mode keeps the owner of that time from reading the entry.</summary>
+    private static bool LocksOwnerOut(Entry entry, Entry restored)
+    {
+        var (then, now) = (entry.Attributes, restored.Attributes);
+        var needed =
+            now.Owner.Uid == then.Owner.Uid ? OwnerRead
+            : now.Owner.Gid == then.Owner.Gid ? GroupRead
+            : OthersRead;
+        return then.Owner.Uid != 0 && (then.Mode & OwnerRead) != 0 && (now.Mode & needed) == 0;
+    }
 
     private static bool IsWider(Entry existing, Entry entry) =>
         (existing.Attributes.Mode & ~entry.Attributes.Mode) != 0;

@@ -78,6 +78,21 @@ public class SnapshotRestoreTests
         Assert.Equal(before, Restore.Describe(Home));
     }
 
+    [Theory]
+    [InlineData("ann", "600", "warning")]
+    [InlineData("bob", "644", "warning")]
+    [InlineData("bob", "600", "NotPermitted")]
+    [InlineData("ann", "000", "NotPermitted")]
+    public async Task Other_permissions_fail_only_if_they_lock_the_owner_out(string owner, string mode, string outcome)
+    {
+        _lab.Put(Ann, $"{Home}/f", "644");
+        Snapshot();
+        _lab.Chmod($"{Home}/f", mode);
+        Chown($"{Home}/f", owner);
+
+        Has($"{outcome}: {Home}: 0 entries restored", await Restore.ForceAsync(Root, Home));
+    }
+
     [Fact]
     public async Task The_plan_shows_that_it_opens_a_file_that_was_closed_and_purged()
     {
