@@ -60,14 +60,11 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
             ?? new Report(Op, [], [$"{(kept == 0 ? "success" : "warning")}: purged {summary}{rest}"]);
     }
 
-    private static (DirectoryId, ulong) IdentityOf(DirectoryEntry? entry) =>
-        ((entry as ChildEntry)?.Id ?? default, (entry as FileEntry)?.File.Inode ?? 0);
-
     private List<ulong> EpochsOf(NameHistory history) =>
         [
             .. _settings
                 .Snapshots.Select(one => one.Epoch)
-                .Where(epoch => _entries.Contains(IdentityOf(history.Entries.At(epoch)))),
+                .Where(epoch => _entries.Contains(NameHistories.IdentityOf(history.Entries.At(epoch)))),
         ];
 
     /// <summary>
@@ -127,7 +124,7 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
     {
         Context.NoteProgress();
         var history = await Histories.ReadAsync(new(directory, names[0]));
-        foreach (var same in epochs.GroupBy(epoch => IdentityOf(history.Entries.At(epoch))))
+        foreach (var same in epochs.GroupBy(epoch => NameHistories.IdentityOf(history.Entries.At(epoch))))
         {
             var entry = history.Entries.At(same.First());
             if (names.Length == 1 && entry is not null)
@@ -140,7 +137,7 @@ internal sealed class TreeSnapshotPurgeOperation(AdminFacts admin, OperationFact
     private async Task AddAsync(NameHistory history, DirectoryEntry entry)
     {
         _names[history.Name] = history;
-        if (!_entries.Add(IdentityOf(entry)))
+        if (!_entries.Add(NameHistories.IdentityOf(entry)))
             return;
 
         Context.NoteProgress();

@@ -16,6 +16,7 @@ namespace Eos.Kv;
 ///   mark, c, shard, file, generation, row         nothing: the row shows these contents
 ///   mark, p, hidden name or /directory, 0, row    nothing: the row shows this hard link target or directory
 ///   mark, p, //inode, 0, row                      nothing: the row shows this file
+///   mark, g, the rest of a p key                  nothing: the row has purged what it showed
 ///   mark, m, operation                            the epoch at which a pending move was committed
 /// </code>
 /// In a reference, "row" is the key of the undo row without the mark.
@@ -25,6 +26,7 @@ internal static class UndoKeys
     public const int MarkLength = sizeof(ulong);
 
     public const byte RowKind = (byte)'u',
+        LocationKind = (byte)'p',
         MoveKind = (byte)'m';
 
     private const int EpochLength = sizeof(ulong),
@@ -51,11 +53,15 @@ internal static class UndoKeys
         [.. Shard(mark, name.Shard), .. Keys.Number(name.File.Value), .. Keys.Number(name.Generation)];
 
     public static byte[] Location(DirectoryId mark, string hiddenName) =>
-        [.. Tree(mark), (byte)'p', .. Encoding.UTF8.GetBytes(hiddenName), 0];
+        [.. Tree(mark), LocationKind, .. Encoding.UTF8.GetBytes(hiddenName), 0];
 
     public static byte[] Location(DirectoryId mark, DirectoryId directory) => Location(mark, $"/{directory}");
 
     public static byte[] InodeLocation(DirectoryId mark, ulong inode) => Location(mark, $"//{new FileId(inode)}");
+
+    /// <summary>Returns the prefix that replaces a location's when its entry is purged.</summary>
+    public static byte[] Purged(ReadOnlySpan<byte> location) =>
+        [.. location[..MarkLength], (byte)'g', .. location[(MarkLength + 1)..]];
 
     /// <summary>Returns the prefix of the references to all contents of a file.</summary>
     public static byte[] Generations(DirectoryId mark, FileId file) =>

@@ -210,8 +210,14 @@ internal sealed class UndoRows(KeySpace rows)
         }
 
         DeleteRange(item, first, last);
-        var absent = new UndoRow(ReadOnlyMemory<byte>.Empty) { PurgedFrom = first, PurgedTo = last };
-        rows.Add(RowOf(UndoKeys.At(item, last)), UndoRow.Codec.Encode(absent));
+        var locations = request.References.Where(prefix => prefix.Span[UndoKeys.MarkLength] == UndoKeys.LocationKind);
+        var absent = new UndoRow(ReadOnlyMemory<byte>.Empty)
+        {
+            References = [.. locations.Select(prefix => new ReadOnlyMemory<byte>(UndoKeys.Purged(prefix.Span)))],
+            PurgedFrom = first,
+            PurgedTo = last,
+        };
+        Insert(UndoKeys.At(item, last), absent, UndoRow.Codec.Encode(absent));
     }
 
     private void DeleteRange(ReadOnlySpan<byte> item, ulong first, ulong last)

@@ -10,7 +10,8 @@ namespace Eos.Operations;
 /// <summary>
 /// Implements <c>snapshot compare TARGET SOURCE</c>, which returns the <see cref="RestoreItem"/>s of one entry and
 /// changes nothing. With <c>--after NAME</c> it compares a page of two directories, of which one path may be empty, and
-/// a line has the name to continue after. With <c>--access</c> a line names the permissions that differ.
+/// a line has the name to continue after. For a newer directory, <c>--above</c> is the nearest one above it in the
+/// snapshot. With <c>--access</c> a line names the permissions that differ.
 /// </summary>
 internal sealed class RestoreComparisonOperation(Administer request, VirtualIdentity who, OperationFacts facts)
     : RestoreOperation(request.Head, who, facts)
@@ -67,6 +68,7 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
     {
         var live = await ReadPageAsync(target, after);
         var past = await ReadPageAsync(source, after);
+        var reader = past is null ? await OpenAboveAsync() : OpenSnapshot(source!, past.Self).Reader;
         var last = new[] { live, past }
             .Where(page => page is { More: true })
             .Select(page => page!.Entries[^1].Name)
@@ -101,14 +103,26 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
                 return [];
 
             Context.NoteProgress();
-            if (past is not null && !then.ContainsKey(name) && await IsPurgedAsync(source!, past.Self, name))
+            if (reader is not null && !then.ContainsKey(name) && await IsPurgedAsync(reader, past?.Self, entry!))
                 return [new(name, RestoreAction.Keep) { Note = "was taken out of the snapshot, and stays as it is" }];
             return await CompareAsync(name, target?.Child(name), then.ContainsKey(name) ? source!.Child(name) : null);
         }
     }
 
-    private Task<bool> IsPurgedAsync(EosPath source, DirectoryRecord shown, string name) =>
-        OpenSnapshot(source, shown).Reader.IsPurgedAsync(TreeSnapshotIds.Real(shown.Id), name);
+    private async Task<TreeSnapshotReader?> OpenAboveAsync()
+    {
+        if (request.Options.GetValueOrDefault("above") is not { Length: > 0 } text)
+            return null;
+        var path = Require(await ParseAsync(text));
+        return OpenSnapshot(path, (await ReadPastAsync(path)).Directory).Reader;
+    }
+
+    private static async Task<bool> IsPurgedAsync(TreeSnapshotReader reader, DirectoryRecord? past, DirectoryEntry live)
+    {
+        if (past is not null && await reader.IsPurgedAsync(TreeSnapshotIds.Real(past.Id), live.Name))
+            return true;
+        return await reader.IsPurgedAsync(live);
+    }
 
     private static RestoreItem[] CompareHidden(DirectoryEntry entry, bool isInNewer)
     {

@@ -24,6 +24,10 @@ internal sealed class NameHistories(DirectoryId mark, OperationFacts facts, IOpe
     public static DirectoryEntry? EntryOf(UndoRow row) =>
         row.Previous.IsEmpty ? null : EntryShapes.Entry.Decode(row.Previous);
 
+    /// <summary>Returns an entry's directory id or inode, which survives renames.</summary>
+    public static (DirectoryId Directory, ulong Inode) IdentityOf(DirectoryEntry? entry) =>
+        ((entry as ChildEntry)?.Id ?? default, (entry as FileEntry)?.File.Inode ?? 0);
+
     public async Task<UndoHistory<T>> ReadItemAsync<T>(byte[] item, T? live, Func<UndoRow, T?> decode)
         where T : class
     {
@@ -151,7 +155,7 @@ internal sealed class NameHistories(DirectoryId mark, OperationFacts facts, IOpe
     }
 
     /// <param name="rowStart">The offset of the row's key in a reference, if it does not follow the prefix.</param>
-    private async Task<List<TreeName>> ReadReferencesAsync(byte[] prefix, int? rowStart = null)
+    public async Task<List<TreeName>> ReadReferencesAsync(byte[] prefix, int? rowStart = null)
     {
         var names = new List<TreeName>();
         await foreach (var page in UndoPage.ReadAllAsync(context, prefix))

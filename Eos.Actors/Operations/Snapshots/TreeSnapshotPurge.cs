@@ -75,7 +75,7 @@ internal sealed class TreeSnapshotPurge(
     }
 
     /// <summary>
-    /// Returns the runs of consecutive snapshots, among the given ones, that have an entry of the name.
+    /// Returns the runs of consecutive snapshots, among the given ones, that have the same entry of the name.
     /// </summary>
     private List<PurgedEntry> RangesOf(NameHistory history, ICollection<ulong> epochs)
     {
@@ -85,7 +85,11 @@ internal sealed class TreeSnapshotPurge(
         {
             if (epochs.Contains(epoch) && history.Entries.At(epoch) is { } entry)
             {
-                if (ranges is [.., var open] && open.Last == previous)
+                if (
+                    ranges is [.., var open]
+                    && open.Last == previous
+                    && NameHistories.IdentityOf(open.Entry) == NameHistories.IdentityOf(entry)
+                )
                     ranges[^1] = open with { Last = epoch };
                 else
                     ranges.Add(new(history.Name.Directory, entry, epoch, epoch));

@@ -118,6 +118,14 @@ internal sealed class TreeSnapshotReader(
     public async Task<bool> IsPurgedAsync(DirectoryId directory, string name) =>
         await ReadRowAsync(UndoKeys.Entry(mark, directory, name)) is { PurgedFrom: > 0 };
 
+    /// <summary>Checks whether root has taken an entry out of the snapshot, whatever its name was then.</summary>
+    public Task<bool> IsPurgedAsync(DirectoryEntry entry) =>
+        entry is ChildEntry child
+            ? HasPurgedRowAsync(UndoKeys.Location(mark, child.Id))
+            : IsFilePurgedAsync(NameHistories.IdentityOf(entry).Inode);
+
+    public Task<bool> IsFilePurgedAsync(ulong inode) => HasPurgedRowAsync(UndoKeys.InodeLocation(mark, inode));
+
     public async Task<DirectoryEntry?> FindAsync(DirectoryId directory, string name) =>
         await ReadEntryAsync(await LookupLiveAsync(directory, name), name);
 
@@ -220,6 +228,19 @@ internal sealed class TreeSnapshotReader(
             RecordShapes.Directory.Decode(row.Previous)
         );
         return StateIn(Cache(records, directory));
+    }
+
+    private async Task<bool> HasPurgedRowAsync(byte[] location)
+    {
+        var prefix = UndoKeys.Purged(location);
+        foreach (var (directory, name) in await _histories.ReadReferencesAsync(prefix))
+        {
+            var row = await ReadRowAsync(UndoKeys.Entry(mark, directory, name));
+            if (row is not null && row.References.Any(reference => reference.Span.SequenceEqual(prefix)))
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>Finds the name of a directory that may have moved since.</summary>

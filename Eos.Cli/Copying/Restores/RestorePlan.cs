@@ -13,6 +13,9 @@ internal sealed class RestoreNode(RestoreNode? parent, RestoreItem item, string 
 
     public string Source => source;
 
+    /// <summary>The source of the nearest entry, from this one upward, that the snapshot has, or empty.</summary>
+    public string NearestSource => Item.Past != 0 ? source : parent?.NearestSource ?? "";
+
     public RestoreItem Item { get; set; } = item;
 
     /// <summary>The entries of a directory that differ, contain differences, or have hard links.</summary>
@@ -123,9 +126,10 @@ internal sealed class RestorePlan(EosClient client, Action<string> showProgress,
         ];
         for (var after = ""; after is not null; )
         {
+            KeyValuePair<string, string>[] options = [new("after", after), new("above", directory.NearestSource)];
             var page = await client
                 .At(directory.Anchors)
-                .AdministerAsync("snapshot", "compare", paths, [new("after", after)], cancel);
+                .AdministerAsync("snapshot", "compare", paths, options, cancel);
             foreach (var item in page.Records.Select(RestoreItem.Parse))
                 await AddAsync(
                     new(directory, item, $"{directory.Target}/{item.Name}", $"{directory.Source}/{item.Name}")

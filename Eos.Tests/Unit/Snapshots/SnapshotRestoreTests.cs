@@ -249,6 +249,27 @@ public class SnapshotRestoreTests
         }
     }
 
+    [Theory]
+    [InlineData("d/secret", "d/secret", "e")]
+    [InlineData("d/secret", "d", "e/secret")]
+    [InlineData("d", "d", "e/secret")]
+    public async Task A_purged_entry_stays_after_a_rename(string purged, string renamed, string kept)
+    {
+        _lab.Mkdir(Ann, $"{Home}/d");
+        _lab.Put(Ann, $"{Home}/d/secret");
+        Snapshot();
+        _lab.Put(Ann, $"{Home}/newer");
+        _tree.Create("later");
+        _lab.Run(Root, $"snapshot purge {Home}/{purged} --yes");
+        _lab.Run(Root, $"snapshot purge {Home}/newer --yes");
+        Move($"{Home}/{renamed}", $"{Home}/e");
+
+        var output = await Restore.ExactAsync(Root, Home);
+        Has("success", output);
+        Assert.Equal([$"{Home}/newer"], PathsOf("remove", output));
+        Assert.True(_lab.Reads(Ann, $"{Home}/{kept}"));
+    }
+
     [Fact]
     public async Task A_file_that_a_user_swaps_for_the_staged_copy_is_not_published()
     {
