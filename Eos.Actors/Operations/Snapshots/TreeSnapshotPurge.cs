@@ -30,8 +30,8 @@ internal sealed class TreeSnapshotPurge(
     private readonly OrderedDictionary<DirectoryId, HashSet<ulong>> _directories = [];
     private readonly Queue<(DirectoryId Directory, List<ulong> Epochs)> _unread = [];
 
-    /// <summary>The hard links in those directories, by target: one of their directories, and their epochs.</summary>
-    private readonly Dictionary<string, (DirectoryId Near, List<ulong> Epochs)> _links = [];
+    /// <summary>The hard links in those directories, by target.</summary>
+    private readonly Dictionary<string, List<PastLink>> _links = [];
     private readonly Dictionary<DirectoryId, UndoHistory<DirectoryRecord>> _records = [];
     private readonly Dictionary<PreservedName, ulong> _sizes = [];
     private readonly List<PurgedEntry> _targets = [];
@@ -57,8 +57,8 @@ internal sealed class TreeSnapshotPurge(
             foreach (var history in page)
                 await AddAsync(history, next.Epochs);
 
-        foreach (var (hidden, (near, links)) in _links)
-            await AddTargetAsync(hidden, near, links);
+        foreach (var (hidden, links) in _links)
+            await AddTargetAsync(hidden, links);
     }
 
     /// <summary>Purges from the bottom up, so that a repetition finds what an interrupted run has left.</summary>
@@ -110,8 +110,8 @@ internal sealed class TreeSnapshotPurge(
                 // An excluded directory has no rows for its newer links, which the target's count does not include.
                 if (await IsExcludedAsync(history.Name.Directory, epoch))
                     continue;
-                _links.TryAdd(link.Link, (history.Name.Directory, []));
-                _links[link.Link].Epochs.Add(epoch);
+                _links.TryAdd(link.Link, []);
+                _links[link.Link].Add(new(epoch, history.Name, link.Id));
             }
             else if (entry is FileEntry { File: var file })
                 _sizes[PreservedName.Of(file)] = file.Content.Size;
@@ -150,19 +150,39 @@ internal sealed class TreeSnapshotPurge(
     }
 
     /// <summary>Plans to purge a hard link target from the snapshots in which it loses all its links.</summary>
-    private async Task AddTargetAsync(string hidden, DirectoryId near, List<ulong> links)
+    private async Task AddTargetAsync(string hidden, List<PastLink> links)
     {
         context.NoteProgress();
-        foreach (var history in await _histories.OfTargetAsync(near, hidden))
+        foreach (var history in await _histories.OfTargetAsync(links[0].Name.Directory, hidden))
         {
-            var epochs = (
-                from lost in links.CountBy(epoch => epoch)
-                where history.Entries.At(lost.Key) is FileEntry target && SharedNames.CountIn(target.File) <= lost.Value
-                select lost.Key
-            ).ToList();
+            var epochs = new List<ulong>();
+            foreach (var lost in links.GroupBy(link => link.Epoch))
+                if (await LosesAllLinksAsync(history, lost))
+                    epochs.Add(lost.Key);
             _targets.AddRange(RangesOf(history, epochs));
             await AddAsync(history, epochs);
         }
+    }
+
+    /// <summary>Checks whether each link of a target in one snapshot is in the plan, or was purged earlier.</summary>
+    private async Task<bool> LosesAllLinksAsync(NameHistory history, IGrouping<ulong, PastLink> lost)
+    {
+        if (history.Entries.At(lost.Key) is not FileEntry { File: var target })
+            return false;
+        if (SharedNames.CountIn(target) <= lost.Count())
+            return true;
+
+        context.NoteProgress();
+        var reader = new TreeSnapshotReader(mark, settings, lost.Key, facts, context);
+        var (home, names) = (history.Name.Directory, SharedNames.Of(target));
+        var lostAtHome = lost.Where(link => link.Name.Directory == home).Select(link => link.Name.Name);
+        foreach (var name in names.Local.Except(lostAtHome))
+            if (!await reader.IsPurgedAsync(home, name))
+                return false;
+        foreach (var id in names.Remote.Except(lost.Select(link => link.Id)))
+            if (!await reader.IsFilePurgedAsync(id.Value))
+                return false;
+        return true;
     }
 
     private async IAsyncEnumerable<List<NameHistory>> ReadPagesAsync(DirectoryId directory)
@@ -195,4 +215,6 @@ internal sealed class TreeSnapshotPurge(
 
         return null;
     }
+
+    private readonly record struct PastLink(ulong Epoch, TreeName Name, FileId Id);
 }

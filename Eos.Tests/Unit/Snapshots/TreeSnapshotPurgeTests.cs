@@ -73,6 +73,23 @@ public class TreeSnapshotPurgeTests
         Assert.Equal(20ul, _tree.Read($"{Snap}/b/outside"));
     }
 
+    [Theory]
+    [InlineData("d", "other", "other/link")]
+    [InlineData("other", "d", "d/e/f")]
+    public void A_linked_file_frees_its_space_with_the_last_of_its_folders(string first, string last, string left)
+    {
+        _eos.Must(head => new MakeDirectory(head, $"{Top}/other", true, null));
+        Link("d/e/f", "other/link");
+        _tree.Create("b");
+        Remove("other/link", "other", "d");
+
+        Purge(first);
+        Assert.Equal(1, CountStored());
+        Assert.Equal(10ul, _tree.Read($"{Snap}/b/{left}"));
+        Purge(last);
+        Assert.Equal(0, CountStored());
+    }
+
     [Fact]
     public void Newer_links_in_an_excluded_folder_do_not_take_a_file_out_of_other_folders()
     {
