@@ -174,14 +174,8 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             );
         if (hasEnded[false].Count() >= ShareTable.MaxShares)
             return Revision.Refuse(Errno.QuotaExceeded, $"an instance can have at most {ShareTable.MaxShares} shares");
-        return hasEnded[true]
-            .Aggregate(
-                Revision.Set(ShareTable.Section, id, share.Write()) with
-                {
-                    Note = $"share add {id} by {Who.Name}",
-                },
-                (revision, old) => revision.And(ShareTable.Section, old.Id, null)
-            );
+        var added = Revision.Set(ShareTable.Section, id, share.Write()) with { Note = $"share add {id} by {Who.Name}" };
+        return ShareRemoval.AddTo(added, [.. hasEnded[true]], instance, Facts);
     }
 
     private static IEnumerable<string> Describe(AdminRecord record, Share share)

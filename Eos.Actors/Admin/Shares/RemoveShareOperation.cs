@@ -22,12 +22,14 @@ internal sealed class RemoveShareOperation(AdminFacts admin, OperationFacts fact
         // The shares are chosen from the latest configuration, which this node may not have received yet.
         return await ChangeInstanceAsync(now =>
             ShareTable.Of(now).All.Where(isChosen).ToList() is [_, ..] shares
-                ? shares.Aggregate(
+                ? ShareRemoval.AddTo(
                     Revision.None with
                     {
                         Note = $"share rm {string.Join(' ', shares.Select(share => share.Id))} by {Who.Name}",
                     },
-                    (revision, share) => revision.And(ShareTable.Section, share.Id, null)
+                    shares,
+                    now,
+                    Facts
                 )
                 : Revision.Refuse(
                     Errno.NoEntry,

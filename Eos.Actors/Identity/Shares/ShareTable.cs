@@ -8,7 +8,8 @@ namespace Eos.Identity;
 /// <summary>The shares in one version of the instance configuration. Immutable.</summary>
 internal sealed class ShareTable
 {
-    public const string Section = InstanceState.AccountPrefix + "share";
+    public const string Section = InstanceState.AccountPrefix + "share",
+        EndedSection = InstanceState.AccountPrefix + "ended-share";
 
     /// <summary>The max number of shares, which every node holds in memory, and the max for one owner.</summary>
     public const int MaxShares = 10_000,
@@ -23,12 +24,16 @@ internal sealed class ShareTable
     {
         _byId = instance.Section(Section).Select(Share.Parse).ToFrozenDictionary(share => share.Id);
         _byRecipient = _byId.Values.ToLookup(share => (share.Kind, share.With));
+        Ended = [.. instance.Section(EndedSection).Select(Share.Parse)];
     }
 
     public bool IsEmpty => _byId.Count == 0;
 
     /// <summary>All shares, including expired ones.</summary>
     public IReadOnlyList<Share> All => _byId.Values;
+
+    /// <summary>Removed shares, with their end as the expiry time. They give no access; restores list them.</summary>
+    public IReadOnlyList<Share> Ended { get; }
 
     public static ShareTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
 

@@ -20,11 +20,12 @@ internal sealed class RestoreComparisonOperation(Administer request, VirtualIden
         MaxPageCharacters = 40_000,
         MaxNamedShares = 20;
 
-    /// <summary>The shares that the caller may list.</summary>
+    /// <summary>The shares that the caller may list, including those that have ended.</summary>
     private ILookup<SharedEntry, Share> Shares =>
         field ??= ShareTable
             .Of(Facts.Instance())
-            .All.Where(share => Caller.IsRoot || share.Owner == Who.Uid)
+            .All.Concat(ShareTable.Of(Facts.Instance()).Ended)
+            .Where(share => Caller.IsRoot || share.Owner == Who.Uid)
             .ToLookup(share => share.Entry);
 
     protected override async Task<IFinal> RunStepAsync()

@@ -193,6 +193,30 @@ public class SnapshotRestoreTests
     }
 
     [Fact]
+    public async Task Removed_and_expired_shares_of_that_time_are_listed()
+    {
+        _lab.Mkdir(Ann, $"{Home}/d");
+        foreach (var name in (string[])["d/f", "earlier", "expired", "later"])
+            _lab.Put(Ann, $"{Home}/{name}");
+        _lab.Run(Ann, $"share add {Home}/d --with=cem");
+        _lab.Run(Ann, $"share add {Home}/expired --with=cem --expires=1h");
+        ShareBriefly("earlier");
+        Snapshot();
+        _lab.Run(Ann, $"share rm {Home}/d");
+        Eos.Now += TimeSpan.FromHours(2);
+        ShareBriefly("later");
+
+        Assert.Equal([$"{Home}/d:", $"{Home}/expired:"], PathsOf("note:", await Restore.ExactAsync(Root, Home)));
+        Assert.False(_lab.Reads(Cem, $"{Home}/d/f"));
+
+        void ShareBriefly(string file)
+        {
+            _lab.Run(Ann, $"share add {Home}/{file} --with=cem");
+            _lab.Run(Ann, $"share rm {Home}/{file}");
+        }
+    }
+
+    [Fact]
     public async Task What_the_snapshot_left_out_and_a_new_home_stay()
     {
         _lab.Mkdir(Ann, $"{Home}/d");
