@@ -78,6 +78,21 @@ public class SnapshotRestoreTests
         Assert.Equal(before, Restore.Describe(Home));
     }
 
+    [Theory]
+    [InlineData("ann", "600", "warning")]
+    [InlineData("bob", "644", "warning")]
+    [InlineData("bob", "600", "NotPermitted")]
+    [InlineData("ann", "000", "NotPermitted")]
+    public async Task Other_permissions_fail_only_if_they_lock_the_owner_out(string owner, string mode, string outcome)
+    {
+        _lab.Put(Ann, $"{Home}/f", "644");
+        Snapshot();
+        _lab.Chmod($"{Home}/f", mode);
+        Chown($"{Home}/f", owner);
+
+        Has($"{outcome}: {Home}: 0 entries restored", await Restore.ForceAsync(Root, Home));
+    }
+
     [Fact]
     public async Task The_plan_shows_that_it_opens_a_file_that_was_closed_and_purged()
     {
@@ -178,6 +193,30 @@ public class SnapshotRestoreTests
     }
 
     [Fact]
+    public async Task Removed_and_expired_shares_of_that_time_are_listed()
+    {
+        _lab.Mkdir(Ann, $"{Home}/d");
+        foreach (var name in (string[])["d/f", "earlier", "expired", "later"])
+            _lab.Put(Ann, $"{Home}/{name}");
+        _lab.Run(Ann, $"share add {Home}/d --with=cem");
+        _lab.Run(Ann, $"share add {Home}/expired --with=cem --expires=1h");
+        ShareBriefly("earlier");
+        Snapshot();
+        _lab.Run(Ann, $"share rm {Home}/d");
+        Eos.Now += TimeSpan.FromHours(2);
+        ShareBriefly("later");
+
+        Assert.Equal([$"{Home}/d:", $"{Home}/expired:"], PathsOf("note:", await Restore.ExactAsync(Root, Home)));
+        Assert.False(_lab.Reads(Cem, $"{Home}/d/f"));
+
+        void ShareBriefly(string file)
+        {
+            _lab.Run(Ann, $"share add {Home}/{file} --with=cem");
+            _lab.Run(Ann, $"share rm {Home}/{file}");
+        }
+    }
+
+    [Fact]
     public async Task What_the_snapshot_left_out_and_a_new_home_stay()
     {
         _lab.Mkdir(Ann, $"{Home}/d");
@@ -232,6 +271,27 @@ public class SnapshotRestoreTests
             Has("success", await Restore.ExactAsync(Root, Home));
             Assert.Equal(before, Restore.Describe(Home));
         }
+    }
+
+    [Theory]
+    [InlineData("d/secret", "d/secret", "e")]
+    [InlineData("d/secret", "d", "e/secret")]
+    [InlineData("d", "d", "e/secret")]
+    public async Task A_purged_entry_stays_after_a_rename(string purged, string renamed, string kept)
+    {
+        _lab.Mkdir(Ann, $"{Home}/d");
+        _lab.Put(Ann, $"{Home}/d/secret");
+        Snapshot();
+        _lab.Put(Ann, $"{Home}/newer");
+        _tree.Create("later");
+        _lab.Run(Root, $"snapshot purge {Home}/{purged} --yes");
+        _lab.Run(Root, $"snapshot purge {Home}/newer --yes");
+        Move($"{Home}/{renamed}", $"{Home}/e");
+
+        var output = await Restore.ExactAsync(Root, Home);
+        Has("success", output);
+        Assert.Equal([$"{Home}/newer"], PathsOf("remove", output));
+        Assert.True(_lab.Reads(Ann, $"{Home}/{kept}"));
     }
 
     [Fact]
