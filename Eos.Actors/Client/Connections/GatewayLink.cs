@@ -51,6 +51,16 @@ public sealed class GatewayLink : IGatewayLink, ITransportListener
         }
     }
 
+    /// <inheritdoc cref="PendingRequests.Resends"/>
+    internal long Resends
+    {
+        get
+        {
+            lock (_gate)
+                return _pending.Resends;
+        }
+    }
+
     private bool IsAnswering
     {
         get

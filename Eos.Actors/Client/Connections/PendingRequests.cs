@@ -23,6 +23,9 @@ internal sealed class PendingRequests(
 
     public bool IsEmpty => _pending.Count == 0;
 
+    /// <summary>The number of times that any request was resent. A copy may outlive the response.</summary>
+    public long Resends { get; private set; }
+
     public void Ask(IRequest request, ChannelWriter<IReply> replies)
     {
         if (_isClosed)
@@ -88,7 +91,7 @@ internal sealed class PendingRequests(
         {
             var pause = asked.Pause * 2 < settings.LastRetry ? asked.Pause * 2 : settings.LastRetry;
             _pending[op] = asked with { Pause = pause, Next = now + pause };
-            sendAgain(asked.Request);
+            Resend(asked.Request);
         }
     }
 
@@ -96,7 +99,7 @@ internal sealed class PendingRequests(
     public void ResendAll()
     {
         foreach (var asked in _pending.Values)
-            sendAgain(asked.Request);
+            Resend(asked.Request);
     }
 
     /// <summary>Ends all pending and future requests.</summary>
@@ -108,6 +111,12 @@ internal sealed class PendingRequests(
         foreach (var asked in _pending.Values)
             asked.Replies.TryComplete(_reason);
         _pending.Clear();
+    }
+
+    private void Resend(IRequest request)
+    {
+        Resends++;
+        sendAgain(request);
     }
 
     /// <summary>Delivers the parts of a run once and in order. A new run restarts the sequence.</summary>

@@ -7,8 +7,8 @@ namespace Eos.Client;
 /// <summary>The result of an object upload, and the attributes to set on its key.</summary>
 internal sealed record StoredObject(Stored Bytes, ImmutableSortedDictionary<string, string> Attributes)
 {
-    /// <inheritdoc cref="PendingObject.WasRetried"/>
-    public bool WasRetried { get; init; }
+    /// <inheritdoc cref="PendingObject.MayStillReadBytes"/>
+    public bool MayStillReadBytes { get; init; }
 }
 
 /// <summary>
@@ -43,7 +43,7 @@ internal sealed record KeyUpload(EosClient Client, KeyAddress At, BucketVersioni
         using var data = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count);
         var stored = await pending.SendAsync(data, options with { Bytes = bytes }, cancel);
         await pending.PublishAsync(attributes, cancel);
-        return new(stored, attributes) { WasRetried = pending.WasRetried };
+        return new(stored, attributes) { MayStillReadBytes = pending.MayStillReadBytes };
     }
 
     /// <inheritdoc cref="PendingObject.JoinAsync"/>

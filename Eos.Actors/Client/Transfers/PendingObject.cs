@@ -14,8 +14,8 @@ internal sealed class PendingObject(KeyUpload key, ImmutableSortedDictionary<str
     private bool _needsCleanup;
     private bool _hasSentVoucher;
 
-    /// <summary>Whether an earlier attempt was given up, whose request may still refer to the data.</summary>
-    public bool WasRetried => _upload.Attempts > 1;
+    /// <inheritdoc cref="Upload.MayStillReadBytes"/>
+    public bool MayStillReadBytes => _upload.MayStillReadBytes;
 
     public async Task<Stored> SendAsync(Stream data, PutOptions options, CancellationToken cancel)
     {

@@ -20,6 +20,8 @@ internal sealed class Upload(
     private readonly UploadOpen _open = new(client);
     private readonly TransferBackoff _pause = new(settings);
     private readonly DiskBusyRetries _busy = new();
+    private readonly long _resendsAtStart = ResendsOf(client);
+    private int _attempts;
     private int _retriesLeft = settings.Tries - 1;
     private int _outdatedOpens;
     private string _path = "";
@@ -27,7 +29,11 @@ internal sealed class Upload(
     /// <summary>The upload that the caller must still commit, or null if it is committed.</summary>
     public HeldUpload? Held { get; private set; }
 
-    public int Attempts { get; private set; }
+    /// <summary>
+    /// Whether a request that was given up may still read <see cref="PutOptions.Bytes"/> after the upload has
+    /// succeeded: an earlier attempt, a replica that timed out before a redirect, or a copy that the link has resent.
+    /// </summary>
+    public bool MayStillReadBytes => _attempts > 1 || _tried.Count > 0 || ResendsOf(client) != _resendsAtStart;
 
     public async Task<Stored> RunAsync(
         UploadTarget target,
@@ -46,7 +52,7 @@ internal sealed class Upload(
         {
             try
             {
-                Attempts++;
+                _attempts++;
                 (_path, var wanted) = await target.ResolveAsync(options, cancel);
                 if (await AttemptAsync(source, wanted, progress, cancel) is { } stored)
                     return stored;
@@ -67,6 +73,8 @@ internal sealed class Upload(
 
     /// <inheritdoc cref="UploadOpen.AbandonAsync"/>
     public Task AbandonAsync() => _open.AbandonAsync(_path);
+
+    private static long ResendsOf(EosClient sender) => sender.Link is GatewayLink link ? link.Resends : 0;
 
     /// <returns>The file, or null if another attempt should follow.</returns>
     private async Task<Stored?> AttemptAsync(

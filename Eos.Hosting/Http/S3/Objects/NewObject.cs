@@ -151,7 +151,7 @@ internal sealed record NewObject(S3Call Call, KeyUpload Upload)
             var isFirst = !body.WasSent;
             body.WasSent = true;
             var whole = await key.StoreAsync(bytes, WithSums(attributes, body), options, Call.Cancel);
-            if (isFirst && !whole.WasRetried) // A request that was given up may still read the buffer.
+            if (isFirst && !whole.MayStillReadBytes)
                 ArrayPool<byte>.Shared.Return(bytes.Array!);
             return whole;
         }
