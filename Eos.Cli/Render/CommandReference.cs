@@ -10,7 +10,7 @@ internal static class CommandReference
     /// <summary>An argument that this many commands describe alike is described once, at the top.</summary>
     private const int CommonArgumentUses = 4;
 
-    /// <summary>A repeated list of this many options becomes a link to its first command.</summary>
+    /// <summary>A repeated list of this many options only names them, and links to its first command.</summary>
     private const int MinLinkedOptions = 3;
 
     public static string Write(Command root)
@@ -43,12 +43,14 @@ internal static class CommandReference
                 text.Append($"    {Usage(command, start, options)}\n\n");
             text.Append(ListOf(ArgumentsOf(command).Select(Describe).Except(common)));
 
-            var list = ListOf(options.Select(Describe));
+            List<string> lines = [.. options.Select(Describe)];
+            var list = ListOf(lines);
             if (options.Count >= MinLinkedOptions && firstUses.TryGetValue(list, out var first))
-                text.Append($"The options are those of [`{first}`](#{first.Replace(' ', '-')}).\n\n");
-            else
-                text.Append(list);
+                lines = [$"{NamesOf(options)}: As for [`{first}`](#{first.Replace(' ', '-')})."];
             firstUses.TryAdd(list, name);
+            if (formats.Count > 0)
+                lines.Add($"{NamesOf(formats)}: The output format.");
+            text.Append(ListOf(lines));
         }
 
         return text.ToString();
@@ -97,12 +99,16 @@ internal static class CommandReference
 
     private static string Describe(Argument argument) => $"`{argument.Name}`: {Escape(argument.Description!)}";
 
-    private static string Describe(Option option)
-    {
-        var names = option.Aliases.Prepend(option.Name).Distinct().Order(StringComparer.Ordinal);
-        var forms = string.Join(", ", names.Select(name => $"`{name}{ValueOf(option)}`"));
-        return option.Description is { Length: > 0 } description ? $"{forms}: {Escape(description)}" : forms;
-    }
+    private static string Describe(Option option) =>
+        NamesOf([option]) + (option.Description is { Length: > 0 } description ? $": {Escape(description)}" : "");
+
+    private static string NamesOf(List<Option> options) =>
+        string.Join(
+            ", ",
+            from option in options
+            from name in option.Aliases.Prepend(option.Name).Distinct().Order(StringComparer.Ordinal)
+            select $"`{name}{ValueOf(option)}`"
+        );
 
     private static string ListOf(IEnumerable<string> items)
     {

@@ -15,6 +15,17 @@ public class CommandReferenceTests
     public void The_command_line_reference_matches_the_commands() =>
         RepositoryFile.MustEqual("docs/reference/cli.md", CommandReference.Write(new CommandLine(NewSession()).Root));
 
+    [Theory]
+    [InlineData("access ls", "--json")]
+    [InlineData("access ls", "-m")]
+    [InlineData("fileinfo", "--checksum")]
+    public void A_command_names_the_options_that_are_described_elsewhere(string command, string option)
+    {
+        var page = CommandReference.Write(new CommandLine(NewSession()).Root);
+        var section = page.Split($"# eos {command}\n")[1].Split("\n#")[0];
+        Assert.Matches($"(?m)^- (`-[^`]+`, )*`{option}`", section);
+    }
+
     [Fact]
     public void Only_the_command_named_by_the_first_argument_is_built()
     {
