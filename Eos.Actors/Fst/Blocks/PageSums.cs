@@ -62,7 +62,7 @@ internal sealed class PageSums(IVolume volume, string path) : IDisposable
     /// <summary>Reads the page checksums of a block. Returns false if they are not available.</summary>
     public bool TryRead(long block, Span<uint> row) => block >= FirstBlock && TryReadAny(block, row);
 
-    /// <summary>Like <see cref="TryRead"/>, but also for the first blocks, where the file rarely exists.</summary>
+    /// <summary>Reads the page checksums of any block, even one before <see cref="FirstBlock"/>.</summary>
     public bool TryReadAny(long block, Span<uint> row)
     {
         if (_isUnusable)

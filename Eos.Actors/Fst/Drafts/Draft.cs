@@ -177,7 +177,7 @@ internal sealed class Draft : IDisposable
             .All(extent => _data.TryWrite(Read(extent, buffer), extent.Start - Basis.Length));
     }
 
-    /// <summary>Offers the sealed data to the open that commits it, until the result is disposed.</summary>
+    /// <summary>Lets the commit hard-link the data file instead of copying it, until the result is disposed.</summary>
     public IDisposable? Offer(OpenId open) => _store.Offers?.Add(open, _store.PathOf(_data.Name), Basis.Length);
 
     /// <summary>Returns the first written range at or after the offset, clipped to the offset, or null.</summary>
