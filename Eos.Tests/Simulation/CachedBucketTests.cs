@@ -57,6 +57,34 @@ public class CachedBucketTests
             }
         });
 
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("a/", 1)]
+    [InlineData("a/b/", 2)]
+    [InlineData("a/b/c/", 2)]
+    public void A_nested_key_adds_at_most_two_lookups_and_no_commit(string prefix, int expected) =>
+        FirstDay.Run(async world =>
+        {
+            world.Servers.Ask(h => new MakeDirectory(h, $"{InlineWorld.Folder}/a/b/c", true, null), FirstDay.User);
+            var bucket = BucketOf(world);
+            await PutAsync("first");
+            var lookups = 0;
+            world.Gateway.DelayOf = message =>
+            {
+                lookups += message is Eos.Namespace.DirectoryProtocol.Lookup ? 1 : 0;
+                return TimeSpan.FromMilliseconds(1);
+            };
+
+            var count = await world.CountAsync(() => PutAsync("second"));
+
+            Assert.Equal((expected, 1, 2), (lookups, count.Commits, count.Syncs));
+
+            async Task PutAsync(string name) =>
+                Assert.IsType<Status>(
+                    await world.Gateway.RunAsync(world.Put(prefix + name, "x", FirstDay.User) with { Bucket = bucket })
+                );
+        });
+
     private static CachedBucket BucketOf(InlineWorld world) =>
         new(InlineWorld.Folder, world.Home().Id, CachedBucket.DigestOf(world.Home()));
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
 using Eos.Tests.Support;
@@ -31,6 +32,33 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
         await Eventually.True(() => _all.Ports.Skip(1).All(port => port.Gate.Settled.Count == 24), "all are told");
         foreach (var (file, port) in files.SelectMany(_ => Enumerable.Range(0, 3), (file, port) => (file.File, port)))
             Assert.Equal(HttpFiles.Bytes((int)file.Value, size), await File.ReadAllBytesAsync(_all.PathOf(port, file)));
+    }
+
+    /// <remarks>Without batches, each replica and each instruction to keep one would be a request.</remarks>
+    [Fact]
+    public async Task Replicas_and_keeps_that_wait_for_a_request_share_the_next_one()
+    {
+        var sizes = new List<int>();
+        var firstResponse = new TaskCompletionSource();
+        var stored = new ReplicaBatch.Outcome(Errno.None, "", new PeerReplica(0, null));
+        var sender = new BatchSender(async (_, entries) =>
+        {
+            sizes.Add(entries.Length);
+            await firstResponse.Task;
+            return [.. Enumerable.Repeat(stored, entries.Length)];
+        });
+        var to = new ChainGrant(Small(1), "", 1);
+
+        var sent = new List<Task>();
+        for (var upload = 0; upload < 16; upload++)
+        {
+            sent.Add(sender.SendAsync(to, new("", 1, null, default, new byte[4096]), default));
+            sent.Add(sender.SendAsync(to, new("", 1, Settlement.Keep, default, default), default));
+        }
+        firstResponse.SetResult();
+        await Task.WhenAll(sent);
+
+        Assert.Equal([1, 31], sizes);
     }
 
     [Fact]
