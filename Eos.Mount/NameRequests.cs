@@ -281,6 +281,8 @@ internal sealed class NameRequests(MountContext mount, OpenFiles files, FileRequ
     private void RecordCreation(Node node, FuseRequest request, string name)
     {
         node.CreatedAs = name;
+        if (node.IsDirectory) // Its first entry would have to wait for a recall.
+            mount.Leases.Release(node);
         if (Nodes[request.Node].Stored.IsOfTeam && request is { Uid: not 0, Pid: not 0 })
             node.CopiedToTeamBy = request.Pid;
     }

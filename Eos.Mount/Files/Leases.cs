@@ -228,6 +228,13 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             : null;
     }
 
+    /// <summary>Releases a directory that this mount is changing, and starts its <see cref="QuietTime"/>.</summary>
+    public void Release(Node changed)
+    {
+        changed.ChangedAt = clock.Now;
+        Release(changed.Stored.Id);
+    }
+
     /// <summary>Invalidates all cached responses, because one proved stale before its recall arrived.</summary>
     public void InvalidateAll() => _invalidatedAt = nodes.Tick();
 
@@ -332,12 +339,6 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
             _ => null,
         };
         return node.LastLookup is not null;
-    }
-
-    private void Release(Node changed)
-    {
-        changed.ChangedAt = clock.Now;
-        Release(changed.Stored.Id);
     }
 
     private void Release(ulong directory)

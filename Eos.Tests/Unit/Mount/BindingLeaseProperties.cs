@@ -83,6 +83,21 @@ public sealed class BindingLeaseProperties : IClock
     }
 
     [Fact]
+    public void The_first_change_in_a_new_directory_waits_for_no_recall()
+    {
+        Exchange();
+        var asked = _leases.Stamp(_caller);
+        var created = _nodes.Add(_nodes.Root, "new", _nodes.Root.Stored with { Id = Directory + 1 }, asked.Tick);
+        _leases.RecordLookup(created, asked);
+        _leases.Release(created);
+
+        Assert.False(_leases.AcquirePath(created, _leases.Stamp(_caller), isUrgent: true));
+        Exchange();
+        Assert.True(_gate.NoteChange(new DirectoryId(Directory + 1)).IsCompleted);
+        Assert.True(_leases.AcquirePath(created, _leases.Stamp(_caller), isUrgent: true));
+    }
+
+    [Fact]
     public void A_configuration_change_invalidates_earlier_leases()
     {
         Exchange();
