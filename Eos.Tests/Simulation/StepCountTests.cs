@@ -73,10 +73,10 @@ public class StepCountTests
             RunAsync(world, new RemoveFile(world.Eos.Head(FirstDay.User), File))
         );
 
-    /// <remarks>The file is looked up for the ticket of its upload.</remarks>
+    /// <remarks>The file is looked up for the ticket of its upload, whose grant replaces a quota query.</remarks>
     [Fact]
     public void A_create_on_a_mount_commits_the_name_and_then_the_data() =>
-        Check(new(Messages: 14, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
+        Check(new(Messages: 12, RoundTrips: 5, Commits: 2, Syncs: 2), async world =>
             await RunAsync(world, await world.CreateByMountAsync("new", "x", FirstDay.User))
         );
 

@@ -245,14 +245,17 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
         var keepsVersion = fate is EntryFate.Version;
         var isStaged = request.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
         var bucket = directory.Record.HoldsParts() && !request.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);
-        var (exceeded, left) = await Quota.AskQuotaAsync(
-            directory,
-            choice.Space,
-            choice.Layout.PhysicalOf(booking),
-            isStaged ? request.Supersedes : name,
-            replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
-            await MeasurePartsAsync(directory, choice.Layout)
-        );
+        var isGranted = inline is not null && Held is { Content.Size: 0 } && request.Size <= Granted;
+        var (exceeded, left) = isGranted
+            ? default((Refusal?, ulong?))
+            : await Quota.AskQuotaAsync(
+                directory,
+                choice.Space,
+                choice.Layout.PhysicalOf(booking),
+                isStaged ? request.Supersedes : name,
+                replaces: Overwrites && !keepsVersion && bucket is not { IsEnabled: true },
+                await MeasurePartsAsync(directory, choice.Layout)
+            );
         // A user who is over quota can still shrink a file, but only to zero if the old data is kept as a version.
         var stored = Held?.Content.Size ?? 0;
         var unchanged = Math.Max(Granted, stored) - (keepsVersion || bucket is { IsEnabled: true } ? stored : 0);
