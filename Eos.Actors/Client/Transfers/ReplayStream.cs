@@ -11,7 +11,7 @@ namespace Eos.Client;
 internal sealed class ReplayStream(Stream inner, long limit, CancellationToken cancel) : Stream
 {
     private readonly long _begin = inner.CanSeek ? inner.Position : 0;
-    private MemoryStream? _replayBuffer = inner.CanSeek ? null : new MemoryStream();
+    private ReplayBuffer? _replayBuffer = inner.CanSeek ? null : new();
     private long _replayed;
     private ExceptionDispatchInfo? _failure;
     private ulong? _size;
@@ -65,8 +65,7 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
     {
         if (_replayBuffer is not null && _replayed < _replayBuffer.Length)
         {
-            _replayBuffer.Position = _replayed;
-            var again = _replayBuffer.Read(buffer.Span);
+            var again = _replayBuffer.Read(_replayed, buffer.Span);
             _replayed += again;
             return again;
         }
@@ -75,9 +74,9 @@ internal sealed class ReplayStream(Stream inner, long limit, CancellationToken c
         if (_replayBuffer is null)
             return read;
         if (_replayBuffer.Length + read > limit)
-            _replayBuffer = null;
+            Interlocked.Exchange(ref _replayBuffer, null)?.Clear();
         else
-            _replayBuffer.Write(buffer.Span[..read]);
+            _replayBuffer.Append(buffer.Span[..read]);
         _replayed += read;
         return read;
     }
