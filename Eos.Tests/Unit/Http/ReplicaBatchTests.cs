@@ -41,12 +41,14 @@ public sealed class ReplicaBatchTests : IAsyncLifetime
         var sizes = new List<int>();
         var firstResponse = new TaskCompletionSource();
         var stored = new ReplicaBatch.Outcome(Errno.None, "", new PeerReplica(0, null));
-        var sender = new BatchSender(async (_, entries) =>
-        {
-            sizes.Add(entries.Length);
-            await firstResponse.Task;
-            return [.. Enumerable.Repeat(stored, entries.Length)];
-        });
+        var sender = new BatchSender(
+            async (_, entries) =>
+            {
+                sizes.Add(entries.Length);
+                await firstResponse.Task;
+                return [.. Enumerable.Repeat(stored, entries.Length)];
+            }
+        );
         var to = new ChainGrant(Small(1), "", 1);
 
         var sent = new List<Task>();
