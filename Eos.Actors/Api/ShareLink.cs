@@ -12,6 +12,10 @@ internal static class ShareLink
 
     private const string Prefix = "eos-s";
     private const int MacBytes = 18;
+    private const ulong BytesPerFile = 4_000;
+
+    /// <summary>Returns what files count toward the limit of an upload link. Empty files must fill it too.</summary>
+    public static ulong UsageOf(ulong files, ulong bytes) => bytes + (files * BytesPerFile);
 
     public static bool IsLink(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
 

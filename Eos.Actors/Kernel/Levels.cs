@@ -87,6 +87,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which replicas take over the files of parts and drafts.</summary>
     public const int SegmentsFormat = 7;
 
+    /// <summary>The format from which a share's link can have a password, or be for uploads.</summary>
+    public const int LinkOptionsFormat = 7;
+
     /// <summary>The first format in which snapshots keep the last permissions of entries, and can be purged.</summary>
     public const int SnapshotPrivacyFormat = 7;
 

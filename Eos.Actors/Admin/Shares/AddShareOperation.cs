@@ -19,9 +19,17 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         MaxLinkLifetime = TimeSpan.FromDays(90),
         MaxLifetime = TimeSpan.FromDays(36_500);
 
+    /// <summary>
+    /// Whether a password or an upload limit is requested. Clients then omit the option <c>link</c>, so that a gateway
+    /// that does not know these options fails instead of creating an open link.
+    /// </summary>
+    private bool HasLinkOptions => Admin.Has("password") || Admin.Has("upload");
+
+    private ulong UploadLimit => ByteCount.Parse(Admin.Option("upload")) ?? 0;
+
     protected override async Task<IFinal> RunAsync()
     {
-        var (recipient, end) = FindRecipient();
+        var (recipient, end) = HasLinkOptions ? new((ShareKind.Link, 0u), ValidateLinkOptions()) : FindRecipient();
         if (end is not null)
             return end;
         (var expires, end) = FindExpiry(recipient.Kind);
@@ -38,8 +46,11 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         {
             Created = Facts.Now.Seconds,
             Path = path.Length > Share.MaxPathLength ? $"...{path[^Share.MaxPathLength..]}" : path,
+            PasswordHash = Admin.Option("password"),
+            UploadLimit = UploadLimit,
+            InitialUsage = found is FoundDirectory { Counts: var own } ? ShareLink.UsageOf(own.Files, own.Bytes) : 0,
         };
-        if (await PrepareAsync(found, share) is { } failed)
+        if (!share.IsUpload && await PrepareAsync(found, share) is { } failed)
             return failed;
         if (await FindStateAsync(share) is not { Path: not null } state)
             return HasNoAccess(found.Path);
@@ -51,7 +62,8 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 : new Unknown(Op, "the metadata store does not respond");
 
         var opener = new TreeOpener(Admin.Request.Head, Who, Facts, Context) { Handling = PrivateHandling.FindFirst };
-        await opener.RunAsync(found.Path);
+        if (!share.IsUpload)
+            await opener.RunAsync(found.Path);
         var record = RecordOf(FindSame(instance, share) ?? share, state);
         return new Report(Op, [record], [.. Describe(record, share), .. NoteOf(opener, found.Path)]);
     }
@@ -59,12 +71,25 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
     private Refused HasNoAccess(EosPath path) =>
         Refuse(Errno.NotPermitted, $"{path}: you can share only what you can read without a share");
 
+    private Refused? ValidateLinkOptions()
+    {
+        if (Admin.Has("with"))
+            return Refuse(Errno.Invalid, "--password and --upload are only for links");
+        if (Facts.Format < Levels.LinkOptionsFormat)
+            return Refuse(Errno.NotSupported, "a link with a password or for uploads needs 'eos upgrade finish' first");
+        if (Admin.Has("password") && !LinkPassword.IsHash(Admin.Option("password")))
+            return Refuse(Errno.Invalid, "the password of a link must be sent as a hash");
+        return Admin.Has("upload") && UploadLimit == 0
+            ? Refuse(Errno.Invalid, "--upload takes a size above 0, such as 500M or 10G")
+            : null;
+    }
+
     private Refused? ValidateRecipient(ShareKind kind, uint id) =>
         kind switch
         {
             ShareKind.Link when Admin.Has("write") => Refuse(
                 Errno.Invalid,
-                "a link is read-only; for uploads by outsiders use 'eos token'"
+                "a link cannot change files; --upload SIZE lets outsiders add files"
             ),
             ShareKind.Link when !ShareLinks.AreEnabled(Facts) => Refuse(
                 Errno.AccessDenied,
@@ -82,10 +107,11 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             return isLink ? (Facts.Now + DefaultLinkLifetime).Seconds : 0;
 
         var (text, max) = (Admin.Option("expires"), isLink ? MaxLinkLifetime : MaxLifetime);
-        if (LongSpan.Parse(text) is not { Ticks: > 0 } lifetime)
+        if ((LongSpan.Parse(text) ?? TimeToEndOf(text)) is not { Ticks: > 0 } lifetime)
             return Refuse(
                 Errno.Invalid,
-                $"--expires takes a duration such as 12h or 30d, not '{PlainText.OneLine(text)}'"
+                "--expires takes a duration such as 12h or 30d, or a future date as YYYY-MM-DD, "
+                    + $"not '{PlainText.OneLine(text)}'"
             );
         return lifetime <= max
             ? (Facts.Now + lifetime).Seconds
@@ -94,6 +120,12 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 $"--expires can be at most {max.Days}d{(isLink ? " for a link" : "")}, but is {text}"
             );
     }
+
+    /// <summary>Returns the time until the last second of a day in UTC, or null if the text is not a date.</summary>
+    private TimeSpan? TimeToEndOf(string date) =>
+        DateOnly.TryParseExact(date, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)
+            ? day.ToDateTime(new TimeOnly(23, 59, 59)) - Facts.Now.ToDateTimeOffset().UtcDateTime
+            : null;
 
     private Refused? ValidateEntry(FoundEntry found)
     {
@@ -109,9 +141,13 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             return Refuse(Errno.Invalid, $"{path}: the root directory, versions and deleted entries cannot be shared");
         if (Decide(EntryAction.AddShare, found).Denial is { } denied)
             return Refuse(denied, path);
+        if (Admin.Has("upload") && found is FoundFile)
+            return Refuse(Errno.NotADirectory, $"{path}: an upload link needs a directory");
+
+        var option = Admin.Has("upload") ? "upload" : "write";
         var write = found is FoundFile ? EntryAction.Touch : EntryAction.ChangeDirectory;
-        return Admin.Has("write") && !Decide(write.WithoutLocks, found).IsAllowed
-            ? Refuse(Errno.NotPermitted, $"{path}: you cannot write it, so you cannot share it with --write")
+        return Admin.Has(option) && !Decide(write.WithoutLocks, found).IsAllowed
+            ? Refuse(Errno.NotPermitted, $"{path}: you cannot write it, so you cannot share it with --{option}")
             : null;
     }
 
@@ -123,13 +159,14 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
                 ? await SetAsync(found.Path, file.Parent, file.Entry.Name, AttributeKeys.ShareId, $"{share.Entry.Id}")
                 : null;
 
-        // Outside POSIX trees, only a marked directory passes the mark on to new subdirectories.
+        // Outside POSIX trees, only a marked directory passes the mark on to new subdirectories. Below another share,
+        // the mark would open the directory to that share too.
         var directory = ((FoundDirectory)found).Record;
-        if (
+        var needsMark =
             !directory.IsPosix()
             && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
-            && await SetAsync(found.Path, directory.Id, "", PrivateEntries.InheritedKey, "1") is { } failed
-        )
+            && !await IsBelowShareAsync(found.Path);
+        if (needsMark && await SetAsync(found.Path, directory.Id, "", PrivateEntries.InheritedKey, "1") is { } failed)
             return failed;
         return
             share.IsWritable
@@ -137,6 +174,19 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             && await new MovedTree(Facts, Context).SetShareOwnerAsync(found.Path, directory.Id, Who.Uid) is { } error
             ? Refuse(error)
             : null;
+    }
+
+    private async Task<bool> IsBelowShareAsync(EosPath path)
+    {
+        var shared = CurrentShares.Where(share => !share.IsUpload).Select(share => share.Entry).ToHashSet();
+        for (var above = path.Parent; !above.IsRoot; above = above.Parent)
+        {
+            var (place, end) = await ResolveDirectoryIdAsync(above);
+            if (end is not null || shared.Contains(new(IsFile: false, place.Directory.Value)))
+                return true;
+        }
+
+        return false;
     }
 
     private async Task<IFinal?> SetAsync(EosPath path, DirectoryId directory, string name, string key, string value)
@@ -178,7 +228,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         return ShareRemoval.AddTo(added, [.. hasEnded[true]], instance, Facts);
     }
 
-    private static IEnumerable<string> Describe(AdminRecord record, Share share)
+    private IEnumerable<string> Describe(AdminRecord record, Share share)
     {
         var field = record.Pairs.ToDictionary(pair => pair.Key, pair => pair.Value);
         var until =
@@ -191,8 +241,16 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             share.Kind == ShareKind.Link
                 ? "by link"
                 : $"with {field["with"]} for {(share.IsWritable ? "writing" : "reading")}";
+        if (share.HasPassword)
+            how += " with a password";
+        if (share.IsUpload)
+            how += $" for uploads of up to {ByteCount.Format(share.UploadLimit)}";
         yield return $"success: shared {field["path"]} {how}{until} (share {field["id"]})";
         if (share.Kind == ShareKind.Link)
             yield return field["url"];
+        else if (Scopes.IsWithin(field["path"], ObjectNames.BucketsOf(Facts.Settings.Instance)))
+            yield return "note: a share does not apply to S3 requests; those need a bucket policy or an S3 ACL";
+        if (Admin.Option("expires") is { Length: > 0 } number && number.All(char.IsAsciiDigit))
+            yield return $"note: --expires {number} means {number} seconds; for days, write {number}d";
     }
 }

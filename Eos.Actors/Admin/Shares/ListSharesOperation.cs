@@ -12,6 +12,9 @@ namespace Eos.Admin;
 /// </summary>
 internal sealed class ListSharesOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
 {
+    /// <summary>The number of characters after which a part ends, so that it fits in a message.</summary>
+    private const int PartSize = 50_000;
+
     protected override async Task<IFinal> RunAsync()
     {
         if (Caller.Token is not null)
@@ -29,20 +32,37 @@ internal sealed class ListSharesOperation(AdminFacts admin, OperationFacts facts
             seesAll |= Decide(EntryAction.AddShare, found).IsAllowed;
         }
 
-        var listed = new List<(Share Share, State State)>();
-        foreach (var share in shares.Where(share => seesAll || share.Owner == Who.Uid || IsWithCaller(share)))
+        var visible = shares
+            .Where(share => seesAll || share.Owner == Who.Uid || IsWithCaller(share))
+            .OrderBy(share => share.Owner != Who.Uid)
+            .ThenBy(share => share.Path, StringComparer.Ordinal)
+            .ThenBy(share => share.Id, StringComparer.Ordinal);
+        return await ListPartAsync([.. visible]);
+    }
+
+    /// <summary>Finds only the entries of the requested part, because each part is a request of its own.</summary>
+    private async Task<Report> ListPartAsync(List<Share> shares)
+    {
+        var listed = new List<(Share Share, State State, AdminRecord Record)>();
+        var next = (int)Math.Min(Admin.Request.From, (ulong)shares.Count);
+        for (var size = 0; next < shares.Count && size < PartSize; next++)
         {
+            var share = shares[next];
             var state = await FindStateAsync(share);
             Context.NoteProgress();
-            if (state.Path is not null || share.Owner == Who.Uid || Admin.Has("all"))
-                listed.Add((share, state));
+            if (state.Path is null && share.Owner != Who.Uid && !Admin.Has("all"))
+                continue;
+
+            var record = RecordOf(share, state);
+            size += record.Pairs.Sum(pair => pair.Key.Length + pair.Value.Length + 8);
+            listed.Add((share, state, record));
         }
 
         var records = listed
             .OrderBy(one => one.Share.Owner != Who.Uid)
             .ThenBy(one => $"{one.State.Path}", StringComparer.Ordinal)
             .ThenBy(one => one.Share.Id, StringComparer.Ordinal)
-            .Select(one => RecordOf(one.Share, one.State));
-        return AdminOperation.Part(Admin.Request, [.. records], []);
+            .Select(one => one.Record);
+        return new Report(Op, [.. records], [], next < shares.Count ? (ulong)next : 0);
     }
 }

@@ -15,6 +15,9 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     /// <param name="Path">The entry's current path, or null if the share gives no access.</param>
     protected readonly record struct State(string Name, EosPath? Path);
 
+    /// <summary>The paths of the directories that hold shared entries. Many shares usually have the same one.</summary>
+    private readonly Dictionary<DirectoryId, EosPath?> _parents = [];
+
     protected AdminFacts Admin => admin;
 
     protected IEnumerable<Share> CurrentShares =>
@@ -71,7 +74,9 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
         var state = new State("deleted", null);
         foreach (var spot in await ShareLocations.ReadAsync(Context, share.Entry))
         {
-            if (await AscendAsync(spot.Directory, new([spot.Name])) is not { } path || IsRemovedForHolders(path))
+            if (!_parents.TryGetValue(spot.Directory, out var parent))
+                _parents[spot.Directory] = parent = await AscendAsync(spot.Directory, []);
+            if (parent?.Child(spot.Name) is not { } path || IsRemovedForHolders(path))
                 continue;
             if (
                 path.Role != EntryRole.HardLinkTarget
@@ -101,11 +106,13 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
             .Add("owner", users.User(share.Owner))
             .Add("with", with)
             .Add("kind", $"{share.Kind}".ToLowerInvariant())
-            .Add("access", share.IsWritable ? "write" : "read")
+            .Add("access", share.Access)
             .Add("expires", (ulong)share.Expires)
             .Add("direction", share.Owner != Who.Uid && IsWithCaller(share) ? "in" : "out")
             .Add("state", state.Name)
-            .Add("url", share.Kind == ShareKind.Link && share.Owner == Who.Uid ? UrlOf(share) : "");
+            .Add("url", share.Kind == ShareKind.Link && share.Owner == Who.Uid ? UrlOf(share) : "")
+            .Add("password", share.HasPassword ? "yes" : "no")
+            .Add("limit", share.UploadLimit);
     }
 
     protected bool IsWithCaller(Share share) =>
@@ -122,18 +129,16 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     private sealed class OwnerView(Head head, VirtualIdentity owner, OperationFacts facts, IOperationContext context)
         : DirectoryClient(head with { Claim = Claim.Nobody }, owner, facts, context)
     {
-        public async Task<bool> MayReadAsync(EosPath path) =>
-            await StatEntryAsync(path) switch
+        /// <summary>Access through another share does not count.</summary>
+        public async Task<bool> MayReadAsync(EosPath path)
+        {
+            IgnoreShares();
+            return await StatEntryAsync(path) switch
             {
-                (FoundFile file, _) => MayRead(EntryAction.Inspect, file.Path, file.Above!, file.Entry),
-                (FoundDirectory directory, _) => MayRead(EntryAction.List, directory.Path, directory.Record, null),
+                (FoundFile file, _) => Authorize(EntryAction.Inspect, file.Path, file.Above!, file.Entry) is null,
+                (FoundDirectory directory, _) => Authorize(EntryAction.List, directory.Path, directory.Record) is null,
                 _ => false,
             };
-
-        /// <summary>Access through another share does not count.</summary>
-        private bool MayRead(EntryAction action, EosPath path, DirectoryRecord directory, FileEntry? file) =>
-            Caller.ShareIn(directory.Id) is not { IsExclusive: true }
-            && Authorize(action, path, directory, file) is null
-            && Facts.AuthorizeWithoutPath(Caller with { Shares = [] }, action, directory, file) is null;
+        }
     }
 }

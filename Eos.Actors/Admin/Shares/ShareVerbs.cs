@@ -48,13 +48,3 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
             : new GatewayProtocol.Report(Op, [], [$"success: opened {path}", .. ShareOperation.NoteOf(opener, path)]);
     }
 }
-
-/// <summary>Implements <c>share link</c>, which returns the entry that the code of a link opens.</summary>
-internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
-{
-    protected override async Task<GatewayProtocol.IFinal> RunAsync() =>
-        ShareLinks.Verify(Admin.Option("code"), Facts) is { } share
-        && await FindStateAsync(share) is { Path: { } } state
-            ? new GatewayProtocol.Report(Op, [RecordOf(share, state)], [])
-            : Refuse(ShareLinks.Invalid);
-}

@@ -38,6 +38,31 @@ internal sealed record Share(
     /// <summary>The end of the entry's path at that time. It is only shown, while the share gives no access.</summary>
     public string Path { get; init; } = "";
 
+    /// <summary>The hash of a link's password, or empty if it has none.</summary>
+    public string PasswordHash { get; init; } = "";
+
+    /// <summary>The bytes by which an upload link lets its directory grow, or 0 for any other share.</summary>
+    public ulong UploadLimit { get; init; }
+
+    /// <summary>The usage of an upload link's directory when the link was made, in bytes.</summary>
+    public ulong InitialUsage { get; init; }
+
+    public bool HasPassword => PasswordHash.Length > 0;
+
+    /// <summary>Whether this is a link that only adds files, and opens nothing for reading.</summary>
+    public bool IsUpload => UploadLimit > 0;
+
+    public string Access =>
+        this switch
+        {
+            { IsUpload: true } => "upload",
+            { IsWritable: true } => "write",
+            _ => "read",
+        };
+
+    /// <summary>Returns how many more bytes an upload link accepts at the given usage of its directory.</summary>
+    public ulong BytesLeft(ulong usage) => UploadLimit - Math.Min(UploadLimit, usage - Math.Min(usage, InitialUsage));
+
     public bool HasExpired(Instant now) => Expires > 0 && Expires <= now.Seconds;
 
     public static Share Parse(KeyValuePair<string, string> row)
@@ -55,6 +80,9 @@ internal sealed record Share(
         {
             Created = long.Parse(fields[7], invariant),
             Path = Uri.UnescapeDataString(fields[8]),
+            PasswordHash = fields.ElementAtOrDefault(9) ?? "",
+            UploadLimit = ulong.Parse(fields.ElementAtOrDefault(10) ?? "0", invariant),
+            InitialUsage = ulong.Parse(fields.ElementAtOrDefault(11) ?? "0", invariant),
         };
     }
 
@@ -63,5 +91,5 @@ internal sealed record Share(
             CultureInfo.InvariantCulture,
             $"{Owner} {(Entry.IsFile ? "file" : "directory")} {Entry.Id} {Kind} {With} "
                 + $"{(IsWritable ? "write" : "read")} {Expires} {Created} {Uri.EscapeDataString(Path)}"
-        );
+        ) + (HasPassword || IsUpload ? $" {PasswordHash} {UploadLimit} {InitialUsage}" : "");
 }

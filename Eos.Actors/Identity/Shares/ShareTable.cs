@@ -51,7 +51,7 @@ internal sealed class ShareTable
     public List<Share> With(VirtualIdentity who, Instant now)
     {
         if (who.Link is { } link)
-            return Find(link, now) is { } linked ? [linked] : [];
+            return Find(link, now) is { IsUpload: false } linked ? [linked] : [];
         if (who.IsRoot || who.Caller.Token is not null || who.Proof == Proof.AccessKey)
             return [];
         return

@@ -197,6 +197,8 @@ public class DirectoryClient
     protected Task<EosPath?> AscendAsync(DirectoryId? directory, Stack<string> names) =>
         _session.AscendAsync(directory, names);
 
+    private protected void IgnoreShares() => _session.IgnoresShares = true;
+
     protected Task<NamespaceIndex.Spot?> ReadSpotAsync(string index, byte[] key) => _session.ReadSpotAsync(index, key);
 
     private protected Task<DirectoryProtocol.IReply?> MoveAcrossAsync(

@@ -73,9 +73,13 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
 
     /// <summary>The shares that the caller has received.</summary>
     public IReadOnlyList<Share> Shares =>
-        field ??= ShareTable.Of(facts.Instance()) is { IsEmpty: false } table
-            ? table.With(who, facts.Now)
-            : Array.Empty<Share>();
+        field ??=
+            !IgnoresShares && ShareTable.Of(facts.Instance()) is { IsEmpty: false } table
+                ? table.With(who, facts.Now)
+                : Array.Empty<Share>();
+
+    /// <summary>Whether only the caller's own permissions count. It must be set before the first lookup.</summary>
+    public bool IgnoresShares { get; set; }
 
     /// <summary>Replaces the shares that apply to the caller in one directory.</summary>
     public void LearnShares(ShareScope scope)

@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Text;
 using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
@@ -19,24 +21,52 @@ internal static class ShareLinks
     public static string CodeOf(Share share, OperationFacts facts) =>
         ShareLink.Sign(share.Id, GenerationsOf(share, facts), facts.TokenKey());
 
+    /// <summary>Returns the credential that reads a share. Without a password, it is the link's code.</summary>
+    public static string TokenOf(Share share, OperationFacts facts) =>
+        ShareLink.Sign(share.Id, GenerationsOf(share, facts) + ReadPurposeOf(share), facts.TokenKey());
+
+    /// <summary>Returns the credential that creates one file for an upload link. Only the endpoint gets it.</summary>
+    public static string UploadTokenOf(Share share, string path, OperationFacts facts)
+    {
+        var purpose = $".{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(path))}";
+        return ShareLink.Sign(share.Id, GenerationsOf(share, facts) + purpose, facts.TokenKey()) + purpose;
+    }
+
     /// <summary>Returns the share of a code, or null if the code is not valid.</summary>
-    public static Share? Verify(string code, OperationFacts facts) =>
+    public static Share? Verify(string code, OperationFacts facts) => Verify(code, _ => "", facts);
+
+    /// <summary>
+    /// Maps the bearer of a token to an anonymous caller who can only read the share, or else to the share's owner, who
+    /// can only create one file.
+    /// </summary>
+    public static Mapped Identify(Credentials bearer, OperationFacts facts)
+    {
+        var nobody = VirtualIdentity.Nobody(bearer.Host, bearer.App);
+        if (Verify(bearer.Token, ReadPurposeOf, facts) is { IsUpload: false } share)
+            return new(nobody with { Link = share.Id, Scopes = new([new(Reading, "/")]) }, null);
+        if (
+            bearer.Token.Split('.') is not [var code, var encoded]
+            || Verify(code, _ => $".{encoded}", facts) is not { IsUpload: true } upload
+            || ShareWalk.FindOwner(upload, bearer.Host, facts) is not { } owner
+        )
+            return new(nobody, Invalid);
+
+        var path = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded));
+        var scopes = new Scopes([new(Activities.ReadMetadata | Activities.Upload, path)]);
+        var caller = owner.Caller with { App = bearer.App, IsSudoer = false };
+        return new(owner with { Caller = caller, Proof = Proof.Macaroon, Scopes = scopes }, null);
+    }
+
+    private static Share? Verify(string code, Func<Share, string> purposeOf, OperationFacts facts) =>
         ShareTable.Of(facts.Instance()).Find(ShareLink.IdOf(code), facts.Now) is { Kind: ShareKind.Link } share
         && AreEnabled(facts)
         && new[] { facts.TokenKey(), facts.OtherTokenKey() }.Any(key =>
-            key is not null && ShareLink.IsSigned(code, GenerationsOf(share, facts), key)
+            key is not null && ShareLink.IsSigned(code, GenerationsOf(share, facts) + purposeOf(share), key)
         )
             ? share
             : null;
 
-    /// <summary>Maps the bearer of a code to an anonymous caller who can only read the share.</summary>
-    public static Mapped Identify(Credentials bearer, OperationFacts facts)
-    {
-        var nobody = VirtualIdentity.Nobody(bearer.Host, bearer.App);
-        return Verify(bearer.Token, facts) is { } share
-            ? new(nobody with { Link = share.Id, Scopes = new([new(Reading, "/")]) }, null)
-            : new(nobody, Invalid);
-    }
+    private static string ReadPurposeOf(Share share) => share.HasPassword ? " unlocked" : "";
 
     private static string GenerationsOf(Share share, OperationFacts facts) =>
         $"{TokenRules.GenerationOf(facts.View().Configuration)} {Lineage.OfUser(share.Owner, facts.Instance())}";

@@ -215,7 +215,7 @@ internal static class LoginCommand
         return request;
     }
 
-    private static string ChoosePassword(Session session)
+    internal static string ChoosePassword(Session session)
     {
         var password = Prompt(session, "Choose a password: ", isSecret: true);
         if (session.Terminal.InputIsTerminal && Prompt(session, "Repeat the password: ", isSecret: true) != password)

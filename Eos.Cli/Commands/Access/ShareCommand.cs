@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Eos.Api;
+using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Cli.Commands;
@@ -16,12 +17,20 @@ internal static class ShareCommand
                 "add",
                 "Share an entry, with everything that is or will be in it. Private entries below it stay closed.",
                 new("path"),
-                With("The user or team to share with."),
-                Flag("--link", "Create a read-only link for people without an account."),
+                With("The users or teams to share with. Separate them by commas, or repeat the option."),
+                Flag("--link", "Create a link for people without an account. It is read-only by default."),
+                Flag("--password", "Ask for a password for the link, or read it from standard input."),
+                new Option<string>("--upload")
+                {
+                    Description = "Let the link only add files to the directory, up to this total, such as 10G.",
+                    HelpName = "size",
+                },
                 Flag("--write", "Also allow creating, changing and deleting."),
                 new Option<string>("--expires")
                 {
-                    Description = "The lifetime, such as 12h or 30d (default: none; for a link 28d, and at most 90d).",
+                    Description =
+                        "The lifetime, such as 12h or 30d, or the last day as YYYY-MM-DD in UTC "
+                        + "(default: none; for a link 28d, and at most 90d).",
                     HelpName = "duration",
                 }
             ),
@@ -52,7 +61,7 @@ internal static class ShareCommand
 
     private static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
-    private static Option<string> With(string description) =>
+    private static Option<string[]> With(string description) =>
         new("--with") { Description = description, HelpName = "name" };
 
     private static Command Verb(
@@ -74,14 +83,56 @@ internal static class ShareCommand
                 string[] arguments = parsed.GetValue(operand) is { } text
                     ? [verb == "rm" && IsId(text) ? text : session.Path(text)]
                     : [];
-                var given = Reports.OptionsOf(parsed, options);
-                var report = await session.Client.AdministerAsync("share", verb, arguments, given, cancel);
-                Reports.Print(session, form, verb == "ls" && form == Form.Human ? ForPeople(report) : report);
+                var requests = RequestsOf(session, parsed, options);
+                Report? report = null;
+                try
+                {
+                    foreach (var given in requests)
+                    {
+                        var next = await session.Client.AdministerAsync("share", verb, arguments, given, cancel);
+                        report = report is null ? next : Join(report, next);
+                    }
+                }
+                finally
+                {
+                    // If one name is wrong, the user must still learn what was done for the earlier ones.
+                    if (report is not null)
+                        Reports.Print(session, form, verb == "ls" && form == Form.Human ? ForPeople(report) : report);
+                }
                 return 0;
             }
         );
         return command;
     }
+
+    /// <summary>Returns the options to send, once for each recipient.</summary>
+    private static List<Dictionary<string, string>> RequestsOf(Session session, ParseResult parsed, Option[] options)
+    {
+        var given = Reports.OptionsOf(parsed, options).ToDictionary();
+        var hasPassword = given.ContainsKey("password");
+
+        // An earlier release ignores unknown options. Without "link" it fails, instead of creating an open link.
+        if ((hasPassword || given.ContainsKey("upload")) && (!given.Remove("link") || given.ContainsKey("with")))
+            throw new EosException(Errno.Invalid, "--password and --upload need --link, and exclude --with");
+        if (hasPassword)
+            given["password"] = LinkPassword.Hash(LoginCommand.ChoosePassword(session));
+
+        var requests = options
+            .OfType<Option<string[]>>()
+            .SelectMany(option => parsed.GetValue(option) ?? [])
+            .SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))
+            .Distinct()
+            .Select(name => new Dictionary<string, string>(given) { ["with"] = name });
+        return [.. requests.DefaultIfEmpty(given)];
+    }
+
+    private static Report Join(Report first, Report second) =>
+        new(first.Op, [.. first.Records, .. second.Records], [.. first.Lines.Union(second.Lines)]);
+
+    private static string AccessOf(AdminRecord share) =>
+        share.ValueOf("access")
+        + (ByteCount.Parse(share.ValueOf("limit")) is > 0 and var limit ? $" {ByteCount.Format(limit)}" : "")
+        + (share.ValueOf("password") == "yes" ? ", password" : "");
 
     private static bool IsId(string text) => text.Length == ShareLink.IdLength && text.All(char.IsAsciiHexDigitLower);
 
@@ -94,7 +145,7 @@ internal static class ShareCommand
                     AdminRecord
                         .Empty.Add("id", share.ValueOf("id"))
                         .Add("owner", share.ValueOf("owner"))
-                        .Add("access", share.ValueOf("access"))
+                        .Add("access", AccessOf(share))
                         .Add("expires", DateOf(share.ValueOf("expires")))
                         .Add("path", share.ValueOf("path") + NoteOf(share.ValueOf("state")))
                         .Add("with", share.ValueOf("with") + share.ValueOf("url") is [_, ..] with ? with : "(link)")

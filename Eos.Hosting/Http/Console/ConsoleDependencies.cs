@@ -21,5 +21,7 @@ internal sealed record ConsoleDependencies(
     /// <summary>The memory budget for the output of all running commands.</summary>
     public ByteBudget Budget { get; } = new(64 << 20);
 
+    public LinkUploads LinkUploads { get; } = new();
+
     public OwnerNames Names => Settings.Names;
 }

@@ -49,6 +49,7 @@ internal static class ConsoleParameters
         ["rule"] = new("Rule", "u:ann=rx sets an entry, and u:ann= removes it. g:, egroup: and z also work."),
         ["service"] = new("Service"),
         ["share"] = new("Share", "The id as shown in the listing."),
+        ["size"] = new("Upload limit", "Such as 10G. The link then only adds files, up to this total."),
         ["space"] = new("Space", "The space name, such as default."),
         ["state"] = new("State", "", "on", "off"),
         ["switch"] = new(

@@ -47,7 +47,9 @@ internal static class ConsoleUserRoutes
             },
             new(Post, "shares/link", "Create a link for people without an account", "share add", "{path}")
             {
-                Options = "--link --expires={lifetime?}",
+                Options = "--link --expires={lifetime?} --upload={size?}",
+                ExtraParameters = "{password?}",
+                Handler = LinkLogins.CreateAsync,
             },
             new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
             {

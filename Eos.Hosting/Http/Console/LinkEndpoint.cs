@@ -1,8 +1,5 @@
-using System.Globalization;
 using Eos.Api;
 using Eos.Client;
-using Eos.Host.Authentication;
-using Eos.Host.Callers;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
 using static Eos.Gateway.GatewayProtocol;
@@ -10,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Serves the links of shares at <c>/s/CODE[/path]</c>. The code is the only credential that is used, and no response
-/// contains the real path of the share.
+/// Serves the links of shares at <c>/s/CODE[/path]</c>. The code and the link's password are the only credentials that
+/// are used, and no response contains the real path of the share.
 /// </summary>
 internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter meter)
 {
@@ -20,7 +17,7 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
     /// <summary>The query parameter that requests a directory as a ZIP file.</summary>
     public const string ZipParameter = "zip";
 
-    private const string App = "link";
+    private const string OnlyUploads = "this link is only for uploads";
 
     public static bool Serves(string path) => NamespaceCall.IsWithin(path, Path);
 
@@ -30,20 +27,23 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         http.Response.OnStarting(() => AddSecurityHeadersAsync(http.Response.Headers));
         try
         {
-            if (http.Request.Method is not ("GET" or "HEAD"))
-            {
-                http.Response.Headers.Allow = "GET, HEAD";
-                http.Response.StatusCode = StatusCodes.Status405MethodNotAllowed;
-                return;
-            }
-
             if (path[Path.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries) is not [var code, .. var names])
                 throw new EosException(Errno.NoEntry, "the link has no code");
-            await ServeAsync(http, await ResolveAsync(http, code), names);
+            var link = await OpenedLink.OpenAsync(http, dependencies, code);
+            if (await LinkLogins.AdmitAsync(http, dependencies.Accounts, link))
+                await RouteAsync(http, link, names);
         }
         catch (EosException error)
         {
-            await WriteErrorAsync(http, error.Why);
+            await WriteErrorAsync(http, HttpFailure.StatusOf(error.Why), error.Why, TextOf(error.Why));
+        }
+        catch (HttpStatusException error)
+        {
+            await WriteErrorAsync(http, error.Status, error.Why, error.Message);
+        }
+        catch (BadHttpRequestException error)
+        {
+            await WriteErrorAsync(http, error.StatusCode, Errno.Invalid, "the request is incomplete or too slow");
         }
         catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -61,26 +61,35 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
         return Task.CompletedTask;
     }
 
-    private async Task<OpenedLink> ResolveAsync(HttpContext http, string code)
+    private Task RouteAsync(HttpContext http, OpenedLink link, string[] names)
     {
-        var root = CallerResolver.RootClient(dependencies.Node(), App);
-        var report = await root.AdministerAsync("share", "link", [], [new("code", code)], http.RequestAborted);
-        var share = report.Records[0];
-        var expires = long.Parse(share["expires"]!, CultureInfo.InvariantCulture);
-        return new(code, share["path"]!, share["owner"]!, DateTimeOffset.FromUnixTimeSeconds(expires));
+        switch (http.Request.Method)
+        {
+            case "GET" or "HEAD" when !link.IsUpload:
+                return ServeAsync(http, link, names);
+            case "GET" or "HEAD" when names.Length == 0 && !http.Request.Query.ContainsKey(ZipParameter):
+                return LinkPage.WriteUploadAsync(http, link);
+            case "GET" or "HEAD":
+                return WriteErrorAsync(http, StatusCodes.Status403Forbidden, Errno.AccessDenied, OnlyUploads);
+            case "PUT" when link.IsUpload:
+                dependencies.Contents.RequireTls(http.Request);
+                return dependencies.LinkUploads.PutAsync(http, link, names, dependencies.Settings.ClientTimeout);
+            case "POST" when link.PasswordHash.Length > 0 && LinkPage.IsAccepted(http.Request):
+                http.Response.Headers.Location = LinkPage.UrlOf(link, names);
+                http.Response.StatusCode = StatusCodes.Status303SeeOther;
+                return Task.CompletedTask;
+            default:
+                http.Response.Headers.Allow = link.IsUpload ? "GET, HEAD, PUT" : "GET, HEAD";
+                http.Response.StatusCode = StatusCodes.Status405MethodNotAllowed;
+                return Task.CompletedTask;
+        }
     }
 
     private async Task ServeAsync(HttpContext http, OpenedLink link, string[] names)
     {
         if (!names.All(name => EntryRoles.OfName(name).IsListed()))
             throw new EosException(Errno.NoEntry, "the name is reserved");
-        var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
-        var bearer = new CallerCredentials(http.Request.Scheme, host, ClientIdentity.Nobody)
-        {
-            Token = link.Code,
-            App = App,
-        };
-        var client = dependencies.Callers.ClientFor(dependencies.Node(), bearer);
+        var client = link.ClientFor(link.Token);
         var call = new NamespaceCall(http, client, link.Path, IsDav: true);
         var entry = await client.StatStoredAsync(link.Path, call.Cancel);
         if (entry.Kind != EntryKind.Directory)
@@ -144,25 +153,20 @@ internal sealed class LinkEndpoint(ConsoleDependencies dependencies, HttpMeter m
     private static Task<bool> IsSharedAsync(NamespaceCall call, string path, Entry entry) =>
         ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel);
 
-    /// <summary>Responds without the gateway's text, which contains the real path.</summary>
-    private static Task WriteErrorAsync(HttpContext http, Errno why)
-    {
-        var text = HttpFailure.StatusOf(why) switch
+    /// <summary>Replaces the gateway's text, which contains the real path.</summary>
+    private static string TextOf(Errno why) =>
+        why switch
         {
-            _ when why == Errno.TooBig => "this directory has too many entries for one ZIP file",
-            < StatusCodes.Status500InternalServerError =>
+            Errno.TooBig => "this directory has too many entries for one ZIP file",
+            Errno.FileTooLarge or Errno.QuotaExceeded or Errno.NoSpace => "this link has no room for the file",
+            Errno.Exists or Errno.Busy or Errno.Stale or Errno.TimedOut => "the transfer was interrupted; try again",
+            _ when HttpFailure.StatusOf(why) < StatusCodes.Status500InternalServerError =>
                 "this link is wrong, has expired or was removed, or the file is not part of it; ask the sender for a new one",
             _ => "the files are not available now; try again later",
         };
-        return LinkPage.IsAccepted(http.Request) && !http.Response.HasStarted
-            ? LinkPage.WriteErrorAsync(http, HttpFailure.StatusOf(why), text)
-            : HttpFailure.WriteErrorAsync(http, why, text);
-    }
-}
 
-/// <summary>A valid link of a share.</summary>
-/// <param name="Path">The real path of the shared entry.</param>
-internal sealed record OpenedLink(string Code, string Path, string Owner, DateTimeOffset Expires)
-{
-    public string Name => Path.TrimEnd('/').Split('/')[^1];
+    private static Task WriteErrorAsync(HttpContext http, int status, Errno why, string text) =>
+        LinkPage.IsAccepted(http.Request) && !http.Response.HasStarted
+            ? LinkPage.WriteErrorAsync(http, status, text)
+            : HttpFailure.WriteErrorAsync(http, why, text, status);
 }

@@ -7,7 +7,7 @@ using static Eos.Gateway.GatewayProtocol;
 
 namespace Eos.Host.Http;
 
-/// <summary>Writes the pages that a share's link opens. They have no scripts and load nothing.</summary>
+/// <summary>Writes the pages that a share's link opens. They load nothing, and only uploads use a script.</summary>
 internal static class LinkPage
 {
     public const string AfterParameter = "after";
@@ -23,6 +23,11 @@ internal static class LinkPage
         a:hover { text-decoration: underline }
         .quiet, th { color: light-dark(#5c6672, #97a2b0); font-weight: 400 }
         .button { padding: .45rem .9rem; border-radius: 6px; background: #1f66c1; color: #fff }
+        input, button { max-width: 100%; box-sizing: border-box; padding: .45rem; font: inherit }
+        button { border: 0; cursor: pointer }
+        form { margin: 1rem 0 }
+        [type=file] { width: 100%; margin-top: 1rem; padding: 3rem 1rem; border: 2px dashed #8888; border-radius: 6px }
+        .error { color: light-dark(#b3261e, #ff8a80) }
         table { width: 100%; margin: 1rem 0; border-collapse: collapse }
         th, td { padding: .45rem 0; text-align: left }
         td { border-top: 1px solid #8884 }
@@ -30,11 +35,53 @@ internal static class LinkPage
         @media (max-width: 30rem) { tr > :nth-child(3) { display: none } }
         """;
 
+    private const string UploadScript = """
+        const input = document.querySelector("input");
+        let queue = Promise.resolve();
+        let pending = 0;
+        const send = (file, status) => new Promise((resolve) => {
+            if (file.size > Number(input.dataset.limit)) return resolve("This link has no room for the file.");
+            const request = new XMLHttpRequest();
+            request.open("PUT", `${input.dataset.url}/${encodeURIComponent(file.name)}`);
+            request.setRequestHeader("Accept", "text/html");
+            request.responseType = "document";
+            request.upload.onprogress = ({ loaded, total }) => {
+                status.textContent = `${Math.floor((100 * loaded) / (total || 1))}%`;
+            };
+            request.onloadend = () => {
+                const reason = request.response?.querySelector("p")?.textContent;
+                resolve(request.status === 201 ? "" : reason || "The upload failed. Choose the file again.");
+            };
+            request.send(file);
+        });
+        input.onchange = () => {
+            for (const file of input.files) {
+                const cell = document.querySelector("table").insertRow().insertCell();
+                cell.appendChild(document.createElement("bdi")).textContent = file.name;
+                const status = cell.appendChild(document.createElement("p"));
+                status.className = "quiet";
+                status.textContent = "Waiting";
+                pending++;
+                queue = queue.then(async () => {
+                    const error = await send(file, status);
+                    status.textContent = error || "Uploaded";
+                    if (error) status.className = "error";
+                    pending--;
+                });
+            }
+            input.value = "";
+        };
+        addEventListener("beforeunload", (event) => {
+            if (pending > 0) event.preventDefault();
+        });
+        """;
+
     private static readonly string[] Units = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
     public static string ContentSecurityPolicy { get; } =
         $"default-src 'none'; style-src 'sha256-{DigestOf(Style)}'; "
-        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+        + $"script-src 'sha256-{DigestOf(UploadScript)}'; connect-src 'self'; "
+        + "base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
     public static bool IsAccepted(HttpRequest request) =>
         request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
@@ -74,6 +121,40 @@ internal static class LinkPage
         if (next is not null)
             body.Append(Anchor($"{url}?{AfterParameter}={Uri.EscapeDataString(next)}", "Next page"));
         return WriteAsync(http, names.LastOrDefault(link.Name), body.ToString());
+    }
+
+    /// <summary>Asks for the password, and shows nothing about the share.</summary>
+    public static Task WritePasswordAsync(HttpContext http, bool isWrong)
+    {
+        const string form = """
+            <form method="post">
+            <input type="password" name="password" aria-label="Password" required autofocus>
+            <button class="button">Open</button>
+            </form>
+            """;
+        var hint = isWrong ? "<p class=\"error\">The password is wrong." : "<p>This link needs a password.";
+        http.Response.StatusCode = StatusCodes.Status403Forbidden;
+        return WriteAsync(http, "Enter the password", $"<h1>Enter the password</h1>\n{hint}</p>\n{form}\n");
+    }
+
+    /// <summary>Responds with the upload page for a browser, and with a hint for other clients.</summary>
+    public static Task WriteUploadAsync(HttpContext http, OpenedLink link)
+    {
+        var terms = $"up to {SizeOf(link.UploadLimit)} until {DateOf(link.Expires)}";
+        if (!IsAccepted(http.Request))
+        {
+            http.Response.ContentType = "text/plain; charset=utf-8";
+            return http.Response.WriteAsync($"this link accepts {terms}: curl -T FILE LINK/\n", http.RequestAborted);
+        }
+
+        var body = $"""
+            <h1>Send files to {Text(link.Owner)}</h1>
+            <p class="quiet">{Text(link.Name)} accepts {terms}. This link cannot show, change or delete files.</p>
+            <input type="file" multiple aria-label="Files" data-url="{UrlOf(link, [])}" data-limit="{link.UploadLimit}">
+            <table aria-live="polite"></table>
+            <script>{UploadScript}</script>
+            """;
+        return WriteAsync(http, link.Name, body);
     }
 
     public static Task WriteErrorAsync(HttpContext http, int status, string text)
@@ -124,7 +205,7 @@ internal static class LinkPage
         return $"<tr><td>{name}<td>{(isDirectory ? "" : SizeOf(entry.Size))}<td class=\"quiet\">{modified}\n";
     }
 
-    private static string UrlOf(OpenedLink link, string[] names) =>
+    public static string UrlOf(OpenedLink link, string[] names) =>
         string.Join('/', names.Prepend(link.Code).Select(Uri.EscapeDataString).Prepend(LinkEndpoint.Path));
 
     private static string Anchor(string url, string markup) => $"<a href=\"{url}\">{markup}</a>";

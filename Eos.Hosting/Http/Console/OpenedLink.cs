@@ -1,0 +1,67 @@
+using System.Globalization;
+using Eos.Client;
+using Eos.Host.Authentication;
+using Eos.Host.Callers;
+using Microsoft.AspNetCore.Http;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Host.Http;
+
+/// <summary>A valid link of a share, for one request.</summary>
+/// <param name="share">The share's record. A gateway of an earlier release sends no token, hash or limit.</param>
+internal sealed class OpenedLink(HttpContext http, ConsoleDependencies dependencies, string code, AdminRecord share)
+{
+    private const string App = "link";
+
+    public string Code => code;
+
+    public string Id => share["id"]!;
+
+    /// <summary>The real path of the shared entry.</summary>
+    public string Path => share["path"]!;
+
+    public string Name => Path.TrimEnd('/').Split('/')[^1];
+
+    public string Owner => share["owner"]!;
+
+    public DateTimeOffset Expires => DateTimeOffset.FromUnixTimeSeconds((long)NumberOf(share["expires"]));
+
+    /// <summary>The credential for the gateway. If the link has a password, no response may contain it.</summary>
+    public string Token => share["token"] ?? code;
+
+    /// <summary>The hash of the password, or empty if there is none.</summary>
+    public string PasswordHash => share["hash"] ?? "";
+
+    public ulong UploadLimit => NumberOf(share["limit"]);
+
+    public bool IsUpload => UploadLimit > 0;
+
+    public static async Task<OpenedLink> OpenAsync(HttpContext http, ConsoleDependencies dependencies, string code) =>
+        new(http, dependencies, code, await ResolveAsync(http, dependencies, [new("code", code)]));
+
+    /// <summary>Returns an unused path for a file, the token that creates it, and the link's remaining bytes.</summary>
+    public async Task<(string Path, string Token, ulong Left)> PlanUploadAsync(string name)
+    {
+        var plan = await ResolveAsync(http, dependencies, [new("code", code), new("name", name)]);
+        return (plan["path"]!, plan["token"]!, NumberOf(plan["left"]));
+    }
+
+    public EosClient ClientFor(string token)
+    {
+        var host = CallerCredentials.HostOf(http.Connection.RemoteIpAddress!);
+        var anonymous = new CallerCredentials(http.Request.Scheme, host, ClientIdentity.Nobody);
+        return dependencies.Callers.ClientFor(dependencies.Node(), anonymous with { Token = token, App = App });
+    }
+
+    private static ulong NumberOf(string? text) => ulong.Parse(text ?? "0", CultureInfo.InvariantCulture);
+
+    private static async Task<AdminRecord> ResolveAsync(
+        HttpContext http,
+        ConsoleDependencies dependencies,
+        KeyValuePair<string, string>[] options
+    )
+    {
+        var root = CallerResolver.RootClient(dependencies.Node(), App);
+        return (await root.AdministerAsync("share", "link", [], options, http.RequestAborted)).Records[0];
+    }
+}
