@@ -13,6 +13,9 @@ internal static class SetIds
     /// <summary>A <c>chmod</c> flag to set exactly these bits. Without it, a directory keeps set-group-ID.</summary>
     public const uint Exact = 1;
 
+    /// <summary>A <c>chmod</c> flag for a change that is not meant to make the entry private.</summary>
+    public const uint StaysOpen = 2;
+
     /// <summary>The left shift at which a new entry's mode carries the bits that the umask removed.</summary>
     public const int UmaskShift = 16;
 }

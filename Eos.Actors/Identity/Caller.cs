@@ -59,6 +59,9 @@ public sealed record Caller(uint Uid, uint Gid)
     /// <summary>The space-separated ids of the WebDAV locks that the request presents.</summary>
     internal string LockIds { get; init; } = "";
 
+    /// <summary>Whether the caller's protocol cannot give a file a mode, as with WebDAV.</summary>
+    internal bool HasNoModes { get; init; }
+
     /// <summary>The caller's rights in the version directory that the request targets, or null if none.</summary>
     internal VersionAccess? Versions { get; init; }
 

@@ -123,6 +123,7 @@ public static class CallerWire
             w.Optional(25, v.Grant?.Grantee);
             w.Flag(26, v.Grant?.IsReadOnly ?? false);
             w.Parts(27, ShareScopeCodec, v.Shares);
+            w.Flag(28, v.HasNoModes);
         },
         r => new Caller(r.UInt32(1), r.UInt32(2))
         {
@@ -143,6 +144,7 @@ public static class CallerWire
             Linked = r.UInt(24) == 0 ? null : new(new(r.UInt(23)), new(r.UInt(24))),
             Grant = r.Optional(25) is { } grantee ? new(checked((uint)grantee), r.Flag(26)) : null,
             Shares = r.Parts(27, ShareScopeCodec),
+            HasNoModes = r.Flag(28),
         }
     );
 

@@ -96,6 +96,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 
+    /// <summary>The first format in which shares survive saves, and recipients' entries have a second owner.</summary>
+    public const int SavesFormat = 7;
+
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 

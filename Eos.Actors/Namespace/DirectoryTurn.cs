@@ -71,6 +71,7 @@ internal static class DirectoryTurn
             decision = LinkCounts.Add(s, decision);
         if (message is ICommand or MoveDecided)
             decision = EscapedKeys.Add(s, decision);
+        decision = SaveRules.Add(s, message, decision, facts);
         return decision;
     }
 

@@ -104,6 +104,9 @@ public sealed record OperationFacts(
     /// <summary>Whether the audit log is enabled, so that completed writes must be reported.</summary>
     internal bool IsAudited { get; init; }
 
+    /// <summary>Writes a line about a change of access to the node's log.</summary>
+    internal Action<string> LogAccess { get; init; } = _ => { };
+
     public ShardLocations Locations { get; init; } = new(ShardLocations.UsualShards);
 
     public PlacementFacts Placement { get; init; } = new(Settings.OfflineAfter);

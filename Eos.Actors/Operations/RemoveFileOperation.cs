@@ -63,7 +63,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             EntryFate.Recycle => await RemoveNameAsync(home, real, WorkflowNames.Recycle, () =>
                 RecycleAsync(home, path, real)
             ),
-            EntryFate.Unlink => await RemoveNameAsync(home, real, WorkflowNames.Delete, () => UnlinkAsync(path)),
+            EntryFate.Unlink => await RemoveNameAsync(home, real, WorkflowNames.Delete, () => UnlinkAsync(path, parent)),
             _ => throw new UnreachableException(),
         };
     }
@@ -210,8 +210,8 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         return reply is DirectoryProtocol.Done ? new Done(Op) : Refuse(RefusalOf(reply, request.Path));
     }
 
-    /// <summary>Removes a file. This takes one message unless the file has versions.</summary>
-    private async Task<IFinal> UnlinkAsync(EosPath path)
+    /// <summary>Removes a file. This takes one message unless it has versions, which a recipient leaves.</summary>
+    private async Task<IFinal> UnlinkAsync(EosPath path, DirectoryRecord parent)
     {
         var removed = await ChangeAtAsync(path.Parent, path, CommandTo);
         if (removed is not Refused { Why: Errno.NotEmpty })
@@ -227,7 +227,7 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
         DirectoryProtocol.RemoveFile CommandTo(DirectoryId directory) =>
             new(directory, Call, path.Name)
             {
-                IsAlone = true,
+                IsAlone = !Authorization.IsRecipient(Caller, parent),
                 Only = request.Only,
                 Unwritten = Unwritten,
                 SkipsWorkflows = request.SkipsWorkflows && Who.IsSudoer,

@@ -115,14 +115,14 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var answer = found.Entry is ChildEntry tree
             ? await MoveTreeAsync(order, tree, found.Self, target)
             : await MoveFileAsync(order, source, (FileEntry)found.Entry!, target);
-        return answer is Done done ? await GiveToTeamAsync(done, target.Path, found.Self, target.Directory) : answer;
+        return answer is Done done ? await FinishAsync(done, source, target.Path, found.Self, target.Directory) : answer;
     }
 
     /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>
     private async Task<IFinal> FinishEarlierAsync(EosPath from, EosPath to, DirectoryRecord source)
     {
         var done = new Done(Op);
-        if (!await IsForTeamAsync(to))
+        if (!TeamDirectory.Is(source) && !await IsForTeamAsync(to))
             return done;
 
         EosPath[] candidates = request is { Overwrite: true, IsExact: false } ? [to.Child(from.Name), to] : [to];
@@ -130,7 +130,7 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         {
             var ((path, found), end) = await LookUpInParentAsync(candidate);
             if (end is null && found.Entry is not null)
-                return await GiveToTeamAsync(done, path, source, found.Self);
+                return await FinishAsync(done, from, path, source, found.Self);
         }
         return done;
     }
@@ -145,8 +145,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         return end is null && TeamDirectory.Is(parent.Record);
     }
 
-    private async Task<Done> GiveToTeamAsync(Done done, EosPath path, DirectoryRecord from, DirectoryRecord to)
+    private async Task<Done> FinishAsync(Done done, EosPath old, EosPath path, DirectoryRecord from, DirectoryRecord to)
     {
+        await new TeamMoves(Locator, Who, Facts).LogAsync(old, path);
         var warning = await new TreeOpener(request.Head, Who, Facts, Context).AfterMoveAsync(path, from, to);
         return warning is null ? done : done with { Warning = warning };
     }
@@ -354,6 +355,6 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var (destination, end) = await FindBinDestinationAsync(target.Path, target.Directory, file);
         if (end is not null)
             return new(end);
-        return new DirectoryProtocol.Displacement(null, new(file.Id, destination, Marks(target.Path)));
+        return new DirectoryProtocol.Displacement(null, new(file.Id, destination, await CreateMarksAsync(target.Path)));
     }
 }

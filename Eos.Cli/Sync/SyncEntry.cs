@@ -73,6 +73,11 @@ internal sealed record SyncEntry(string Name, LocalKind Kind, ulong Size, Instan
     public bool IsOfTeam =>
         (Mode & SetIds.Group) != 0 && Attributes.GetValueOrDefault(PosixAcl.DefaultKey) == PosixAcl.OfTeam;
 
+    /// <summary>Whether this is a copy of a team's directory that lost its group, and so became owner-only.</summary>
+    public bool IsClosedTeamCopy =>
+        (Mode & (SetIds.Group | SyncAccess.GroupAndOthers)) == 0
+        && Attributes.GetValueOrDefault(PosixAcl.DefaultKey) == PosixAcl.OfTeam;
+
     public bool MayBeDirectory => Kind is LocalKind.Directory or LocalKind.Unknown;
 
     public bool IsUnfinished => IsDirectory && (Mode & ~SetIds.Both) == UnfinishedMode;

@@ -61,6 +61,8 @@ internal sealed record SyncPair(
 
     private string ParentPath { get; init; } = "";
 
+    private SyncEntry? SourceParent { get; init; }
+
     /// <summary>Rejects a new entry whose name the target does not allow, also in a dry run.</summary>
     public void RequireValidName()
     {
@@ -103,6 +105,7 @@ internal sealed record SyncPair(
             {
                 Relative = relative,
                 ParentPath = Path,
+                SourceParent = Entry,
                 IsInBucket = holdsKeys,
                 HasReservedNames = HasReservedNames && !holdsKeys,
                 Unlock = unlock,
@@ -143,7 +146,9 @@ internal sealed record SyncPair(
     {
         var entry = Options.Owners.Apply(Entry!);
         var team = current is { IsOfTeam: true } ? current.Owner.Gid : Target?.Team;
-        return Target?.Creator is not null && team is { } gid ? SyncRule.ForTeam(entry, gid) : entry;
+        return Target?.Creator is not null && team is { } gid
+            ? SyncRule.ForTeam(SyncRule.BackToTeam(entry, SourceParent, Existing, gid), gid)
+            : entry;
     }
 
     /// <summary>

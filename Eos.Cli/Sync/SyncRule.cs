@@ -68,6 +68,22 @@ internal static class SyncRule
             : entry;
     }
 
+    /// <summary>Gives the returning copy of a team's entry the group's permissions that it lost on its way.</summary>
+    /// <param name="parent">The entry's directory in the source, or null for the top of the tree.</param>
+    public static SyncEntry BackToTeam(SyncEntry entry, SyncEntry? parent, SyncEntry? existing, uint team) =>
+        (entry.IsDirectory ? entry : parent) is { IsClosedTeamCopy: true }
+        && (entry.Mode & SyncAccess.GroupAndOthers) == 0
+        && existing is not null
+        && (existing.Kind, existing.Owner.Gid) == (entry.Kind, team)
+        && !existing.Attributes.ContainsKey(PosixAcl.AccessKey)
+        && !entry.Attributes.ContainsKey(PosixAcl.AccessKey)
+            ? entry with
+            {
+                Mode = entry.Mode | (existing.Mode & (GroupBits | SetIds.Group)),
+                Owner = new(entry.Owner.Uid, team),
+            }
+            : entry;
+
     /// <summary>Adapts an entry for a user who cannot set owners. A changed group gets no more than "other".</summary>
     /// <param name="owner">The current or future owner in the target.</param>
     public static SyncEntry ForOwner(SyncEntry entry, Owner owner, bool widens)

@@ -21,6 +21,9 @@ internal sealed record CallerCredentials(string Protocol, string Host, ClientIde
     /// <summary>The ids of the WebDAV locks that the request names, separated by spaces.</summary>
     public string LockIds { get; init; } = "";
 
+    /// <summary>Whether the protocol cannot give a file a mode.</summary>
+    public bool HasNoModes { get; init; }
+
     /// <summary>The application name for statistics and limits, or empty for the node's default.</summary>
     public string App { get; init; } = "";
 

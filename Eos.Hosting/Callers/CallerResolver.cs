@@ -37,6 +37,7 @@ internal sealed class CallerResolver(TicketSigner? tickets, IssuerTokens? issuer
             Key = credentials.Key.Length > 0 ? credentials.Key : own.Key,
             Login = credentials.Login,
             LockIds = credentials.LockIds,
+            HasNoModes = credentials.HasNoModes,
             Grant = credentials.Grant,
             RoleUid = credentials.RoleUid ?? own.RoleUid,
             RoleGid = credentials.RoleGid ?? own.RoleGid,

@@ -84,7 +84,7 @@ internal sealed class NamespaceEndpoint(
 
         CheckQuery(http.Request);
         var conditions = IfHeader.Parse(http.Request.Headers["If"].ToString());
-        var credentials = await logins.ReadAsync(http) with { LockIds = conditions.LockIds };
+        var credentials = await logins.ReadAsync(http) with { LockIds = conditions.LockIds, HasNoModes = true };
         var meant = http.Request.Query[LogicalName].ToString();
         var call = new NamespaceCall(
             http,

@@ -80,8 +80,10 @@ internal sealed class OwnershipTransfer(
     /// <param name="file">A file in the directory, or null for the directory itself.</param>
     private bool IsTransferred(DirectoryRecord directory, FileEntry? file)
     {
+        var owner = file?.File.Owner ?? directory.Owner;
         if (!former.IsTeam)
-            return former.Owns(file?.File.Owner ?? directory.Owner);
+            return former.Owns(owner)
+                || RecipientEntries.SharerOf(owner, file?.File.Attributes ?? directory.Attributes) == former.Bin.Id;
         var member = Caller.As(new(successor.Uid, successor.Gid, [former.Bin.Id], [former.Name]));
         return Facts.AuthorizeWithoutPath(
             member,

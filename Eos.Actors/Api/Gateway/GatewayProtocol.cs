@@ -67,6 +67,9 @@ public static partial class GatewayProtocol
         /// <summary>The space-separated ids of the WebDAV locks that the caller holds.</summary>
         internal string LockIds { get; init; } = "";
 
+        /// <summary>Whether the client's protocol cannot give a file a mode, as with WebDAV.</summary>
+        internal bool HasNoModes { get; init; }
+
         /// <summary>A <c>user:password</c> pair that overrides all other credentials, or empty.</summary>
         internal string Login { get; init; } = "";
 

@@ -23,6 +23,7 @@ public static partial class GatewayWire
             w.Text(11, v.Door);
             w.Text(20, v.Comment);
             w.Text(21, v.LockIds);
+            w.Flag(22, v.HasNoModes);
             w.Text(30, v.Login);
             w.Part(31, KeyWire.Grant, v.Grant);
         },
@@ -36,6 +37,7 @@ public static partial class GatewayWire
             Door = r.Text(11),
             Comment = r.Text(20),
             LockIds = r.Text(21),
+            HasNoModes = r.Flag(22),
             Login = r.Text(30),
             Grant = r.OptionalPart(31, KeyWire.Grant),
         }

@@ -99,6 +99,11 @@ internal static class Authorization
             new(caller, EntryAction.Delete, directory, file)
         );
 
+    /// <summary>Checks whether the caller has a share in a directory, and could not write there without it.</summary>
+    public static bool IsRecipient(Caller caller, DirectoryRecord directory) =>
+        caller.ShareIn(directory.Id) is { } scope
+        && (scope.IsExclusive || !PermissionRules.Check(new(caller, EntryAction.Create, directory, null)).IsAllowed);
+
     /// <summary>A share counts only where the caller's own permissions are not enough.</summary>
     private static Verdict CheckPermission(in AccessRequest request) =>
         PermissionRules.Check(request) is var own && own.IsAllowed ? own : ShareRules.Check(request) ?? own;

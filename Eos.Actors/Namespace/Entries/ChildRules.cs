@@ -45,6 +45,7 @@ public static class ChildRules
             DavRules.InheritDeepLocks(AttributeRules.Inherited(parent, c.Name), parent, facts.Now)
         );
         seed = PosixCreation.Directory(parent, seed, mode);
+        seed = seed with { Attributes = RecipientEntries.Mark(seed.Attributes, c.Call.Caller, parent, facts) };
         if (
             (mode is null || c.IsModeInherited)
             && PrivateEntries.IsPrivate(seed.Mode)

@@ -242,7 +242,7 @@ public static class EntryRules
         file = PosixCreation.WithAcl(s.Self!, file);
         file = file with
         {
-            Attributes = file.Attributes.SetItems(c.Attributes),
+            Attributes = RecipientEntries.Mark(file.Attributes.SetItems(c.Attributes), c.Call.Caller, s.Self!, facts),
             Special = c.Special,
             Opened = c.Delegates ? OpenStateRules.ForNewFile(c.Call.Op, facts.Now) : null,
             SetIds = OwnershipRules.AllowedSetIds(c.Call.Caller, file.Owner, c.SetIds),

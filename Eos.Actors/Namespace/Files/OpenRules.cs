@@ -42,6 +42,8 @@ public static class OpenRules
         if (OpenStateRules.AwaitDelegation(s, c, entry as FileEntry, facts) is { } wait)
             return wait;
 
+        c = c with { Plan = SaveRules.PlanUpload(s, c, entry as FileEntry, facts) };
+        c = c with { Plan = RecipientEntries.PlanUpload(s.Self!, c, isNew: entry is null, facts) };
         var open = new OpenRecord(
             new OpenId(c.Call.Op),
             c.Name,

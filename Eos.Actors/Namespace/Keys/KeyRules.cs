@@ -285,6 +285,8 @@ internal static class KeyRules
         var file = RetentionRules.WithEffectiveRetention(version.File, c.Change.BypassesGovernance, facts.ExpiryTime);
         if (c.Authorize(s, facts, EntryAction.Delete, version with { File = file }) is { } denied)
             return c.Refuse(denied);
+        if (!file.IsNullVersion() && Authorization.IsRecipient(c.Call.Caller, s.Self!))
+            return c.Refuse(Errno.NotPermitted, "a share does not allow removing versions");
 
         var steps = WithRemoval(Done(c), version, c, facts);
         var wasLatest = key.Find("")?.Name == version.Name;

@@ -79,7 +79,7 @@ internal static class VersionModes
     }
 
     /// <summary>Returns the mode bits allowed for an older version. Group bits need the same gid and ACL.</summary>
-    private static uint AllowedBy(FileRecord newer, FileRecord older)
+    public static uint AllowedBy(FileRecord newer, FileRecord older)
     {
         var acl = newer.Attributes.GetValueOrDefault(PosixAcl.AccessKey);
         if (newer.Owner.Gid == older.Owner.Gid && acl == older.Attributes.GetValueOrDefault(PosixAcl.AccessKey))

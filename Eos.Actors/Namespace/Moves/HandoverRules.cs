@@ -218,6 +218,7 @@ public static class HandoverRules
                 Attributes = version
                     .Attributes.Remove(PosixAcl.AccessKey)
                     .Remove(EntryAcl.OwnerKey)
+                    .Remove(RecipientEntries.Key)
                     .SetItems(
                         current.Attributes.Where(rule =>
                             rule.Key
@@ -227,6 +228,7 @@ public static class HandoverRules
                                     or EntryAcl.OwnerKey
                                     or PosixAcl.AccessKey
                                     or PosixRules.Key
+                                    or RecipientEntries.Key
                         )
                     ),
             };

@@ -92,10 +92,12 @@ public static class HandoverWire
             w.Part(1, Plan, v.Versions);
             w.Part(2, BinPlanCodec, v.Bin);
             w.Part(4, BucketRules.Codec, v.Bucket);
+            w.Flag(5, v.KeepsPrivacy);
         },
         r => new Displacement(r.OptionalPart(1, Plan), r.OptionalPart(2, BinPlanCodec))
         {
             Bucket = r.OptionalPart(4, BucketRules.Codec),
+            KeepsPrivacy = r.Flag(5),
         }
     );
 

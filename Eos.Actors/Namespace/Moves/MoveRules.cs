@@ -104,7 +104,8 @@ public static class MoveRules
             );
         if (refusal is not null)
             return c.Refuse(refusal);
-        var prepared = new MovePrepared(c.StampAt(facts), c.Name, c.Source) { Displaces = c.Displaces };
+        var displaces = SaveRules.PlanMove(s, c, facts);
+        var prepared = new MovePrepared(c.StampAt(facts), c.Name, c.Source) { Displaces = displaces };
         if (c.Exchanges is null)
             return Decision.Accept(prepared, done);
         var leaves = new EntryMoved(prepared.Stamp, c.Name, c.Source, c.Exchanges.NewName);

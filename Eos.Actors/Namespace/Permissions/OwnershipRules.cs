@@ -35,20 +35,43 @@ public static class OwnershipRules
         var mayKeep =
             file is null && s.Self!.IsPosix() && ((c.SetIds & SetIds.Exact) == 0 || (c.SetIds & SetIds.Group) != 0);
         var kept = mayKeep ? s.Self!.SetIds & SetIds.Group : 0;
-        var decision = Decision.Accept(
-            new ModeChanged(c.StampAt(facts), c.Name, mode)
-            {
-                SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds) | kept,
-            },
-            c.Done(),
-            file is null ? InformParent(s, c, s.Self!.Owner, mode) : []
-        );
+        var changed = new ModeChanged(c.StampAt(facts), c.Name, mode)
+        {
+            SetIds = AllowedSetIds(c.Call.Caller, file?.Owner ?? s.Self!.Owner, c.SetIds) | kept,
+        };
+        return AcceptMode(s, c, file, changed, facts);
+    }
+
+    /// <summary>Stores a new mode, and whether it makes the entry private on purpose.</summary>
+    private static Decision AcceptMode(
+        DirectoryState s,
+        ChangeMode c,
+        FileRecord? file,
+        ModeChanged changed,
+        Facts facts
+    )
+    {
+        var owner = file?.Owner ?? s.Self!.Owner;
         var attributes = file?.Attributes ?? s.Self!.Attributes;
-        return attributes.ContainsKey(PrivateEntries.InheritedKey)
-            ? decision.And(
-                new AttributesChanged(c.StampAt(facts), c.Name, attributes.Clear(), [PrivateEntries.InheritedKey])
-            )
-            : decision;
+        var closes =
+            PrivateEntries.IsPrivate(changed.Mode) && !PrivateEntries.IsPrivate(file?.Mode ?? s.Self!.Mode, attributes);
+        var staysOpen = closes && (c.SetIds & SetIds.StaysOpen) != 0 && facts.Format >= Levels.SharesFormat;
+
+        var none = attributes.Clear();
+        List<IEvent> events = [changed];
+        if (staysOpen)
+            events.Add(new AttributesChanged(changed.Stamp, c.Name, none.Add(PrivateEntries.InheritedKey, "1"), []));
+        else if (attributes.ContainsKey(PrivateEntries.InheritedKey))
+            events.Add(new AttributesChanged(changed.Stamp, c.Name, none, [PrivateEntries.InheritedKey]));
+
+        // The entry would otherwise stay open to the recipient who created it.
+        if (closes && !staysOpen && RecipientEntries.IsSharer(c.Call.Caller, owner, attributes))
+        {
+            owner = OwnerOfNew(c.Call.Caller, s.Self!) with { Uid = c.Call.Caller.Uid };
+            events.Add(new OwnerChanged(changed.Stamp, c.Name, owner));
+        }
+
+        return new([.. events], c.Done(), file is null ? InformParent(s, c, owner, changed.Mode) : []);
     }
 
     /// <summary>Limits set-ID bits: only the owner may set them, and setgid only as a group member.</summary>

@@ -23,6 +23,7 @@ internal static class PosixCreation
         EntryAcl.OwnerKey,
         AttributeKeys.ShareId,
         PrivateEntries.InheritedKey,
+        RecipientEntries.Key,
     ];
 
     /// <param name="wanted">The mode, or null for a default that the directory's writers can write.</param>

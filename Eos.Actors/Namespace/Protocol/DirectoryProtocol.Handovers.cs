@@ -168,6 +168,9 @@ public static partial class DirectoryProtocol
     /// <param name="Bin">If set, the file goes to the recycle bin, unless it becomes a version.</param>
     public sealed record Displacement(VersionPlan? Versions, BinPlan? Bin)
     {
+        /// <summary>Whether a file from another directory becomes as private as the one that had the name.</summary>
+        internal bool KeepsPrivacy { get; init; }
+
         /// <inheritdoc cref="OpenPlan.Bucket"/>
         internal BucketRules? Bucket { get; init; }
     }

@@ -64,6 +64,9 @@ public sealed partial record DirectoryState
 
     public Outcomes Seen { get; init; } = Outcomes.Empty;
 
+    [NotEncoded]
+    internal ImmutableArray<NameChange> NameChanges { get; init; } = [];
+
     /// <summary>In a snapshot, the keys of the previous snapshot's pages that this one no longer uses.</summary>
     public ImmutableArray<ulong> ReplacedPages { get; init; } = [];
 
@@ -77,7 +80,7 @@ public sealed partial record DirectoryState
         if (e is TotalsProtocol.IUnasked)
             return next;
         var answer = e.ReplyOf(Self?.Id ?? default);
-        return next with { Seen = next.Seen.With(e.Stamp, answer) };
+        return next with { Seen = next.Seen.With(e.Stamp, answer), NameChanges = NameChange.After(this, e) };
     }
 
     /// <summary>Records that the client has received the response to the operation.</summary>

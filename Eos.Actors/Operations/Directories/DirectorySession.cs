@@ -100,6 +100,7 @@ internal sealed class DirectorySession(Head head, VirtualIdentity who, Operation
             AsksAt = facts.Now.Seconds,
             IsExpiryPaused = !facts.DeletionPause.Allows(DeletionKind.Expiry),
             LockIds = head.Claim.LockIds,
+            HasNoModes = head.Claim.HasNoModes,
         };
 
     /// <summary>Whether the instance has indexes. True until an index read shows otherwise.</summary>

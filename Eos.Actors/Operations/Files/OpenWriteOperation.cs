@@ -241,7 +241,8 @@ public sealed class OpenWriteOperation(OpenWrite request, VirtualIdentity who, O
             return (null, CachedBucket.StaleError);
 
         var booking = Math.Max(request.Size ?? options.TargetSize ?? 0, choice.Booking);
-        var fate = PlanRemoval(new Removal.ByUpload(directory.Record, options.Versions));
+        var maxVersions = Authorization.IsRecipient(Caller, directory.Record) ? null : options.Versions;
+        var fate = PlanRemoval(new Removal.ByUpload(directory.Record, maxVersions));
         var keepsVersion = fate is EntryFate.Version;
         var isStaged = request.Supersedes.Length > 0 && directory.Path.Child(name).Role == EntryRole.StagedUpload;
         var bucket = directory.Record.HoldsParts() && !request.OfNewKey.IsEmpty ? null : BucketRulesOf(directory);

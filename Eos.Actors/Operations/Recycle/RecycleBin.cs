@@ -146,7 +146,7 @@ public static class RecycleBin
     /// <summary>Returns the uid in a trace, or null if it has none.</summary>
     internal static long? RemoverOf(string trace) => Read(trace, "uid");
 
-    private static long? Read(string trace, string key)
+    internal static long? Read(string trace, string key)
     {
         try
         {

@@ -90,7 +90,8 @@ internal class RecycleBinClient(OperationFacts facts, IOperationContext context)
         var name = RecycleNames.Entry(path, new RecycleKey(id.Value, IsTree: true));
         var attributes = removed
             .Attributes.SetItems(RecycleBin.AttributesForRecycledEntry(path, who, Facts.Now))
-            .SetItem(RecycleNames.EmptiedKey, "1");
+            .SetItem(RecycleNames.EmptiedKey, Facts.Format >= Levels.SavesFormat ? $"{removed.Id.Value}" : "1");
+        attributes = await new OpenParents(Facts, Context).AddAsync(path, attributes);
         var reply = await ChangeWithOwnIdAsync(call => new DirectoryProtocol.MakeChild(folder, call, name, id, null)
         {
             Template = removed with { Attributes = attributes },

@@ -104,8 +104,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         if (end is not null)
             return new(end);
 
+        var marks = await CreateMarksAsync(path);
         await AsKeeperAsync(own =>
-            AskAsync(new DirectoryProtocol.SetAttributes(tree.Id, own, "", Marks(path), [], OnlyNew: false))
+            AskAsync(new DirectoryProtocol.SetAttributes(tree.Id, own, "", marks, [], OnlyNew: false))
         );
 
         var key = new RecycleKey(tree.Id.Value, IsTree: true);
@@ -134,7 +135,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
         if (end is not null)
             return end;
 
-        var marks = versions is { } key ? Marks(path).Add(RecycleNames.VersionKey, $"{key}") : Marks(path);
+        var marks = await CreateMarksAsync(path);
+        if (versions is { } key)
+            marks = marks.Add(RecycleNames.VersionKey, $"{key}");
         var command = new DirectoryProtocol.HandOverFile(parent.Directory, call, file.Name, file.File.Id, to, marks)
         {
             Unwritten = Unwritten,
@@ -171,6 +174,9 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
             return new(new Unknown(Op, "the recycle bin does not respond"));
         return folder;
     }
+
+    private protected Task<ImmutableSortedDictionary<string, string>> CreateMarksAsync(EosPath path) =>
+        new OpenParents(Facts, Context).AddAsync(path, Marks(path));
 
     protected ImmutableSortedDictionary<string, string> Marks(EosPath path) =>
         RecycleBin.AttributesForRecycledEntry(path, Who, Facts.Now);

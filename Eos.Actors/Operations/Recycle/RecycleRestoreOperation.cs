@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using Eos.Api;
 using Eos.Identity;
+using Eos.Instance;
 using Eos.Kernel;
 using Eos.Namespace;
 using static Eos.Gateway.GatewayProtocol;
@@ -167,6 +168,10 @@ public sealed class RecycleRestoreOperation(
             await RestoreContentsAsync(path, restored.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}"));
 
         var (directory, name) = restored.Entry is ChildEntry tree ? (tree.Id, "") : (home, path.Name);
+        var original = restored.Attributes.GetValueOrDefault(RecycleNames.EmptiedKey);
+        if (restored.Entry is ChildEntry && ulong.TryParse(original, out var id))
+            await ResumeSharesAsync(path, new(IsFile: false, id), new(IsFile: false, directory.Value));
+
         string[] marks =
         [
             RecycleNames.PathKey,
@@ -181,6 +186,24 @@ public sealed class RecycleRestoreOperation(
         if (isAsked || path.Role.IsFileHistory())
             _lines.Add($"success: restored path={path}");
         _restored = isAsked ? $"{path}" : _restored;
+    }
+
+    /// <summary>Passes the shares of a directory that was removed entry by entry to its restored copy.</summary>
+    private async Task ResumeSharesAsync(EosPath path, SharedEntry removed, SharedEntry copy)
+    {
+        if (!SharesIn(Facts.Instance()).Any() || !(await ShareLocations.ReadAsync(Context, removed)).IsEmpty)
+            return;
+
+        var change = new InstanceProtocol.Change(Facts.NewOp(), instance =>
+            SharesIn(instance)
+                .Select(share => share with { Entry = copy })
+                .Aggregate(Revision.Nothing, (all, share) => all.And(ShareTable.Section, share.Id, share.Write()))
+        );
+        if (await Context.AskInstanceAsync(change) is not InstanceProtocol.Changed)
+            _lines.Add($"warning: the shares of {path} may not have resumed; check 'eos share ls'");
+
+        IEnumerable<Share> SharesIn(InstanceState instance) =>
+            ShareTable.Of(instance).All.Where(share => share.Entry == removed);
     }
 
     private async Task RestoreContentsAsync(EosPath directory, string trace)
@@ -208,12 +231,13 @@ public sealed class RecycleRestoreOperation(
 
     /// <summary>
     /// Restores missing parent directories from the bin. Any that are not in the bin are created with access only for
-    /// the entry's owner, because their original permissions are unknown. A team that could list them still can.
+    /// the entry's owner, unless they are <see cref="OpenParents"/>. A team that could list them still can.
     /// </summary>
     private async Task<IFinal?> MakeParentsAsync(EosPath parent, Recycled entry, BinEntry origin)
     {
         var mode = origin is { Bin.Kind: BinKind.Team, IsFromAccountDirectory: true } ? TeamReadsMode : RecycleBin.Mode;
-        var removed = RecycleBin.TimeOf(entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}")) ?? 0;
+        var trace = entry.Attributes.GetValueOrDefault(RecycleNames.TraceKey, "{}");
+        var removed = RecycleBin.TimeOf(trace) ?? 0;
         var above = await ListAsync(item =>
             item.Key.IsTree && $"{parent}/".StartsWith($"{item.Path}/", StringComparison.Ordinal)
         );
@@ -227,12 +251,12 @@ public sealed class RecycleRestoreOperation(
             )
                 continue;
 
+            var isOpen = parent.Names.Length - path.Names.Length < OpenParents.CountIn(trace);
             var made = await WithOwnIdAsync(call =>
-                new MakeDirectoryOperation(new MakeDirectory(HeadOf(call), $"{path}", Parents: true, mode), Who, Facts)
-                {
-                    WaitsForChild = true,
-                }.RunAsync(Context)
-            );
+            {
+                var make = new MakeDirectory(HeadOf(call), $"{path}", Parents: true, mode) { IsModeInherited = isOpen };
+                return new MakeDirectoryOperation(make, Who, Facts) { WaitsForChild = true }.RunAsync(Context);
+            });
             if (made is Refused refused)
                 return refused with { Op = Op };
             if (Who.IsRoot && await ResolveDirectoryIdAsync(path) is ({ } place, null))
@@ -241,7 +265,7 @@ public sealed class RecycleRestoreOperation(
                     call,
                     "",
                     entry.Owner.Uid,
-                    entry.Owner.Gid
+                    isOpen && origin is { Bin.IsOfTeam: true } ? null : entry.Owner.Gid
                 ));
         }
 

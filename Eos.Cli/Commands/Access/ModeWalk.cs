@@ -80,10 +80,11 @@ internal sealed class ModeWalk(Session session, string mode, bool isRecursive, b
         // The anchor fails the change if somebody has replaced the entry, for example with a symbolic link.
         var isFile = entry.Kind != EntryKind.Directory;
         var anchor = new Anchor(path, isFile && entry.Origin != default ? entry.Origin.Value : entry.Id, isFile);
+        var flags = ChmodCommand.ParseOctal(mode) is null && SymbolicMode.KeepsOthers(mode) ? SetIds.StaysOpen : 0;
         try
         {
             await session.Client.AskAsync<Done>(
-                head => new ChangeMode(head with { Anchors = [anchor] }, path, wanted),
+                head => new ChangeMode(head with { Anchors = [anchor] }, path, wanted) { SetIds = flags },
                 cancel
             );
         }

@@ -6,9 +6,14 @@ namespace Eos.Cli.Commands;
 internal static partial class SymbolicMode
 {
     private const uint AllExecute = 0x49, // 0111
+        GroupAndOthersRead = 0x24, // 0044
         Sticky = 0x200; // 01000
 
     public static bool IsValid(string text) => text.Split(',').All(Clause().IsMatch);
+
+    /// <summary>Checks that a mode does not take the right to read from the group or from others.</summary>
+    public static bool KeepsOthers(string text) =>
+        (Apply(text, GroupAndOthersRead, isDirectory: false) & GroupAndOthersRead) == GroupAndOthersRead;
 
     /// <summary>Returns the changed mode. Bits other than the permissions and the sticky bit are kept.</summary>
     public static uint Apply(string text, uint mode, bool isDirectory)

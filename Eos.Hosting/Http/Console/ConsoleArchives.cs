@@ -7,8 +7,8 @@ using static Eos.Gateway.GatewayProtocol;
 namespace Eos.Host.Http;
 
 /// <summary>
-/// Streams a directory as an uncompressed ZIP file. An unreadable file aborts the download, so that an archive is never
-/// silently incomplete. Symbolic links are skipped.
+/// Streams a directory as an uncompressed ZIP file. Symbolic links and the private entries of others are skipped. Any
+/// other unreadable file aborts the download.
 /// </summary>
 internal static class ConsoleArchives
 {
@@ -23,8 +23,9 @@ internal static class ConsoleArchives
             .Select(name => NamespaceCall.Join(top.Name, name))
             .ToHashSet();
         var prefix = NamespaceCall.Join(top.Name, "").Length;
-        return SendAsync(top, call.Dependencies.Contents, (path, _) =>
-            Task.FromResult(selected.Count == 0 || path.IndexOf('/', prefix) >= 0 || selected.Contains(path))
+        return SendAsync(top, call.Dependencies.Contents, async (path, entry) =>
+            (selected.Count == 0 || path.IndexOf('/', prefix) >= 0 || selected.Contains(path))
+            && await ConsoleAccess.MayReadAsync(call.Client, path, entry, call.Cancel)
         );
     }
 

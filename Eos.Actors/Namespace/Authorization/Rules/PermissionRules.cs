@@ -30,7 +30,11 @@ internal static class PermissionRules
         if (directory is null)
             return default;
         if (action.Permission is { } permission)
-            return permission(caller, directory, request.File);
+            return permission(
+                caller,
+                RecipientEntries.SeenBy(caller, directory),
+                RecipientEntries.SeenBy(caller, request.File)
+            );
 
         var intent = action.Intent;
         if (entry is ChildEntry { Seed: var child })
@@ -137,6 +141,8 @@ internal static class PermissionRules
         Owner? of = null
     )
     {
+        directory = RecipientEntries.SeenBy(caller, directory);
+        file = RecipientEntries.SeenBy(caller, file);
         of = file?.Owner ?? of;
         if (ActsAsRoot(caller))
             return CheckForRoot(caller, directory, intent, file);

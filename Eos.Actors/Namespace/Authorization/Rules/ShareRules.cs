@@ -60,13 +60,11 @@ internal static class ShareRules
         return null;
     }
 
-    /// <summary>Limits a caller's rights on a file's versions to what the shares allow, which is removal.</summary>
+    /// <summary>Keeps recipients from a file's versions, and lets the owner of a share remove them.</summary>
     public static VersionAccess ForVersions(VersionAccess own, in AccessRequest removal) =>
-        own with
-        {
-            MayRead = own.MayRead && removal.Caller.ShareIn(removal.Directory!.Id) is not { IsExclusive: true },
-            MayRemove = CheckLimit(removal) is null && (own.MayRemove || Check(removal) is not null),
-        };
+        removal.Caller.ShareIn(removal.Directory!.Id) is { IsExclusive: true }
+            ? new(own.Directory, MayRead: false, MayRemove: false)
+            : new(own.Directory, own.MayRead, own.MayRemove || IsOwnerOfShare(removal));
 
     /// <summary>Checks whether the caller has shared this directory, or one above it, for writing.</summary>
     public static bool IsOwnerOfShare(Caller caller, DirectoryRecord directory) =>
@@ -79,7 +77,10 @@ internal static class ShareRules
         var intent = request.Action.Intent;
         if (request.Action.IsChange && !grant.IsWritable)
             return false;
-        if (intent is Intent.Read or Intent.RenameOut && IsHistory(request))
+
+        // A version directory can only be removed while it is empty, or follow its file to the recycle bin.
+        var isRemoval = intent == Intent.Delete && request.Action != EntryAction.DeleteDirectory;
+        if ((isRemoval || intent is Intent.Read or Intent.RenameOut) && IsHistory(request))
             return false;
         return grant.Reach switch
         {

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>
+/// Records how many of a recycled entry's nearest ancestors were open to the shares and the team above them, so that a
+/// restore can create them like that again.
+/// </summary>
+internal sealed class OpenParents(OperationFacts facts, IOperationContext context)
+    : DirectoryClient(new Head(facts.NewOp(), 0, Claim.Nobody), RecycleBin.Keeper, facts, context)
+{
+    private const string Field = "open";
+
+    private const uint OwnerBits = 0x1c0;
+
+    private static readonly string[] RuleKeys =
+    [
+        EntryAcl.SysKey,
+        EntryAcl.UserKey,
+        EntryAcl.OwnerKey,
+        PosixAcl.AccessKey,
+        PosixAcl.DefaultKey,
+        AttributeRules.LinkKey,
+        BucketPolicy.Key,
+    ];
+
+    public static long CountIn(string trace) => RecycleBin.Read(trace, Field) ?? 0;
+
+    /// <summary>Adds the number to the trace in the attributes that an entry gets in the bin.</summary>
+    public async Task<ImmutableSortedDictionary<string, string>> AddAsync(
+        EosPath path,
+        ImmutableSortedDictionary<string, string> marks
+    )
+    {
+        if (Facts.Format < Levels.SavesFormat || AccountTable.Of(Facts.Instance()).Count == 0)
+            return marks;
+
+        var count = 0;
+        var parent = default(DirectoryRecord);
+        for (var depth = 1; depth < path.Names.Length; depth++)
+        {
+            var directory = (await GetCachedDirectoryAsync(path.Above(depth))).Value?.Record;
+            count = directory is not null && parent is not null && IsOpen(directory, parent) ? count + 1 : 0;
+            parent = directory;
+        }
+
+        if (count == 0)
+            return marks;
+        var trace = JsonNode.Parse(marks[RecycleNames.TraceKey])!;
+        trace[Field] = count;
+        return marks.SetItem(RecycleNames.TraceKey, trace.ToJsonString());
+    }
+
+    private static bool IsOpen(DirectoryRecord directory, DirectoryRecord parent) =>
+        directory.IsPosix()
+        && !PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
+        && (directory.Mode & (OwnerBits | Permission.Sticky)) == OwnerBits
+        && RuleKeys.All(key => directory.Attributes.GetValueOrDefault(key) == parent.Attributes.GetValueOrDefault(key))
+        && (
+            !TeamDirectory.Is(parent)
+            || (directory.Owner.Gid == parent.Owner.Gid && directory.Mode == PrivateEntries.ForTeam(directory.Mode))
+        );
+}
