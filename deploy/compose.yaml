@@ -12,6 +12,11 @@ x-node: &node
     dockerfile: ../../deploy/Containerfile
   restart: unless-stopped
   stop_grace_period: 60s
+  # An image in the OCI format has no health check of its own.
+  healthcheck:
+    test: ["CMD-SHELL", "eos status | grep -q state=up"]
+    interval: 5s
+    start_period: 60s
   ulimits:
     nofile: 1048576
 
@@ -32,6 +37,7 @@ services:
     environment:
       EOS_ADMIN_USER: ${EOS_ADMIN_USER:-admin}
       EOS_ADMIN_PASSWORD: ${EOS_ADMIN_PASSWORD:-}
+      EOS_ANONYMOUS: ${EOS_ANONYMOUS:-off}
       EOS_S3_ACCESS_KEY: ${EOS_S3_ACCESS_KEY:-}
       EOS_S3_SECRET_KEY: ${EOS_S3_SECRET_KEY:-}
       EOS_S3_BUCKETS: ${EOS_S3_BUCKETS:-}

@@ -10,8 +10,10 @@ Release: 1
 Summary: Distributed file store: node and command line
 License: Apache-2.0
 AutoReqProv: no
-Requires: ca-certificates, glibc >= %{eos_glibc}, libgcc, libstdc++, openssl-libs
+Requires: ca-certificates, glibc >= %{eos_glibc}, libgcc, libstdc++, openssl-libs, /usr/bin/kill
 Requires(pre): shadow-utils
+# CERN's client also installs /usr/bin/eos.
+Conflicts: eos-client
 Recommends: fuse3
 Suggests: autofs, krb5-libs, xrootd-client
 

@@ -74,6 +74,23 @@ public sealed class BuildScriptTests : IDisposable
         Assert.Matches(@"\n    (sudo \S+ install dotnet-sdk-10\.0|curl .* --channel 10\.0)", outcome.Error);
     }
 
+    [Theory]
+    [InlineData("", 0, "linux-x64 packages\n")]
+    [InlineData("--arch x64", 0, "linux-x64 packages\n")]
+    [InlineData("--arch arm64", 0, "linux-arm64 packages-arm64 --no-nuget\n")]
+    [InlineData("--arch", 22, "")]
+    [InlineData("--arch ../x", 22, "")]
+    [InlineData("--arch arm64 more", 22, "")]
+    public async Task Packages_for_another_processor_get_their_own_folder(string options, int code, string call)
+    {
+        _script.WriteProgram("bin/uname", "[ $1 = -s ] && echo Linux || echo x86_64");
+        _script.WriteProgram("deploy/package", "echo $1 ${2##*/} $3");
+
+        var outcome = await _script.RunAsync($"./eos package {options}");
+
+        Assert.Equal((code, call), (outcome.Code, outcome.Output));
+    }
+
     [Fact]
     public async Task A_suite_records_its_commit_only_if_it_passes()
     {
@@ -86,7 +103,7 @@ public sealed class BuildScriptTests : IDisposable
         var failed = await _script.RunAsync("echo Failed >outcome; ./eos test --suite mount");
 
         Assert.True(passed.Code == 0, $"{passed}");
-        Assert.EndsWith("\n8 passed, 0 failed\n", passed.Output, StringComparison.Ordinal);
+        Assert.EndsWith("\n9 passed, 0 failed\n", passed.Output, StringComparison.Ordinal);
         Assert.Equal(commit.Output, recorded);
         Assert.Equal(1, failed.Code);
         Assert.EndsWith("\n0 passed, 1 failed\n", failed.Output, StringComparison.Ordinal);

@@ -22,7 +22,8 @@ public sealed class ReleaseTests
             Assert.Contains($"need glibc {needed} or later", await File.ReadAllTextAsync(RepositoryFile.Path(page)));
     }
 
-    private static async Task RunAsync(string line)
+    /// <summary>Runs a shell command in the repository, and returns its output. It must succeed.</summary>
+    internal static async Task<string> RunAsync(string line)
     {
         // Run these programs as users do, without the settings from ChildRuntime.
         (string, string?)[] environment = [("DOTNET_TC_CallCounting", null), ("DOTNET_TieredPGO", null)];
@@ -33,5 +34,6 @@ public sealed class ReleaseTests
             timeout: TimeSpan.FromMinutes(14)
         );
         Assert.True(outcome.Code == 0, $"{outcome.Code}: {outcome.Output}{outcome.Error}");
+        return outcome.Output.Trim();
     }
 }

@@ -57,6 +57,12 @@ public sealed partial class SiteNetwork : IAsyncLifetime
         if (!IsPossible)
             return;
         await StartMachinesAsync();
+        await SetUpInstanceAsync();
+    }
+
+    /// <summary>Follows the guide on the started machines, and waits for all nodes.</summary>
+    public async Task SetUpInstanceAsync()
+    {
         foreach (Match user in Invitation().Matches(await FollowAsync(Guide.FirstDay, "Set up the instance")))
             Links[user.Groups[1].Value] = user.Groups[2].Value;
         await RunAsync(

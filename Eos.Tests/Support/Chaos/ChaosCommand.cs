@@ -17,6 +17,7 @@ internal static class ChaosCommand
                ./eos chaos --protocols [MINUTES [SEED]]      random users, interfaces and features: does each step match a model?
                ./eos chaos --upgrade [PROGRAM.dll]           three nodes are upgraded one by one while users work: does a request fail?
                ./eos chaos --disaster [ROUNDS [SEED]]        a stored file or folder is deleted, rolled back or damaged: does the runbook save every file?
+               ./eos chaos --soak [MINUTES]                  steady work on three first-day nodes: does their use of resources level off?
                ./eos chaos --sim [--minutes N | --seeds A..B | --failover KILLS]
                ./eos chaos --sim --files [MINUTES | --seeds A..B]   open files on simulated disks
                ./eos chaos --failover [KILLS [PRESET]]
@@ -38,6 +39,8 @@ internal static class ChaosCommand
             return await MountChaos.RunAsync(mounted, SeedOf(args.ElementAtOrDefault(2)));
         if (args is ["--protocols", ..] && MinutesOf(args.ElementAtOrDefault(1)) is { } modelled)
             return await ProtocolModel.SearchAsync(modelled, SeedOf(args.ElementAtOrDefault(2)));
+        if (args is ["--soak"] or ["--soak", _] && MinutesOf(args.ElementAtOrDefault(1) ?? "45") is { } soaked)
+            return await Soak.RunAsync(soaked);
         if (args is ["--catch-up", var size] && int.TryParse(size, out var mebibytes) && mebibytes > 0)
             return await CatchUp.RunAsync(mebibytes, Console.WriteLine);
         if (
