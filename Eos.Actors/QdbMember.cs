@@ -157,7 +157,7 @@ public static class QdbMember
         }
     }
 
-    private static MemberId Self(ActorSystem system, QdbSettings settings)
+    internal static MemberId Self(ActorSystem system, QdbSettings settings)
     {
         if (settings.Myself.Length > 0)
             return new MemberId(settings.Myself);

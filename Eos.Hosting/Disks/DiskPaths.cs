@@ -1,3 +1,4 @@
+using Eos.Fst;
 using Eos.Kernel;
 
 namespace Eos.Host;
@@ -28,7 +29,7 @@ internal static class DiskPaths
         CheckWritable(there);
         if (there != path || StoreCheck.LabelOf(path) is not null)
             return;
-        if (Directory.EnumerateFileSystemEntries(path).Any(entry => Path.GetFileName(entry) != "lost+found"))
+        if (Directory.EnumerateFileSystemEntries(path).Any(entry => IsContent(Path.GetFileName(entry))))
             throw new EosException(Errno.NotEmpty, $"the disk {path} is not empty: specify an empty folder on it");
     }
 
@@ -58,6 +59,10 @@ internal static class DiskPaths
             throw new EosException(why, $"{folder} can't be written: {ErrorText.Of(e, folder)}");
         }
     }
+
+    /// <summary>An unfinished registration leaves the disk's UUID behind.</summary>
+    private static bool IsContent(string name) =>
+        name is not ("lost+found" or FolderLabel.UuidLabel or FolderLabel.UuidLabel + StableStorage.NewSuffix);
 
     private static bool IsBelow(string path, string above) =>
         path.StartsWith(above + Path.DirectorySeparatorChar, StringComparison.Ordinal);

@@ -148,19 +148,21 @@ internal sealed class NodeDisks(
 
     private async Task<DiskRecord> RegisterAsync(string path, (FsId Id, string Uuid)? label, CancellationToken cancel)
     {
-        var uuid = label?.Uuid ?? Guid.NewGuid().ToString("d");
-        List<KeyValuePair<string, string>> labelled = label is var (had, _) ? [new("m", $"{had}")] : [];
+        var uuid = label?.Uuid ?? StoreCheck.ReserveUuid(path);
+        List<KeyValuePair<string, string>> options = label is var (had, _) ? [new("m", $"{had}")] : [];
         if (
             label is not null
             && StoreLabel.Read(new FolderDisk(path)) is { } verified
             && verified.Store == eos.Store?.Id()
         )
-            labelled.Add(new("own", ""));
+            options.Add(new("own", ""));
+        if (MachineSettings.From(new Kernel.Settings(system.Settings.Config, "eos")).ReplacesLost)
+            options.Add(new("replace", ""));
         var report = await root.AdministerAsync(
             "fs",
             "number",
             [uuid, template.Node, path, template.Group],
-            labelled,
+            options,
             cancel
         );
         var numbers = report

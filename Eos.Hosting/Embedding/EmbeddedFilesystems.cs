@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
@@ -87,8 +86,7 @@ internal sealed class EmbeddedFilesystems(
         var parent = NodeFilesystems.ParentIn(folder);
         var path = Path.Combine(parent, "new");
         StableStorage.CreateFolder(path);
-        var uuid = new FolderDisk(path).ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
-        StableStorage.WriteFile(Path.Combine(path, FolderLabel.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+        var uuid = StoreCheck.ReserveUuid(path);
 
         var id = await RegisterIdAsync(uuid, parent, [], cancel);
         Directory.Move(path, folder.Filesystem(id.Value));

@@ -1,3 +1,4 @@
+using System.Text;
 using Eos.Client;
 using Eos.Fst;
 using Eos.Kernel;
@@ -22,6 +23,14 @@ internal static class StoreCheck
         {
             return null;
         }
+    }
+
+    /// <summary>Stores a new disk's UUID on it, so that each attempt to register the disk gets the same id.</summary>
+    public static string ReserveUuid(string path)
+    {
+        var uuid = new FolderDisk(path).ReadLabel().Uuid ?? Guid.NewGuid().ToString("d");
+        StableStorage.WriteFile(Path.Combine(path, FolderLabel.UuidLabel), Encoding.UTF8.GetBytes(uuid + "\n"));
+        return uuid;
     }
 
     /// <summary>Checks whether there are labelled disks and all of them belong to another store.</summary>

@@ -38,6 +38,7 @@ internal static class DiskVerbs
     /// Implements <c>fs number UUID HOST:PORT PATH GROUP [-m ID]</c>, which a node sends to get the <c>id</c> of a disk
     /// that is new to it. <c>-m</c> gives the disk's label, which must belong to this instance. <c>--own</c> means that
     /// the disk's store id proves this, even if the metadata was restored from before the disk was added.
+    /// With <c>--replace</c>, a new disk retires the filesystems that had its node and path, and takes their group.
     /// </summary>
     private sealed class AssignFsIdOperation(AdminFacts admin, OperationFacts facts)
         : Operation(admin.Request.Head, admin.Who, facts)
@@ -80,10 +81,23 @@ internal static class DiskVerbs
                 .Range(1, (int)FsVerbs.MaxFilesystems)
                 .Select(number => (FsId?)new FsId((uint)number))
                 .FirstOrDefault(id => !configured.ContainsKey(id!.Value) && !taken.Contains(id.Value));
-            return (known ?? free) is { } number
-                ? Register(now, number)
-                : Revision.Refuse(Errno.NoSpace, "all filesystem ids are in use");
+            if ((known ?? free) is not { } assigned)
+                return Revision.Refuse(Errno.NoSpace, "all filesystem ids are in use");
+
+            var revision = Register(now, assigned);
+            if (known is not null || !admin.Has("replace"))
+                return revision;
+            foreach (var (lost, keys) in configured.Where(fs => HasSameLocation(fs.Value)))
+                revision = revision
+                    .WithoutDrain(lost)
+                    .With(lost, FsConfiguration.StatusKey, "draindead")
+                    .With(lost, DrainStatus.RetiresKey, 1)
+                    .With(assigned, FsConfiguration.GroupKey, keys[FsConfiguration.GroupKey]);
+            return revision;
         }
+
+        private bool HasSameLocation(FsConfiguration other) =>
+            other[FsConfiguration.HostKey] == admin.Word(1) && other[FsConfiguration.PathKey] == admin.Word(2);
 
         private Revision RegisterLabelled(InstanceState now, FsId? known)
         {

@@ -12,9 +12,13 @@ internal sealed class MemberFolder(string path)
 
     public bool IsLogSuspect => File.Exists(LogMarker);
 
+    public bool IsEmpty => !File.Exists(Log) && !File.Exists(State);
+
     private string LogMarker => Log + "-suspect";
 
     private string RejoinMarker => path + ".rejoined";
+
+    private string FounderMarker => path + ".founded";
 
     /// <summary>Makes the next start verify the whole log.</summary>
     public void MarkLogSuspect() => StableStorage.WriteFile(LogMarker, []);
@@ -23,7 +27,15 @@ internal sealed class MemberFolder(string path)
 
     /// <summary>Returns the founders, or none if the files were moved aside and the member must be re-added.</summary>
     public Membership Founders(MemberId self, ImmutableArray<MemberId> members) =>
-        File.Exists(RejoinMarker) ? Membership.FromVoters([]) : RaftStart.Founders(self, members);
+        File.Exists(RejoinMarker)
+            ? Membership.FromVoters([])
+            : RaftStart.Founders(self, File.Exists(FounderMarker) ? [] : members);
+
+    /// <summary>Makes the member the only founder, whichever members its settings list.</summary>
+    public void MarkSoleFounder() => WriteMarker(FounderMarker);
+
+    /// <summary>Makes the member wait to be added, even if its settings list it as a founder.</summary>
+    public void MarkRejoined() => WriteMarker(RejoinMarker);
 
     /// <summary>
     /// Atomically moves the log and state aside. The group must have removed the member first, because the member loses
@@ -32,10 +44,16 @@ internal sealed class MemberFolder(string path)
     public void MoveAside()
     {
         var aside = path + ".damaged";
-        StableStorage.WriteFile(RejoinMarker, []);
+        MarkRejoined();
         if (Directory.Exists(aside))
             Directory.Delete(aside, recursive: true);
         Directory.Move(path, aside);
         StableStorage.CreateFolder(path);
+    }
+
+    private void WriteMarker(string marker)
+    {
+        StableStorage.CreateFolder(path);
+        StableStorage.WriteFile(marker, []);
     }
 }
