@@ -3,6 +3,13 @@
 groups:
   - name: eos
     rules:
+      - alert: EosHealthFails
+        expr: count(eos_health == 2) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The health of the instance is FAIL"
+          description: "Run eos health."
       - alert: EosFilesLost
         expr: max(eos_files_unhealthy{state="lost"}) > 0
         for: 1m
@@ -38,6 +45,13 @@ groups:
         annotations:
           summary: "Only {{ $value }} voters of the metadata store are up to date"
           description: "Run eos qdb ls."
+      - alert: EosTwoVoters
+        expr: eos_qdb_voters == 2 and eos_qdb_is_leader == 1
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The metadata store has two voters, and stops if either fails"
+          description: "Run eos qdb ls, and add a third with eos qdb add."
       - alert: EosMemberInTrouble
         expr: eos_qdb_trouble == 1
         for: 1m
@@ -136,6 +150,27 @@ groups:
         annotations:
           summary: "The last backup failed"
           description: "Run eos backup ls."
+      - alert: EosSnapshotsMissed
+        expr: max(eos_snapshots_missed) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} trees have missed a scheduled snapshot"
+          description: "Run eos health."
+      - alert: EosMirrorBehind
+        expr: max by (tree) (eos_mirror_lag_seconds) > 3600
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The mirror {{ $labels.tree }} is more than an hour behind"
+          description: "Run eos mirror status."
+      - alert: EosMirrorIncomplete
+        expr: max by (tree) (eos_mirror_failed) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The mirror {{ $labels.tree }} could not copy {{ $value }} entries"
+          description: "Run eos mirror status."
       - alert: EosCertificateExpires
         expr: eos_certificate_expiry_seconds - time() < 14 * 86400
         for: 1h

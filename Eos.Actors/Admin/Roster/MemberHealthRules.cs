@@ -17,6 +17,11 @@ internal static class MemberHealthRules
                 $"{HealthRules.FormatSubject("voter", voters)} missing from the metadata store",
                 "See 'eos qdb ls'. Start or replace the node. If it is running, see 'One node has lost its metadata' in the runbook."
             );
+        if (roster.NodeInfos.Length > 2 && roster.Running.Any(info => Split(info.Voters).Length == 2))
+            yield return Warning(
+                "the metadata store has only two voters, and stops if either fails",
+                "See 'eos qdb ls'. Add a third node that has the role qdb with 'eos qdb add NODE'."
+            );
         foreach (var info in roster.Running.Where(info => info.MemberTrouble.Length > 0))
             yield return Warning(
                 $"the metadata member on {info.Name} is unhealthy: {info.MemberTrouble}",

@@ -44,6 +44,7 @@ internal sealed class HealthOperation(Head head, OperationFacts facts) : Operati
             Backups = [.. BackupNote.Read(rows.Values)],
             Mirrors = [.. await ReadMirrorsAsync()],
             TreeProblems = [.. await CheckNotificationsAsync(), .. await TreeSnapshotHealth.CheckAsync(Context, Facts)],
+            MissedSnapshots = Facts.Snapshots.Trees.Count(tree => TreeSnapshotHealth.HasMissed(tree.Value, Facts.Now)),
             Policies =
                 Facts.Now - Policies?.ReadAt < PolicyHealth.MaxAge
                     ? Policies

@@ -58,6 +58,9 @@ internal sealed record HealthReport(
     /// <summary>The problems with bucket notifications and snapshots.</summary>
     public ImmutableArray<HealthProblem> TreeProblems { get; init; } = [];
 
+    /// <summary>The number of trees that have missed a scheduled snapshot.</summary>
+    public int MissedSnapshots { get; init; }
+
     public PolicyProblems? Policies { get; init; }
 
     /// <summary>The numbers of unhealthy files, by the keys of <see cref="HealthCounts"/>.</summary>

@@ -63,12 +63,17 @@ internal static class TreeSnapshotHealth
                 $"gets no scheduled snapshots, because they were paused at {TreeSnapshotVerbs.TimeOf(tree.PausedAt)}",
                 "Run 'eos snapshot resume'."
             );
-        if (tree.ScheduledAt > 0 && tree.IsDue(now.Seconds) && tree.IsDue(now.Seconds - MaxDelay))
+        if (HasMissed(tree, now))
             yield return (
                 $"has missed a scheduled snapshot; the last one is from {TreeSnapshotVerbs.TimeOf(tree.ScheduledAt)}",
                 "Check the other warnings and the master's log."
             );
     }
+
+    public static bool HasMissed(TreeSnapshotSettings tree, Instant now) =>
+        tree is { ScheduledAt: > 0, State: not TreeSnapshotState.Ending }
+        && tree.IsDue(now.Seconds)
+        && tree.IsDue(now.Seconds - MaxDelay);
 
     /// <summary>Reads the quota nodes again, because a larger quota may have raised the allowance.</summary>
     private static async Task<IEnumerable<(string Text, string Advice)>> CheckAllowanceAsync(

@@ -32,6 +32,9 @@ internal static class InstanceMeter
         Gauge("eos_mirror_failed", "Entries that a mirror could not copy", report =>
             report.Mirrors.Select(mirror => Measure(mirror.Status.Failed, "tree", mirror.Path))
         );
+        Gauge("eos_snapshots_missed", "Trees whose scheduled snapshot is late", report =>
+            [new(report.MissedSnapshots)]
+        );
         Gauge("eos_filesystems", "Filesystems by state", Filesystems);
         Gauge("eos_filesystems_suspect", "Filesystems that get no new files and are read last, by reason", Suspects);
         Gauge("eos_drains", "Filesystems that are being drained, by state", Drains);

@@ -11,6 +11,14 @@ namespace Eos.Tests.Processes;
 [Collection(ConsoleCollection.Name)]
 public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
 {
+    /// <summary>The metrics that these nodes lack, because they have neither a certificate nor a mirror.</summary>
+    private static readonly string[] Absent =
+    [
+        "eos_certificate_expiry_seconds{port}",
+        "eos_mirror_failed{tree}",
+        "eos_mirror_lag_seconds{tree}",
+    ];
+
     private readonly HttpClient _http = DirectHttp.Client(Eventually.Timeout);
 
     public void Dispose() => _http.Dispose();
@@ -33,6 +41,23 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     }
 
     [Fact]
+    public async Task The_manual_lists_exactly_the_metrics_and_labels_that_nodes_report()
+    {
+        await eos.StoreAsync("/eos/dev/documented");
+
+        await Eventually.Is(
+            async () =>
+            {
+                var different = MetricSeries.Of(await MetricsAsync()).Concat(Absent).ToHashSet();
+                different.SymmetricExceptWith(MetricSeries.Documented);
+                return string.Join(' ', different);
+            },
+            names => names.Length == 0,
+            "no metric is only documented or only reported"
+        );
+    }
+
+    [Fact]
     public async Task An_unknown_HTTP_method_is_not_used_as_a_metric_label()
     {
         using var request = new HttpRequestMessage(new HttpMethod("MADEUP"), $"{eos.Origin()}/eos/dev");
@@ -51,11 +76,10 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
         var text =
             string.Join('\n', queries.Select(query => query!["expr"]))
             + await File.ReadAllTextAsync(RepositoryFile.Path("deploy/alerts.yml"));
-        // The certificate metric is excluded, because these nodes have no certificate.
         var used = Regex
             .Matches(text, @"\b(eos|process)_\w+")
             .Select(name => name.Value)
-            .Except(["eos_certificate_expiry_seconds"])
+            .Except(Absent.Select(series => series.Split('{')[0]))
             .ToList();
 
         Assert.InRange(used.Count, 20, 100);
@@ -72,6 +96,7 @@ public sealed class MonitoringTests(ConsoleInstance eos) : IDisposable
     [InlineData("eos_filesystems{state=\"offline\"} 0")]
     [InlineData("eos_node_up{node=\"node2\"} 1")]
     [InlineData("eos_qdb_voters_current 3")]
+    [InlineData("eos_snapshots_missed 0")]
     [InlineData("eos_service_on{service=\"repair\"} 1")]
     [InlineData("eos_service_on{service=\"lru\"} 0")]
     public Task Metrics_report_the_state_of_the_instance(string line) =>

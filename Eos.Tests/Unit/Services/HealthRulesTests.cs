@@ -52,6 +52,19 @@ public sealed class HealthRulesTests
             Evaluate(Roster(Info(1) with { Voters = namedByLeader }, Info(2)))
         );
 
+    [Theory]
+    [InlineData(Voters)]
+    [InlineData("h1:1 h2:1")]
+    public void Two_voters_among_three_nodes_cause_a_warning(string members)
+    {
+        var roster = Roster(Info(1) with { Voters = "h1:1 h2:1" }, Info(2), Info(3));
+
+        Assert.Equal(
+            ("the metadata store has only two voters, and stops if either fails", 0),
+            Evaluate(roster with { Members = [.. members.Split(' ')] })
+        );
+    }
+
     [Fact]
     public void A_running_voter_that_the_leader_cannot_reach_causes_a_warning() =>
         Assert.Equal(
