@@ -39,11 +39,12 @@ internal sealed class SingleSignOn : IDisposable
     public const string StartPath = $"{ConsoleEndpoint.Path}/sso",
         CallbackPath = $"{StartPath}/callback";
 
+    public const int MaxResponseBytes = 1 << 20;
+
     private const string Scheme = "oidc",
         InvitationItem = "invitation";
 
-    private const int MaxResponseBytes = 1 << 20,
-        MaxDescriptionLength = 300;
+    private const int MaxDescriptionLength = 300;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     private readonly OidcSettings _settings;
@@ -56,10 +57,11 @@ internal sealed class SingleSignOn : IDisposable
     {
         (_settings, _log) = (settings.Oidc!, log);
         var authorities = new SourceAuthorities(settings.Tls?.TrustedForServers ?? "");
-        var handler = DirectHttp.Handler(Timeout);
-        handler.UseProxy = !new Uri(_settings.Issuer).IsLoopback; // The provider is usually outside the site.
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
+        var sockets = DirectHttp.Handler(Timeout);
+        sockets.UseProxy = !new Uri(_settings.Issuer).IsLoopback; // The provider is usually outside the site.
+        sockets.SslOptions.RemoteCertificateValidationCallback = (_, shown, sent, errors) =>
             authorities.IsTrusted(shown, sent, errors);
+        var handler = new ClientSecretHandler(sockets, DiscoverAsync);
         _http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxResponseBytes };
         _devices = new DeviceLogins(_settings, _http);
         var services = new ServiceCollection()

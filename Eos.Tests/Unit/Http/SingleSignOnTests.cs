@@ -25,6 +25,8 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     private WebApplication _provider = null!;
     private string _urlName = "verification_uri";
     private bool _requiresPkce;
+    private string _requiredHeader = "";
+    private string[] _methods = [];
     private object _token = new { access_token = "token" };
     private object _claims = new
     {
@@ -95,6 +97,23 @@ public sealed class SingleSignOnTests : IAsyncLifetime
         Assert.Equal([(id, secret), (id, secret)], _forms.Select(f => ($"{f["client_id"]}", $"{f["client_secret"]}")));
     }
 
+    [Theory]
+    [InlineData("client_secret_basic", true, "header header")]
+    [InlineData("client_secret_basic client_secret_post", true, "form header form header")]
+    [InlineData("client_secret_basic client_secret_post", false, "form form")]
+    [InlineData("", true, "form header form header")]
+    public async Task The_secret_moves_to_a_header_only_if_needed(string offered, bool needsHeader, string attempts)
+    {
+        _methods = offered.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        _requiredHeader = needsHeader ? $"Basic {Convert.ToBase64String("tv:a%3Ab%2B%20c"u8)}" : "";
+        var node = Node("device-client-id = tv, device-client-secret = \"a:b+ c\"");
+
+        Assert.NotNull(await LogInAsync(node, node));
+
+        var places = _forms.Select(form => form.ContainsKey("client_secret") ? "form" : "header");
+        Assert.Equal(attempts, string.Join(' ', places));
+    }
+
     [Fact]
     public async Task Waiting_users_behind_one_address_block_neither_each_other_nor_password_logins()
     {
@@ -133,10 +152,12 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(0, "'invalid_grant': the code was used")]
-    [InlineData(1, "started in another browser")]
-    public async Task A_browser_may_return_to_any_node_of_the_same_instance(byte key, string error)
+    [InlineData(0, "", "'invalid_grant': the code was used")]
+    [InlineData(0, "Basic d2ViOnNlY3JldA==", "'invalid_grant': the code was used")]
+    [InlineData(1, "", "started in another browser")]
+    public async Task A_browser_may_return_to_any_node_of_the_same_instance(byte key, string header, string error)
     {
+        _requiredHeader = header;
         _token = new { error = "invalid_grant", error_description = "the code was used" };
         var start = NewContext();
         await Node().Provider.StartAsync(start, "");
@@ -207,10 +228,12 @@ public sealed class SingleSignOnTests : IAsyncLifetime
     {
         if (http.Request.HasFormContentType)
             _forms.Add(await http.Request.ReadFormAsync());
+        var hasHeader = http.Request.Headers.Authorization == _requiredHeader;
         return http.Request.Path.Value switch
         {
             "/keys" => new { keys = Array.Empty<string>() },
             "/user" => _claims,
+            "/token" or "/device" when _requiredHeader.Length > 0 && !hasHeader => new { error = "invalid_client" },
             "/token" => _token,
             "/device" when _requiresPkce && _forms[^1]["code_challenge_method"] != "S256" => new
             {
@@ -225,6 +248,7 @@ public sealed class SingleSignOnTests : IAsyncLifetime
                 token_endpoint = $"{Issuer}/token",
                 userinfo_endpoint = $"{Issuer}/user",
                 device_authorization_endpoint = $"{Issuer}/device",
+                token_endpoint_auth_methods_supported = _methods,
             },
         };
     }
