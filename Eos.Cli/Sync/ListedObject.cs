@@ -41,7 +41,7 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
             var count = _firstMd5 is null ? ObjectDigest.CountParts(etag) : null;
             var known = count > 1 ? await FindPartsAsync(count.Value, cancel) : null;
             var tags = response.TagCount > 0 ? await ReadTagsAsync(cancel) : [];
-            var isConclusive = encryption.Length == 0 && (count == 0 || known is not null);
+            var isConclusive = !bucket.HasOpaqueETags && encryption.Length == 0 && (count == 0 || known is not null);
 
             // S3 clients compare an ETag without a part count with the MD5 of what they download.
             var stored = ObjectDigest.CountParts(etag) > 0 ? etag : _firstMd5 ?? etag;
@@ -137,10 +137,13 @@ internal sealed class ListedObject(S3Bucket bucket, string key, long size, strin
     {
         if (_firstMd5 is null ? digest.ETag == etag : digest.Md5 == _firstMd5)
             return;
-        if (_firstMd5 is not null || isConclusive)
+        if (_firstMd5 is not null)
+            throw new EosException(Errno.InputOutput, $"{Url}: two downloads have different data");
+        if (isConclusive)
             throw new EosException(
                 Errno.InputOutput,
-                $"{Url}: {(isConclusive ? "the data does not match its ETag" : "two downloads have different data")}"
+                $"{Url}: the data does not match its ETag; if this server's ETags are not MD5 sums, "
+                    + "--opaque-etags accepts two equal downloads instead"
             );
 
         _firstMd5 = digest.Md5;

@@ -12,6 +12,9 @@ internal sealed record S3Bucket(AmazonS3Client Client, string Name)
 
     private const string InvalidResponse = "the server's response is not valid";
 
+    /// <summary>Whether an ETag that looks like a digest may be something else.</summary>
+    public bool HasOpaqueETags { get; init; }
+
     public string UrlOf(string key) => $"{Scheme}{Name}/{key}";
 
     public async Task<T> CallAsync<T>(string key, Func<Task<T>> request, CancellationToken cancel)

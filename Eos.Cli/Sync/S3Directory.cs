@@ -25,12 +25,13 @@ internal sealed class S3Directory(S3Bucket bucket, string prefix, DefaultEntryFa
     private bool IsTop { get; init; }
 
     /// <summary>Opens a URL as a source in which the entry with the empty name is the URL's prefix.</summary>
-    public static S3Directory Connect(string url, string? endpoint, DefaultEntryFactory entryFactory)
+    public static S3Directory Connect(string url, string? endpoint, bool opaqueETags, DefaultEntryFactory entryFactory)
     {
         if (url[S3Bucket.Scheme.Length..].Split('/', 2) is not [{ Length: > 0 } name, .. var rest])
             throw new EosException(Errno.Invalid, $"{url}: the URL has no bucket name");
         var prefix = rest is [{ Length: > 0 } given] ? given.TrimEnd('/') + "/" : "";
-        return new(new S3Bucket(S3Profile.Connect(url, endpoint), name), prefix, entryFactory) { OwnsClient = true };
+        var source = new S3Bucket(S3Profile.Connect(url, endpoint), name) { HasOpaqueETags = opaqueETags };
+        return new(source, prefix, entryFactory) { OwnsClient = true };
     }
 
     public string PathOf(string name) => bucket.UrlOf(prefix + name);

@@ -54,6 +54,10 @@ internal static class SyncCommand
             Description = "The URL of the S3 server. The default is AWS_ENDPOINT_URL.",
             HelpName = "url",
         };
+        var opaqueETags = new Option<bool>("--opaque-etags")
+        {
+            Description = "Accept an S3 object that does not match its ETag if two downloads are equal.",
+        };
         var owner = new Option<string>("--owner")
         {
             Description = "The owner of entries copied from S3 or XRootD (root only).",
@@ -91,6 +95,7 @@ internal static class SyncCommand
             map,
             jobs,
             endpoint,
+            opaqueETags,
             owner,
             exclude,
             maxDelete,
@@ -126,6 +131,8 @@ internal static class SyncCommand
                     );
                 if (!isForeign && (parsed.GetValue(owner) ?? parsed.GetValue(endpoint)) is not null)
                     throw new EosException(Errno.Invalid, "--owner and --endpoint apply only to S3 and XRootD sources");
+                if (parsed.GetValue(opaqueETags) && !typed[0].StartsWith(S3Bucket.Scheme, StringComparison.Ordinal))
+                    throw new EosException(Errno.Invalid, "--opaque-etags applies only to S3 sources");
                 if (!OperatingSystem.IsLinux())
                     throw new EosException(Errno.NotSupported, "sync is supported only on Linux");
                 if (parsed.GetValue(jobs) is < 1 or > 256)
@@ -163,6 +170,7 @@ internal static class SyncCommand
                         ? Connect(
                             typed[0],
                             parsed.GetValue(endpoint),
+                            parsed.GetValue(opaqueETags),
                             new(OwnerOf(parsed.GetValue(owner), targetParent.Creator), options.Widens)
                         )
                     : isImport ? OpenLocalParent(from.Path, out sourceName)
@@ -191,10 +199,10 @@ internal static class SyncCommand
         return command;
     }
 
-    private static ISyncSource Connect(string url, string? endpoint, DefaultEntryFactory entries) =>
+    private static ISyncSource Connect(string url, string? endpoint, bool opaqueETags, DefaultEntryFactory entries) =>
         XRootDDirectory.IsUrl(url)
             ? XRootDDirectory.Connect(url, entries)
-            : S3Directory.Connect(url, endpoint, entries);
+            : S3Directory.Connect(url, endpoint, opaqueETags, entries);
 
     /// <param name="creator">The caller's uid and gid, or null if the caller is root.</param>
     private static Owner OwnerOf(string? given, Owner? creator) =>

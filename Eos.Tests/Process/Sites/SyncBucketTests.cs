@@ -37,6 +37,23 @@ public sealed class SyncBucketTests(OneNode one) : S3Test(one)
     }
 
     [Fact]
+    public async Task An_object_whose_ETag_is_no_digest_needs_an_option_and_two_equal_downloads()
+    {
+        await using var server = await FakeS3Server.StartAsync();
+        server.HidesEncryption = true;
+        server.Put("intact", "text", ObjectKind.Encrypted);
+        server.Put("damaged", "text", ObjectKind.Encrypted);
+        server.ReadFaults["damaged"] = S3Fault.Damaged;
+
+        (await SyncAsync(server)).MustBe(Errno.InputOutput, "--opaque-etags");
+        Assert.Empty(await Ann.KeysAsync(B));
+
+        (await SyncAsync(server, "--opaque-etags")).MustBe(Errno.InputOutput, "damaged: two downloads");
+        Assert.Equal("intact", Assert.Single(await Ann.KeysAsync(B)));
+        Assert.Equal("text", await Ann.ReadAsync(B, "intact"));
+    }
+
+    [Fact]
     public async Task Imported_objects_follow_a_later_policy_and_a_shared_bucket_needs_widen()
     {
         using var bob = await CreateAsync(Node, 2002);

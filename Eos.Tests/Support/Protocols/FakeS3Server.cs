@@ -67,6 +67,9 @@ internal sealed class FakeS3Server : IAsyncDisposable
 
     public ConcurrentDictionary<string, S3Fault> ListFaults { get; } = new();
 
+    /// <summary>Whether objects of the kind <c>Encrypted</c> lack the header that explains their ETag.</summary>
+    public bool HidesEncryption { get; set; }
+
     /// <summary>A callback that runs before each response.</summary>
     public Action<HttpRequest> OnRequest { get; set; } = _ => { };
 
@@ -89,10 +92,12 @@ internal sealed class FakeS3Server : IAsyncDisposable
     private static byte[][] PartsOf(FakeObject one) =>
         [.. Encoding.UTF8.GetBytes(one.Text).Chunk(Math.Max(1, one.Text.Length * 2 / 5))];
 
-    private static string ETagOf(FakeObject one, bool isListed) =>
+    private string ETagOf(FakeObject one, bool isListed) =>
         one.Kind switch
         {
-            ObjectKind.Encrypted or ObjectKind.EncryptedByKms => Md5(Encoding.UTF8.GetBytes($"{isListed}{one.Text}")),
+            ObjectKind.Encrypted or ObjectKind.EncryptedByKms => Md5(
+                Encoding.UTF8.GetBytes($"{isListed && !HidesEncryption}{one.Text}")
+            ),
             not ObjectKind.Plain when PartsOf(one) is [_, ..] parts =>
                 $"{Md5([.. parts.SelectMany(MD5.HashData)])}-{parts.Length}",
             _ => Md5(Encoding.UTF8.GetBytes(one.Text)),
@@ -156,7 +161,7 @@ internal sealed class FakeS3Server : IAsyncDisposable
     {
         var (bytes, response) = (Encoding.UTF8.GetBytes(one.Text), http.Response);
         response.Headers.ETag = $"\"{ETagOf(one, isListed: false)}\"";
-        if (one.Kind is ObjectKind.Encrypted or ObjectKind.EncryptedByKms)
+        if (!HidesEncryption && one.Kind is ObjectKind.Encrypted or ObjectKind.EncryptedByKms)
             response.Headers["x-amz-server-side-encryption"] = one.Kind == ObjectKind.Encrypted ? "AES256" : "aws:kms";
         if (one.Kind == ObjectKind.Multipart && int.TryParse(http.Request.Query["partNumber"], out var number))
         {
