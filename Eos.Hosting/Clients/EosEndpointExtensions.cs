@@ -15,8 +15,8 @@ public static class EosEndpointExtensions
 
     /// <summary>
     /// Serves the files under a directory for GET and HEAD, with ranges, ETags and conditional requests. It hides
-    /// versions, unfinished uploads and symbolic links that leave the directory. Visitors can read whatever the client
-    /// can, unless you add an authorization policy to the result.
+    /// dot files, versions, unfinished uploads and symbolic links that leave the directory. Visitors can read whatever
+    /// the client can, unless you add an authorization policy to the result.
     /// </summary>
     /// <param name="endpoints">The application, or a group of its routes.</param>
     /// <param name="prefix">The URL path of the directory, such as <c>/files</c>.</param>

@@ -100,7 +100,7 @@ public sealed class EosFileProvider : IFileProvider
                 foreach (var entry in page.Entries.Where(entry => ServedDirectory.IsListed(entry.Name)))
                 {
                     var shown = entry.Kind == EntryKind.Link ? provider.Find($"{subpath}/{entry.Name}")?.Entry : entry;
-                    if (shown is not null)
+                    if (shown is not null && !ServedDirectory.IsDotFile(entry.Name, shown))
                         yield return new Item(client, $"{path.TrimEnd('/')}/{entry.Name}", shown, null);
                 }
                 (after, more) = page is { More: true, Entries: [.., var last] } ? (last.Name, true) : ("", false);

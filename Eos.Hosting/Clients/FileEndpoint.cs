@@ -55,8 +55,8 @@ internal sealed class FileEndpoint(ServedDirectory directory, ILogger log)
         headers.XContentTypeOptions = "nosniff";
 
         // A browser must not run an uploaded page as part of the site. PDF viewers do not start in a sandbox.
-        if (type != "application/pdf")
-            headers.TryAdd(HeaderNames.ContentSecurityPolicy, "sandbox");
+        if (type != "application/pdf" && !HasSandbox(headers.ContentSecurityPolicy.ToString()))
+            headers.Append(HeaderNames.ContentSecurityPolicy, "sandbox");
         if (ObjectAttributes.IsHeaderValue(version.Opened.ContentEncoding))
             headers.ContentEncoding = version.Opened.ContentEncoding;
 
@@ -80,6 +80,11 @@ internal sealed class FileEndpoint(ServedDirectory directory, ILogger log)
             throw;
         }
     }
+
+    private static bool HasSandbox(string policies) =>
+        policies
+            .Split([';', ','], StringSplitOptions.TrimEntries)
+            .Any(directive => directive.Split(' ')[0].Equals("sandbox", StringComparison.OrdinalIgnoreCase));
 
     private static bool IsUnavailable(EosException error) =>
         error.Why

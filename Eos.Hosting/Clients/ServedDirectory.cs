@@ -7,7 +7,7 @@ namespace Eos.Hosting;
 
 /// <summary>
 /// Finds the files that an application serves from a directory. It hides snapshots, the recycle bin, versions,
-/// unfinished uploads, inaccessible files and symbolic links that leave the directory.
+/// unfinished uploads, dot files, inaccessible files and symbolic links that leave the directory.
 /// </summary>
 /// <param name="root">The absolute path of the directory.</param>
 internal sealed class ServedDirectory(EosClient client, string root)
@@ -44,6 +44,8 @@ internal sealed class ServedDirectory(EosClient client, string root)
         try
         {
             var found = await StatAsync($"{_root}/{string.Join('/', names)}", cancel);
+            if (names is [.., var last] && IsDotFile(last, found.Entry))
+                return null;
             return await IsInsideAsync(found, cancel) ? found : null;
         }
         catch (EosException error) when (IsMissing(error))
@@ -92,6 +94,9 @@ internal sealed class ServedDirectory(EosClient client, string root)
         $"{path}/".StartsWith($"{root.TrimEnd('/')}/", StringComparison.Ordinal) && path.Split('/').All(IsListed);
 
     public static bool IsListed(string name) => EntryRoles.OfName(name).IsListed();
+
+    /// <summary>Checks for a file such as <c>.env</c>. Directories such as <c>.well-known</c> are served.</summary>
+    public static bool IsDotFile(string name, Entry entry) => name.StartsWith('.') && entry.Kind != EntryKind.Directory;
 
     private static bool IsMissing(EosException error) =>
         error.Why

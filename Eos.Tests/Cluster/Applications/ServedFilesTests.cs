@@ -41,6 +41,14 @@ public sealed class ServedFilesTests(SharedInstance instance) : IAsyncLifetime
         });
         _web = builder.Build();
         var provider = new EosFileProvider(_web.Services.GetRequiredService<EosClient>(), _site);
+        _web.Use(
+            (http, next) =>
+            {
+                if (http.Request.Query.TryGetValue("policy", out var policy))
+                    http.Response.Headers.ContentSecurityPolicy = policy;
+                return next(http);
+            }
+        );
         _web.UseStaticFiles(new StaticFileOptions { RequestPath = "/provided", FileProvider = provider });
         _web.MapEosFiles("/mapped", _site);
         _web.MapEosFiles("/offline/", _site, "offline");
@@ -100,6 +108,32 @@ public sealed class ServedFilesTests(SharedInstance instance) : IAsyncLifetime
             Assert.Equal(HttpStatusCode.NotFound, (await _http.GetAsync($"/mapped/{path}")).StatusCode);
         Assert.Equal("text", await _http.GetStringAsync("/mapped/a"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await _http.GetAsync("/offline/a")).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("img-src sandbox.example.org", "img-src sandbox.example.org|sandbox")]
+    [InlineData("img-src *; sandbox allow-scripts", "img-src *; sandbox allow-scripts")]
+    public async Task Only_a_policy_with_its_own_sandbox_replaces_the_default_one(string policy, string sent)
+    {
+        await Files.WriteAllTextAsync($"{_site}/a.html", "text");
+
+        using var response = await _http.GetAsync($"/mapped/a.html?policy={Uri.EscapeDataString(policy)}");
+
+        Assert.Equal(sent, string.Join('|', response.Headers.GetValues("Content-Security-Policy")));
+    }
+
+    [Theory]
+    [InlineData("mapped")]
+    [InlineData("provided")]
+    public async Task Dot_files_are_hidden_and_dot_directories_are_served(string way)
+    {
+        await Files.CreateDirectoryAsync($"{_site}/.well-known");
+        await Files.WriteAllTextAsync($"{_site}/.well-known/a.txt", "text");
+        await Files.WriteAllTextAsync($"{_site}/sub/.env.txt", "secret");
+
+        Assert.Equal("text", await _http.GetStringAsync($"/{way}/.well-known/a.txt"));
+        Assert.Equal(HttpStatusCode.NotFound, (await _http.GetAsync($"/{way}/sub/.env.txt")).StatusCode);
+        Assert.Empty(new EosFileProvider(instance.Files, _site).GetDirectoryContents("sub"));
     }
 
     [Fact]
