@@ -19,6 +19,12 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
 
     private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
 
+    /// <summary>
+    /// A line before a given key that limits its authority to TLS servers. Without it, the key gives the certificate
+    /// that nodes of 0.5.0 have derived from it.
+    /// </summary>
+    private const string ServersOnlyLine = "Usage: serverAuth";
+
     /// <summary>How far certificates are backdated, to tolerate clients whose clocks are behind.</summary>
     private static readonly TimeSpan Backdating = TimeSpan.FromDays(1);
 
@@ -64,7 +70,9 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
             return;
         using var key = ReadOrCreateKey(path);
         var id = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()), 0, 4);
-        Write(path, new($"CN=Eos {instance} authority {id}"), key, new(permitted));
+        var isLimited =
+            !File.Exists(path) || File.ReadAllText(path).Contains(ServersOnlyLine, StringComparison.Ordinal);
+        Write(path, new($"CN=Eos {instance} authority {id}"), key, new(permitted), isLimited ? ServerUsage() : null);
     }
 
     /// <summary>
@@ -76,7 +84,8 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         if (_constraints is null || names.All(_constraints.Permits))
             return;
         using var key = certificate.GetECDsaPrivateKey()!;
-        Write(path, certificate.SubjectName, key, _constraints.With(names));
+        var usage = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault();
+        Write(path, certificate.SubjectName, key, _constraints.With(names), usage);
     }
 
     /// <summary>Checks whether clients accept a certificate from this authority for a name or an address.</summary>
@@ -103,7 +112,7 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true)
         );
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid)], critical: false));
+        request.CertificateExtensions.Add(ServerUsage());
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(certificate, true, false)
         );
@@ -141,13 +150,23 @@ internal sealed class InstanceAuthority(X509Certificate2 certificate)
         }
     }
 
-    private static void Write(string path, X500DistinguishedName subject, ECDsa key, NameConstraints constraints)
+    private static X509EnhancedKeyUsageExtension ServerUsage() => new([new Oid(ServerAuthOid)], critical: false);
+
+    private static void Write(
+        string path,
+        X500DistinguishedName subject,
+        ECDsa key,
+        NameConstraints constraints,
+        X509EnhancedKeyUsageExtension? usage
+    )
     {
         var request = RequestFor(subject, key);
         var permitted = constraints.ToExtension();
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, true, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(permitted);
+        if (usage is not null)
+            request.CertificateExtensions.Add(usage);
 
         // Browsers reject two certificates with the same issuer and serial number.
         var serial = SHA256.HashData([.. key.ExportSubjectPublicKeyInfo(), .. permitted.RawData])[..16];

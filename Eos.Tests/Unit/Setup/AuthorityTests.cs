@@ -146,6 +146,24 @@ public sealed class AuthorityTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(null, "1.3.6.1.5.5.7.3.1")]
+    [InlineData("Usage: serverAuth\n", "1.3.6.1.5.5.7.3.1")]
+    [InlineData("", null)]
+    public void An_authority_is_limited_to_servers_unless_it_is_derived_from_a_bare_key(string? beforeKey, string? oid)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        if (beforeKey is not null)
+            File.WriteAllText(AuthorityFile, beforeKey + key.ExportECPrivateKeyPem());
+
+        InstanceAuthority.Create(AuthorityFile, "dev", ["example.org"]);
+        InstanceAuthority.Read(AuthorityFile).Permit(AuthorityFile, ["example.net"]);
+
+        using var certificate = X509Certificate2.CreateFromPemFile(AuthorityFile);
+        var usage = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault();
+        Assert.Equal(oid, usage?.EnhancedKeyUsages.Cast<Oid>().Single().Value);
+    }
+
     [Fact]
     public void An_authority_without_constraints_is_left_unchanged()
     {
