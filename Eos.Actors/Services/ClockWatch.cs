@@ -28,8 +28,13 @@ public sealed class WrongClocks
 public sealed class ClockWatch : ReceiveActor, IWithTimers
 {
     public const string Name = "clock-watch";
+
+    /// <summary>Reports queue up while a node starts, which makes their clocks seem behind for a while.</summary>
+    private const int ComparisonsToConfirm = 4;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
     private readonly IActorRef _views;
+    private readonly Dictionary<string, int> _streaks = [];
     private ViewState _view = ViewState.Empty;
 
     public ClockWatch(IActorRef views, WrongClocks clocks, IClock clock, TimeSpan offlineAfter)
@@ -38,7 +43,7 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
         Receive<ViewProtocol.Published>(p => _view = p.View);
         Receive<Compare>(_ =>
         {
-            var wrong = Differences(_view, clock.Now, offlineAfter);
+            var wrong = Confirm(Differences(_view, clock.Now, offlineAfter), _streaks);
             foreach (var (name, problem) in wrong.ExceptBy(clocks.Now.Select(known => known.Key), now => now.Key))
                 Context.GetLogger().Warning("{0}: {1}", name, problem);
             clocks.Now = wrong;
@@ -67,6 +72,19 @@ public sealed class ClockWatch : ReceiveActor, IWithTimers
                 .Where(node => node.ClockProblem is not null)
                 .Select(node => KeyValuePair.Create($"clock of {node.Name}", node.ClockProblem!)),
         ];
+
+    /// <summary>Counts how often in a row each clock has differed, and returns the differences that last.</summary>
+    internal static ImmutableArray<KeyValuePair<string, string>> Confirm(
+        ImmutableArray<KeyValuePair<string, string>> differences,
+        Dictionary<string, int> streaks
+    )
+    {
+        foreach (var name in streaks.Keys.Except(differences.Select(one => one.Key)).ToList())
+            streaks.Remove(name);
+        foreach (var (name, _) in differences)
+            streaks[name] = streaks.GetValueOrDefault(name) + 1;
+        return differences.RemoveAll(one => streaks[one.Key] < ComparisonsToConfirm);
+    }
 
     /// <summary>Returns the filesystems to check: one per node heartbeat, since its reports share a clock.</summary>
     internal static IEnumerable<ViewState.Heard> ClockSources(ViewState view) =>

@@ -102,6 +102,17 @@ public class ViewTests
     }
 
     [Fact]
+    public void A_clock_is_wrong_only_after_it_has_differed_four_times_in_a_row()
+    {
+        var streaks = new Dictionary<string, int>();
+        var behind = KeyValuePair.Create("clock of node1:8001", "behind");
+
+        var wrong = "1110111110".Select(differs => ClockWatch.Confirm(differs == '1' ? [behind] : [], streaks).Length);
+
+        Assert.Equal("0000000110", string.Concat(wrong));
+    }
+
+    [Fact]
     public void A_configured_status_applies_immediately_and_overrides_later_reports()
     {
         var drained = _three
