@@ -15,6 +15,7 @@ internal static class Guide
     public const string Grow = Folder + "grow.md";
     public const string ImportData = Folder + "import-data.md";
     public const string Install = Folder + "install.md";
+    public const string Kubernetes = Folder + "kubernetes.md";
     public const string Mirror = Folder + "mirror.md";
     public const string PlanALargeSite = Folder + "plan-a-large-site.md";
     public const string Runbook = Folder + "runbook.md";

@@ -1,3 +1,5 @@
+using Eos.Tests.Support;
+
 namespace Eos.Tests.Processes;
 
 /// <summary>Runs the output of <c>helm template</c>. The client reaches only the Service, and no pod by name.</summary>
@@ -11,27 +13,14 @@ public sealed class HelmChartTests : IAsyncLifetime
 
     [SiteFact("helm", "curl")]
     public Task Three_pods_serve_an_outside_client_during_a_rolling_update() =>
-        _site.RunAsync(
+        RunWithPodsAsync(
+            diskPods: 0,
             """
-            cat >values.yaml <<'END'
-            settings:
-              eos.raft.timeouts: relaxed
-              eos.journal.session.duration: 15s
-              eos.formation.isolation: 40s
-              eos.master.lease: 30s
-              akka.cluster.failure-detector.acceptable-heartbeat-pause: 12s
-              eos: { gateway: { max-file-size: 50000000000 } }
-            END
-            helm template eos repository/deploy/helm/eos -f values.yaml >manifests
-            /usr/bin/python3 repository/Eos.Tests/Support/Site/pods.py manifests & kubelet=$!
-            await() { until [ -f "$1" ]; do kill -0 $kubelet; backoff; done; }
-            await ready
             soon grep -q 'admin is set up' host1/log
             link=$(grep -o 'https://localhost:8443/console/#invitation=\S*' host1/log)
             echo 'a long password' | as ann eos login "$link"
             cp home/ann/.config/eos/ca.pem ca.pem
             for host in host1 host2 host3; do on $host curl -fsS http://localhost:8000/ca.pem | cmp - ca.pem; done
-            healthy() { admin health | grep '^health: OK' >/dev/null || { admin health >&2; return 1; }; }
             soon healthy
 
             H=/eos/dev/home/admin; head -c 2000000 /dev/urandom >random
@@ -53,6 +42,71 @@ public sealed class HelmChartTests : IAsyncLifetime
             """
         );
 
+    [SiteFact("helm")]
+    public Task A_pod_with_a_new_volume_votes_again_but_two_empty_pods_wait() =>
+        RunWithPodsAsync(
+            diskPods: 1,
+            """
+            three() { [ "$(admin qdb ls | grep -cE '(voter|leader) +up-to-date')" = 3 ]; }
+            soon three; soon healthy
+            soon grep -q 'admin is set up' host1/log
+            for machine in host1 host2 host3 box; do has "k8s::$machine" "$(admin fs ls -m)"; done
+            head -c 100000 /dev/urandom >random
+            for name in 1 2 3 4 5 6; do admin cp /mnt/random /eos/dev/$name; done
+
+            touch lose; await replaced
+            four() { [ "$(admin fs ls -m | grep -c k8s::)" = 4 ]; }
+            soon three; soon healthy; soon four
+            for name in 1 2 3 4 5 6; do admin cat /eos/dev/$name | cmp - random; done
+
+            touch lose-two; await lost-two
+            for machine in host1 host2; do
+              soon grep -q 'unreachable or not empty: eos-2' $machine/log
+              [ ! -e $machine/lib/eos/node/qdb/main/log.db ]
+            done
+            """
+        );
+
+    [SiteFact("helm")]
+    public Task Only_new_releases_separate_their_voters_and_wrong_values_are_rejected() =>
+        _site.RunAsync(
+            """
+            render() { helm template eos repository/deploy/helm/eos "$@"; }
+            is 1 "$(render --set diskPods.count=2 | grep -c podAntiAffinity)"
+            lacks podAntiAffinity render --set separateVoters=false
+            lacks podAntiAffinity render --is-upgrade
+            has podAntiAffinity "$(render --is-upgrade --set separateVoters=true)"
+            rule='affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=zone'
+            has '[{"topologyKey":"zone"},{"labelSelector"' "$(render --set "$rule")"
+
+            manifests=$(render --set nodeSelector.pool=a,priorityClassName=high,diskPods.count=1,diskPods.nodeSelector.disks=b)
+            has 'nodeSelector: {"pool":"a"}' "$manifests"
+            has 'nodeSelector: {"disks":"b"}' "$manifests"
+            for text in 'priorityClassName: "high"' 'drop: [ALL]' RuntimeDefault 'allowPrivilegeEscalation: false'; do
+              is 2 "$(grep -cF "$text" <<<"$manifests")"
+            done
+            has 'name: SITE, value: "geneva"' "$(render --set settings.eos.node.geotag=geneva)"
+            fails nodeSelecter render --set nodeSelecter.pool=a
+            fails count render --set diskPods.count=-1
+            fails size render --set storage.size=100GB
+            """
+        );
+
+    [SiteFact("helm")]
+    public async Task The_guide_uses_values_and_objects_that_the_chart_has()
+    {
+        await FollowAsync(Guide.Kubernetes, "Install");
+        await FollowAsync(Guide.Kubernetes, "Publish the TLS ports");
+        await _site.RunAsync("grep 'port: 8443' manifests; lacks 'port: 8003' cat manifests");
+        await FollowAsync(Guide.Kubernetes, "Keep the keys current");
+        await FollowAsync(Guide.Kubernetes, "Upgrade");
+        await FollowAsync(Guide.Kubernetes, "Add disk-only pods");
+        await FollowAsync(Guide.Kubernetes, "Enlarge the volumes");
+        await _site.RunAsync("grep 500Gi manifests; grep 2Ti manifests");
+        await FollowAsync(Guide.Kubernetes, "A volume is lost");
+        await FollowAsync(Guide.Kubernetes, "Two voters have lost their volumes");
+    }
+
     [SiteFact]
     public Task The_hooks_repeat_a_rejected_drain_and_only_a_drained_node_waits_for_redundancy() =>
         _site.RunAsync(
@@ -68,7 +122,8 @@ public sealed class HelmChartTests : IAsyncLifetime
             END
             hook() { EOS_DATA=/mnt repository/deploy/container-hook "$@"; }
             report() { echo "type=summary status=WARNING files.lost=1 files.offline=$1 files.degraded=$2 tolerance.nodes=0" >health; }
-            report 0 3; hook started eos-1; [ ! -e calls ]
+            report 0 3; hook started eos-1; is 'node resume eos-1' "$(cat calls)"
+            rm calls; hook started eos-1; [ ! -e calls ]
 
             hook stop eos-1 60
             fails degraded=3 hook started eos-1
@@ -111,6 +166,45 @@ public sealed class HelmChartTests : IAsyncLifetime
             has 'eos.oidc.client-secret = "hidden<&>"' "$settings"
             has 'eos.gateway.max-file-size = 50000000000' "$settings"
             lacks automatic echo "$settings"
+            """
+        );
+
+    /// <summary>Runs a section without a cluster: helm only renders, and kubectl checks the names it gets.</summary>
+    private Task<string> FollowAsync(string page, string heading) =>
+        _site.RunAsync(
+            $$"""
+            helm() {
+              printf '%s\n' "${@:4}" | grep -vx -- --reuse-values >>options
+              xargs helm template "$2" "repository/$3" <options >manifests
+            }
+            kubectl() {
+              for name in $(sed 's/ -- .*//' <<<"$*" | grep -oE '\beos(-[a-z]+)*'); do grep -qx "  name: $name" manifests; done
+            }
+            {{string.Join('\n', Guide.Section(page, heading))}}
+            """
+        );
+
+    /// <summary>Starts the chart's pods, and runs a script once they are ready.</summary>
+    private Task<string> RunWithPodsAsync(int diskPods, string script) =>
+        _site.RunAsync(
+            $$"""
+            cat >values.yaml <<'END'
+            diskPods:
+              count: {{diskPods}}
+            settings:
+              eos.raft.timeouts: relaxed
+              eos.journal.session.duration: 15s
+              eos.formation.isolation: 40s
+              eos.master.lease: 30s
+              akka.cluster.failure-detector.acceptable-heartbeat-pause: 12s
+              eos: { gateway: { max-file-size: 50000000000 } }
+            END
+            helm template eos repository/deploy/helm/eos -f values.yaml >manifests
+            /usr/bin/python3 repository/Eos.Tests/Support/Site/pods.py manifests & kubelet=$!
+            await() { until [ -f "$1" ]; do kill -0 $kubelet; backoff; done; }
+            healthy() { admin health | grep '^health: OK' >/dev/null || { admin health >&2; return 1; }; }
+            await ready
+            {{script}}
             """
         );
 }

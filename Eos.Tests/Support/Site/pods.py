@@ -1,7 +1,10 @@
-"""pods.py MANIFESTS: runs the StatefulSet from `helm template` on host1 to host3 of site.sh, as Kubernetes would.
+"""pods.py MANIFESTS: runs the StatefulSets from `helm template` on the machines of site.sh, as Kubernetes would.
 
 The Service is a TCP proxy on localhost:8443. The file `ready` appears when all pods are ready. The file `roll` starts a
 rolling update, in which each pod gets a new address, and `rolled` appears when it is over.
+
+With the file `lose` instead, the first pod is deleted with its volume, and `replaced` appears when it is ready again.
+After that, `lose-two` kills the first two pods and starts them with empty volumes, and `lost-two` appears.
 """
 
 import base64
@@ -20,19 +23,20 @@ import yaml
 
 objects = list(yaml.safe_load_all(Path(sys.argv[1]).read_text()))
 secrets = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "Secret"}
-(stateful,) = (one for one in objects if one["kind"] == "StatefulSet")
-spec = stateful["spec"]["template"]["spec"]
-(container,) = spec["containers"]
-user = str(spec["securityContext"]["runAsUser"])
+sets = sorted((one for one in objects if one["kind"] == "StatefulSet"), key=lambda one: one["metadata"]["name"])
+user = str(sets[0]["spec"]["template"]["spec"]["securityContext"]["runAsUser"])
+machines = iter(["host1", "host2", "host3", "box"])
 addresses = (f"10.9.0.{number}" for number in itertools.count(101))
 
 
 class Pod:
-    def __init__(self, number):
-        self.name, self.machine = f"{stateful['metadata']['name']}-{number}", f"host{number + 1}"
+    def __init__(self, stateful, number):
+        self.name, self.machine = f"{stateful['metadata']['name']}-{number}", next(machines)
+        self.spec = stateful["spec"]["template"]["spec"]
+        (self.container,) = self.spec["containers"]
         self.address, self.process, self.is_ready, self.is_ending = "", None, False, False
-        for mount in container["volumeMounts"]:
-            volume = next((one for one in spec["volumes"] if one["name"] == mount["name"]), None)
+        for mount in self.container["volumeMounts"]:
+            volume = next((one for one in self.spec["volumes"] if one["name"] == mount["name"]), None)
             self.as_root(f"install -d -m 2775 -g {user} {mount['mountPath']}")
             for key, data in secrets[volume["secret"]["secretName"]].items() if volume else ():
                 self.as_root(f"cat >{mount['mountPath']}/{key}", base64.b64decode(data))
@@ -42,7 +46,11 @@ class Pod:
         subprocess.run(["on", self.machine, "sh", "-ec", line], input=data, check=True)
 
     def spawn(self, command):
-        variables = {one["name"]: one.get("value", self.name) for one in container["env"]}
+        fields = {"metadata.name": self.name, "spec.nodeName": self.machine}
+        variables = {
+            one["name"]: one["value"] if "value" in one else fields[one["valueFrom"]["fieldRef"]["fieldPath"]]
+            for one in self.container["env"]
+        }
         command = [word.replace("/usr/lib/eos/", "/mnt/repository/deploy/") for word in command]
         identity = ["setpriv", "--reuid", user, "--regid", user, "--clear-groups"]
         with open(f"{self.machine}/log", "ab") as log:
@@ -53,12 +61,12 @@ class Pod:
     def start(self):
         self.address, self.is_ending = next(addresses), False
         self.as_root(f"ip addr add {self.address}/24 dev eth0")
-        self.process = self.spawn(container["command"] + container["args"])
+        self.process = self.spawn(self.container["command"] + self.container["args"])
         publish_names()
         threading.Thread(target=self.probe, args=(self.process,), daemon=True).start()
 
     def probe(self, process):
-        startup, readiness = container["startupProbe"], container["readinessProbe"]
+        startup, readiness = self.container["startupProbe"], self.container["readinessProbe"]
         while self.spawn(startup["exec"]["command"]).wait(startup["timeoutSeconds"]) != 0:
             time.sleep(startup["periodSeconds"])
         url = f"http://{self.address}:{readiness['httpGet']['port']}{readiness['httpGet']['path']}"
@@ -74,17 +82,23 @@ class Pod:
 
     def stop(self):
         self.is_ending = True
-        end = time.monotonic() + spec["terminationGracePeriodSeconds"]
-        hook = self.spawn(container["lifecycle"]["preStop"]["exec"]["command"])
+        end = time.monotonic() + self.spec["terminationGracePeriodSeconds"]
+        hook = self.spawn(self.container["lifecycle"]["preStop"]["exec"]["command"])
         assert hook.wait(end - time.monotonic()) == 0, f"{self.name} was not drained"
         self.process.terminate()
         assert self.process.wait(end - time.monotonic()) == 0, f"{self.name} did not stop cleanly"
         self.is_ready = False
         self.as_root("ip addr flush dev eth0")
 
+    def lose_volume(self):
+        self.process.kill()
+        self.process.wait()
+        self.as_root("ip addr flush dev eth0; rm -r /var/lib/eos/node /var/lib/eos/disk")
+        Path(f"{self.machine}/log").write_text("")
+
 
 def publish_names():
-    domain = f"{stateful['spec']['serviceName']}.default.svc"
+    domain = f"{sets[0]['spec']['serviceName']}.default.svc"
     lines = ["127.0.0.1 localhost", *(f"{pod.address} {pod.name}.{domain}" for pod in pods if pod.address)]
     for pod in pods:
         with open(f"{pod.machine}/hosts", "r+") as hosts:  # In place, so that no lookup finds the file empty.
@@ -103,7 +117,7 @@ def serve():
     listener = socket.create_server(("127.0.0.1", 8443))
     for turn in itertools.count():
         client, _ = listener.accept()
-        ready = [pod for pod in pods if pod.is_ready and not pod.is_ending]
+        ready = [pod for pod in pods[:3] if pod.is_ready and not pod.is_ending]
         if not ready:
             client.close()
             continue
@@ -118,17 +132,30 @@ def wait_until(condition):
         time.sleep(0.2)
 
 
-pods = [Pod(number) for number in range(stateful["spec"]["replicas"])]
+pods = [Pod(stateful, number) for stateful in sets for number in range(stateful["spec"]["replicas"])]
 for pod in pods:
     pod.as_root("ip addr flush dev eth0")
     pod.start()
 threading.Thread(target=serve, daemon=True).start()
 wait_until(lambda: all(pod.is_ready for pod in pods))
 Path("ready").touch()
-wait_until(Path("roll").exists)
-for pod in reversed(pods):
-    pod.stop()
-    pod.start()
-    wait_until(lambda: all(pod.is_ready for pod in pods))
-Path("rolled").touch()
+wait_until(lambda: Path("roll").exists() or Path("lose").exists())
+if Path("roll").exists():
+    for pod in reversed(pods):
+        pod.stop()
+        pod.start()
+        wait_until(lambda: all(pod.is_ready for pod in pods))
+    Path("rolled").touch()
+else:
+    pods[0].stop()
+    pods[0].lose_volume()
+    pods[0].start()
+    wait_until(lambda: pods[0].is_ready)
+    Path("replaced").touch()
+    wait_until(Path("lose-two").exists)
+    for pod in pods[:2]:
+        pod.lose_volume()
+    for pod in pods[:2]:
+        pod.start()
+    Path("lost-two").touch()
 wait_until(lambda: False)

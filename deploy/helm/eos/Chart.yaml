@@ -1,4 +1,4 @@
 apiVersion: v2
 name: eos
-description: Three nodes of Eos, a distributed file store
-version: 0.2.0
+description: Eos, a distributed file store, with three voters and optional disk-only pods
+version: 0.3.0

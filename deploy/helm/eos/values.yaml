@@ -16,6 +16,8 @@ publicUrl: https://localhost:8443
 service:
   type: ClusterIP
   annotations: {}
+  # Leaves out the ports without TLS. Set it for a LoadBalancer.
+  tlsOnly: false
 
 # Size and class of each node's volume, which holds metadata and file contents.
 storage:
@@ -48,3 +50,19 @@ resources:
   requests:
     cpu: "1"
     memory: 2Gi
+
+# Whether the three voters must run on different machines. With auto, a new release requires it, and
+# an upgrade keeps the earlier choice. Set it to false on fewer than three machines.
+separateVoters: auto
+
+# These go into the pods as they are. Without constraints, pods prefer different machines.
+nodeSelector: {}
+tolerations: []
+affinity: {}
+topologySpreadConstraints: []
+priorityClassName: ""
+
+# Pods that only store file contents. They have the storage, resources and five placement values
+# above, unless you set those here too.
+diskPods:
+  count: 0

@@ -3,6 +3,38 @@
 {{- merge $own .Values.commonLabels | include "eos.strings" }}
 {{- end }}
 
+{{/* "true" or "false". Existing volumes may tie two voters to one machine, so an upgrade keeps the recorded choice. */}}
+{{- define "eos.separateVoters" -}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace (printf "%s-keytab" .Release.Name) }}
+{{- if kindIs "bool" .Values.separateVoters }}
+{{- .Values.separateVoters }}
+{{- else if $secret }}
+{{- dig "metadata" "annotations" "eos/separate-voters" "false" $secret }}
+{{- else }}
+{{- .Release.IsInstall }}
+{{- end }}
+{{- end }}
+
+{{/* The voters' affinity as JSON: the user's rules, and the one that keeps them apart. */}}
+{{- define "eos.voterAffinity" -}}
+{{- $affinity := .Values.affinity | default dict | deepCopy }}
+{{- if eq (include "eos.separateVoters" .) "true" }}
+{{- $voters := dict "app.kubernetes.io/name" "eos" "app.kubernetes.io/instance" .Release.Name }}
+{{- $rule := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $voters) }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $anti := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $anti $required (append (get $anti $required | default list) $rule) }}
+{{- $_ := set $affinity "podAntiAffinity" $anti }}
+{{- end }}
+{{- toJson $affinity }}
+{{- end }}
+
+{{/* The start of each pod's geotag, which its machine follows. A shared start keeps the pods at one site. */}}
+{{- define "eos.site" -}}
+{{- $key := "eos.node.geotag = " }}
+{{- include "eos.conf" . | regexFind (printf "(?m)^%s.*" $key) | trimPrefix $key | trimAll "\"" | default "k8s" }}
+{{- end }}
+
 {{/* A map as JSON. Labels and annotations must be strings, also if they look like numbers. */}}
 {{- define "eos.strings" -}}
 {{- $strings := dict }}

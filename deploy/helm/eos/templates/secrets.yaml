@@ -10,9 +10,10 @@ metadata:
   labels: {{ include "eos.labels" . }}
   annotations:
     helm.sh/resource-policy: keep
+    eos/separate-voters: {{ include "eos.separateVoters" . | quote }}
 data:
   keytab: {{ $kept.keytab | default (b64enc $keytab) }}
-  authority: {{ $kept.authority | default (genPrivateKey "ecdsa" | b64enc) }}
+  authority: {{ $kept.authority | default (genPrivateKey "ecdsa" | printf "Usage: serverAuth\n%s" | b64enc) }}
 ---
 apiVersion: v1
 kind: Secret

@@ -21,12 +21,15 @@ metadata:
 spec:
   type: {{ .Values.service.type }}
   selector:
+    app.kubernetes.io/name: eos
     app.kubernetes.io/instance: {{ .Release.Name }}
   ports:
+    {{- if not .Values.service.tlsOnly }}
     - { name: root, port: 1094 }
     - { name: http, port: 8000 }
     - { name: webdav, port: 8002 }
     - { name: s3, port: 8003 }
+    {{- end }}
     - { name: https, port: 8443 }
     - { name: webdav-tls, port: 8444 }
     - { name: s3-tls, port: 8445 }
