@@ -79,7 +79,8 @@ public sealed class HelmChartTests : IAsyncLifetime
             rule='affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=zone'
             has '[{"topologyKey":"zone"},{"labelSelector"' "$(render --set "$rule")"
 
-            manifests=$(render --set nodeSelector.pool=a,priorityClassName=high,diskPods.count=1,diskPods.nodeSelector.disks=b)
+            manifests=$(render --set nodeSelector.pool=a,priorityClassName=high \
+              --set diskPods.count=1,diskPods.nodeSelector.disks=b)
             has 'nodeSelector: {"pool":"a"}' "$manifests"
             has 'nodeSelector: {"disks":"b"}' "$manifests"
             for text in 'priorityClassName: "high"' 'drop: [ALL]' RuntimeDefault 'allowPrivilegeEscalation: false'; do
@@ -178,7 +179,9 @@ public sealed class HelmChartTests : IAsyncLifetime
               xargs helm template "$2" "repository/$3" <options >manifests
             }
             kubectl() {
-              for name in $(sed 's/ -- .*//' <<<"$*" | grep -oE '\beos(-[a-z]+)*'); do grep -qx "  name: $name" manifests; done
+              for name in $(sed 's/ -- .*//' <<<"$*" | grep -oE '\beos(-[a-z]+)*'); do
+                grep -qx "  name: $name" manifests
+              done
             }
             {{string.Join('\n', Guide.Section(page, heading))}}
             """

@@ -71,6 +71,8 @@
 {{- $_ := set $chart "ssl.names" (list $service (printf "%s.cluster.local" $service)) }}
 {{- $_ := set $chart "ssl.permitted-names" (list (urlParse .Values.publicUrl).hostname) }}
 {{- end }}
+{{- /* The first pod of a new instance is alone for a moment, and must not store single replicas then. */}}
+{{- print "eos.gateway.replicas = 2\n" }}
 {{- include "eos.lines" (dict "prefix" "eos.http." "values" $chart) }}
 {{- include "eos.lines" (dict "prefix" "" "values" .Values.settings) }}
 {{- end }}
