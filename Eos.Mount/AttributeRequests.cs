@@ -162,7 +162,7 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
     }
 
     /// <summary>Returns the caller's quota, or null if the directory is missing or inaccessible.</summary>
-    private static async Task<Room?> GetQuotaAsync(Node node, EosClient client)
+    private async Task<Room?> GetQuotaAsync(Node node, EosClient client)
     {
         var directory = node is { IsDirectory: false, Names: [.., var named] } ? named.Parent : node;
         if (NodeTable.PathOf(directory) is null)
@@ -170,7 +170,8 @@ internal sealed class AttributeRequests(MountContext mount, OpenFiles files)
 
         try
         {
-            return await client.AskAsync<Room>(head => new AskRoom(head, Address.Of(directory).Path), default);
+            var home = node.IsSynthetic ? mount.Top?.Find(Api.TopFolder.Home)?.Path : null;
+            return await client.AskAsync<Room>(head => new AskRoom(head, home ?? Address.Of(directory).Path), default);
         }
         catch (EosException closed)
             when (closed.Why is Errno.NoEntry or Errno.NotADirectory or Errno.AccessDenied or Errno.NotPermitted)

@@ -10,7 +10,7 @@ namespace Eos.Mount;
 internal sealed class DirectoryRequests(MountContext mount)
 {
     /// <summary>The size of <c>fuse_dirent</c> without the name, in bytes.</summary>
-    private const int DirentSize = 24;
+    public const int DirentSize = 24;
 
     private readonly Dictionary<ulong, OpenListing> _listings = mount
         .Journal.Inherited(Table.Listings, Progress.Codec)

@@ -120,7 +120,7 @@ internal sealed class ExtendedRequests(MountContext mount)
     private static EosException Missing(string key) => new(Errno.NoData, $"attribute '{key}' is not set");
 
     /// <param name="room">The size of the caller's buffer, or 0 to query the required size.</param>
-    private static void SendValue(FuseRequest request, uint room, byte[] value)
+    public static void SendValue(FuseRequest request, uint room, byte[] value)
     {
         if (room == 0)
             request.Respond(new FuseResponse().U32((uint)value.Length).U32(0));

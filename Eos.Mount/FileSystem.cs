@@ -8,6 +8,7 @@ internal sealed class FileSystem
     private readonly MountContext _mount;
     private readonly OpenFiles _files;
     private readonly NodeEvictor _evictor;
+    private readonly TopFolderRequests? _top;
     private readonly Dictionary<Opcode, Func<FuseRequest, Task>> _handlers;
     private readonly HashSet<Task> _work = [];
     private bool _isStopping;
@@ -18,6 +19,7 @@ internal sealed class FileSystem
         parts.Channel.BeforeResponse = Save;
         parts.Nodes.OnNameChanged = parts.Names.OnNameChanged;
         _evictor = new NodeEvictor(parts);
+        _top = parts.Options.IsTopFolder ? new TopFolderRequests(parts) : null;
         _files = new OpenFiles(parts);
         var opens = new FileRequests(parts, _files);
         var names = new NameRequests(parts, _files, opens);
@@ -177,7 +179,7 @@ internal sealed class FileSystem
             if (_isStopping)
                 request.Fail(Errno.InputOutput);
             else if (_handlers.TryGetValue(request.Opcode, out var handle))
-                await handle(request);
+                await (_top?.Handles(request) == true ? _top.HandleAsync(request) : handle(request));
             else
                 request.Fail(Errno.NotImplemented);
             request.Respond();

@@ -86,7 +86,10 @@ internal sealed class MountSession(
     )
     {
         CheckSpool(options.Spool);
-        var top = await WithTimeoutAsync(NodeLocator.StatAsync(client, NodeTable.Join(options.Path, "")));
+        var items = options.IsTopFolder ? await WithTimeoutAsync(TopFolderRequests.ReadAsync(client)) : null;
+        var top = options.IsTopFolder
+            ? TopFolderRequests.Root
+            : await WithTimeoutAsync(NodeLocator.StatAsync(client, NodeTable.Join(options.Path, "")));
         var distrust = options.AllowsOthers ? await WithTimeoutAsync(CheckImpersonationAsync(client)) : null;
         if (distrust is not null && logins is null)
             throw distrust;
@@ -101,6 +104,7 @@ internal sealed class MountSession(
         var parts = assemble(mount, channel, new NodeTable(top with { Entry = ids.ToLocal(top.Entry) }));
         journal.Put(Table.Mount, 0, MountCodec, mount);
         parts.Leases.HasOpenState = hasOpenState;
+        parts.Top = items;
         parts.Save();
         supervisor.Send(MessageKind.Device, device);
         return parts;
@@ -186,7 +190,7 @@ internal sealed class MountSession(
 
     private static IEnumerable<string> FlagsOf(MountOptions options, Status top)
     {
-        yield return $"fsname={top.Path}";
+        yield return $"fsname={(options.IsTopFolder ? options.Path : top.Path)}";
         yield return options.IsReadOnly ? "ro" : "rw";
         if (options.NoExec)
             yield return "noexec";

@@ -33,6 +33,7 @@ internal static class LocalCommands
             "mount DIR [options]",
             """
             Mount the instance on DIR with FUSE and wait until it is ready. Send SIGHUP to upgrade a running mount.
+              --my             mount your top folder: your home, your teams and what is shared with you
               --path PATH      Eos directory to mount (default: /eos)
               --allow-other    give all local users access under their own identities (Eos root and sudoers only)
               --own-logins     authenticate each process with its own token, key or Kerberos; needs --mgm https://…

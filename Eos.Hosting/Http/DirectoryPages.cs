@@ -55,8 +55,7 @@ internal static class DirectoryPages
     public static async Task ListAsync(NamespaceCall call)
     {
         var form = FormatOf(call);
-        await using var entries = call
-            .Client.ListAsync(call.Name, detailed: form != Text, call.Cancel)
+        await using var entries = call.ListAsync(detailed: form != Text)
             .Where(entry => EntryRoles.OfName(entry.Name).IsListed())
             .GetAsyncEnumerator(call.Cancel);
         var more = await entries.MoveNextAsync(); // Errors arrive with the first page, before anything is sent.
@@ -65,7 +64,7 @@ internal static class DirectoryPages
             call.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
 
         var body = call.Response.BodyWriter;
-        var pending = Write(body, form.Begin(call.Name));
+        var pending = Write(body, form.Begin(call.UrlOf(call.Name)));
         for (var isFirst = true; more; more = await entries.MoveNextAsync(), isFirst = false)
         {
             pending += Write(body, form.Row(entries.Current, isFirst));

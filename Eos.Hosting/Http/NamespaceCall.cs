@@ -1,4 +1,5 @@
 using System.Globalization;
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using Microsoft.AspNetCore.Http;
@@ -17,6 +18,12 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
 
     /// <summary>Whether the URL has <see cref="BrowsePrefix"/> before <see cref="Path"/>.</summary>
     public bool IsBrowsing { get; init; }
+
+    /// <summary>The top folder's item through which the URL leads, named by its URL, or null.</summary>
+    public TopFolderItem? Alias { get; init; }
+
+    /// <summary>The entries if the URL names a folder that exists only in the top folder, otherwise null.</summary>
+    public IAsyncEnumerable<Entry>? TopEntries { get; init; }
 
     /// <summary>Whether this port relays file contents because the client cannot be redirected.</summary>
     public bool IsRelayed => IsDav || IsBrowsing || HttpCaller.IsRelayed(Http);
@@ -39,6 +46,11 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
     public static bool IsWithin(string path, string top) =>
         path == top || path.StartsWith(Join(top, ""), StringComparison.Ordinal);
 
+    /// <summary>Returns the URL path by which the client knows a real path.</summary>
+    public string UrlOf(string path) => Alias?.NameOf(path) ?? path;
+
+    public IAsyncEnumerable<Entry> ListAsync(bool detailed) => TopEntries ?? Client.ListAsync(Name, detailed, Cancel);
+
     /// <summary>Returns the uid that the gateway maps the caller to.</summary>
     public Task<uint> UidAsync() => UidAsync(Client, Cancel);
 
@@ -57,6 +69,19 @@ internal sealed record NamespaceCall(HttpContext Http, EosClient Client, string 
             return await Client.StatStoredAsync(path, Cancel);
         }
         catch (EosException missing) when (missing.Why is Errno.NoEntry or Errno.NotADirectory)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Follows links, as WebDAV has none. Returns null if the entry is missing or inaccessible.</summary>
+    public async Task<Entry?> FindAccessibleAsync(string path)
+    {
+        try
+        {
+            return await FindAsync(path);
+        }
+        catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
         {
             return null;
         }

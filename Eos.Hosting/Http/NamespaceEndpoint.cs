@@ -25,7 +25,8 @@ internal sealed class NamespaceEndpoint(
     /// <summary>The EOS query parameter that overrides the path of the URL.</summary>
     private const string LogicalName = "eos.lfn";
 
-    public static bool Serves(string path) => NamespaceCall.IsWithin(path, "/eos") || IsBrowsing(path);
+    public static bool Serves(string path) =>
+        NamespaceCall.IsWithin(path, "/eos") || IsBrowsing(path) || DavTopFolder.Serves(path);
 
     /// <param name="path">The path as decoded by <see cref="RequestPath"/>.</param>
     /// <param name="isDav">Whether the port transfers file contents itself instead of redirecting.</param>
@@ -92,6 +93,8 @@ internal sealed class NamespaceEndpoint(
             meant.Length > 0 ? meant : path,
             isDav
         );
+        if (meant.Length == 0 && DavTopFolder.Serves(path) && http.Request.Method != "OPTIONS")
+            call = await DavTopFolder.ResolveAsync(call);
         call = call with { Path = await UnicodeNames.ResolveAsync(call, call.Path), IsBrowsing = isBrowsing };
         await DavLocks.CheckAsync(call, conditions);
         return call;
@@ -100,6 +103,7 @@ internal sealed class NamespaceEndpoint(
     private Task DispatchAsync(NamespaceCall call) =>
         call.Request.Method switch
         {
+            _ when call.TopEntries is not null => DavTopFolder.ServeFolderAsync(call),
             "POST" when MacaroonRequests.IsMacaroonRequest(call.Request) => MacaroonRequests.HandleAsync(call),
             "PUT" or "POST" => contents.PutAsync(call),
             "PATCH" => contents.PatchAsync(call),

@@ -30,6 +30,9 @@ internal readonly record struct Address(string Path, Anchor? Anchor)
     /// <inheritdoc cref="Of"/>
     public static Address In(Node directory, string name)
     {
+        if (directory.IsSynthetic)
+            throw new Kernel.EosException(Kernel.Errno.AccessDenied, "the top folder cannot be changed");
+
         var above = NodeTable.PathOf(directory) ?? throw NodeTable.StaleError();
         var path = NodeTable.Join(above, name);
         return Fits(path)

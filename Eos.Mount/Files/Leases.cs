@@ -334,7 +334,7 @@ internal sealed class Leases(NodeTable nodes, TimeSpan cache, IClock clock)
 
         node.LastLookup = node switch
         {
-            { Id: NodeTable.RootId } => new NameObservation(asked, null, ""),
+            { IsLeaseRoot: true } => new NameObservation(asked, null, ""),
             { FullPath: null, Names: [.., var (parent, name)] } => new NameObservation(asked, parent, name),
             _ => null,
         };

@@ -1,3 +1,4 @@
+using Eos.Api;
 using Eos.Client;
 using Eos.Kernel;
 using static Eos.Gateway.GatewayProtocol;
@@ -8,8 +9,13 @@ namespace Eos.Mount;
 /// <param name="Folder">The local mount point.</param>
 internal sealed record MountOptions(string Folder)
 {
+    /// <summary>The <see cref="Path"/> that selects the user's top folder.</summary>
+    public const string TopFolderPath = "my";
+
     /// <summary>The Eos directory to mount.</summary>
     public string Path { get; init; } = "/eos";
+
+    public bool IsTopFolder => Path == TopFolderPath;
 
     /// <summary>Whether other users may access the mount, under their own identities.</summary>
     public bool AllowsOthers { get; init; }
@@ -66,6 +72,9 @@ internal sealed record MountContext(
 
     public LeasedOpens LeasedOpens => field ??= new LeasedOpens(this);
 
+    /// <summary>The top folder as last read, or null if this worker has read none.</summary>
+    public TopFolder? Top { get; set; }
+
     public InlineUploadPolicy InlineUploads { get; } = new();
 
     public PendingFuseRequests PendingRequests { get; } = new(Journal, Channel, MountId);
@@ -96,7 +105,7 @@ internal sealed record MountContext(
     private void NotifyKernelOfMove(string path)
     {
         var top = Nodes.Root.FullPath!.TrimEnd('/');
-        if (Nodes.IsInside(path))
-            _ = Task.Run(() => Libc.OpenPathOnly(NodeTable.Join(Options.Folder, path[top.Length..])).Dispose());
+        if (Nodes.IsInside(path) && (Options.IsTopFolder ? Top?.NameOf(path) : path[top.Length..]) is { } name)
+            _ = Task.Run(() => Libc.OpenPathOnly(NodeTable.Join(Options.Folder, name)).Dispose());
     }
 }

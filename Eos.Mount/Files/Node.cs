@@ -28,6 +28,9 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The first id for unnamed files, far above any id that the server assigns.</summary>
     public const ulong FirstUnnamedId = 1ul << 62;
 
+    /// <summary>The high bits of the ids of synthetic nodes, above those of snapshots.</summary>
+    public const int SyntheticSlot = TreeSnapshotIds.ListSlot + 1;
+
     private PageCache? _pages;
 
     public ulong Id => id;
@@ -89,7 +92,7 @@ internal sealed class Node(ulong id, Entry stored)
     /// <summary>The node's names, newest last. Only a file with hard links has several.</summary>
     public List<(Node Parent, string Name)> Names { get; } = [];
 
-    /// <summary>The full path if the node is the mount's root or was located by id, otherwise null.</summary>
+    /// <summary>The full path of the mount's root, a top folder's item or a node located by id, or null.</summary>
     public string? FullPath { get; set; }
 
     /// <summary>The id of the file with which an upload by this mount may have replaced the node.</summary>
@@ -124,6 +127,15 @@ internal sealed class Node(ulong id, Entry stored)
 
     /// <summary>The attributes to apply when an O_TMPFILE file is linked; null for other or inherited files.</summary>
     public UnnamedFile? Unnamed { get; set; }
+
+    /// <summary>Whether the node is a folder or link of a top folder, and exists only in this mount.</summary>
+    public bool IsSynthetic => TreeSnapshotIds.SlotOf(Stored.Id) == SyntheticSlot && FullPath == "/";
+
+    /// <summary>Whether a top folder shows the node as the home or as a team's directory.</summary>
+    public bool IsAccountDirectory { get; set; }
+
+    /// <summary>Whether leases need not cover the ancestors. Those of a share decide whether it is active.</summary>
+    public bool IsLeaseRoot => Id == NodeTable.RootId || (IsAccountDirectory && FullPath is not null);
 
     public bool IsDirectory => Stored.Kind == EntryKind.Directory;
 
@@ -178,7 +190,7 @@ internal sealed class Node(ulong id, Entry stored)
         var (mode, owner, times, _) = entry.Attributes;
         var (size, links) = entry.Kind switch
         {
-            EntryKind.Directory => (4096ul, 2 + entry.OtherLinks),
+            EntryKind.Directory => (4096ul, IsSynthetic ? 1ul : 2 + entry.OtherLinks),
             EntryKind.Link => ((ulong)NameBytes.ToBytes(entry.Target).Length, 1ul),
             _ => (entry.Size, 1 + entry.OtherLinks),
         };

@@ -227,13 +227,13 @@ internal sealed class NodeTable
         return names.Count == 0 ? node.FullPath : Join(node.FullPath, string.Join('/', names));
     }
 
-    /// <summary>Returns a node's ancestors up to the mount's root, or null if some are unknown.</summary>
+    /// <summary>Returns a node's ancestors up to the root of its leases, or null if some are unknown.</summary>
     public static List<Node>? AncestorsOf(Node node)
     {
         var above = new List<Node>();
         for (; node is { Id: not RootId, FullPath: null, Names.Count: > 0 } && above.Count <= MaxDepth; above.Add(node))
             node = node.Names[^1].Parent;
-        return node.Id == RootId ? above : null;
+        return node.IsLeaseRoot ? above : null;
     }
 
     /// <summary>Returns the given nodes and their known ancestors, top down, without the mount's root.</summary>

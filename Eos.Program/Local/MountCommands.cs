@@ -29,6 +29,7 @@ internal static class MountCommands
             1,
             [
                 "--path=",
+                "--my",
                 "--cache=",
                 "--spool=",
                 "--allow-other",
@@ -56,6 +57,10 @@ internal static class MountCommands
         };
         if (!options.Path.StartsWith('/'))
             throw given.Invalid($"--path must begin with a slash, but is '{options.Path}'");
+        if (given["--my"] is not null)
+            options = options with { Path = MountOptions.TopFolderPath };
+        if (options.IsTopFolder && (given["--path"] ?? given["--allow-other"] ?? given["--own-logins"]) is not null)
+            throw given.Invalid("--my cannot be combined with --path, --allow-other or --own-logins");
 
         if (ofWorker is null)
             Encryption.RequireNoSecret();

@@ -47,7 +47,7 @@ internal static class DavLocks
         {
             var path = list.Path is null
                 ? call.Name
-                : NamespaceCall.TrimTrailingSlash(await UnicodeNames.ResolveAsync(call, list.Path));
+                : await DavTopFolder.ResolveHeaderAsync(call, list.Path, isReplaced: false);
             var entry = await call.FindAsync(path);
             var locks = await OwnAndParentLocksAsync(call, path);
             if (list.IsSatisfied(entry is null ? null : FileHeaders.Tag(entry), [.. locks.Select(held => held.Id)]))
@@ -122,7 +122,7 @@ internal static class DavLocks
             await SetAsync(call, path, held.Key, "", call.Cancel);
     }
 
-    public static XElement Discovery(IEnumerable<WriteLock> locks) =>
+    public static XElement Discovery(NamespaceCall call, IEnumerable<WriteLock> locks) =>
         new(
             Dav + "lockdiscovery",
             locks.Select(held => new XElement(
@@ -132,15 +132,19 @@ internal static class DavLocks
                 held.Owner.Length > 0 ? ParseStored(held.Owner) : null,
                 new XElement(Dav + "timeout", $"Second-{Math.Max(0, held.Expires - Now)}"),
                 new XElement(Dav + "locktoken", new XElement(Dav + "href", Printable(DavHeaders.TokenOf(held)))),
-                new XElement(Dav + "lockroot", Href(held.Root))
+                new XElement(Dav + "lockroot", Href(call.UrlOf(held.Root)))
             ))
         );
 
     public static XElement[] ScopeAndType(string scope) =>
         [new(Dav + "lockscope", new XElement(Dav + scope)), new(Dav + "locktype", new XElement(Dav + "write"))];
 
-    private static Task SendLockAsync(NamespaceCall call, int status, WriteLock held) =>
-        DavXml.SendXmlAsync(call, status, "prop", new[] { Discovery([held]) }.ToAsyncEnumerable());
+    /// <summary>Sends the lock as it is stored, because the directory may have granted less time.</summary>
+    private static async Task SendLockAsync(NamespaceCall call, int status, WriteLock wanted)
+    {
+        var held = (await CoveringLocksAsync(call, call.Name)).FirstOrDefault(one => one.Id == wanted.Id, wanted);
+        await SendXmlAsync(call, status, "prop", new[] { Discovery(call, [held]) }.ToAsyncEnumerable());
+    }
 
     private static WriteLock ParseLockInfo(NamespaceCall call, XElement wanted, long expires)
     {

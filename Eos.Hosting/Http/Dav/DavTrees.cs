@@ -119,7 +119,7 @@ internal static class DavTrees
                 : HttpFailure.StatusOf(failure.Error.Why)
                 select new XElement(
                     DavXml.Dav + "response",
-                    DavXml.Href(failure.Path),
+                    DavXml.Href(call.UrlOf(failure.Path)),
                     new XElement(DavXml.Dav + "status", $"HTTP/1.1 {status} {ReasonPhrases.GetReasonPhrase(status)}"),
                     new XElement(DavXml.Dav + "responsedescription", DavXml.Printable(failure.Error.Message))
                 )
@@ -127,7 +127,10 @@ internal static class DavTrees
         );
 
     private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call) =>
-        await PrepareAsync(call, await UnicodeNames.ResolveAsync(call, DavHeaders.Destination(call.Request)));
+        await PrepareAsync(
+            call,
+            await DavTopFolder.ResolveHeaderAsync(call, DavHeaders.Destination(call.Request), isReplaced: true)
+        );
 
     private static async Task<(Entry Source, string To, Entry? Target)> PrepareAsync(NamespaceCall call, string to)
     {

@@ -51,7 +51,8 @@ internal static class DeadProperties
         if (!isRefused)
             await ApplyAsync(call, changes);
 
-        var response = Response(call.Path, changes.Keys.Select(name => (StatusOf(name), new XElement(name))));
+        var url = call.UrlOf(call.Path);
+        var response = Response(url, changes.Keys.Select(name => (StatusOf(name), new XElement(name))));
         await SendXmlAsync(
             call,
             StatusCodes.Status207MultiStatus,

@@ -35,9 +35,11 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
             name == LockDiscovery || name.Namespace != Dav || name.LocalName is "displayname" or "getcontenttype"
         );
 
-    public static async Task FindAsync(NamespaceCall call)
+    public static async Task FindAsync(NamespaceCall call) =>
+        await FindAsync(call, await call.Client.StatStoredAsync(call.Name, call.Cancel));
+
+    public static async Task FindAsync(NamespaceCall call, Entry entry)
     {
-        var entry = await call.Client.StatStoredAsync(call.Name, call.Cancel);
         var question = await ReadAsync(call, "propfind");
         var named = question?.Element(Dav + "prop")?.Elements().Select(one => one.Name).Distinct().ToList();
         var onlyNames = question?.Element(Dav + "propname") is not null;
@@ -75,10 +77,10 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         if (!lists)
             yield break;
 
-        await foreach (var listed in call.Client.ListAsync(call.Name, detailed: true, call.Cancel))
+        await foreach (var listed in call.ListAsync(detailed: true))
         {
             var path = NamespaceCall.Join(call.Name, listed.Name);
-            var entry = listed.Kind == EntryKind.Link ? await FollowAsync(path) : listed;
+            var entry = listed.Kind == EntryKind.Link ? await call.FindAccessibleAsync(path) : listed;
             if (entry is not null && EntryRoles.OfName(listed.Name).IsListed())
                 yield return await DescribeAsync(path, entry);
         }
@@ -89,9 +91,10 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         var attributes =
             NeedsAttributes && entry.Attributes.Extended ? await DavLocks.AttributesAsync(call, path) : NoOptions;
         var locks = DavLocks.ActiveLocksIn(attributes).UnionBy(_deepLocks, held => held.Id);
-        var live = LivePropertiesOf(path, entry, ContentTypes.Find(path, attributes), locks);
+        var url = call.UrlOf(path);
+        var live = LivePropertiesOf(url, entry, ContentTypes.Find(path, attributes), locks);
         var all = DeadProperties.FromAttributes(attributes).UnionBy(live, property => property.Name);
-        var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(path, "") : path;
+        var href = entry.Kind == EntryKind.Directory ? NamespaceCall.Join(url, "") : url;
         if (requested is null)
             return Response(
                 href,
@@ -111,12 +114,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         );
     }
 
-    private static IEnumerable<XElement> LivePropertiesOf(
-        string path,
-        Entry entry,
-        string type,
-        IEnumerable<WriteLock> locks
-    )
+    private IEnumerable<XElement> LivePropertiesOf(string path, Entry entry, string type, IEnumerable<WriteLock> locks)
     {
         var isDirectory = entry.Kind == EntryKind.Directory;
         var times = entry.Attributes.Times;
@@ -129,7 +127,7 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
         yield return new(Dav + "getlastmodified", FileHeaders.Date(times.Modified));
         yield return new(Dav + "getcontenttype", isDirectory ? "httpd/unix-directory" : type);
         yield return new(Dav + "supportedlock", Supported("exclusive"), Supported("shared"));
-        yield return DavLocks.Discovery(locks);
+        yield return DavLocks.Discovery(call, locks);
         if (isDirectory)
             yield break;
 
@@ -175,19 +173,6 @@ internal sealed class PropertyReport(NamespaceCall call, IReadOnlyList<XName>? r
                 head => new MountProtocol.AskRoom(head, path),
                 call.Cancel
             );
-        }
-        catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Resolves a link, as WebDAV has none. Returns null if its target is missing or inaccessible.</summary>
-    private async Task<Entry?> FollowAsync(string path)
-    {
-        try
-        {
-            return await call.FindAsync(path);
         }
         catch (EosException refusal) when (HttpFailure.StatusOf(refusal.Why) != StatusCodes.Status503ServiceUnavailable)
         {

@@ -23,7 +23,7 @@ internal static class UnicodeNames
         var names = path.Split('/');
         for (var i = 1; i < names.Length; i++)
         {
-            var forms = Ascii.IsValid(names[i]) ? [] : FormsOf(names[i]);
+            var forms = FormsOf(names[i]);
             var name = forms.Count < 2 ? names[i] : await FindAsync(call, resolved, forms);
             if (name is null)
                 return string.Join('/', [resolved, .. names[i..]]);
@@ -33,8 +33,10 @@ internal static class UnicodeNames
         return resolved;
     }
 
-    private static List<string> FormsOf(string name) =>
-        [.. new[] { name, ENSNormalize.NF.NFC(name), ENSNormalize.NF.NFD(name) }.Distinct()];
+    public static List<string> FormsOf(string name) =>
+        Ascii.IsValid(name)
+            ? [name]
+            : [.. new[] { name, ENSNormalize.NF.NFC(name), ENSNormalize.NF.NFD(name) }.Distinct()];
 
     private static async Task<string?> FindAsync(NamespaceCall call, string directory, List<string> forms)
     {

@@ -1,0 +1,56 @@
+using Eos.Kernel;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Api;
+
+/// <summary>A home, a team's directory or a shared entry in a <see cref="TopFolder"/>.</summary>
+/// <param name="Name">Its path in the top folder, such as <c>/teams/lab</c>.</param>
+/// <param name="Path">Its path in the namespace.</param>
+internal sealed record TopFolderItem(string Name, string Path, bool IsFile)
+{
+    /// <summary>Returns the name of a path at or below this item, or null for any other path.</summary>
+    public string? NameOf(string path) => TopFolder.IsWithin(path, Path) ? Name + path[Path.Length..] : null;
+}
+
+/// <summary>
+/// The view in which mounts and WebDAV show one user's home, teams and received shares. It is not stored and gives no
+/// access, because all requests use the items' real paths. The name of the top folder itself is empty.
+/// </summary>
+internal sealed class TopFolder(IReadOnlyList<TopFolderItem> items)
+{
+    public const string Home = "/home",
+        Teams = "/teams",
+        Shared = "/shared";
+
+    private const uint ReadOnlyMode = 0x16d; // 0555
+
+    /// <summary>Parses the response to <c>share top</c>.</summary>
+    public static TopFolder Of(Report report) =>
+        new([.. report.Records.Select(row => new TopFolderItem(row["name"]!, row["path"]!, row["type"] == "file"))]);
+
+    public static bool IsWithin(string path, string top) =>
+        path.StartsWith(top, StringComparison.Ordinal) && (path.Length == top.Length || path[top.Length] == '/');
+
+    /// <summary>Describes one of the folders that only group items.</summary>
+    public static Entry DescribeFolder(string name, Instant now) =>
+        new(name, EntryKind.Directory, 0, new(ReadOnlyMode, default, Times.At(now), false), 0, 1, Checksum.None);
+
+    /// <summary>Returns the item at or above a name, or null.</summary>
+    public TopFolderItem? Find(string name) => items.FirstOrDefault(item => IsWithin(name, item.Name));
+
+    /// <summary>Returns the name of a path in the outermost item that contains it, or null if none does.</summary>
+    public string? NameOf(string path) =>
+        items.Where(item => IsWithin(path, item.Path)).MinBy(item => item.Path.Length)?.NameOf(path);
+
+    /// <summary>Checks for a folder that only groups items.</summary>
+    public bool IsFolder(string name) => name is Teams or Shared || ChildrenOf(name).Any();
+
+    public IEnumerable<string> ChildrenOf(string folder) =>
+        items
+            .Select(item => item.Name)
+            .Concat([Teams, Shared])
+            .Where(name => name != folder && IsWithin(name, folder))
+            .Select(name => name[folder.Length..].Split('/')[1])
+            .Distinct()
+            .Order(StringComparer.Ordinal);
+}

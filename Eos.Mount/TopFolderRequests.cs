@@ -1,0 +1,163 @@
+using System.Security.Cryptography;
+using Eos.Api;
+using Eos.Client;
+using Eos.Kernel;
+using static Eos.Api.MountProtocol;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Mount;
+
+/// <summary>
+/// Handles the requests for the synthetic nodes of a <see cref="TopFolder"/>, whose entries have their full names. An
+/// item is an ordinary node with a <see cref="Node.FullPath"/>. The kernel allows a directory only one name, so an item
+/// inside another is a symbolic link.
+/// </summary>
+internal sealed class TopFolderRequests(MountContext mount)
+{
+    private static readonly Instant StartedAt = SystemClock.Instance.Now;
+
+    private Instant _readAt = BootClock.Instance.Now;
+
+    /// <summary>The mount's root. Items can be anywhere, so its path is that of the root directory.</summary>
+    public static Status Root => Describe("");
+
+    public static async Task<TopFolder> ReadAsync(EosClient client) =>
+        TopFolder.Of(await client.AdministerAsync("share", "top", []));
+
+    public bool Handles(FuseRequest request) =>
+        mount.Nodes.Find(request.Node) is { IsSynthetic: true }
+        && request.Opcode is not (Opcode.ReadLink or Opcode.StatFilesystem);
+
+    public async Task HandleAsync(FuseRequest request)
+    {
+        var node = mount.Nodes[request.Node];
+        var folder = node.Stored.Name;
+        switch (request.Opcode)
+        {
+            case Opcode.Lookup:
+                await LookupAsync(request, folder);
+                break;
+            case Opcode.GetAttributes:
+                request.Respond(new FuseResponse().Attributes(node.Attributes, mount.Options.Cache));
+                break;
+            case Opcode.OpenDirectory:
+                await GetAsync(refreshes: folder.Length > 0);
+                request.Respond(new FuseResponse().U64(0).U64(0));
+                break;
+            case Opcode.ReadDirectory:
+                SendListing(request, await GetAsync(refreshes: false), folder);
+                break;
+            case Opcode.GetExtended:
+                request.Fail(Errno.NoData);
+                break;
+            case Opcode.ListExtended:
+                ExtendedRequests.SendValue(request, request.U32(), []);
+                break;
+            case Opcode.Access when !((Rights)request.U32()).HasFlag(Rights.Write):
+            case Opcode.ReleaseDirectory:
+                break;
+            default:
+                request.Fail(Errno.AccessDenied);
+                break;
+        }
+    }
+
+    /// <param name="target">The target of a symbolic link, or null for a directory.</param>
+    private static Status Describe(string name, string? target = null)
+    {
+        var hash = BitConverter.ToUInt64(SHA256.HashData(NameBytes.ToBytes($"{name}//{target}")));
+        var entry = TopFolder.DescribeFolder(name, StartedAt) with
+        {
+            Id = TreeSnapshotIds.Virtual(Node.SyntheticSlot, hash >> 16),
+            Kind = target is null ? EntryKind.Directory : EntryKind.Link,
+            Target = target ?? "",
+        };
+        return new Status(default, "/", entry);
+    }
+
+    /// <summary>Sends names without types or attributes, for which the kernel then looks them up.</summary>
+    private static void SendListing(FuseRequest request, TopFolder top, string folder)
+    {
+        var offset = request.Skip(8).U64();
+        var room = request.U32();
+        var answer = new FuseResponse();
+        foreach (var child in top.ChildrenOf(folder).Prepend("..").Prepend(".").Skip(int.CreateSaturating(offset)))
+        {
+            var name = NameBytes.ToBytes(child);
+            var padding = -name.Length & 7;
+            var size = FuseResponse.EntrySize + DirectoryRequests.DirentSize + name.Length + padding;
+            if (answer.Bytes.Length + size > room)
+                break;
+
+            answer.Zeros(FuseResponse.EntrySize).U64(Node.InodeOf(Describe($"{folder}/{child}").Entry)).U64(++offset);
+            answer.U32((uint)name.Length).U32(0).Add(name).Zeros(padding);
+        }
+
+        request.Respond(answer);
+    }
+
+    /// <param name="refreshes">Whether to read the items again if they are older than the cache lifetime.</param>
+    private async Task<TopFolder> GetAsync(bool refreshes)
+    {
+        if (mount.Top is { } known && !(refreshes && BootClock.Instance.Now - _readAt >= mount.Options.Cache))
+            return known;
+
+        var top = await ReadAsync(mount.Client);
+        _readAt = BootClock.Instance.Now;
+        return mount.Top = top;
+    }
+
+    /// <summary>Reads the items only for a name that fails, because a user may have received many shares.</summary>
+    private async Task LookupAsync(FuseRequest request, string folder)
+    {
+        var name = $"{folder}/{request.ReadName()}";
+        var node = await FindAsync(name, refreshes: false);
+        if (node is null && (folder.Length > 0 || name == TopFolder.Home))
+            node = await FindAsync(name, refreshes: true);
+        if (node is null)
+        {
+            request.Fail(Errno.NoEntry);
+            return;
+        }
+
+        // A file has no name here that the mount could invalidate when it is replaced.
+        var life = node.IsDirectory ? mount.Options.Cache : TimeSpan.Zero;
+        if (!request.Respond(new FuseResponse().Entry(node.Id, node.Attributes, life)))
+            mount.Nodes.Forget(node.Id, 1);
+    }
+
+    private async Task<Node?> FindAsync(string name, bool refreshes)
+    {
+        var top = await GetAsync(refreshes);
+        var askedAt = mount.Nodes.Tick();
+        if (top.Find(name) is not { } item)
+            return top.IsFolder(name) ? mount.Nodes.Add(Describe(name), askedAt) : null;
+        if (await StatAsync(item, mayBeStale: !refreshes) is not { } found)
+            return null;
+        if (top.NameOf(item.Path) is { } outer && outer != name)
+        {
+            var up = string.Concat(name.Split('/').Skip(2).Select(_ => "../"));
+            return mount.Nodes.Add(Describe(name, up + outer[1..]), askedAt);
+        }
+
+        var node = mount.Nodes.Add(found, askedAt);
+        if (node.FullPath != found.Path)
+            mount.Nodes.Relocate(node, found.Path);
+        node.IsAccountDirectory = !TopFolder.IsWithin(name, TopFolder.Shared);
+        return node;
+    }
+
+    /// <summary>Returns null if the item is no longer at its path, or may have ended.</summary>
+    private async Task<Status?> StatAsync(TopFolderItem item, bool mayBeStale)
+    {
+        try
+        {
+            var needs = mayBeStale && !item.IsFile ? Rights.Enter : Rights.None;
+            return await NodeLocator.FindAsync(mount.Client, item.Path, needs);
+        }
+        catch (EosException denied) when (mayBeStale && denied.Why == Errno.AccessDenied)
+        {
+            return null;
+        }
+    }
+}
