@@ -93,6 +93,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format with shares, and with a mark on inherited modes.</summary>
     public const int SharesFormat = 6;
 
+    /// <summary>The first format in which a member can leave a share with a team.</summary>
+    public const int LeftSharesFormat = 7;
+
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 

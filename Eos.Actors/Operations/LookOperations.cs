@@ -42,7 +42,8 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             return again;
 
         var known = request.Long ? await QuerySubdirectoriesAsync(page) : [];
-        return new Listing(Op, [.. entries.Select(one => Row(one.Entry, known).WithHome(one.Home, []))], page.More);
+        var rows = entries.Select(one => Row(one.Entry, page.Self, known).WithHome(one.Home, []));
+        return new Listing(Op, [.. rows], page.More);
     }
 
     /// <returns>The page after mounts have committed their buffered writes, or null if there are none.</returns>
@@ -87,7 +88,7 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
             return end ?? new Unknown(Op, $"{path}: changed concurrently");
         var shown = request.After.Length == 0 ? await Shared.ResolveAsync(file.Parent, file.Entry) : null;
         return await RepeatIfFlushedAsync(file.Parent, [shown])
-            ?? new Listing(Op, shown is null ? [] : [Row(shown, [])], More: false);
+            ?? new Listing(Op, shown is null ? [] : [Row(shown, file.Above, [])], More: false);
     }
 
     /// <summary>Queries each subdirectory on the page for its current record and totals.</summary>
@@ -99,10 +100,14 @@ public sealed class ListOperation(List request, VirtualIdentity who, OperationFa
         return replies.OfType<DirectoryProtocol.Found>().ToDictionary(found => found.Directory);
     }
 
-    private static Entry Row(DirectoryEntry entry, Dictionary<DirectoryId, DirectoryProtocol.Found> known) =>
+    private Entry Row(
+        DirectoryEntry entry,
+        DirectoryRecord? parent,
+        Dictionary<DirectoryId, DirectoryProtocol.Found> known
+    ) =>
         entry switch
         {
-            FileEntry f => EntryListing.ToEntry(f.Name, f.File),
+            FileEntry f => EntryListing.ToEntry(f.Name, f.File.ShownTo(Caller, parent)),
             ChildEntry c when known.TryGetValue(c.Id, out var found) => EntryListing.ToEntry(
                 c.Name,
                 found.Self,
@@ -138,7 +143,8 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         {
             if (await AskAnsweredLengthAsync(open, fs) is { } answered && answered > open.Record.Content.Size)
             {
-                var longer = open.Record with { Content = open.Record.Content with { Size = answered } };
+                var shown = open.ShownTo(Caller);
+                var longer = shown with { Content = shown.Content with { Size = answered } };
                 return new Status(Op, path.ToString(), EntryListing.ToEntry(open.Entry.Name, longer));
             }
             (found, end) = await StatEntryAsync(path, follow: true); // The writer may have committed since.
@@ -146,7 +152,7 @@ public sealed class StatOperation(Stat request, VirtualIdentity who, OperationFa
         if (end is not null)
             return end;
         var entry = found is FoundFile file
-            ? EntryListing.ToEntry(file.Entry.Name, file.Record)
+            ? EntryListing.ToEntry(file.Entry.Name, file.ShownTo(Caller))
             : EntryListing.ToEntry(path.Name, ((FoundDirectory)found).Record, ((FoundDirectory)found).Tree.Bytes);
         return new Status(Op, path.ToString(), entry) { RealPath = request.IsOfStored ? $"{found.Path}" : "" };
     }
@@ -190,7 +196,7 @@ public sealed class InformOperation(Inform request, VirtualIdentity who, Operati
         var findings = content.Locations.IsEmpty ? [] : await ServiceRows.ReadFindingsAsync(Context, file.Record.Id);
         var health = Facts.Places.Evaluate(content, findings);
         var replicas = ViewRules.Filesystems(Facts.View(), content.Locations, Facts.Now, Facts.Settings.OfflineAfter);
-        return new FileInformation(Op, path.ToString(), file.Parent, file.Record, [.. replicas])
+        return new FileInformation(Op, path.ToString(), file.Parent, file.ShownTo(Caller), [.. replicas])
         {
             Unlinked = file.Entry.Unlinked,
             Damaged = [.. health.Bad.Select(place => place.Fs)],

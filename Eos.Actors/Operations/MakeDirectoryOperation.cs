@@ -24,12 +24,22 @@ public sealed class MakeDirectoryOperation(MakeDirectory request, VirtualIdentit
         if (path.IsRoot)
             return request.Parents ? new Done(Op) : Refuse(Errno.Exists, "/: file exists");
         if (!request.Parents)
-            return await MakeAsync(path, isLast: true);
+            return await MakeOneAsync(path);
 
         for (var depth = 1; depth < path.Names.Length; depth++)
             if (await MakeMissingAsync(path.Above(depth), isLast: false) is Refused missing)
                 return missing;
         return await MakeMissingAsync(path, isLast: true);
+    }
+
+    /// <summary>Clients that create each parent themselves need EEXIST for a share and the way to it.</summary>
+    private async Task<IFinal> MakeOneAsync(EosPath path)
+    {
+        var made = await MakeAsync(path, isLast: true);
+        if (made is not Refused { Why: Errno.NotPermitted })
+            return made;
+        var (place, _) = await ResolveDirectoryIdAsync(path);
+        return place is { Shares.Scope.IsEmpty: false } ? Refuse(Errno.Exists, $"{path}: file exists") : made;
     }
 
     /// <summary>Creates a directory for <c>-p</c>, where an existing directory counts as success.</summary>

@@ -62,6 +62,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(invalid);
         if (moved is ChildEntry && await CheckTreeMoveAsync(from, source, found.Self, moved, target) is { } immovable)
             return Refuse(immovable);
+        if (
+            !Caller.Shares.IsEmpty
+            && (moved is ChildEntry || found.Directory != target.Directory.Id)
+            && await new RecipientChecks(request.Head, Who, Facts, Context).CheckMoveAsync(source, target.Path)
+                is { } notShared
+        )
+            return Refuse(notShared);
         if (request.IsTrial)
             return new Done(Op);
 

@@ -70,6 +70,11 @@ internal sealed class AccountRemovalOperation(
         var failure = await TransferBinAsync() ?? await HandOverAsync(top, buckets);
         foreach (var tree in moved)
             failure ??= await MoveAsync(tree, target);
+
+        var shares = ShareTable
+            .Of(admin.Instance)
+            .All.Where(share => AccountBin.OfUser(share.Owner) == former.Bin && !share.HasExpired(Facts.Now));
+        _lines.AddRange(ShareRemoval.Describe([.. shares], admin.Users));
         return failure switch
         {
             null => AdminOperation.Part(admin.Request, [], [.. _lines]),

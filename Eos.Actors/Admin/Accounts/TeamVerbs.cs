@@ -19,9 +19,7 @@ internal static class TeamVerbs
         UserVerbs.ManagementVerb("team", "add", f =>
             UserVerbs.ValidateName(f.Word(0)) ?? UserVerbs.ValidateGid(f) ?? WithMembers(f, members => Add(f, members))
         ),
-        UserVerbs.ManagementVerb("team", "join", f =>
-            WithMembers(f, members => Update(f, team => team with { Members = [.. team.Members.Union(members)] }))
-        ),
+        UserVerbs.ManagementVerb("team", "join", f => WithMembers(f, members => Join(f, members))),
         UserVerbs.ManagementVerb("team", "leave", f =>
             WithMembers(f, members => Update(f, team => team with { Members = team.Members.RemoveRange(members) }))
         ),
@@ -40,6 +38,12 @@ internal static class TeamVerbs
         return names.Find(name => f.Users.Uid(name) is null or VirtualIdentity.NobodyId) is { } unknown
             ? Refuse(Errno.NoEntry, $"no such user: '{unknown}'")
             : decide([.. names.Select(name => f.Users.Uid(name)!.Value).Distinct()]);
+    }
+
+    private static AdminVerdict Join(AdminFacts f, ImmutableArray<uint> members)
+    {
+        var change = (Alter)Update(f, team => team with { Members = [.. team.Members.Union(members)] });
+        return Run(facts => new JoinTeamOperation(f, members, change, facts));
     }
 
     private static AdminVerdict Add(AdminFacts f, ImmutableArray<uint> members)

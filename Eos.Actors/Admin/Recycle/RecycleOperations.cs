@@ -152,7 +152,12 @@ internal sealed class RecycleListOperation(
         var (bins, end) = await SelectBinsAsync(EntryAction.List);
         if (end is not null)
             return end;
-        var listing = new RecycleListing(bins, date, IsAccessible, Facts, Context) { Locates = true };
+        var ofShares = IsDefault ? FindBinsOfShares() : [];
+        var listing = new RecycleListing(bin => bins(bin) || ofShares.Contains(bin), date, IsAccessible, Facts, Context)
+        {
+            Locates = true,
+            AlsoFits = ofShares.Count == 0 ? null : MayUndoAsRecipientAsync,
+        };
         var refused = await listing.RunAsync();
         if (RejectIfNoAccess(listing.Items.Count > 0) is { } stranger)
             return stranger;
@@ -168,6 +173,22 @@ internal sealed class RecycleListOperation(
         if (listing.IsTruncated)
             lines = lines.Add($"warning: the list is truncated after {RecycleBin.MostListed} entries");
         return AdminOperation.Part(AdminContext.Request, [.. listing.Items.Select(Record)], lines);
+    }
+
+    /// <summary>Returns the bins that can hold what the caller has deleted in received shares.</summary>
+    private HashSet<string> FindBinsOfShares()
+    {
+        var shares = ShareTable.Of(Facts.Instance()).With(Who, Facts.Now);
+        var owners = shares.Where(share => share.IsWritable && !share.Entry.IsFile).Select(share => share.Owner);
+        var bins = new HashSet<string>();
+        foreach (var owner in owners.Distinct())
+        {
+            bins.Add($"{AccountBin.OfUser(owner)}");
+            foreach (var gid in Accounts.TeamsOf(owner))
+                bins.UnionWith([$"{new AccountBin(BinKind.Team, gid)}", $"{new AccountBin(BinKind.PrivateTeam, gid)}"]);
+        }
+
+        return bins;
     }
 
     /// <summary>Formats an item as a line whose tenth field is the restore key.</summary>

@@ -109,7 +109,11 @@ internal abstract class ShareOperation(AdminFacts admin, OperationFacts facts)
     }
 
     protected bool IsWithCaller(Share share) =>
-        share.Kind == ShareKind.User ? share.With == Who.Uid : share.Kind == ShareKind.Team && Caller.IsIn(share.With);
+        share.Kind == ShareKind.User
+            ? share.With == Who.Uid
+            : share.Kind == ShareKind.Team
+                && Caller.IsIn(share.With)
+                && !ShareTable.Of(Facts.Instance()).LeftBy[share.Id].Contains(Who.Uid);
 
     /// <summary>Returns a link at a node that is up, or only its path if no node serves HTTP.</summary>
     private string UrlOf(Share share)

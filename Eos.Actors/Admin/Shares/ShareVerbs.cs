@@ -12,9 +12,11 @@ internal static class ShareVerbs
     public static readonly AdminVerb[] All =
     [
         ChangeVerb("add", (f, facts) => new AddShareOperation(f, facts)),
+        ChangeVerb("leave", (f, facts) => new LeaveShareOperation(f, facts)),
         ChangeVerb("rm", (f, facts) => new RemoveShareOperation(f, facts)),
         ChangeVerb("open", (f, facts) => new OpenToSharesOperation(f, facts)),
         UserVerbs.ReadOnlyVerb("share", "ls", f => Run(facts => new ListSharesOperation(f, facts))),
+        UserVerbs.ReadOnlyVerb("share", "top", f => Run(facts => new TopFolderOperation(f, facts))),
         // The HTTP endpoint sends this as root, because the link's bearer may run no command.
         new("share", "link", AdminRight.Root, f => Run(facts => new ResolveLinkOperation(f, facts))),
     ];

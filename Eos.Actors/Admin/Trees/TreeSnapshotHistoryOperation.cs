@@ -118,7 +118,7 @@ internal sealed class TreeSnapshotHistoryOperation(AdminFacts admin, OperationFa
             var source = path.Names[directory.Path.Names.Length..].Aggregate(top, (above, name) => above.Child(name));
             var (found, end) = await StatEntryAsync(source);
             if (found is FoundFile { Record.InSnapshot: not null } file)
-                return (source, EntryListing.ToEntry(path.Name, file.Record), default);
+                return (source, EntryListing.ToEntry(path.Name, file.ShownTo(Caller)), default);
             if (found is FoundDirectory { Record.InSnapshot: not null } folder)
                 return (source, EntryListing.ToEntry(path.Name, folder.Record, folder.Tree.Bytes), folder.Tree);
             if (end is Refused { Why: Errno.AccessDenied } denied)

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Globalization;
 using System.Runtime.CompilerServices;
 using Eos.Instance;
 using Eos.Kernel;
@@ -9,7 +10,8 @@ namespace Eos.Identity;
 internal sealed class ShareTable
 {
     public const string Section = InstanceState.AccountPrefix + "share",
-        EndedSection = InstanceState.AccountPrefix + "ended-share";
+        EndedSection = InstanceState.AccountPrefix + "ended-share",
+        LeftSection = InstanceState.AccountPrefix + "left-share";
 
     /// <summary>The max number of shares, which every node holds in memory, and the max for one owner.</summary>
     public const int MaxShares = 10_000,
@@ -25,6 +27,10 @@ internal sealed class ShareTable
         _byId = instance.Section(Section).Select(Share.Parse).ToFrozenDictionary(share => share.Id);
         _byRecipient = _byId.Values.ToLookup(share => (share.Kind, share.With));
         Ended = [.. instance.Section(EndedSection).Select(Share.Parse)];
+        LeftBy = instance
+            .Section(LeftSection)
+            .SelectMany(row => row.Value.Split(' '), (row, uid) => (row.Key, Uid: uid))
+            .ToLookup(one => one.Key, one => uint.Parse(one.Uid, CultureInfo.InvariantCulture));
     }
 
     public bool IsEmpty => _byId.Count == 0;
@@ -34,6 +40,9 @@ internal sealed class ShareTable
 
     /// <summary>Removed shares, with their end as the expiry time. They give no access; restores list them.</summary>
     public IReadOnlyList<Share> Ended { get; }
+
+    /// <summary>The uids of the members who have left a share with their team, by the share's id.</summary>
+    public ILookup<string, uint> LeftBy { get; }
 
     public static ShareTable Of(InstanceState instance) => Parsed.GetValue(instance, state => new(state));
 
@@ -58,7 +67,7 @@ internal sealed class ShareTable
         [
             .. _byRecipient[(ShareKind.User, who.Uid)]
                 .Concat(who.Gids.SelectMany(gid => _byRecipient[(ShareKind.Team, gid)]))
-                .Where(share => share.Owner != who.Uid && !share.HasExpired(now)),
+                .Where(share => share.Owner != who.Uid && !share.HasExpired(now) && !LeftBy[share.Id].Contains(who.Uid)),
         ];
     }
 }

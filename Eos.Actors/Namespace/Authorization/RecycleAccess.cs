@@ -63,6 +63,12 @@ internal static class RecycleAccess
     public static bool IsMember(Caller caller, AccountTable accounts, uint gid) =>
         accounts.Team(gid) is { IsRemoved: false } && caller.IsIn(gid);
 
+    /// <summary>Checks for an entry that the caller may restore while a writable share covers its path.</summary>
+    public static bool IsOwnDeletion(Caller caller, BinEntry entry) =>
+        entry is { Bin: not null, IsFromAccountDirectory: true }
+        && entry.Remover == caller.Uid
+        && !EosPath.ParseUnchecked(entry.Path).Role.IsFileHistory();
+
     /// <summary>Checks whether the caller may list and restore an entry.</summary>
     public static bool MayRestore(Caller caller, AccountTable accounts, BinEntry entry)
     {

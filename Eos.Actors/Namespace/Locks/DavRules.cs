@@ -16,6 +16,9 @@ internal static class DavRules
     /// <summary>The max number of shared locks on one entry.</summary>
     public const int MaxLocks = 64;
 
+    /// <summary>The max lifetime of a recipient's lock, which cannot be refreshed once the share has ended.</summary>
+    private const int RecipientLockSeconds = 180;
+
     public static bool IsKey(string key) =>
         WriteLock.IsKey(key) || key.StartsWith(PropertyPrefix, StringComparison.Ordinal);
 
@@ -65,7 +68,8 @@ internal static class DavRules
             if (ValidateNewLock(wanted, held.FindAll(one => one.Key != key)) is { } taken)
                 return (c, taken);
 
-            var expires = Math.Min(wanted.Expires, now.Seconds + WriteLock.MaxSeconds);
+            var lifetime = caller.ShareIn(directory.Id) is null ? WriteLock.MaxSeconds : RecipientLockSeconds;
+            var expires = Math.Min(wanted.Expires, now.Seconds + lifetime);
             var granted = wanted with { Expires = expires, Uid = caller.Uid, Directory = directory.Id.Value };
             held.Add(granted);
             set = set.SetItem(key, granted.Text);

@@ -82,7 +82,7 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
     protected override async Task<IFinal> RunAsync(FoundEntry found)
     {
         if (request.Needs != Rights.None && (CheckRights(found, request.Needs) ?? Recall(found)) is { } refused)
-            return refused;
+            return request.Needs == Rights.Enter && await LeadsToShareAsync(found) ? Describe(found) : refused;
 
         var status = Describe(found);
         return
@@ -94,6 +94,15 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
                 Entry = status.Entry with { NeedsOpen = true },
             }
             : status;
+    }
+
+    /// <summary><c>mkdir -p</c> changes into each directory of its path. That opens no name in it.</summary>
+    private async Task<bool> LeadsToShareAsync(FoundEntry found)
+    {
+        if (found is not FoundDirectory directory)
+            return false;
+        var (place, _) = await ResolveDirectoryIdAsync(found.Path);
+        return place?.Shares is { } walk && await walk.LeadsToShareAsync(found.Path, directory.Record);
     }
 
     private IFinal? Recall(FoundEntry found) =>
@@ -111,7 +120,7 @@ internal sealed class MountStatOperation(Look request, VirtualIdentity who, Oper
             {
                 OtherLinks = directory.Counts.Directories,
             },
-            _ => EntryListing.ToEntry(found.Path.Name, ((FoundFile)found).Record),
+            _ => EntryListing.ToEntry(found.Path.Name, ((FoundFile)found).ShownTo(Caller)),
         };
         if (found is FoundFile file)
             entry = entry.WithHome(file.Parent, request.Needs == Rights.None ? [] : Walked);

@@ -31,6 +31,11 @@ public abstract class RecycleOperation(Head head, VirtualIdentity who, Operation
     protected Task<T> AsKeeperAsync<T>(Func<DirectoryProtocol.Call, Task<T>> change) =>
         Facts.OwnIds.UseAsync(Caller.Root, change);
 
+    /// <summary>Checks whether the caller has deleted an entry in a share, and can still write there.</summary>
+    private protected async Task<bool> MayUndoAsRecipientAsync(BinEntry entry) =>
+        RecycleAccess.IsOwnDeletion(Caller, entry)
+        && await new RecipientChecks(HeadOf(Call), Who, Facts, Context).IsInWritableShareAsync(entry.Path);
+
     /// <summary>Checks that the caller could remove every entry in a tree. Returns null if so.</summary>
     /// <param name="checksRoot">Whether to walk the tree for root too, to find locked entries.</param>
     private protected async Task<Refusal?> CheckContentsAsync(

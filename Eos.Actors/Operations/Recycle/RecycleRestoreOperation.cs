@@ -267,7 +267,8 @@ public sealed class RecycleRestoreOperation(
     private async Task<bool> MayRestoreAsync(string bin, BinEntry entry)
     {
         if (Who.IsRoot || !bin.StartsWith("rid:", StringComparison.Ordinal))
-            return RecycleAccess.MayRestore(Caller, AccountTable.Of(Facts.Instance()), entry);
+            return RecycleAccess.MayRestore(Caller, AccountTable.Of(Facts.Instance()), entry)
+                || await MayUndoAsRecipientAsync(entry);
         if (Caller.IsAdmin || RecycleBin.IsOwn(Who, entry.Owner))
             return true;
         var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));

@@ -164,6 +164,9 @@ internal sealed class RecycleListing(
 
     public IReadOnlyList<RecycleItem> Items => _items;
 
+    /// <summary>Selects further items by a check that needs lookups, or null.</summary>
+    public Func<BinEntry, Task<bool>>? AlsoFits { get; init; }
+
     /// <summary>Whether the listing was truncated at its size limit.</summary>
     public bool IsTruncated => IsDone;
 
@@ -171,7 +174,7 @@ internal sealed class RecycleListing(
     {
         await foreach (var item in ReadItemsAsync(folder))
         {
-            if (!fits(item))
+            if (!fits(item) && (AlsoFits is null || !await AlsoFits(item.Origin)))
                 continue;
             if (_items.Count < RecycleBin.MostListed)
                 _items.Add(item);

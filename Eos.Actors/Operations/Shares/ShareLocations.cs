@@ -42,6 +42,13 @@ internal sealed class ShareLocations
         IOperationContext context,
         SharedEntry entry,
         Instant now
+    ) => (await FindSpotsAsync(context, entry, now)).Select(spot => spot.Directory);
+
+    /// <summary>Returns the directories and names of an entry.</summary>
+    public async Task<ImmutableArray<NamespaceIndex.Spot>> FindSpotsAsync(
+        IOperationContext context,
+        SharedEntry entry,
+        Instant now
     )
     {
         if (!_rows.TryGetValue(entry, out var row) || now >= row.Until)
@@ -52,7 +59,7 @@ internal sealed class ShareLocations
             _rows[entry] = row;
         }
 
-        return row.Spots.Select(spot => spot.Directory);
+        return row.Spots;
     }
 
     /// <summary>Checks whether an entry is a directory, or is somewhere below it.</summary>

@@ -110,6 +110,10 @@ internal sealed record ShareWalk(DirectorySession Session, ShareScope Scope, Imm
         return isOnWay && revealsName ? new(Errno.NotPermitted, "is not shared with you for writing") : null;
     }
 
+    /// <summary>Checks whether one of the caller's shares is at or below the current directory.</summary>
+    public async Task<bool> LeadsToShareAsync(EosPath path, DirectoryRecord directory) =>
+        await FindWayAsync(path, Above.Add(directory), directory.Id) is not null;
+
     private Verdict Authorize(ShareScope scope, EosPath path, DirectoryRecord directory, DirectoryEntry? entry)
     {
         var before = Session.Caller.ShareIn(scope.Directory);

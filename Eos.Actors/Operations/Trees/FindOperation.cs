@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Eos.Api;
 using Eos.Identity;
 using Eos.Kernel;
 using Eos.Namespace;
@@ -30,6 +31,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             Shared = new SharedFiles(DirectorySession.OfRoot(Facts, Context)) { AvoidsLoading = true },
             Writes = new(Op, Facts, Context),
             IsOnlyShared = node => !Caller.Shares.IsEmpty && node.SharesOf(Caller) is { IsExclusive: true },
+            Show = (node, record) => record.ShownTo(node.CallerIn(Caller), node.Self),
         };
         if (found is FoundDirectory directory)
         {
@@ -42,7 +44,10 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             await walk.RunAsync(way);
         }
         else if (found is FoundFile file && request.After.Length == 0)
-            await visitor.AddAsync(path.ToString(), file.Parent, file.Entry, []);
+        {
+            var parent = new TreeNode($"{path.Parent}", 0, file.Parent, null, null) { Self = file.Above };
+            await visitor.AddAsync(path.ToString(), parent, file.Entry);
+        }
         await report.SendAsync();
         return visitor.HasEnough
             ? Refuse(
@@ -72,6 +77,9 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
 
         /// <summary>Checks whether only a share gives access to a directory, which excludes its versions.</summary>
         public required Predicate<TreeNode> IsOnlyShared { get; init; }
+
+        /// <summary>Returns a file's record as the caller may see it.</summary>
+        public required Func<TreeNode, FileRecord, FileRecord> Show { get; init; }
 
         public TreeStep Plan(TreeNode directory) =>
             directory.IsVersionDirectory && IsOnlyShared(directory)
@@ -112,34 +120,30 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
             if (file.File is { IsHardLink: true } or { Opened.Delegation: not null })
                 _deferred = (directory, file);
             else
-                Add(directory.PathOf(file.Name), directory.Id, file);
+                Add(directory.PathOf(file.Name), directory, file);
         }
 
         /// <summary>Adds a file to the results. A hard link is shown as its target file.</summary>
-        /// <param name="following">The rest of the page, whose buffered writes are flushed at the same time.</param>
-        public async Task AddAsync(
-            string path,
-            DirectoryId parent,
-            FileEntry entry,
-            IEnumerable<DirectoryEntry> following
-        )
+        /// <remarks>The buffered writes of the rest of the page are flushed at the same time.</remarks>
+        public async Task AddAsync(string path, TreeNode directory, FileEntry entry)
         {
+            var parent = directory.Id;
             if (await Shared.ResolveAsync(parent, entry) is not FileEntry file)
                 return;
 
             if (Writes.Add(parent, file.Name, file.File))
             {
-                foreach (var next in following.OfType<FileEntry>())
+                foreach (var next in directory.Remaining.OfType<FileEntry>())
                     Writes.Add(parent, next.Name, next.File);
                 await Writes.FlushAsync();
                 if (await Writes.LookUpAsync(parent, file.Name) is { Entry: FileEntry flushed })
                     file = flushed with { Name = file.Name };
             }
 
-            Add(path, parent, file);
+            Add(path, directory, file);
         }
 
-        private void Add(string path, DirectoryId parent, FileEntry file)
+        private void Add(string path, TreeNode directory, FileEntry file)
         {
             report.At = path;
             if (HasEnough || !rules.Fits(file.Name, file.File, facts.View()))
@@ -153,8 +157,8 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
                     ? row
                     : row with
                     {
-                        File = file.File,
-                        Parent = parent,
+                        File = Show(directory, file.File),
+                        Parent = directory.Id,
                         Unlinked = file.Unlinked,
                     }
             );
@@ -168,7 +172,7 @@ public sealed class FindOperation(Find request, VirtualIdentity who, OperationFa
         public async Task PauseAsync()
         {
             if (_deferred is var (directory, entry))
-                await AddAsync(directory.PathOf(entry.Name), directory.Id, entry, directory.Remaining);
+                await AddAsync(directory.PathOf(entry.Name), directory, entry);
             _deferred = null;
             await report.SendIfDueAsync();
         }

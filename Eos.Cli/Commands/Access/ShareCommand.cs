@@ -42,6 +42,12 @@ internal static class ShareCommand
             ),
             Verb(
                 session,
+                "leave",
+                "Give up a share that you have received. A share with your team stays for the other members.",
+                new("share") { Description = "An id from `share ls`, or a path." }
+            ),
+            Verb(
+                session,
                 "open",
                 "Open an entry of yours to shares and, in a team's directory, to the team. "
                     + "Private entries below it stay closed.",
@@ -72,7 +78,7 @@ internal static class ShareCommand
             {
                 var form = printing.Form(parsed, session);
                 string[] arguments = parsed.GetValue(operand) is { } text
-                    ? [verb == "rm" && IsId(text) ? text : session.Path(text)]
+                    ? [verb is "rm" or "leave" && IsId(text) ? text : session.Path(text)]
                     : [];
                 var given = Reports.OptionsOf(parsed, options);
                 var report = await session.Client.AdministerAsync("share", verb, arguments, given, cancel);

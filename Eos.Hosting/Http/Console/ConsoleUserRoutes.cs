@@ -49,6 +49,7 @@ internal static class ConsoleUserRoutes
             {
                 Options = "--link --expires={lifetime?}",
             },
+            new(Post, "shares/leave", "Leave a share that you have received", "share leave", "{share}"),
             new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
             {
                 Options = "--all",

@@ -131,6 +131,7 @@ internal static class ClientOnly
                 "quota buckets",
                 "quota left",
                 "share add",
+                "share leave",
                 "share ls",
                 "share open",
                 "share rm",

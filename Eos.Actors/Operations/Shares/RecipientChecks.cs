@@ -1,0 +1,64 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Namespace;
+using Eos.Scheduling;
+using static Eos.Gateway.GatewayProtocol;
+
+namespace Eos.Operations;
+
+/// <summary>The checks of a share's recipient that need more than the one directory which handles a request.</summary>
+internal sealed class RecipientChecks(Head head, VirtualIdentity who, OperationFacts facts, IOperationContext context)
+    : DirectoryClient(head, who, facts, context)
+{
+    /// <summary>Returns an error if a move takes a private directory, or exceeds the quota of a share.</summary>
+    public async Task<Refusal?> CheckMoveAsync(EosPath source, EosPath target)
+    {
+        var (moved, _) = await StatEntryAsync(source);
+        var (origin, _) = await GetCachedDirectoryAsync(source.Parent);
+        if (moved is null || origin is null)
+            return new(Errno.NoEntry, $"{source}: no such file or directory");
+        if (
+            moved is FoundDirectory { Record: var tree }
+            && tree.Owner.Uid != Caller.Uid
+            && NeedsShareIn(origin.Record)
+            && Authorize(EntryAction.Enter, source, tree) is not null
+        )
+            return new(Errno.NotPermitted, $"{source}: is not shared with you for writing");
+
+        var (to, _) = await GetEffectiveDirectoryAsync(target.Parent);
+        if (to is null || to.DeepestQuotaNode == origin.DeepestQuotaNode || !NeedsShareIn(to.Record))
+            return null;
+
+        var choice = LayoutPolicy.FindSpace(Facts.QuestionOf(to.Record.Attributes)).Choice;
+        var volume = moved is FoundFile file
+            ? Usage.Measure(file.Record).Physical
+            : choice.Layout.PhysicalOf(((FoundDirectory)moved).Tree.Bytes);
+        var (exceeded, _) = await AskQuotaAsync(to, choice.Space, volume, target.Name, replaces: true);
+        return exceeded?.At(target);
+    }
+
+    /// <summary>Checks whether a share lets the caller write in the nearest existing directory above a path.</summary>
+    public async Task<bool> IsInWritableShareAsync(string removed)
+    {
+        for (var path = EosPath.ParseUnchecked(removed).Parent; !path.IsRoot; path = path.Parent)
+        {
+            var (place, end) = await GetCachedDirectoryAsync(path);
+            if (end is Refused { Why: Errno.NoEntry })
+                continue;
+            return end is null
+                && place is { Links: 0, Shares.Scope.Grants: var grants }
+                && grants.Any(grant => grant is { IsWritable: true, IsForTree: true } && grant.Opens(place.Record));
+        }
+
+        return false;
+    }
+
+    private bool NeedsShareIn(DirectoryRecord directory)
+    {
+        if (Caller.ShareIn(directory.Id) is not { } scope)
+            return false;
+        var alone = Caller with { Shares = [] };
+        return scope.IsExclusive || Facts.AuthorizeWithoutPath(alone, EntryAction.MoveIn, directory) is not null;
+    }
+}
