@@ -56,7 +56,7 @@ internal static class ObjectAttributes
     /// <summary>The id of the single version of a key that was stored while versioning was not enabled.</summary>
     public const string NullVersion = "null";
 
-    private static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload];
+    internal static readonly string[] ContentKeys = [ETag, Checksum, Parts, PartChecksums, Upload];
 
     /// <summary>
     /// Returns the ETag of a file that another protocol has written. It has no MD5 unless its layout uses one, and gets

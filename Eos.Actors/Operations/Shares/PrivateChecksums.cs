@@ -19,6 +19,6 @@ internal static class PrivateChecksums
             return file;
 
         var content = file.Content with { Checksum = Checksum.None };
-        return file with { Content = content, Attributes = file.Attributes.Remove(ObjectAttributes.ETag) };
+        return file with { Content = content, Attributes = file.Attributes.RemoveRange(ObjectAttributes.ContentKeys) };
     }
 }

@@ -17,9 +17,9 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             for pair in ann:bob bob:cem cem:ann; do
               u=${pair%:*} other=${pair#*:}; H=/eos/dev/home/$u O=/eos/dev/home/$other
               has " $u " "$(as $u eos ls -l $H)"
-              is "notes of $u" "$(as $u cat eos/notes.txt)"
-              as $u cp notes.txt eos/mounted.txt
-              is "notes of $u" "$(dav $u $H/mounted.txt)"
+              is "notes of $u" "$(as $u cat eos/home/notes.txt)"
+              as $u cp notes.txt eos/home/mounted.txt
+              is "notes of $u" "$(dav $u /my/home/mounted.txt)"
               s3 $u s3api create-bucket --bucket of-$u
               s3 $u s3 cp home/$u/notes.txt s3://of-$u/notes.txt
               browse open:https://host1:8443/console/ type:user=$u "type:password=$u's password" \
@@ -43,7 +43,7 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
               'click:Log in with password' see:notes.txt 'run:on host1 eos user disable ann' 'see:Log in with password' \
               type:user=ann "type:password=ann's password" 'click:Log in with password' see:disabled
             admin user enable ann
-            soon as ann cat eos/notes.txt
+            soon as ann cat eos/home/notes.txt
             """
         );
         await site.FollowAsync(Guide.FirstDay, "Lock a user out");
@@ -52,11 +52,61 @@ public sealed class FirstDayTests(SiteNetwork site) : IClassFixture<SiteNetwork>
             soon refused disabled as ann eos ls /eos/dev/home/ann
             soon refused disabled dav ann /eos/dev/home/ann/notes.txt
             soon refused 403 s3 ann s3api head-object --bucket of-ann --key notes.txt
-            soon refused notes.txt as ann cat eos/notes.txt
-            is 'notes of bob' "$(as bob cat eos/notes.txt)"
+            soon refused notes.txt as ann cat eos/home/notes.txt
+            is 'notes of bob' "$(as bob cat eos/home/notes.txt)"
             """
         );
     }
+
+    [SiteFact("curl")]
+    public Task The_top_folder_has_the_home_teams_and_shares_by_mount_and_WebDAV() =>
+        site.RunAsync(
+            """
+            enroll kim; enroll leo; K=/eos/dev/home/kim/way; echo text >text
+            as leo sh -ec 'mkdir my all; eos mount my --my; eos mount all'
+            fails combined as leo eos mount my --my --path /eos
+            is 'home shared teams' "$(echo $(as leo ls my))"
+            admin team add optics kim leo
+            as kim eos mkdir -p $K/project/inner; as kim eos cp /mnt/text $K/single
+            for name in project project/inner single; do as kim eos share add $K/$name --with leo --write; done
+            soon as leo test -f my/shared/kim/single
+            is 'inner project single' "$(echo $(as leo ls my/shared/kim))"
+            is ../../shared/kim/project/inner "$(as leo readlink my/shared/kim/inner)"
+
+            as leo sh -ec 'cd my; echo a >home/a; cp home/a shared/kim/inner/; mv home/a teams/optics/'
+            as leo sh -ec 'echo b >my/shared/kim/single; echo c >>my/shared/kim/single'
+            is 'b c' "$(echo $(dav kim /my/home/way/single))"
+            is a "$(dav kim /my/teams/optics/a)"
+            is a "$(dav leo /my/shared/kim/inner/a)"
+            as leo mkdir -p /mnt/home/leo/all${K#/eos}/project/x/y
+            fails denied as leo ls all${K#/eos}
+            fails denied as leo mkdir my/new
+            fails denied as leo mv my/teams/optics/a my/teams/
+            fails denied as leo mv my/shared/kim/project my/home/
+
+            P=/my/shared/kim/project
+            members() { echo $(dav leo $1 -X PROPFIND -H 'Depth: 1' | grep -oP '(?<=href>)/[^<]*'); }
+            is '/my/ /my/home/ /my/shared/ /my/teams/' "$(members /my)"
+            is "/my/shared/kim/ /my/shared/kim/inner/ $P/ /my/shared/kim/single" "$(members /my/shared/kim/)"
+            is "$P/ $P/inner/ $P/x/" "$(members $P)"
+            is optics/ "$(dav leo /my/teams/)"
+            dav leo /my/home/b -T text
+            dav leo /my/home/b -X MOVE -H "Destination: $P/b"
+            lock=$(dav leo $P/b -X LOCK -d '<lockinfo xmlns="DAV:"><lockscope><exclusive/></lockscope></lockinfo>')
+            has ">$P/b<" "$lock"; grep -qP 'Second-\d{1,3}<' <<<"$lock"
+            dav leo $P/b -T text -H "If: <$P/b> (<$(grep -o 'opaquelocktoken:[^<]*' <<<"$lock")>)"
+            fails 403 dav leo $P -X DELETE
+            fails 403 dav leo /my/teams/optics/a -X MOVE -H 'Destination: /my/home'
+            fails 403 dav leo /my/new -T text
+            fails 405 dav leo $P -X MKCOL
+            fails 401 web https://host1:8444/my/
+
+            as leo eos share leave $K/project
+            soon refused 404 dav leo $P/b
+            soon as leo sh -c '[ "$(echo $(ls my/shared/kim))" = "inner single" ]'
+            soon as leo cat my/shared/kim/inner/a
+            """
+        );
 
     [SiteFact("setfacl")]
     public Task The_mode_and_ACL_of_a_file_are_enforced_by_every_protocol() =>

@@ -42,7 +42,7 @@ public sealed class GuideAnalysisTests(GuideNode node) : IClassFixture<GuideNode
         Assert.Equal("499500\n", await _python.FollowAsync(Guide.AnalyzeData, "Read a branch"));
 
         await node.FollowAsync(Guide.AnalyzeData, "HTTP");
-        await node.RunAsync("diff -r data ~/eos/data");
+        await node.RunAsync("diff -r data ~/eos/home/data");
         Assert.Equal(
             "['signal'] [20 21 22]\n[30 31 32]\n",
             await _python.FollowAsync(Guide.AnalyzeData, "Read by URL")
