@@ -60,14 +60,15 @@ internal sealed class ShareTable
     public List<Share> With(VirtualIdentity who, Instant now)
     {
         if (who.Link is { } link)
-            return Find(link, now) is { } linked ? [linked] : [];
+            return Find(link, now) is { IsUpload: false } linked ? [linked] : [];
         if (who.IsRoot || who.Caller.Token is not null || who.Proof == Proof.AccessKey)
             return [];
         return
         [
             .. _byRecipient[(ShareKind.User, who.Uid)]
                 .Concat(who.Gids.SelectMany(gid => _byRecipient[(ShareKind.Team, gid)]))
-                .Where(share => share.Owner != who.Uid && !share.HasExpired(now) && !LeftBy[share.Id].Contains(who.Uid)),
+                .Where(share => share.Owner != who.Uid && !share.HasExpired(now))
+                .Where(share => !LeftBy[share.Id].Contains(who.Uid)),
         ];
     }
 }
