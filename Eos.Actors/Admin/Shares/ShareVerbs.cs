@@ -12,9 +12,11 @@ internal static class ShareVerbs
     public static readonly AdminVerb[] All =
     [
         ChangeVerb("add", (f, facts) => new AddShareOperation(f, facts)),
+        ChangeVerb("leave", (f, facts) => new LeaveShareOperation(f, facts)),
         ChangeVerb("rm", (f, facts) => new RemoveShareOperation(f, facts)),
         ChangeVerb("open", (f, facts) => new OpenToSharesOperation(f, facts)),
         UserVerbs.ReadOnlyVerb("share", "ls", f => Run(facts => new ListSharesOperation(f, facts))),
+        UserVerbs.ReadOnlyVerb("share", "top", f => Run(facts => new TopFolderOperation(f, facts))),
         // The HTTP endpoint sends this as root, because the link's bearer may run no command.
         new("share", "link", AdminRight.Root, f => Run(facts => new ResolveLinkOperation(f, facts))),
     ];
@@ -47,14 +49,4 @@ internal sealed class OpenToSharesOperation(AdminFacts admin, OperationFacts fac
             ? Refuse(error)
             : new GatewayProtocol.Report(Op, [], [$"success: opened {path}", .. ShareOperation.NoteOf(opener, path)]);
     }
-}
-
-/// <summary>Implements <c>share link</c>, which returns the entry that the code of a link opens.</summary>
-internal sealed class ResolveLinkOperation(AdminFacts admin, OperationFacts facts) : ShareOperation(admin, facts)
-{
-    protected override async Task<GatewayProtocol.IFinal> RunAsync() =>
-        ShareLinks.Verify(Admin.Option("code"), Facts) is { } share
-        && await FindStateAsync(share) is { Path: { } } state
-            ? new GatewayProtocol.Report(Op, [RecordOf(share, state)], [])
-            : Refuse(ShareLinks.Invalid);
 }
