@@ -1,0 +1,77 @@
+namespace Eos.Tests.Processes;
+
+/// <summary>Installs the chart on a real API server with its controllers and scheduler. No pod runs.</summary>
+[Collection(PackagesCollection.Name)]
+public sealed class PackagedChartTests : IAsyncLifetime
+{
+    private readonly SiteNetwork _site = new();
+
+    public Task InitializeAsync() => _site.StartMachinesAsync();
+
+    public Task DisposeAsync() => _site.DisposeAsync();
+
+    [SiteFact("helm", "jq")]
+    public Task A_new_release_is_restricted_keeps_its_voters_apart_and_grows() =>
+        RunAsync(
+            """
+            kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
+            fails PodSecurity kubectl run unrestricted --image=eos
+            add_machine m1; add_machine m2
+            helm install eos $chart --set service.type=LoadBalancer,service.tlsOnly=true
+            is '8443 8444 8445' "$(kubectl get service eos -o 'jsonpath={.spec.ports[*].port}')"
+            soon placed eos 'm1 m2 nowhere'
+            helm install trial $chart --set separateVoters=false --set 'nodeSelector.kubernetes\.io/hostname=m1'
+            soon placed trial 'm1 m1 m1'
+
+            helm upgrade eos $chart --reuse-values --set image=eos:next
+            replace_pods; soon placed eos 'm1 m2 nowhere'
+            add_machine m3; soon placed eos 'm1 m2 m3'
+            is eos:next "$(kubectl get pod eos-0 -o 'jsonpath={.spec.containers[0].image}')"
+            before=$(volumes_and_keys)
+
+            for n in 0 1 2; do
+              kubectl patch pvc data-eos-$n -p '{"spec":{"resources":{"requests":{"storage":"200Gi"}}}}'
+            done
+            kubectl delete statefulset eos --cascade=orphan
+            kubectl label node m3 pool=disks
+            helm upgrade eos $chart --reuse-values --set storage.size=200Gi \
+              --set diskPods.count=2,diskPods.storage.size=50Gi,diskPods.nodeSelector.pool=disks
+            soon placed eos-disks 'm3 m3'; soon placed eos 'm1 m2 m3'
+            is "$before" "$(volumes_and_keys)"
+            """
+        );
+
+    [SiteFact("helm", "jq", "git")]
+    public Task A_release_of_0_5_0_on_one_machine_upgrades_with_its_placement_values_and_volumes() =>
+        RunAsync(
+            """
+            git -c 'safe.directory=*' -C repository archive -o /mnt/old.tar a867825 deploy/helm; tar -xf old.tar
+            add_machine m1
+            helm install eos deploy/helm/eos --set admin=boss,storage.size=20Gi,storage.className=local
+            soon placed eos 'm1 m1 m1'
+            before=$(volumes_and_keys)
+
+            add_machine m2; add_machine m3
+            kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
+            for mode in reuse reset-then-reuse; do
+              helm upgrade eos $chart --$mode-values --set image=eos:$mode
+              replace_pods; soon placed eos 'm1 m1 m1'
+              pod=$(kubectl get pod eos-0 -o yaml)
+              has "image: eos:$mode" "$pod"; has 'value: boss' "$pod"
+              is "$before" "$(volumes_and_keys)"
+            done
+            """
+        );
+
+    private async Task RunAsync(string lines)
+    {
+        var tools = await ReleaseTests.RunAsync(".ci/package-tools");
+        await _site.RunAsync(
+            $"""
+            PATH='{tools}/conda/bin':$PATH chart=/mnt/repository/deploy/helm/eos
+            . repository/Eos.Tests/Support/Site/kubernetes.sh; start_kubernetes
+            {lines}
+            """
+        );
+    }
+}
