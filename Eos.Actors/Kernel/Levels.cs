@@ -99,6 +99,9 @@ internal sealed record Levels(LevelRange Messages, LevelRange Formats)
     /// <summary>The first format in which shares survive saves, and recipients' entries have a second owner.</summary>
     public const int SavesFormat = 7;
 
+    /// <summary>The first format in which a member can leave a share with a team.</summary>
+    public const int LeftSharesFormat = 7;
+
     /// <summary>The first format in which gateways store and read small files themselves.</summary>
     public const int InlineFormat = 6;
 

@@ -63,7 +63,9 @@ public sealed class RemoveFileOperation(RemoveFile request, VirtualIdentity who,
             EntryFate.Recycle => await RemoveNameAsync(home, real, WorkflowNames.Recycle, () =>
                 RecycleAsync(home, path, real)
             ),
-            EntryFate.Unlink => await RemoveNameAsync(home, real, WorkflowNames.Delete, () => UnlinkAsync(path, parent)),
+            EntryFate.Unlink => await RemoveNameAsync(home, real, WorkflowNames.Delete, () =>
+                UnlinkAsync(path, parent)
+            ),
             _ => throw new UnreachableException(),
         };
     }

@@ -62,6 +62,13 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
             return Refuse(invalid);
         if (moved is ChildEntry && await CheckTreeMoveAsync(from, source, found.Self, moved, target) is { } immovable)
             return Refuse(immovable);
+        if (
+            !Caller.Shares.IsEmpty
+            && (moved is ChildEntry || found.Directory != target.Directory.Id)
+            && await new RecipientChecks(request.Head, Who, Facts, Context).CheckMoveAsync(source, target.Path)
+                is { } notShared
+        )
+            return Refuse(notShared);
         if (request.IsTrial)
             return new Done(Op);
 
@@ -115,7 +122,9 @@ public sealed class RenameOperation(Rename request, VirtualIdentity who, Operati
         var answer = found.Entry is ChildEntry tree
             ? await MoveTreeAsync(order, tree, found.Self, target)
             : await MoveFileAsync(order, source, (FileEntry)found.Entry!, target);
-        return answer is Done done ? await FinishAsync(done, source, target.Path, found.Self, target.Directory) : answer;
+        return answer is Done done
+            ? await FinishAsync(done, source, target.Path, found.Self, target.Directory)
+            : answer;
     }
 
     /// <summary>Completes a rename that an earlier attempt has committed. The directories finish the move.</summary>

@@ -40,7 +40,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             return denied;
 
         var id = Passwords.DigestOf($"{Op}")[..ShareLink.IdLength];
-        var entry = EntryOf(found) ?? new(IsFile: true, ((FoundFile)found).Record.Id.Value);
+        var entry = found is FoundFile file ? new(IsFile: true, await ChooseIdAsync(file)) : EntryOf(found)!.Value;
         var path = $"{found.Path}";
         var share = new Share(id, Who.Uid, entry, recipient.Kind, recipient.Id, Admin.Has("write"), expires)
         {
@@ -151,12 +151,26 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             : null;
     }
 
+    /// <summary>Returns a file's share id. One that does not survive saves stays only while a share uses it.</summary>
+    private async Task<ulong> ChooseIdAsync(FoundFile file)
+    {
+        if (Facts.Format < Levels.SavesFormat)
+            return file.Record.ShareId ?? file.Record.Id.Value;
+
+        var entry = EntryOf(file);
+        if (entry is { Id: var id } && (id >= SaveRules.SurvivesSaves || CurrentShares.Any(one => one.Entry == entry)))
+            return id;
+
+        // An id derived from the file's own could be one that it has passed on to another file.
+        return SaveRules.SurvivesSaves | await Context.NextNumberAsync(IdProtocol.Counter.File);
+    }
+
     /// <summary>Sets the attributes that a share needs on its entry. They give no other user access.</summary>
     private async Task<IFinal?> PrepareAsync(FoundEntry found, Share share)
     {
         if (found is FoundFile file)
-            return file.Record.ShareId is null
-                ? await SetAsync(found.Path, file.Parent, file.Entry.Name, AttributeKeys.ShareId, $"{share.Entry.Id}")
+            return file.Record.ShareId != share.Entry.Id
+                ? await SetAsync(found, file.Parent, file.Entry.Name, AttributeKeys.ShareId, $"{share.Entry.Id}")
                 : null;
 
         // Outside POSIX trees, only a marked directory passes the mark on to new subdirectories. Below another share,
@@ -166,7 +180,7 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
             !directory.IsPosix()
             && PrivateEntries.IsPrivate(directory.Mode, directory.Attributes)
             && !await IsBelowShareAsync(found.Path);
-        if (needsMark && await SetAsync(found.Path, directory.Id, "", PrivateEntries.InheritedKey, "1") is { } failed)
+        if (needsMark && await SetAsync(found, directory.Id, "", PrivateEntries.InheritedKey, "1") is { } failed)
             return failed;
         return
             share.IsWritable
@@ -189,13 +203,17 @@ internal sealed class AddShareOperation(AdminFacts admin, OperationFacts facts) 
         return false;
     }
 
-    private async Task<IFinal?> SetAsync(EosPath path, DirectoryId directory, string name, string key, string value)
+    private async Task<IFinal?> SetAsync(FoundEntry found, DirectoryId directory, string name, string key, string value)
     {
+        // Of two concurrent first shares of a file, one is retried instead of replacing the other's id.
+        var isNew = found is FoundFile { Record.ShareId: null };
         var reply = await Facts.OwnIds.UseAsync(Caller.Root, call =>
-            AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, NoOptions.Add(key, value), [], false))
+            AskAsync(new DirectoryProtocol.SetAttributes(directory, call, name, NoOptions.Add(key, value), [], isNew))
         );
         Facts.Cache.Forget(directory);
-        return reply is DirectoryProtocol.Done ? null : Refuse(reply, path);
+        if (reply is DirectoryProtocol.Refused { Why: Errno.Exists })
+            return new Unknown(Op, $"{found.Path}: was shared concurrently");
+        return reply is DirectoryProtocol.Done ? null : Refuse(reply, found.Path);
     }
 
     private static Share? FindSame(InstanceState instance, Share share) =>

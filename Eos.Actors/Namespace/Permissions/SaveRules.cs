@@ -68,10 +68,9 @@ internal static class SaveRules
         switch (message)
         {
             case Rename rename:
-                decision = PassShares(s, rename, rename.To, decision, facts);
-                return rename.Call.Caller.HasNoModes ? KeepPrivacy(s, rename.To, decision, facts) : decision;
+                return TakeName(s, rename, rename.To, decision, facts);
             case TouchFile touch when s.Entries.Find(touch.Name) is null:
-                return PassShares(s, touch, touch.Name, decision, facts);
+                return TakeName(s, touch, touch.Name, decision, facts);
             case ChangeMode { Name.Length: > 0 } change:
                 return PassShares(s, change, change.Name, decision, facts);
             case FstProtocol.CommitFile commit when s.Opens.TryGetValue(commit.Open, out var open):
@@ -96,6 +95,12 @@ internal static class SaveRules
 
         var marked = import with { Attributes = import.Attributes.SetItem(PrivateEntries.InheritedKey, "1") };
         return plan with { Import = marked };
+    }
+
+    private static Decision TakeName(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)
+    {
+        decision = PassShares(s, c, name, decision, facts);
+        return c.Call.Caller.HasNoModes ? KeepPrivacy(s, name, decision, facts) : decision;
     }
 
     private static Decision PassShares(DirectoryState s, ICommand c, string name, Decision decision, Facts facts)

@@ -44,10 +44,6 @@ public sealed partial record DirectoryState
         };
 
     /// <summary>Changes a file's record, or does nothing if the file is missing (see <see cref="FindFile"/>).</summary>
-    private DirectoryState WithFile(string name, Instant at, Func<FileRecord, FileRecord> change)
-    {
-        if (Entries.Find(name) is not FileEntry entry)
-            return this;
-        return WithRecord(entry, change(entry.File).ChangedAt(at));
-    }
+    private DirectoryState WithFile(string name, Instant at, Func<FileRecord, FileRecord> change) =>
+        Entries.Find(name) is FileEntry entry ? WithRecord(entry, change(entry.File).ChangedAt(at)) : this;
 }

@@ -197,7 +197,7 @@ public sealed class RecycleRestoreOperation(
         var change = new InstanceProtocol.Change(Facts.NewOp(), instance =>
             SharesIn(instance)
                 .Select(share => share with { Entry = copy })
-                .Aggregate(Revision.Nothing, (all, share) => all.And(ShareTable.Section, share.Id, share.Write()))
+                .Aggregate(Revision.None, (all, share) => all.And(ShareTable.Section, share.Id, share.Write()))
         );
         if (await Context.AskInstanceAsync(change) is not InstanceProtocol.Changed)
             _lines.Add($"warning: the shares of {path} may not have resumed; check 'eos share ls'");
@@ -291,7 +291,8 @@ public sealed class RecycleRestoreOperation(
     private async Task<bool> MayRestoreAsync(string bin, BinEntry entry)
     {
         if (Who.IsRoot || !bin.StartsWith("rid:", StringComparison.Ordinal))
-            return RecycleAccess.MayRestore(Caller, AccountTable.Of(Facts.Instance()), entry);
+            return RecycleAccess.MayRestore(Caller, AccountTable.Of(Facts.Instance()), entry)
+                || await MayUndoAsRecipientAsync(entry);
         if (Caller.IsAdmin || RecycleBin.IsOwn(Who, entry.Owner))
             return true;
         var (project, _) = await BinClient.ReadDirectoryAsync(Bin.Child(bin));

@@ -11,9 +11,12 @@ internal static partial class SymbolicMode
 
     public static bool IsValid(string text) => text.Split(',').All(Clause().IsMatch);
 
-    /// <summary>Checks that a mode does not take the right to read from the group or from others.</summary>
-    public static bool KeepsOthers(string text) =>
-        (Apply(text, GroupAndOthersRead, isDirectory: false) & GroupAndOthersRead) == GroupAndOthersRead;
+    /// <summary>Checks that a change would take nothing from the group and others, even if they could read.</summary>
+    public static bool KeepsOthers(string text, uint mode)
+    {
+        var open = mode | GroupAndOthersRead;
+        return (open & ~Apply(text, open, isDirectory: false) & ~MaskOf('u')) == 0;
+    }
 
     /// <summary>Returns the changed mode. Bits other than the permissions and the sticky bit are kept.</summary>
     public static uint Apply(string text, uint mode, bool isDirectory)

@@ -51,6 +51,7 @@ internal static class ConsoleUserRoutes
                 ExtraParameters = "{password?}",
                 Handler = LinkLogins.CreateAsync,
             },
+            new(Post, "shares/leave", "Leave a share that you have received", "share leave", "{share}"),
             new(Post, "shares/open", "Open your private entries to shares and to the team", "share open", "{path}")
             {
                 Options = "--all",

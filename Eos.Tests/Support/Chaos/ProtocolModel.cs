@@ -21,6 +21,9 @@ internal static class ProtocolModel
     /// <summary>Checks that a mount drops what it has cached of a share that is removed or expires.</summary>
     public static Task<Outcome> RunShareEndsAsync() => RunScriptAsync("share_ends.py", "");
 
+    /// <summary>Checks that the saves of real programs change nobody's access.</summary>
+    public static Task<Outcome> RunSavesAsync(string programs) => RunScriptAsync("saves.py", programs);
+
     private static async Task<Outcome> RunScriptAsync(string name, string arguments)
     {
         using var script = StartScript.OfThisBuild();

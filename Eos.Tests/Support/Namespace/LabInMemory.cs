@@ -20,13 +20,17 @@ internal sealed class LabInMemory
         Homes = "/eos/dev/home";
 
     public LabInMemory()
+        : this(new()) { }
+
+    public LabInMemory(NamespaceInMemory eos)
     {
+        Eos = eos;
         foreach (var name in new[] { "ann", "bob", "cem" })
             Run(Root, $"user add {name}");
         Run(Root, "team add lab ann bob");
     }
 
-    public NamespaceInMemory Eos { get; } = new();
+    public NamespaceInMemory Eos { get; }
 
     /// <summary>Parses a command whose options have the form <c>--name</c> or <c>--name=value</c>.</summary>
     public static Administer Request(Head head, string command)

@@ -1,0 +1,148 @@
+using Eos.Api;
+using Eos.Identity;
+using Eos.Kernel;
+using Eos.Tests.Support;
+using static Eos.Gateway.GatewayProtocol;
+using static Eos.Tests.Support.LabInMemory;
+
+namespace Eos.Tests.Unit.Rights;
+
+/// <summary>Tests what Ann keeps when Cem works in her writable share.</summary>
+public sealed class ShareOwnerTests
+{
+    private const string Home = $"{Homes}/ann",
+        Top = $"{Home}/top",
+        Doc = $"{Top}/doc";
+
+    private readonly RightsWorld _world = new();
+    private readonly LabInMemory _lab;
+
+    public ShareOwnerTests()
+    {
+        _lab = new(_world.Eos);
+        _lab.Mkdir(Ann, Top);
+        _lab.Run(Ann, $"share add {Top} --with=cem --write");
+    }
+
+    private NamespaceInMemory Eos => _lab.Eos;
+
+    [Fact]
+    public void The_owner_has_full_rights_over_a_recipients_file_wherever_she_moves_it()
+    {
+        _lab.Put(Cem, Doc);
+        _lab.Run(Ann, $"share rm {Top}");
+
+        Eos.Must(h => new Rename(h, Doc, $"{Home}/doc", false), Ann);
+        _lab.Put(Ann, $"{Home}/doc");
+        Eos.Must(h => new ChangeMode(h, $"{Home}/doc", 0x180), Ann);
+
+        Assert.Equal(Ann, _lab.OwnerOf($"{Home}/doc").Uid);
+    }
+
+    [Fact]
+    public void A_recipients_private_entries_are_open_to_the_owner_and_hers_are_closed_to_him()
+    {
+        _lab.Run(Ann, $"share add {Top} --with=bob --write");
+        _lab.Mkdir(Cem, $"{Top}/closed", "700");
+        _lab.Put(Cem, $"{Top}/closed/f", "600");
+        _lab.Put(Cem, $"{Top}/own", "600");
+        _lab.Put(Cem, Doc);
+
+        Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new ChangeMode(h, Doc, 0x180), Bob));
+        Eos.Must(h => new ChangeMode(h, Doc, 0x180), Ann);
+
+        Assert.Equal([Ann, Cem], Readers($"{Top}/closed/f"));
+        Assert.Equal([Ann, Cem], Readers($"{Top}/own"));
+        Assert.Equal([Ann], Readers(Doc));
+    }
+
+    [Fact]
+    public void The_owner_can_only_delete_the_private_entries_that_a_recipient_made_before_the_upgrade()
+    {
+        Eos.Format = Levels.SharesFormat;
+        _lab.Mkdir(Cem, $"{Top}/closed", "700");
+        _lab.Put(Cem, $"{Top}/closed/f");
+        _lab.Put(Cem, $"{Top}/own", "600");
+
+        Eos.Format = null;
+        _lab.Put(Cem, $"{Top}/own");
+
+        Assert.All([$"{Top}/closed/f", $"{Top}/own"], path =>
+            Assert.Equal((true, false), (_lab.Reads(Cem, path), _lab.Reads(Ann, path)))
+        );
+        _lab.Remove(Ann, Top);
+    }
+
+    [Theory]
+    [InlineData("move")]
+    [InlineData("link")]
+    [InlineData("chown")]
+    public void The_owner_gets_no_rights_over_other_files_in_her_share(string way)
+    {
+        var source = way == "chown" ? Doc : $"{Homes}/cem/f";
+        _lab.Put(Cem, source);
+        if (way == "move")
+            Eos.Must(h => new Rename(h, source, Doc, false), Cem);
+        else if (way == "link")
+            Eos.Must(h => new MountProtocol.MakeHardLink(h, source, Doc), Cem);
+        else
+            Eos.Must(h => new ChangeOwner(h, Doc, "bob", "", false));
+        _lab.Chmod(Doc, "600");
+
+        Assert.IsType<Refused>(Eos.Do(h => new ChangeMode(h, Doc, 0x1a4), Ann));
+        Assert.False(_lab.Reads(Ann, Doc));
+    }
+
+    [Fact]
+    public void The_owners_rights_do_not_pass_to_what_a_team_adds_to_a_recipients_directory()
+    {
+        _lab.Mkdir(Cem, $"{Top}/made");
+        Eos.Must(h => new Rename(h, $"{Top}/made", $"{Lab}/made", false), Ann);
+        _lab.Run(Root, "team join lab cem");
+
+        _lab.Mkdir(Cem, $"{Lab}/made/closed", "700");
+
+        Assert.Equal(Errno.NotPermitted, Eos.Refusal(h => new ChangeMode(h, $"{Lab}/made/closed", 0x1ff), Ann));
+    }
+
+    [Fact]
+    public void No_request_of_a_recipient_removes_or_changes_a_version()
+    {
+        const Effects destructive =
+            Effects.Writes | Effects.Touches | Effects.Configures | Effects.Deletes | Effects.Moves | Effects.Links;
+        Eos.Must(h => new MakeDirectory(h, DenialTableTests.Other, false, 0x1ff));
+        Eos.Put(DenialTableTests.Spare, Cem);
+        Eos.Do(h => new ChangeAttributes(h, Home, NoOptions, "sys.recycle", false) { Recursive = true });
+        for (var i = 0; i < 3; i++)
+            Eos.Put(Doc, Ann, versions: 5);
+        var versions = $"{Top}/{HiddenNames.VersionsOf("doc")}";
+        var names = Eos.Ls(versions);
+        var cem = new VirtualIdentity(new(Cem, Cem), "cem", "h", Proof.ClusterKey);
+        var at = new Address(_world, cem, $"{versions}/{names[0]}", versions, names[0]);
+
+        Assert.All(DenialRequests.All.Where(row => (row.Effect & destructive) != 0), row =>
+            Assert.IsType<Refused>(Eos.Do(row.Create(at)))
+        );
+        Assert.All([Doc, versions], path => Assert.IsType<Refused>(_lab.Try(Cem, $"file purge {path} 0")));
+        Assert.IsType<Refused>(Eos.Do(h => new RemoveTree(h, versions), Cem));
+        Eos.Put(Doc, Cem, versions: 1);
+        Eos.Must(h => new RemoveFile(h, Doc), Cem);
+
+        Assert.Equal(2, names.Count);
+        Assert.Equal(names, Eos.Ls(versions));
+    }
+
+    [Fact]
+    public void Versions_follow_their_file_to_the_owners_bin()
+    {
+        _lab.Put(Ann, Doc);
+        Eos.Put(Doc, Ann, versions: 5);
+
+        _lab.Remove(Cem, Doc);
+
+        Assert.Empty(Eos.Ls(Top));
+        Assert.Contains($"{Top}/{HiddenNames.VersionsOf("doc")}", _lab.Listed(Ann));
+    }
+
+    private IEnumerable<uint> Readers(string path) => new[] { Ann, Bob, Cem }.Where(uid => _lab.Reads(uid, path));
+}
