@@ -46,9 +46,6 @@ internal static class ConsoleLists
         await call.SendRecordsAsync(records, hasMore ? entries[^1].Name : null);
     }
 
-    public static async Task RecycleBinAsync(ConsoleCall call) =>
-        await call.SendRecordsWithOwnersAsync(await call.ReadRecordsAsync());
-
     public static async Task FilesAtRiskAsync(ConsoleCall call)
     {
         var records = new List<AdminRecord>();

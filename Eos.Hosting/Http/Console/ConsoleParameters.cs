@@ -32,6 +32,7 @@ internal static class ConsoleParameters
         ["kind"] = new("Type", "", "user", "group", "host", "domain", "token"),
         ["label"] = new("Label", "What the password is for, such as laptop."),
         ["lifetime"] = new("Lifetime", "A number followed by min, h, d or w; at most 90d."),
+        ["limit"] = new("Page size", "The maximum number of records. Default: all."),
         ["member"] = new("Member", "The name or address of a node."),
         ["members"] = new("Members", "User names, separated by commas."),
         ["mode"] = new("Mode", "In octal, such as 750."),

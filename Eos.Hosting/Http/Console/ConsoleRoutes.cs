@@ -189,13 +189,15 @@ internal static class ConsoleRoutes
             },
             new(Get, "bin", "List your deleted files", "recycle ls", "{date?}")
             {
-                Handler = ConsoleLists.RecycleBinAsync,
+                ExtraParameters = ConsoleBin.Parameters,
+                Handler = ConsoleBin.ListOwnAsync,
             },
             new(Get, "bins", "List the deleted files of all users", "recycle ls", "{date?}")
             {
                 Options = "--all",
                 RightOverride = AdminRight.Root,
-                Handler = ConsoleLists.RecycleBinAsync,
+                ExtraParameters = ConsoleBin.Parameters,
+                Handler = ConsoleBin.ListAllAsync,
             },
             new(Post, "bins/purge", "Delete permanently", "recycle purge")
             {

@@ -114,6 +114,14 @@ export function confirm({ title, heading = title, about, warning, content, run, 
     }
 }
 
+/** Asks a question, and resolves to the label that was clicked. The first is the default, also for Escape. */
+export function choose({ title, about, warning, choices }) {
+    const buttons = choices.map((label) => h("button", { type: "button", onclick: () => dialog.close(label) }, label));
+    const text = [h("h2", title), h("p.about", name(about)), h("p.caution", warning)];
+    const dialog = open(title, text, h("div.buttons", buttons));
+    return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue || choices[0])));
+}
+
 function inputOf(key, { title, description, enum: choices, format, required, value, send = (typed) => typed }) {
     const type = format === "password" ? format : undefined;
     const input = choices

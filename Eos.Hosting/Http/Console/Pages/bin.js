@@ -1,66 +1,192 @@
 // The recycle bins of the user and of the user's teams. Root sees those of everybody.
-import { action } from "./actions.js";
-import { may } from "./api.js";
-import { bytes, go, h, name, table, time } from "./dom.js";
-import { panel } from "./panels.js";
-import { baseName, parentOf } from "./paths.js";
+import { action, confirm, notify } from "./actions.js";
+import { act, may, read, routeOf } from "./api.js";
+import { button, bytes, count, go, h, link, name, number, table, time, update } from "./dom.js";
+import { panel, refreshPanels } from "./panels.js";
+import { baseName, isWithin, parentOf } from "./paths.js";
 import { placeOf, stepsTo, withSidebar } from "./places.js";
 
 /** @typedef {Record<string, any>} Deleted A record of `eos recycle ls`. */
+/** @typedef {{ text: string, date: string }} Filter */
+
+const PAGE_SIZE = 200;
+const PAUSE_MS = 15_000;
+
+/** @param {Deleted} item @returns {string} */
+const keyOf = (item) => item["restore-key"];
+
+/** @param {Deleted} item @returns {string} */
+const pathOf = (item) => item["restore-path"];
+
+/**
+ * Nodes of the previous release do not report the right to purge.
+ * @param {Deleted} item
+ */
+const mayPurge = (item) => Number(item["may-purge"] ?? 1) === 1;
 
 /** @param {URLSearchParams} query */
 export function bin(query) {
-    const date = query.get("date") ?? "";
+    const filter = { text: query.get("text") ?? "", date: query.get("date") ?? "" };
+    const after = query.get("after") ?? "";
     const route = may("bins") ? "bins" : "bin";
-    const input = h("input", {
-        type: "search",
-        value: date,
-        placeholder: "Year/month/day",
-        "aria-label": "Deletion date",
+    const none = filter.text || filter.date || after ? "No deleted entry matches." : "The recycle bin is empty.";
+    const selected = selection(route, filter, () => {
+        section.redraw();
     });
+
+    /** @param {Deleted} item */
+    function rowActions(item) {
+        const options = { about: pathOf(item), given: { key: keyOf(item) }, done: () => selected.forget(item) };
+        return [
+            action("Restore", "bin/restore", options),
+            mayPurge(item) && action("Delete permanently", `${route}/purge`, options),
+        ];
+    }
+
+    /** @param {Deleted[]} items @param {{ next: string | null, total: number, complete: boolean }} page */
+    function draw(items, { next, total, complete }) {
+        /** @type {[unknown, (item: Deleted) => unknown, string][]} */
+        const columns = [
+            [selected.checkbox("Select all", items), (item) => selected.checkbox(pathOf(item), [item]), "select"],
+            ["Name", title, "text"],
+            ["Size", (item) => bytes(item.size), "number.minor"],
+            ["Owner", (item) => name(item.user), "minor"],
+            ["Deleted by", (item) => name(item["deleted-by"]), "minor"],
+            ["Deleted", (item) => time(item["deletion-time"]), "minor"],
+            ["", rowActions, "actions"],
+        ];
+        return [
+            selected.tools(total),
+            table(columns, items, none, PAGE_SIZE),
+            h(
+                "p.pages",
+                total > 0 && h("span.quiet", count(total, "item")),
+                after && link("First page", "bin", filter),
+                next && link("Next page", "bin", { ...filter, after: next }),
+            ),
+            !complete && h("p.caution", "The bin has more entries than can be listed. Enter a date to see others."),
+        ];
+    }
+
+    const values = { ...filter, after, limit: PAGE_SIZE };
+    /** @type {any} */
+    const section = panel({ title: "Recycle bin", route, values, tools: filterForm(filter), draw, pause: PAUSE_MS });
+    return withSidebar({ page: "bin" }, section);
+}
+
+/** @param {Filter} filter */
+function filterForm(filter) {
+    /** @param {keyof Filter} key @param {string} placeholder @param {string} label */
+    const field = (key, placeholder, label) =>
+        h("input", { type: "search", name: key, value: filter[key], placeholder, "aria-label": label });
+    const text = field("text", "Name, or who deleted it", "Search the bin");
+    const date = field("date", "Year/month/day", "Deletion date");
 
     /** @param {SubmitEvent} event */
     function onsubmit(event) {
         event.preventDefault();
-        go("bin", { date: input.value });
+        go("bin", { text: text.value.trim(), date: date.value.trim() });
     }
+
+    return h("form.tools", { role: "search", onsubmit }, text, date, h("button", "Search"));
+}
+
+/** @param {string} route @param {Filter} filter @param {() => void} redraw */
+function selection(route, filter, redraw) {
+    /** @type {Map<string, Deleted>} */
+    const chosen = new Map();
 
     /** @param {Deleted} item */
-    function rowActions(item) {
-        const options = { about: item["restore-path"], given: { key: item["restore-key"] } };
-        // Nodes of the previous release do not report the right to purge.
-        const mayPurge = Number(item["may-purge"] ?? 1) === 1;
-        return [
-            action("Restore", "bin/restore", options),
-            mayPurge && action("Delete permanently", `${route}/purge`, options),
-        ];
+    const forget = (item) => chosen.delete(keyOf(item));
+
+    /** @param {Deleted[]} items @param {boolean} isChosen */
+    function set(items, isChosen) {
+        items.forEach((item) => (isChosen ? chosen.set(keyOf(item), item) : forget(item)));
+        redraw();
     }
 
-    /** @type {[string, (item: Deleted) => unknown, string][]} */
-    const columns = [
-        ["Name", title, "text"],
-        ["Size", (item) => bytes(item.size), "number.minor"],
-        ["Owner", (item) => name(item.user), "minor"],
-        ["Deleted", (item) => time(item["deletion-time"]), "minor"],
-        ["", rowActions, "actions"],
-    ];
-    /** @param {Deleted[]} all */
-    const draw = (all) =>
-        table(
-            columns,
-            all.slice().sort((a, b) => b["deletion-time"] - a["deletion-time"]),
-            "The recycle bin is empty.",
+    /** @param {string} label @param {Deleted[]} items */
+    function checkbox(label, items) {
+        const checked = items.every((item) => chosen.has(keyOf(item)));
+        return h("input", { type: "checkbox", checked, "aria-label": label, onclick: () => set(items, !checked) });
+    }
+
+    const selectAllPages = () =>
+        read(route, filter).then(
+            ({ records }) => set(records, true),
+            (error) => notify(error.message),
         );
-    const tools = h("form", { onsubmit }, input);
-    return withSidebar(
-        { page: "bin" },
-        panel({ title: "Recycle bin", route, values: { date }, tools, draw, pause: 15_000 }),
+
+    /** @param {number} total The number of items on all pages. */
+    function tools(total) {
+        const items = [...chosen.values()];
+        if (items.length === 0) return h("p.selected");
+        return h(
+            "p.selected",
+            `${number(items.length)} selected`,
+            button("Select none", () => set(items, false)),
+            items.length < total && button(`Select all ${number(total)}`, selectAllPages),
+            button("Restore selected", () => applyToAll("bin/restore", "Restored", items, forget)),
+            items.every(mayPurge) &&
+                button("Delete selected", () => applyToAll(`${route}/purge`, "Deleted", items, forget)),
+        );
+    }
+
+    return { checkbox, forget, tools };
+}
+
+/**
+ * Restores or purges items after a confirmation. It continues after a failure, and stops when the dialog is closed.
+ * @param {string} route
+ * @param {string} outcome The verb of the final notice.
+ * @param {Deleted[]} items
+ * @param {(item: Deleted) => unknown} onDone
+ */
+function applyToAll(route, outcome, items, onDone) {
+    // A directory returns before its entries, and of several entries with one path, the last that was deleted.
+    const pending = new Set(
+        items.slice().sort((a, b) => pathOf(a).length - pathOf(b).length || b["deletion-time"] - a["deletion-time"]),
     );
+    const trees = items.filter((item) => item.type !== "file");
+    const status = h("p.quiet", { role: "status" });
+    const summary = () => `${outcome} ${count(items.length - pending.size, "item")}`;
+
+    /** @param {Deleted} item */
+    const leftWithTree = (item) => trees.some((tree) => !pending.has(tree) && isWithin(pathOf(item), pathOf(tree)));
+
+    async function run() {
+        let problem = "";
+        for (const item of pending) {
+            if (!status.isConnected) return;
+            const result = await act(route, { key: keyOf(item) }).catch((error) => error);
+            const isGone = result.status === 404 && leftWithTree(item);
+            if (result instanceof Error && !isGone) {
+                problem ||= result.message;
+                continue;
+            }
+            pending.delete(item);
+            onDone(item);
+            update(status, summary());
+        }
+        if (pending.size > 0) throw new Error(`${count(pending.size, "item")} failed. The first error: ${problem}`);
+    }
+
+    confirm({
+        title: routeOf(route).summary,
+        about: count(items.length, "item"),
+        warning: routeOf(route)["x-eos-warning"],
+        content: status,
+        run,
+        onEnd: () => {
+            if (pending.size < items.length) notify(summary());
+            refreshPanels();
+        },
+    });
 }
 
 /** @param {Deleted} item */
 function title(item) {
-    const path = item["restore-path"];
+    const path = pathOf(item);
     if (!placeOf(parentOf(path))) return [name(path), item.type !== "file" && "/"];
     const origin = stepsTo(parentOf(path)).map((step) => step.title);
     return [name(baseName(path)), item.type !== "file" && "/", h("small.quiet", "from ", name(origin.join("/")))];

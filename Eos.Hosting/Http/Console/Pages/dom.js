@@ -21,12 +21,22 @@ export function update(element, ...children) {
     updateChildren(element, [...h("div", children).childNodes]);
 }
 
+const keyOf = (node) => node.dataset?.key;
+
+/** Removes the rows that are gone and makes room for new ones, so that the focus stays with its record. */
+function alignRows(body, wanted) {
+    const [oldKeys, newKeys] = [new Set([...body.children].map(keyOf)), new Set(wanted.map(keyOf))];
+    [...body.children].filter((row) => !newKeys.has(keyOf(row))).forEach((row) => row.remove());
+    wanted.forEach((row, index) => oldKeys.has(keyOf(row)) || body.insertBefore(h("tr"), body.children.item(index)));
+}
+
 function updateChildren(element, wanted) {
+    if (element.nodeName === "TBODY") alignRows(element, wanted);
     const present = [...element.childNodes];
     wanted.forEach((node, index) => {
         const old = present[index];
         if (!old) element.append(node);
-        else if (old.nodeName !== node.nodeName) old.replaceWith(node);
+        else if (old.nodeName !== node.nodeName || keyOf(old) !== keyOf(node)) old.replaceWith(node);
         else if (old instanceof Element) updateElement(old, node);
         else if (old.data !== node.data) old.data = node.data;
     });
@@ -71,6 +81,7 @@ export function table(columns, rows, emptyText, maxRows = 200) {
     const lineOf = (row) =>
         h(
             "tr",
+            { "data-key": row.id ?? row["restore-key"] ?? row.path ?? row.name },
             columns.map(([, cell, kind = ""]) => h(`td.${kind}`, [cell(row)])),
         );
     return [

@@ -10,7 +10,7 @@ import { preview } from "./preview.js";
 import { searchForm } from "./search.js";
 import { selection } from "./selection.js";
 import { mayShare, shareDialog, shareMarks, sharesCovering } from "./shares.js";
-import { uploader } from "./uploads.js";
+import { replaceButton, takeDrops, uploadButtons, uploadList } from "./uploads.js";
 
 /** The node asks about each entry to find the marks, so they are polled less often than the listing. */
 const MARKS_PAUSE_MS = 30_000;
@@ -37,14 +37,13 @@ function watchRights(path, onChange) {
 export function files(query) {
     const path = query.get("path") || startPath();
     const after = query.get("after") ?? "";
-    const uploads = uploader(path);
     const itemOf = (entry) => ({ ...entry, path: join(path, entry.name), isDirectory: entry.type === "directory" });
     const view = { itemOf, redraw, selected: selection(path, itemOf, redraw), access: new Map(), renamed: null };
     view.rights = watchRights(join(path, ""), redraw);
 
     const inHere = { title: "Name", description: "", send: (typed) => join(path, typed) };
     const mkdir = action("New directory", "files/mkdir", { about: path, fields: { path: inHere } });
-    const writing = h("div.contents", { hidden: !view.rights.writable }, uploads.button, mkdir);
+    const writing = h("div.contents", { hidden: !view.rights.writable }, uploadButtons(path), mkdir);
     const sharing = h("div.contents");
     const tools = [searchForm(path), writing, sharing, h("a.choice", { href: hashOf("entry", { path }) }, "Details")];
     const marks = h("span");
@@ -79,9 +78,9 @@ export function files(query) {
         view.access = new Map(records.map((record) => [record.name, record]));
         redraw();
     });
-    uploads.takeDropsOn(section);
+    takeDrops(section, path);
     redraw();
-    return withSidebar({ path, onShares: redraw }, uploads.list, section);
+    return withSidebar({ path, onShares: redraw }, uploadList, section);
 }
 
 /** Entering a name opens the page that starts at that name. */
@@ -223,6 +222,7 @@ export function entry(query) {
                 "div.tools",
                 Object.values(actionsOf(item, { readable: own.readable, movable: parent.writable, rename, done })),
                 isFile && isOwner(info) && downloadLink(path),
+                isFile && !info.target && own.writable && replaceButton(path),
             ),
             summary(info, isFile),
             h("h3", "Permissions"),
@@ -241,7 +241,7 @@ export function entry(query) {
         ];
     };
     const section = panel({ title: trail(path, false), route: "files/info", values: { path }, draw, pause: 5000 });
-    return withSidebar({ path, onShares: redraw }, section, filePanels, history);
+    return withSidebar({ path, onShares: redraw }, uploadList, section, filePanels, history);
 }
 
 const isOwner = (info) => isAdministrator() || Number(info.uid) === Number(session.caller.uid);

@@ -20,6 +20,15 @@ function openMenu(button, items) {
     menu.addEventListener("toggle", () => menu.matches(":popover-open") || menu.remove());
     // The menu closes before an item acts, so that a dialog returns the focus to the button.
     menu.addEventListener("click", () => menu.hidePopover(), { capture: true });
+    menu.addEventListener("keydown", (/** @type {KeyboardEvent} */ event) => {
+        const choices = [...menu.children];
+        const index = choices.indexOf(document.activeElement);
+        /** @type {Record<string, number>} */
+        const targets = { ArrowDown: (index + 1) % choices.length, ArrowUp: index - 1, Home: 0, End: -1 };
+        if (!(event.key in targets)) return;
+        event.preventDefault();
+        choices.at(targets[event.key])?.focus();
+    });
     document.body.append(menu);
     menu.showPopover();
 

@@ -3,6 +3,8 @@ import { hasAccount, urlOf } from "./api.js";
 import { button, h } from "./dom.js";
 import { remove, transfer } from "./organize.js";
 
+const compareNames = new Intl.Collator("en", { numeric: true }).compare;
+
 /** `redraw` is called after each change. `itemOf` returns the path and kind of an entry. */
 export function selection(directory, itemOf, redraw) {
     const names = new Set();
@@ -27,10 +29,12 @@ export function selection(directory, itemOf, redraw) {
         return h("button.sort", { type: "button", title: "Sort this page", onclick }, title, arrow);
     }
 
-    /** The node sends the entries in the order of their names. */
+    /** Directories come first in every order. */
     function sorted(entries) {
-        if (order.key === "name") return order.sign > 0 ? entries : entries.toReversed();
-        return entries.toSorted((a, b) => order.sign * (a[order.key] - b[order.key]));
+        const { key, sign } = order;
+        const rank = (entry) => (entry.type === "directory" ? 0 : 1);
+        const compare = (a, b) => (key === "name" ? compareNames(a.name, b.name) : a[key] - b[key]);
+        return entries.toSorted((a, b) => rank(a) - rank(b) || sign * compare(a, b));
     }
 
     /** `mayChange` is whether the user can move and delete entries of this directory. */
